@@ -2,7 +2,7 @@ import type { HttpSite } from "../../service/agent_api/mod.ts";
 
 /** The site that a Host names. */
 export interface SiteMatch {
-  /** Undefined if the Host belongs to sites, and the path to none of them. */
+  /** The matching site; undefined if the Host has sites but none matches the path. */
   readonly site: HttpSite | undefined;
   /** Whether the Host is in the site's `hosts`. Otherwise it is one of the names that the gateway has for every service. */
   readonly isPublished: boolean;
@@ -13,7 +13,7 @@ const LOCALHOST = ".localhost";
 
 /** The sites of the cluster, by host and path. */
 export class SiteTable {
-  /** The longest path comes first. */
+  /** The sites of each host, longest path first. */
   readonly #byHost = new Map<string, SiteMatch[]>();
   readonly #byService = new Map<string, SiteMatch>();
 
@@ -26,12 +26,15 @@ export class SiteTable {
     }
   }
 
-  /** The site of a service, under a name of the gateway for it. */
+  /** Returns the site of a service that is addressed by its name instead of a published host. */
   ofService(service: string): SiteMatch | undefined {
     return this.#byService.get(service);
   }
 
-  /** An exact host wins over a wildcard, and a longer wildcard over a shorter one. `host` is from `hostName`. */
+  /**
+   * Finds the site for a request. An exact host wins over a wildcard, and a longer wildcard over a shorter one. `host`
+   * is from `hostName`.
+   */
   find(host: string, path: string): SiteMatch | undefined {
     for (let name: string | undefined = host; name !== undefined; name = widerPattern(name)) {
       const claims = this.#byHost.get(name);
@@ -50,7 +53,7 @@ function isBelow(path: string, prefix: string): boolean {
   return prefix === "/" || (path.startsWith(prefix) && (path.length === prefix.length || path[prefix.length] === "/"));
 }
 
-/** `*.example.com` for `shop.example.com`, and `*.com` for `*.example.com`. */
+/** Returns the next wider wildcard: `*.example.com` for `shop.example.com`, and `*.com` for `*.example.com`. */
 function widerPattern(name: string): string | undefined {
   const dot = name.indexOf(".", name.startsWith("*.") ? 2 : 1);
   return dot === -1 ? undefined : `*${name.slice(dot)}`;

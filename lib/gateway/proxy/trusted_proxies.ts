@@ -2,10 +2,10 @@ import { BlockList, isIP } from "node:net";
 
 /** `[gateway] trusted_proxies`: the addresses whose `X-Forwarded-*` headers the gateway believes. */
 export class TrustedProxies {
-  /** Undefined if nobody is trusted. */
+  /** The trusted ranges; undefined if there are none. */
   readonly #list: BlockList | undefined;
 
-  /** A range is an address, or an address with the length of a prefix. */
+  /** Each range is an IP address or a CIDR block. */
   constructor(ranges: readonly string[]) {
     if (ranges.length === 0) return;
     this.#list = new BlockList();
@@ -31,7 +31,7 @@ export class TrustedProxies {
   }
 }
 
-/** An IPv4 address as such, also where a socket of IPv6 has reported it. */
+/** Converts an IPv4-mapped IPv6 address to IPv4, and returns any other unchanged. */
 export function plainAddress(address: string): string {
   return address.startsWith("::ffff:") && address.includes(".") ? address.slice("::ffff:".length) : address;
 }

@@ -1,9 +1,9 @@
 import { KeyedBuckets } from "../../base/mod.ts";
 import { networkOf } from "../../net/tls/mod.ts";
 
-/** Beyond this, the client that has been silent longest is forgotten. */
+/** The maximum number of tracked clients. The least recently seen one is dropped. */
 export const CLIENTS_MAX = 50_000;
-/** A browser requests all files of a page at once. */
+/** The minimum burst size, since a browser requests all files of a page at once. */
 const BURST_MIN = 100;
 const BURST_SECONDS = 5;
 
@@ -11,7 +11,7 @@ const BURST_SECONDS = 5;
 export class ClientRates {
   readonly #buckets: KeyedBuckets | undefined;
 
-  /** 0 is no limit. */
+  /** A `perSecond` of 0 disables the limit. */
   constructor(perSecond: number) {
     const burst = Math.max(BURST_MIN, BURST_SECONDS * perSecond);
     if (perSecond > 0) this.#buckets = new KeyedBuckets(perSecond, burst, CLIENTS_MAX);

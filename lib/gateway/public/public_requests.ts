@@ -21,9 +21,12 @@ import { ClientRates } from "./client_rates.ts";
 
 const CHALLENGE_PATH = "/.well-known/acme-challenge/";
 const UPGRADED = 101;
-/** The runtime keeps a whole response for as long as its client does not read. Beyond so many, responses are watched. */
+/**
+ * Beyond this many pending responses, new ones count against a memory limit. The runtime buffers a response while its
+ * client does not read.
+ */
 const UNWATCHED_RESPONSES_MAX = 512;
-/** A long response is watched sooner: when all that are being sent would hold more than this, if they were as long. */
+/** A long response also counts against that limit if its size times the number of pending responses exceeds this. */
 const UNWATCHED_BYTES_MAX = 16 * MIB;
 
 type Server = Bun.Server<ClientSocket>;
@@ -37,7 +40,7 @@ interface Visit {
   readonly head: RequestHead;
   /** The Host header. */
   readonly authority: string;
-  /** Undefined unless a service has published the host. */
+  /** The matching site; undefined unless a service has published the host. */
   match: SiteMatch | undefined;
 }
 
@@ -115,7 +118,9 @@ export class PublicRequests {
     return match?.isPublished ? match : undefined;
   }
 
-  /** The head has a client's own X-Forwarded-Proto only if the client is a trusted proxy. */
+  /**
+   * Whether a request must be redirected to HTTPS. `head` has the client's X-Forwarded-Proto only from a trusted proxy.
+   */
   #needsHttps({ isSecure, head, authority }: Visit): boolean {
     return !isSecure && !/^(?:https|wss)\b/i.test(head.headers[head.headers.lastIndexOf("x-forwarded-proto") + 1]!) &&
       !this.feed.isPlain(hostName(authority));
@@ -141,7 +146,7 @@ export class PublicRequests {
     return count;
   }
 
-  /** A request that belongs to no service is in the gateway's own access log. */
+  /** Counts and logs a request. One that belongs to no service goes to the gateway's own access log. */
   #record({ request, match, head, authority, target }: Visit, status: number, durationMs: number): void {
     const service = match?.site?.service;
     this.gateway.requests.onAnswer(service ?? "", status);

@@ -27,7 +27,7 @@ export class GatewayRole implements Role {
   #listeners: Listeners | undefined;
   #stopped: Promise<void> | undefined;
 
-  /** `roles` are all that this program has. */
+  /** `roles` lists all built-in roles of this binary. */
   constructor(private readonly roles: readonly RoleEntry[]) {}
 
   start(host: RoleHost): Promise<readonly object[]> {

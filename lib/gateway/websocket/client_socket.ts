@@ -1,10 +1,13 @@
 import { KIB, MIB, Notifier } from "../../base/mod.ts";
 
-/** The runtime collects a message unseen, so only its length and the number of sockets bound the memory. */
+/**
+ * The maximum size of a message. The runtime buffers it internally, so only this and the number of sockets bound the
+ * memory.
+ */
 const MESSAGE_BYTES_MAX = 16 * MIB;
 /** Above this many waiting bytes the socket is not read. */
 const WAITING_BYTES_MAX = 256 * KIB;
-/** A waiting message counts this much more than its length. */
+/** The overhead that is counted for each buffered message. */
 const MESSAGE_COST = 64;
 const MESSAGE_TOO_BIG = 1009;
 

@@ -2,24 +2,23 @@ import { CellError, formatPublicKey, parsePublicKey } from "../../base/mod.ts";
 import { isServiceName } from "../../host/home/mod.ts";
 import { parseForeignName } from "../federation/mod.ts";
 
-/** A list names no more. */
+/** The maximum number of patterns in an access list. */
 export const ACCESS_PATTERNS_MAX = 64;
 
-/** Which services may call another one. */
+/** The services that may call a service. */
 export interface AccessList {
   readonly names: ReadonlySet<string>;
-  /** What names may begin with: "ops-" for "ops-*". */
+  /** The allowed name prefixes, such as "ops-" for "ops-*". */
   readonly prefixes: readonly string[];
   /** Callers of other clusters: "ed25519:KEY" for all of one, "trader@ed25519:KEY" for one service. */
   readonly foreignCallers: ReadonlySet<string>;
-  /** The keys among those. */
+  /** The cluster keys that occur in `foreignCallers`. */
   readonly clusters: ReadonlySet<string>;
 }
 
 /**
- * Reads the names of services that are let in: "trader", "ops-*" for every name that begins with "ops-", "*" for all of the
- * cluster, "cell" for commands at a shell, and the keys of other clusters.
- * Throws INVALID_ARGUMENT, naming the pattern, for what is none of these.
+ * Parses an access list. A pattern is a name ("trader"), a prefix ("ops-*"), "*" for the whole cluster, "cell" for
+ * commands at a shell, or the key of another cluster. Throws INVALID_ARGUMENT, naming the pattern, for anything else.
  */
 export function parseAccessList(patterns: readonly string[]): AccessList {
   if (patterns.length > ACCESS_PATTERNS_MAX) {
@@ -58,14 +57,17 @@ function foreignCallerIn(pattern: string): string | undefined {
   return /^ed25519:/i.test(pattern) ? formatPublicKey(parsePublicKey(pattern)) : undefined;
 }
 
-/** Whether `service` is let in. An empty list lets nobody in, and only its key a service of another cluster (NAME@KEY). */
+/**
+ * Whether the list admits `service`. An empty list admits nobody. A service of another cluster (NAME@KEY) needs a
+ * pattern with its key.
+ */
 export function isAllowed({ names, prefixes, foreignCallers }: AccessList, service: string): boolean {
   const [, clusterKey] = service.split("@");
   if (clusterKey !== undefined) return foreignCallers.has(service) || foreignCallers.has(clusterKey);
   return names.has(service) || prefixes.some((prefix) => service.startsWith(prefix));
 }
 
-/** A name's beginning is one when it could be a name with something behind it. */
+/** Whether a pattern is "*", or the valid start of a service name followed by "*". */
 function isPrefixPattern(pattern: string): boolean {
   return pattern === "*" || (pattern.endsWith("*") && isServiceName(`${pattern.slice(0, -1)}a`));
 }

@@ -4,13 +4,13 @@ import { describePeer, type Peer } from "../../net/mod.ts";
 import { isAllowed, parseAccessList } from "./access_list.ts";
 import { originOf } from "./local_caller_identity.ts";
 
-/** How `cell.toml` calls the list of those who may call a service. */
+/** The key of the access list in `cell.toml`, for messages. */
 export const ACCESS_KEY = "[cell.access] allow";
 
 /**
- * Decides whom a service answers: `patterns` are what its `cell.toml` allows; without any, everybody is answered. Who a peer is
- * says its certificate, on this machine the kernel (`originOf`). The node agent is always answered: it looks after
- * the service. Throws INVALID_ARGUMENT for patterns that cannot be.
+ * Returns the check of a service's access list; undefined without `patterns`, which admits every caller. A peer is
+ * identified by its certificate, or on this machine by the kernel (`originOf`). The node agent is always admitted,
+ * since it supervises the service. Throws INVALID_ARGUMENT for invalid patterns.
  */
 export function authorizer(
   service: string,
@@ -54,19 +54,19 @@ export function assertDeliverer(peer: Peer): void {
   );
 }
 
-/** A command on another node is known by the number of its process. */
+/** Describes a peer for a message. A command on another node is identified by its pid. */
 function describeProcess(peer: Peer): string {
   return peer.kind === "instance" ? `process ${describePeer(peer)}` : describePeer(peer);
 }
 
-/** A peer that is of no service. */
+/** Describes a peer that belongs to no service. */
 function nameless({ kind }: Peer): string {
   return kind === "process"
     ? "a process that has ended, or whose service is forgotten"
     : "a peer without a certificate";
 }
 
-/** Undefined of a peer that is nobody. Throws UNAVAILABLE while that cannot be told. */
+/** Returns the service of a peer; undefined if it has none. Throws UNAVAILABLE while that cannot be determined. */
 function serviceOf(called: string, peer: Peer): string | undefined {
   if (peer.kind !== "process") return peer.kind === "instance" ? peer.service : undefined;
   const origin = originOf(peer);

@@ -7,8 +7,8 @@ import { askAgentAbout } from "./peer_pid_lookup.ts";
 const origins = new WeakMap<LocalPeer, ProcessOrigin>();
 
 /**
- * The origin of the process at the other end of a connection, by the kernel's word. A worker with a pid namespace of its own
- * sees no other process, and asks the agent. Undefined while that does not answer.
+ * Identifies the process at the other end of a connection through the kernel. A worker in its own pid namespace sees no
+ * other process, and asks the agent. Returns undefined while the agent does not answer.
  */
 export function originOf(peer: LocalPeer): ProcessOrigin | undefined {
   const origin = origins.get(peer) ??
@@ -17,7 +17,7 @@ export function originOf(peer: LocalPeer): ProcessOrigin | undefined {
   return origin;
 }
 
-/** Looks at the peer of a connection that was just accepted. Later its pid may be another process's. */
+/** Identifies the peer of a newly accepted connection right away, before its pid can be reused. */
 export function noteOrigin(peer: Peer): void {
   if (peer.kind === "process" && !isInOtherNamespace(peer)) originOf(peer);
 }
@@ -27,7 +27,10 @@ export function isSandboxed(peer: Peer): boolean {
   return peer.kind === "process" && (originOf(peer)?.isSandboxed ?? true);
 }
 
-/** A sandbox hides `data/`, which has the names of stopped services. The agent knows the daemons that those have left. */
+/**
+ * In a sandbox, falls back to the agent for an unknown peer. It may be a stopped service's daemon, whose name is only
+ * in the hidden `data/`.
+ */
 function withAgent(peer: LocalPeer, seen: ProcessOrigin): ProcessOrigin {
   if (!isMarkedAsSandboxed()) return seen;
   let service: string | undefined;
@@ -39,10 +42,10 @@ function isInOtherNamespace({ pid }: LocalPeer): boolean {
 }
 
 function inspectPeer({ pid, uid, descriptor }: LocalPeer): ProcessOrigin {
-  // Workers run as the agent's user, and in sight of the agent.
+  // Workers run as the agent's user, and are visible in the agent's pid namespace.
   const mayBeSandboxed = pid !== 0 && uid === effectiveUserId();
   const sandbox = mayBeSandboxed ? sandboxOfProcess(pid) : undefined;
-  // Asked after /proc was read: a peer that still lives is the process that was looked at.
+  // Check after reading /proc: if the peer is still alive, its pid was not reused.
   if (mayBeSandboxed && descriptor !== undefined && hasPeerEnded(descriptor)) {
     return { pid, isSandboxed: true, service: () => undefined };
   }
@@ -55,7 +58,7 @@ function serviceOrNobody(pid: number): string | undefined {
   try {
     return serviceOfProcess(pid);
   } catch {
-    // A home that cannot be looked at must not fail a handler that asks who calls.
+    // An unreadable home must not fail a handler that asks for its caller.
     return undefined;
   }
 }

@@ -1,12 +1,13 @@
 /**
- * Decides who may call a service. `access_list.ts` reads the list, and `local_caller_identity.ts` finds the service of a local
- * caller. A sandboxed worker cannot see its callers, and asks the agent (`peer_pid_lookup.ts`). `sandbox_gate.ts` limits what
- * sandboxed callers may do, and `stage_guard.ts` keeps the callers of a stage out of production.
+ * Decides who may call a service. `access_list.ts` parses the list, and `local_caller_identity.ts` finds the service of
+ * a local caller. A sandboxed worker cannot see its callers, and asks the agent (`peer_pid_lookup.ts`).
+ * `sandbox_gate.ts` limits what sandboxed callers may do, and `stage_guard.ts` keeps the callers of a stage out of
+ * production.
  *
- * **The access list.** `[cell.access]` in `cell.toml` says which services may call (`authorize.ts`). A caller on another node is
- * the service in its certificate. A process of this machine is the service whose lock it holds or that has started it.
- * Turned down: believing what a caller says of itself, and a secret for each process, because processes of one user can
- * read each other's memory.
+ * **The access list.** `[cell.access]` in `cell.toml` lists the services that may call (`authorize.ts`). A caller on
+ * another node is identified by its certificate. A local process belongs to the service whose lock it holds, or that
+ * started it. Rejected: trusting the name that a caller claims; and a secret for each process, because processes of one
+ * user can read each other's memory.
  */
 export { isAllowed, parseAccessList } from "./access_list.ts";
 export { assertDeliverer, authorizer } from "./authorize.ts";

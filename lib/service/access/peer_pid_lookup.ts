@@ -12,11 +12,11 @@ import { DescriptorMailbox, type LocalPeer, postToMailbox, wakeListenerAt } from
 import type { ProcessOrigin } from "../../rpc/mod.ts";
 import { isReadableWithin, peerCredentials, sendNow, socketPair } from "../../host/sys/mod.ts";
 
-/** The worker does nothing else meanwhile. An agent that is well answers within a millisecond. */
+/** How long the worker blocks for the answer. A healthy agent answers within a millisecond. */
 const ANSWER_MS_MAX = 3 * SECOND;
 const FULL_MAILBOX_PAUSE_MS = 1 * MS;
 const ANSWER_BYTES_MAX = 256;
-/** The version of question and answer. A worker may outlive many agents. */
+/** The request, which is only the protocol version. A worker may outlive many agents. */
 const QUESTION = Uint8Array.of(1);
 
 interface Answer {
@@ -25,7 +25,7 @@ interface Answer {
   readonly service: string | undefined;
 }
 
-/** The agent's side. */
+/** Runs in the agent, and identifies the peers of connections for sandboxed workers. */
 export class PeerLookupServer {
   readonly #mailbox = new DescriptorMailbox(agentFile("mailbox"));
 
@@ -57,7 +57,7 @@ export class PeerLookupServer {
 /** The reply socket of a question that the agent did not answer in time. */
 let overdue: number | undefined;
 
-/** The worker's side; blocks. Undefined when no agent answers, or the connection is closed. */
+/** Asks the agent to identify a peer, and blocks. Returns undefined if no agent answers or the connection is closed. */
 export function askAgentAbout({ descriptor }: LocalPeer): ProcessOrigin | undefined {
   if (descriptor === undefined || isAgentStuck()) return undefined;
   const untilMs = performance.now() + ANSWER_MS_MAX;
@@ -79,7 +79,7 @@ export function askAgentAbout({ descriptor }: LocalPeer): ProcessOrigin | undefi
   }
 }
 
-/** A frozen agent holds the worker up once, not at each connection. The socket turns readable when it answers or dies. */
+/** Whether an earlier request is still unanswered, so that a frozen agent blocks the worker only once. */
 function isAgentStuck(): boolean {
   if (overdue === undefined) return false;
   wakeAgent();
@@ -89,7 +89,7 @@ function isAgentStuck(): boolean {
   return false;
 }
 
-/** False when no agent runs. */
+/** Sends descriptors to the agent's mailbox and wakes it. Returns false if no agent runs. */
 function post(descriptors: readonly number[], untilMs: number): boolean {
   try {
     while (!postToMailbox(agentFile("mailbox"), { bytes: QUESTION, descriptors })) {

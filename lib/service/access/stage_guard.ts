@@ -10,7 +10,7 @@ import { originOf } from "./local_caller_identity.ts";
 
 const admitted = new WeakSet<Peer>();
 
-/** The stage of a process of this machine. A node without stages does not look at the process. */
+/** Returns the stage of a local process. On a node without stages it skips the lookup. */
 export function stageOfPeer(peer: Peer | undefined): Stage | undefined {
   return peer?.kind === "process" && hasStages() ? recordedStage(originOf(peer)?.service()) : undefined;
 }
@@ -28,8 +28,8 @@ export function stageRefusal(service: string, stage: Stage | undefined): CellErr
 }
 
 /**
- * The same for a worker with a pid namespace of its own, which cannot tell who calls while the agent is down. It then believes
- * a caller that names its service, so production's services and gateways go on. Other callers have to wait for the agent.
+ * Like `stageRefusal`, for a worker in its own pid namespace, which cannot identify callers while the agent is down. It
+ * then trusts a caller that names its service, so that production keeps running. Other callers must wait for the agent.
  */
 export function hiddenCallerRefusal(service: string, peer: Peer, claimed = COMMAND_SERVICE): CellError | undefined {
   if (peer.kind !== "process" || peer.pid !== 0 || admitted.has(peer)) return undefined;
@@ -47,7 +47,7 @@ export function hiddenCallerRefusal(service: string, peer: Peer, claimed = COMMA
   return undefined;
 }
 
-/** For the agent: throws the `stageRefusal` of the running call, which asks for the way to `service`. */
+/** Throws if the current call to the agent comes from a stage that may not reach `service`. */
 export function assertStageReaches(service: string): void {
   const refusal = stageRefusal(service, stageOfPeer(currentCall()?.peer));
   if (refusal !== undefined) throw refusal;

@@ -4,10 +4,10 @@ import document from "./schema.json" with { type: "json" };
 /** Every method of the agent, for the agent itself and for commands. `make vectors` writes it from the interfaces. */
 export const AGENT_SCHEMA = document as unknown as Schema;
 
-/** The signatures that a client calls with: those that it was compiled with, or those that the agent tells it. */
+/** Which signatures a client uses: those that it was compiled with, or those that it gets from the agent. */
 export type Signatures = "compiled" | "the agent's";
 
-/** The option of a client with these signatures. */
+/** Returns the client option that selects `signatures`. */
 export function schemaOption(signatures: Signatures): { schema?: Schema } {
   return signatures === "compiled" ? { schema: AGENT_SCHEMA } : {};
 }

@@ -17,14 +17,17 @@ export interface AppMember {
   releaseBefore: number | null;
 }
 
-/** What a deployed service needs of other services. */
+/** The dependencies of a deployed service on other services. */
 export interface ServiceImports {
   service: string;
   /** The names that it imports, by service. "*" stands for all methods, and "[cell.tcp]" for `uses`. */
   imports: { [service: string]: string[] };
 }
 
-/** The command that deploys an application holds its lock, and calls `keep` for each service. */
+/**
+ * The agent's methods for applications. The deploying command holds the application's lock, and calls `keep` for each
+ * service.
+ */
 export interface AppsApi {
   /** The services of all applications, sorted by name. */
   appMembers(): Promise<AppMember[]>; // @remote @idempotent
@@ -43,10 +46,13 @@ export interface AppsApi {
   /** Forgets the pending changes of services that were taken back. */
   cancelAppDeploy(app: string, services: string[]): Promise<void>; // @remote @idempotent
   /**
-   * Brings back the release and the settings from before `AppMember`'s deploy. For a pending deploy, that is the state
-   * before its latest run. Null for a service that the deploy has created. That
-   * of a pending deploy is removed, and its secrets wait for the next deploy. That of a finished deploy is stopped.
-   * A service stays `exactly-one` while its code changes: a second call, after the roll-out, restores its number.
+   * Restores a service's release and settings from before its `AppMember` deploy; for a pending deploy, from before its
+   * latest run.
+   *
+   * Returns null if the deploy created the service. If the deploy is pending, the service is then removed and its
+   * secrets wait for the next deploy; if it is finished, the service is stopped.
+   *
+   * A service stays `exactly-one` while its code changes. A second call after the roll-out restores its replica count.
    */
   restoreAppMember(app: string, service: string): Promise<KeepAnswer | null>; // @remote
   /** The services of a stage that have a folder in `data/` or a copy on this node, also removed ones. Sorted. */

@@ -7,9 +7,9 @@ export interface KeyHolder {
   name: string;
   /** The key's id, 32 hexadecimal digits. The founder's is the cluster's id. */
   key: string;
-  /** Null for a recovery key. */
+  /** The id of the node that has the key; null for a recovery key. */
   nodeId: string | null;
-  /** The name of the holder that promoted it, which may be none any more; null for the founder. */
+  /** The name of the holder that promoted this one, which may since have been demoted; null for the founder. */
   promotedBy: string | null;
   /** Names of the holders that have voted to demote it within the last day. */
   votes: string[];
@@ -18,33 +18,33 @@ export interface KeyHolder {
 /** The outcome of a promotion. */
 export interface Promotion {
   holder: KeyHolder;
-  /** False if it was a holder before. */
+  /** False if the node already was a key holder. */
   isNew: boolean;
 }
 
 /** The outcome of a demotion. */
 export interface Demoted {
   holder: KeyHolder;
-  /** Names of the holders that it has promoted. They stay. */
+  /** The names of the holders that the demoted holder had promoted. They remain holders. */
   promoted: string[];
 }
 
 /**
- * A node that is no holder passes these calls on to a holder whose `managers` allow it. `recoveryKey` is the seed of a recovery
- * key, 32 bytes: it signs on this node, and is not stored.
+ * The agent's methods for authority keys. A node without such a key forwards these calls to a holder whose `managers`
+ * allow it. `recoveryKey` is the 32-byte seed of a recovery key; it signs on this node and is not stored.
  */
 export interface AuthorityApi {
-  /** The holders as this node knows them, each behind the one that promoted it. */
+  /** Lists the key holders that this node knows, each after the one that promoted it. */
   holders(): Promise<KeyHolder[]>; // @remote @idempotent
   /**
-   * Gives a node a key of its own, by name or id. Throws FAILED_PRECONDITION with `data.waitsFor`, a list of reasons, while
-   * agents or workers do not understand several roots.
+   * Gives a node, named by name or id, its own authority key. Throws FAILED_PRECONDITION with `data.waitsFor`, a list
+   * of reasons, while agents or workers are too old for several roots.
    */
   promote(node: string, recoveryKey?: Uint8Array): Promise<Promotion>; // @remote @idempotent
-  /** Makes a key that no node has a holder, by its raw Ed25519 public key. Throws as `promote` does. */
+  /** Adds a recovery key, which no node stores, by its raw Ed25519 public key. Throws like `promote`. */
   addRecoveryKey(publicKey: Uint8Array, recoveryKey?: Uint8Array): Promise<Promotion>; // @remote
   /**
-   * Takes a holder's key back, by name or id. A holder that may not do so alone casts its vote. Throws FAILED_PRECONDITION
+   * Revokes a holder's key, by name or id. A holder that may not do so alone casts a vote. Throws FAILED_PRECONDITION
    * while votes are missing.
    */
   demote(holder: string, recoveryKey?: Uint8Array): Promise<Demoted>; // @remote

@@ -1,10 +1,10 @@
 import type { Schema } from "../../schema/mod.ts";
 
-/** A connection to an agent: a `RemoteService` fits as it is. */
+/** A connection to an agent. `RemoteService` implements it. */
 export interface AgentConnection {
   call(method: string, args: readonly unknown[], options?: { timeoutMs?: number }): Promise<unknown>;
   stream(method: string, args: readonly unknown[]): AsyncGenerator<unknown, void, void>;
-  /** Cancels what is in flight. */
+  /** Closes the connection, and cancels the calls in flight. */
   close(): Promise<void>;
 }
 

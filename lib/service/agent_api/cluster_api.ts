@@ -1,23 +1,26 @@
-/** What the node agent offers about the other machines: part of `AgentMethods`. */
+/** The node agent's methods about the cluster: part of `AgentMethods`. */
 import type { Coordinate } from "../../vivaldi/mod.ts";
 
-/** "starting": it is being turned on. "failed": it should be on and is not. The others say why there is none. */
+/**
+ * The state of a node's network. "failed" means that it should be on and is not; "off", "left" and "removed" give the
+ * reason why it is off.
+ */
 export type NetworkState = "off" | "starting" | "on" | "failed" | "left" | "removed";
 
-/** Whether this node is there for others, and if not why. */
+/** Whether this node is connected to its cluster, and if not, why. */
 export interface NetworkCondition {
   state: NetworkState;
-  /** Why this node is among no others although it should be, or was, and what to do; null where there is nothing to do. */
+  /** Why this node is cut off from its cluster, with advice; null if there is no problem. */
   problem: string | null;
-  /** What is hardly meant so, and keeps nothing that runs here from it, and what to do; null where there is nothing. */
+  /** A probable misconfiguration that does not affect local services, with advice; null if there is none. */
   warning: string | null;
 }
 
-/** This node in its cluster. */
+/** This node's identity and network state in its cluster. */
 export interface ClusterStatus {
-  /** Derived from the founder's key, 32 hexadecimal digits. */
+  /** The cluster's id: 32 hexadecimal digits derived from the founder's key. */
   cluster: string;
-  /** Derived from the node's key, 32 hexadecimal digits. */
+  /** The node's id: 32 hexadecimal digits derived from its key. */
   nodeId: string;
   /** The node's name. */
   node: string;
@@ -28,15 +31,15 @@ export interface ClusterStatus {
   state: NetworkState;
   /** As in `NetworkCondition`. */
   problem: string | null;
-  /** Whether this node is a holder: such a node makes tokens and lets others in. */
+  /** Whether this node holds an authority key, with which it creates tokens and admits nodes. */
   authority: boolean;
   /** Hosts that other nodes reach this one at. */
   addresses: string[];
-  /** UDP for QUIC and TCP for TLS; null while the network is off. */
+  /** The node's port, UDP for QUIC and TCP for TLS; null while the network is off. */
   nodePort: number | null;
-  /** UDP; null while the network is off. */
+  /** The UDP port for gossip; null while the network is off. */
   gossipPort: number | null;
-  /** When the node's certificate ends; it is renewed before. */
+  /** When the node's certificate expires. It is renewed before that. */
   certificateExpiresAt: Date;
 }
 
@@ -45,7 +48,7 @@ export type MemberState = "alive" | "suspect" | "failed" | "left";
 /** A node of the cluster, as this node sees it. */
 export interface Member {
   name: string;
-  /** 32 hexadecimal digits. */
+  /** The node's id, 32 hexadecimal digits. */
   id: string;
   /** HOST:PORT of its agent; empty for this node while the network is off. */
   address: string;
@@ -54,25 +57,25 @@ export interface Member {
   sinceMs: number;
   region: string;
   zone: string;
-  /** Of its binary. */
+  /** The version of the node's binary. */
   version: string;
   /** How many instances it offers. */
   instances: number;
-  /** Whether it is a holder: it has a key that admits nodes. */
+  /** Whether the node holds an authority key, which admits nodes. */
   isAuthority: boolean;
-  /** Whether that key is its own, and not the founder's. Absent is no. */
+  /** Whether the node got its authority key by promotion instead of founding the cluster. Absent means false. */
   isPromoted?: boolean;
   /** Whether it is this node. */
   isSelf: boolean;
 }
 
-/** Callers of any age know these words and no others: what is new is told by a property of its own. */
+/** The health of an instance. Old callers know only these values, so new states need a separate property. */
 export type InstanceHealth = "up" | "degraded" | "down";
 
 /** An instance somewhere in the cluster. */
 export interface CatalogInstance {
   service: string;
-  /** SERVICE@NUMBER, or the service's name of one that was not deployed. */
+  /** The instance name: SERVICE@NUMBER, or only the service's name if it was not deployed. */
   instance: string;
   species: string;
   release: number | null;
@@ -81,26 +84,32 @@ export interface CatalogInstance {
   nodeId: string;
   region: string;
   zone: string;
-  /** What its node says of it. */
+  /** The health that the instance's node reports. */
   health: InstanceHealth;
-  /** Whether its node is suspected: it answers nobody at the moment, and may be dead. Absent is no. */
+  /** Whether the instance's node does not answer and may be dead. Absent means false. */
   isSilent?: boolean;
-  /** From 0 (idle) to 1. */
+  /** The instance's load, from 0 (idle) to 1. */
   load: number;
-  /** In the order in which they are tried: "quic:HOST:PORT", "tls:HOST:PORT", "relay:HOST:PORT". */
+  /** The addresses, in dialing order: "quic:HOST:PORT", "tls:HOST:PORT", "relay:HOST:PORT". */
   endpoints: string[];
   /**
-   * The estimated round trip from this node, in `watch` and `lookup`; the median of the others for a node without one.
-   * Absent while there is none at all, and below 5 ms within this node's region.
+   * The estimated round-trip time from this node, set by `watch` and `lookup`. A node without an estimate gets the
+   * median of the others. Absent if no node has one, and below 5 ms within this node's region.
    */
   rttMs?: number;
-  /** In `watch` and `lookup`: whether TLS is tried before QUIC, because the path to its node is short and loses nothing. Absent is no. */
+  /**
+   * Whether TLS is tried before QUIC, because the path is short and lossless. Set by `watch` and `lookup`; absent means
+   * false.
+   */
   isTlsFaster?: boolean;
-  /** How often this node's router has forgotten the connections that lead there. Callers connect anew when it changes. Absent is 0. */
+  /**
+   * How often this node's NAT router has dropped its mappings to that node. Callers reconnect when it changes. Absent
+   * means 0.
+   */
   remappings?: number;
 }
 
-/** A live node's place in the space of round trips. */
+/** A live node's network coordinate. Distances between coordinates predict round-trip times. */
 export interface NodeCoordinate {
   /** The node's name. */
   node: string;
@@ -136,9 +145,9 @@ export interface Coordinates {
   rejected: CoordinateRejections;
 }
 
-/** What an instance needs to be reached: asked of the agent by its process, for as long as it lives. */
+/** A process's request to the agent for a certificate. The request stays open for the life of the process. */
 export interface CredentialsRequest {
-  /** "cell" for a command at a shell. */
+  /** The process's service; "cell" for a command at a shell. */
   service: string;
   /** SERVICE@NUMBER, the service's name, or a command's pid. */
   instance: string;
@@ -146,7 +155,7 @@ export interface CredentialsRequest {
   publicKey: Uint8Array;
 }
 
-/** Who the process is to others, for now. */
+/** A process's short-lived certificate, with its trust roots and network settings. */
 export interface IssuedCredentials {
   cluster: string;
   nodeId: string;
@@ -157,11 +166,11 @@ export interface IssuedCredentials {
   /** The signed list of roots; absent while the founder is the only one. */
   roots?: Uint8Array;
   expiresAt: Date;
-  /** Ids of nodes that were removed from the cluster: their certificates count no more. */
+  /** The ids of the nodes that were removed from the cluster, whose certificates are invalid. */
   revoked: string[];
   /** Where the process listens to the network: the interface's address. */
   host: string;
-  /** Ports that it may take; 0 and 0 for any. */
+  /** The start of the port range that the process may use. 0 to 0 allows any port. */
   portFirst: number;
   portLast: number;
 }
@@ -172,32 +181,32 @@ export interface Advertisement {
   instance: string;
   species: string;
   release: number | null;
-  /** 0: none. */
+  /** The QUIC port; 0 if there is none. */
   quicPort: number;
-  /** 0: none. */
+  /** The TLS port; 0 if there is none. */
   tlsPort: number;
-  /** Whether it answers only to some. */
+  /** Whether the instance has an access list. */
   isRestricted: boolean;
 }
 
-/** What a new token allows. */
+/** The limits of a new join token. */
 export interface TokenRequest {
-  /** @default 3_600_000 */
+  /** How long the token is valid. @default 3_600_000 */
   ttlMs?: number;
   /** How many nodes may join with it. @default 1 */
   uses?: number;
 }
 
-/** A token and what it is good for. */
+/** A new join token and its limits. */
 export interface IssuedToken {
   token: string;
-  /** To name it without telling the secret. */
+  /** Identifies the token without revealing its secret. */
   id: string;
   expiresAt: Date;
   uses: number;
-  /** The addresses in it. */
+  /** The node addresses that the token contains. */
   addresses: string[];
-  /** The name of the holder that made it and admits with it; absent for this node. */
+  /** The name of the authority node that created the token and accepts it; absent for this node. */
   holder?: string;
 }
 
@@ -210,16 +219,16 @@ export interface OpenToken {
   holder?: string;
 }
 
-/** Which lines of logs are asked for. */
+/** Selects lines from a service's logs. */
 export interface LogQuery {
   service: string;
-  /** @default all of its instances */
+  /** The number of one instance. @default all instances */
   instance?: number;
-  /** How many of the last lines. */
+  /** The number of most recent lines to return. */
   last: number;
-  /** Only lines that are not older. */
+  /** Omits lines older than this. */
   since?: Date;
-  /** Whether it goes on with what is written from now on. */
+  /** Whether to keep streaming new lines. */
   follow: boolean;
 }
 
@@ -238,9 +247,12 @@ export interface ClusterApi {
   members(): Promise<Member[]>; // @remote @process @idempotent
   /** Instances that can be called, sorted by service, node and instance; of one service when it is named. */
   discover(service?: string): Promise<CatalogInstance[]>; // @remote @process @idempotent
-  /** Names of all services that have instances, sorted: of a large cluster far less than what `discover` says. */
+  /**
+   * Lists the names of all services that have instances, sorted. In a large cluster this is much smaller than
+   * `discover`.
+   */
   services(): Promise<string[]>; // @process @idempotent
-  /** The same as `discover` whenever it changes, and at once. */
+  /** Streams the result of `discover`: at once, and after each change. */
   watch(service?: string): AsyncGenerator<CatalogInstance[], void, void>; // @remote @process
   /** Network coordinates: their distances predict round trips. Empty while the network is off. */
   coordinates(): Promise<Coordinates>; // @remote @idempotent
@@ -248,42 +260,48 @@ export interface ClusterApi {
   measureRtt(node: string): Promise<number>; // @remote @idempotent
 
   /**
-   * Lets others join, and turns the network on. A member that is no holder asks one, and throws FAILED_PRECONDITION if none
-   * does it. A node that has left its cluster, and is no holder, founds a new one.
+   * Creates a join token, and turns the network on. A member without an authority key asks a holder, and throws
+   * FAILED_PRECONDITION if none agrees. A node without such a key that has left its cluster founds a new one.
    */
   createToken(request: TokenRequest): Promise<IssuedToken>; // @remote
-  /** The tokens of this node, and of the holders that let it look. */
+  /** Lists the open tokens of this node, and of the holders that allow it to. */
   tokens(): Promise<OpenToken[]>; // @remote @idempotent
-  /** Makes a token worthless. Throws NOT_FOUND. */
+  /** Revokes a join token. Throws NOT_FOUND. */
   revokeToken(id: string): Promise<void>; // @remote @idempotent
   /**
-   * Makes this node a member of the cluster that the token is of, and turns the network on. Without `address` the hints
-   * of the token are tried, and the LAN is asked. Without a token: comes back to the cluster that the node has left.
+   * Joins the token's cluster, and turns the network on. Without `address` it tries the token's addresses and searches
+   * the LAN. Without a token it rejoins the cluster that the node has left.
    */
   join(token?: string, address?: string): Promise<ClusterStatus>; // @local
-  /** Says goodbye to the others and turns the network off; what runs here goes on for callers of this machine. */
+  /** Leaves the cluster and turns the network off. Local services keep running for local callers. */
   leave(): Promise<void>; // @local @idempotent
-  /** Takes a node's right to be a member away: its connections end everywhere. By name or id. A holder is demoted first. */
+  /** Removes a node, by name or id, from the cluster, which closes all its connections. A holder is demoted first. */
   removeMember(node: string): Promise<Member>; // @remote @idempotent
 
-  /** For processes of this node: who they are, anew before it expires and when a node was removed. */
+  /** Streams credentials to a local process: at once, before they expire, and after a node was removed. */
   credentials(request: CredentialsRequest): AsyncGenerator<IssuedCredentials, void, void>; // @process
-  /** The same for a process that reads `roots`. A promotion waits for the processes that call `credentials` instead. */
+  /**
+   * Like `credentials`, for a process that understands `roots`. A promotion waits for the processes that call
+   * `credentials`.
+   */
   credentialsWithRoots(request: CredentialsRequest): AsyncGenerator<IssuedCredentials, void, void>; // @process
-  /** For instances of this node: they are in the catalog until this ends. Gives an item when they are in it. */
+  /** Lists a local instance in the catalog for as long as this call lasts. Yields once it is listed. */
   advertise(advertisement: Advertisement): AsyncGenerator<boolean, void, void>; // @process
   /**
-   * Instances of a service on other nodes, for who wants to call one. Where none is known the others are asked once, for
-   * at most 500 ms, and one that is deployed somewhere and sleeps is woken. Fails with UNAVAILABLE if another node has the service
-   * and no instance can be had, and while the agent starts or ends.
+   * Finds instances of a service on other nodes for a caller. If none is known, it asks the other nodes once, for at
+   * most 500 ms, and wakes a sleeping one. Throws UNAVAILABLE if another node has the service but no reachable
+   * instance, and while the agent starts or stops.
    */
   lookup(service: string): Promise<CatalogInstance[]>; // @process @idempotent
   /** The schema of a species as JSON, from whichever node has it. Throws NOT_FOUND. */
   speciesSchema(species: string): Promise<string>; // @remote @process @idempotent
 
-  /** Bytes between a command and the agent of another node, which then is its own: every method works there. */
+  /**
+   * Carries a byte stream between a command and another node's agent, so that the command can call that agent's
+   * methods.
+   */
   tunnel(node: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void>; // @local
-  /** Stores a package that was built elsewhere. Throws INVALID_ARGUMENT when the content is not what the hash says. */
+  /** Stores a package that was built elsewhere. Throws INVALID_ARGUMENT if the content does not match the hash. */
   storePackage(sha256: string, archive: AsyncIterable<Uint8Array>): Promise<void>; // @remote
   logs(query: LogQuery): AsyncGenerator<RemoteLogLine, void, void>; // @remote
 }

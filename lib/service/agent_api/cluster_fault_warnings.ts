@@ -1,11 +1,11 @@
-/** The words by which a member of the store says that it reaches too few of the others. */
+/** The phrase in the warning of a store member that reaches too few of the others. */
 export const NO_MAJORITY = "no majority";
-/** How a member begins its warning if the cluster's clients use another store than its own. */
+/** The start of a store member's warning that the cluster's clients use a different store. */
 export const OWN_STORE = "this node has a store of its own";
-/** The words by which a node says that two processes run as one node. */
+/** The phrase in the warning that two processes run as the same node. */
 export const COPIED_KEY = "its key was copied";
 
-/** Whether a node's warning means that the cluster is not healthy. The node itself is: a reboot of it mends nothing. */
+/** Whether a node's warning is about the cluster instead of the node itself, so that a reboot would not help. */
 export function isClusterFault(warning: string): boolean {
   return [NO_MAJORITY, OWN_STORE, COPIED_KEY].some((words) => warning.includes(`: ${words}`));
 }

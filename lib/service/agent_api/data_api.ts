@@ -1,7 +1,7 @@
 /** The agent's methods about the copies of a service's data: part of `AgentMethods`. */
 import type { BackupStatus } from "./data_transfer_api.ts";
 
-/** A file of a data folder. A database counts with its log. */
+/** A file in a data folder. A database's size includes its log. */
 export interface DataFile {
   path: string;
   bytes: number;
@@ -16,14 +16,14 @@ export interface CopyStatus {
   error: string | null;
 }
 
-/** What only the owner knows. */
+/** The part of the data status that only the owning node knows. */
 export interface OwnedDataStatus {
   wantedCopies: number;
   minCopies: number;
   copies: CopyStatus[];
   fileCount: number;
   bytes: number;
-  /** The largest ones. */
+  /** The largest files. */
   files: DataFile[];
   /** The files that are not copied while the service runs. */
   unprotected: { path: string; reason: string }[];
@@ -33,14 +33,17 @@ export interface OwnedDataStatus {
 /** One node's part in a service's data. */
 export interface NodeDataStatus {
   node: string;
-  /** "former owner": it has owned the data, and has not followed since. "files": it has files that are no whole copy. */
+  /**
+   * The node's role. A "former owner" has not followed another owner since; "files" means that its files are not a
+   * complete copy.
+   */
   role: "owner" | "former owner" | "follower" | "files" | "none";
   /** The highest epoch and fence that the node knows. */
   epoch: number;
   fence: number;
-  /** Copies with different ids are of different data, and their positions cannot be compared. */
+  /** Identifies the data set. The positions of copies with different ids cannot be compared. */
   dataId: string | null;
-  /** Of two copies, the one with the greater epoch is further, and then the one with the greater counter. */
+  /** How far the copy has advanced. Positions are ordered by epoch, then by counter. */
   position: { epoch: number; counter: number; checksum: string } | null;
   /** Why its copy does not take over by itself. */
   problem: string | null;
@@ -49,7 +52,7 @@ export interface NodeDataStatus {
   owned: OwnedDataStatus | null;
 }
 
-/** All throw NOT_FOUND for a service without `[cell.data]`. */
+/** The agent's methods about data copies. All throw NOT_FOUND for a service without `[cell.data]`. */
 export interface DataApi {
   dataStatus(service: string): Promise<NodeDataStatus>; // @remote @idempotent
   /**

@@ -1,6 +1,6 @@
 /** The agent's methods that read or replace a service's data as a whole: part of `AgentMethods`. */
 
-/** A piece of a folder. The last one has a mark. */
+/** One chunk of a data folder in transfer. Only the last chunk has a `mark`. */
 export interface DataFrame {
   changes: Uint8Array;
   mark: { timeMs: number; checksum: string } | null;
@@ -11,9 +11,9 @@ export interface BackupStatus {
   place: string;
   /** The backup has all writes from before this time. Null until this owner has stored a snapshot. */
   completeAt: Date | null;
-  /** The last trial restore of this owner that has succeeded. */
+  /** When this owner last completed a test restore. */
   verifiedAt: Date | null;
-  /** In words that follow "its backup". */
+  /** The backup's problem, as a phrase that follows "its backup". */
   problem: string | null;
 }
 
@@ -36,13 +36,16 @@ export interface SchemaChanges {
   databases: string[];
 }
 
-/** All throw FAILED_PRECONDITION unless this node owns the data. An outcome comes as a stream of one item, which has no deadline. */
+/**
+ * The agent's methods that transfer a service's data. All throw FAILED_PRECONDITION unless this node owns it. Results
+ * come as one-item streams, which have no deadline.
+ */
 export interface DataTransferApi {
   /** The data as it is now, or as the backup has it for a time. */
   pullData(service: string, at?: Date): AsyncGenerator<DataFrame, void, void>; // @remote
   pushData(service: string, frames: AsyncIterable<DataFrame>): AsyncGenerator<ReplacedData, void, void>; // @remote
-  /** Without `at`, the newest state of the backup. */
+  /** Restores the data from the backup as of `at`, or else to its newest state. */
   restoreData(service: string, at?: Date): AsyncGenerator<ReplacedData, void, void>; // @remote
-  /** Null if the release did not end on this node. */
+  /** Returns the databases whose schema has changed since `release` ended; null if it did not end on this node. */
   schemaChanges(service: string, release: number): Promise<SchemaChanges | null>; // @remote @idempotent
 }

@@ -1,2 +1,2 @@
-/** Tells a worker, in its environment, to call `awaitTurn` before it runs the code of its service. */
+/** The environment variable that makes a worker call `awaitTurn` before it runs its service's code. */
 export const DELAYED_START_VARIABLE = "CELL_HELD";

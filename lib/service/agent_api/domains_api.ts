@@ -5,7 +5,10 @@ export interface Domain {
   host: string;
   /** The services that publish the host. Empty for a certificate that only the user has named. */
   services: string[];
-  /** "own": the user's. "plain": no authority certifies the name, so it is served without TLS. */
+  /**
+   * The certificate's source. "own" is the user's; "plain" is a name that no authority certifies, which is served
+   * without TLS.
+   */
   certificate: "acme" | "own" | "none" | "plain";
   expiresAt: Date | null;
   /** When the next order is due. */
@@ -20,7 +23,7 @@ export interface PublicGateway {
   httpsPort: number | null;
   acmeUrl: string;
   acmeEmail: string | null;
-  /** An absolute path. */
+  /** The absolute path of the ACME authority's root certificate. */
   acmeCa: string | null;
 }
 
@@ -51,11 +54,11 @@ export interface CertificateSet {
   challenges: string[];
 }
 
-/** A node is public while its gateway polls. */
+/** The agent's methods about certificates. A node counts as public while its gateway polls. */
 export interface DomainsApi {
-  /** Null if the gateway has the current version. */
+  /** Returns the certificates for the gateway; null if `version` is current. */
   pollCertificates(gateway: PublicGateway, version: string): Promise<CertificateSet | null>; // @local @idempotent
-  /** Null if this node is not public. */
+  /** Returns this node's hosts and certificates; null if it is not public. */
   publicNode(): Promise<PublicNodeStatus | null>; // @remote @idempotent
   /** Sets the user's own certificate of a host; null removes it. */
   setCertificate(host: string, pem: CertificatePem | null): Promise<void>; // @remote @idempotent

@@ -10,7 +10,10 @@ export interface Published {
 /** An event on its way to the agent. */
 export interface OutgoingEvent {
   event: string;
-  /** 8 to 64 letters, digits, "-" or "_". The publisher chooses it, so that a repeated call has the same events. */
+  /**
+   * The event's id: 8 to 64 letters, digits, "-" or "_". The publisher chooses it, so that a retry creates no
+   * duplicates.
+   */
   id: string;
   /** MessagePack of at most 1 MiB. */
   payload: Uint8Array;
@@ -18,9 +21,9 @@ export interface OutgoingEvent {
 
 /** An event that is to be delivered later. */
 export interface OutgoingDelayedEvent extends OutgoingEvent {
-  /** Epoch milliseconds. */
+  /** When to deliver the event, in epoch milliseconds. */
   dueAtMs: number;
-  /** It replaces the delayed event of the same name and key. */
+  /** If set, the event replaces the delayed event with the same name and key. */
   key: string | null;
   /** Set if the journal of a service with copies keeps the event. A replay publishes the event of an earlier worker again. */
   journal?: { publishedAtMs: number; isReplay: boolean };
@@ -47,7 +50,7 @@ export interface DelayedStatus {
 export interface PublishOutcome {
   /** See `Published`. */
   handlers: string[];
-  /** Null unless the event was refused. */
+  /** Why the event was refused; null if it was accepted. */
   error: { code: string; message: string; retryable: boolean } | null;
 }
 
@@ -63,7 +66,7 @@ export interface EventParty {
 /** One handler of one event, summed over the nodes that answered. */
 export interface HandlerStatus {
   event: string;
-  /** SERVICE.METHOD. */
+  /** The handler, as SERVICE.METHOD. */
   handler: string;
   /** Stored events that no instance has now, including events that wait for a retry. */
   waiting: number;
@@ -76,11 +79,11 @@ export interface HandlerStatus {
 
 /** A method or a program with `cron`. */
 export interface ScheduleStatus {
-  /** SERVICE.METHOD. */
+  /** The handler, as SERVICE.METHOD. */
   handler: string;
   cron: string;
   timeZone: string;
-  /** In the past if it is overdue. */
+  /** The time of the next run; in the past if it is overdue. */
   nextAt: Date;
   /** The run that ended last. Its error is null after a success. */
   last: { id: string; scheduledAt: Date; error: string | null } | null;
@@ -90,7 +93,9 @@ export interface ScheduleStatus {
 
 /** The events of the cluster. */
 export interface EventsStatus {
-  /** Sorted by event and handler. A handler that is gone is listed while it has waiting events or dead letters. */
+  /**
+   * The handlers, sorted by event and name. A removed handler is listed while it has waiting events or dead letters.
+   */
   handlers: HandlerStatus[];
   /** The names of members that did not answer: their events are not counted. */
   silent: string[];
@@ -100,7 +105,7 @@ export interface EventsStatus {
 export interface DeadLetter {
   id: string;
   event: string;
-  /** SERVICE.METHOD. */
+  /** The handler, as SERVICE.METHOD. */
   handler: string;
   /** The name of the node that stores it. */
   node: string;
@@ -125,17 +130,17 @@ export interface EventsApi {
   delayEvents(events: OutgoingDelayedEvent[]): Promise<PublishOutcome[]>; // @remote @process @idempotent
   /** The ids of the last 1,000 delayed events that were dropped on this node, or replaced while a journal had them. */
   droppedEvents(): Promise<string[]>; // @process @idempotent
-  /** Sorted by the next time. */
+  /** Counts the delayed events of each name, sorted by the next due time. */
   delayedStatus(): Promise<DelayedStatus[]>; // @remote @idempotent
   /** The next 1,000 delayed events of each node that this one manages: of one name, or of all. */
   delayedEvents(event?: string): Promise<{ events: DelayedEvent[]; silent: string[] }>; // @remote @idempotent
-  /** Those of `ids` that this node still has to deliver to a handler. Throws while its events cannot be read. */
+  /** Returns the `ids` that this node still has to deliver to a handler. Throws while its events cannot be read. */
   waitingEvents(ids: string[]): Promise<string[]>; // @process @idempotent
   /** The services of the cluster that handle or publish `event`, or any event. */
   eventParties(event?: string): Promise<EventParty[]>; // @remote @process @idempotent
   /**
-   * For a process of `cell run`, which has no manifest: its service has `events`, `ServiceEvents` as JSON, while this call
-   * lasts. Yields once, when the reachable nodes know.
+   * Declares `events` (`ServiceEvents` as JSON) for a `cell run` process, which has no manifest, for as long as this
+   * call lasts. Yields once the reachable nodes know of them.
    */
   offerEvents(service: string, instance: string, events: string): AsyncGenerator<boolean, void, void>; // @process @unsandboxed
   /** The schedules of the cluster, sorted by handler. */

@@ -14,7 +14,10 @@ export interface ExecRequest {
   terminal?: { name: string; size: TerminalSize };
 }
 
-/** The first item is "started", and the last one "ended". A signal gives the exit code 128 plus its number. */
+/**
+ * An item of the `exec` stream, which begins with "started" and ends with "ended". A signal gives the exit code 128
+ * plus its number.
+ */
 export type ExecEvent =
   | { kind: "started"; id: string; hasTerminal: boolean }
   | { kind: "stdout"; bytes: Uint8Array }
@@ -29,8 +32,8 @@ export interface ExecControl {
 
 /** The methods of `cell exec`. A caller needs the right to deploy on the node. */
 export interface ExecApi {
-  /** The command ends with the call. With `[cell.data]` this node has to own the data. */
+  /** Runs a command, which is stopped if the call ends. With `[cell.data]` this node must own the data. */
   exec(request: ExecRequest, stdin: AsyncIterable<Uint8Array>): AsyncGenerator<ExecEvent, void, void>; // @remote
-  /** Does nothing if the command has ended. */
+  /** Sends a signal or terminal size to a command. Does nothing if the command has ended. */
   controlExec(id: string, control: ExecControl): Promise<void>; // @remote
 }

@@ -1,15 +1,15 @@
 import { CellError, didYouMean } from "../../base/mod.ts";
 import type { Member } from "./cluster_api.ts";
 
-/** The beginning of an id that is taken for the node: as many digits as are shown. */
+/** The minimum length of an id prefix that identifies a node. It is also the displayed length. */
 const ID_DIGITS_MIN = 8;
 const ID_PATTERN = /^[0-9a-f]{8,32}$/;
-/** More names than this do not help. */
+/** The maximum number of nodes listed in an error. */
 const LISTED_MAX = 8;
 
 /**
- * The member that a person means by a name, an id, or the id's first digits. Of several with one name those that have gone
- * do not count. Throws NOT_FOUND with near names, FAILED_PRECONDITION with the ids when several are meant.
+ * Finds a member by name, id or id prefix. Among members with the same name, live ones win. Throws NOT_FOUND with
+ * similar names, and FAILED_PRECONDITION with the ids if several match.
  */
 export function findMember(members: readonly Member[], node: string): Member {
   const named = members.filter(({ name }) => name === node);

@@ -4,7 +4,7 @@ import type { ScaledDeployRequest } from "./supervision_api.ts";
 /** How many replicas the cluster keeps. */
 export type Keep = number | "every-node" | "exactly-one";
 
-/** The places that replicas are spread over. */
+/** The kind of failure domain that replicas are spread over. */
 export type Spread = "region" | "zone" | "node";
 
 /** A deploy to the cluster. A setting that is not given stays as it is. `replicas` counts as a number in `keep`. */
@@ -75,7 +75,7 @@ export interface KeptHolder {
   node: string;
   nodeId: string;
   state: HolderState;
-  /** Why it is skipped, has failed, or is waited for. */
+  /** Why the node is skipped, has failed, or is waited for. */
   reason: string | null;
   /** Its share of the replicas. */
   wanted: number;
@@ -87,16 +87,16 @@ export interface KeptHolder {
   hasData: boolean;
   /** Whether the name was deployed there by hand before it was kept. */
   isTakenOver: boolean;
-  /** Of a missing node: the time until its replicas are replaced; null for never, and in every other state. */
+  /** For a missing node, the time until its replicas are replaced. Null for never, and in every other state. */
   replacedInMs: number | null;
-  /** Only in `FleetApi.fleet`, of a replica that runs there to be near callers: the calls that it was started for. */
+  /** For a near replica, describes the calls that it was started for. Set only by `FleetApi.fleet`. */
   near?: string;
 }
 
 /** A node that gets no replica of a service. */
 export interface UnfitNode {
   node: string;
-  /** Continues the node's name: "is drained", "has capacity 0". */
+  /** The reason, as a phrase that follows the node's name: "is drained", "has capacity 0". */
   reason: string;
 }
 
@@ -104,7 +104,7 @@ export interface UnfitNode {
 export interface LostChange {
   /** The name of the node where it was made. */
   node: string;
-  /** "release 4", "keep 5". */
+  /** Describes the change, such as "release 4" or "keep 5". */
   change: string;
   at: Date;
 }
@@ -112,7 +112,7 @@ export interface LostChange {
 /** A kept service, as this node knows it. */
 export interface KeptService {
   name: string;
-  /** Absent in production. */
+  /** The service's stage; absent in production. */
   stage?: string;
   keep: Keep;
   spread: Spread;
@@ -121,14 +121,14 @@ export interface KeptService {
   minReplicas: number | null;
   maxReplicas: number | null;
   isStopped: boolean;
-  /** Replicas in the whole cluster. */
+  /** The desired replica count in the whole cluster. */
   wanted: number;
   /** Instances that answer on live nodes, of any release. */
   up: number;
   /** The release that shall run; null when the first one was undone. */
   release: number | null;
   isRollingOut: boolean;
-  /** Newest first, five at most beside one that rolls out. */
+  /** The remembered releases, newest first: at most five, plus one that is rolling out. */
   releases: KeptRelease[];
   /** The species that run beside that of `release`, newest first; absent if there is none. */
   oldSpecies?: { species: string; release: number }[];
@@ -136,21 +136,24 @@ export interface KeptService {
   canary?: number;
   /** The last release, if it was undone. */
   undone: UndoneRelease | null;
-  /** Sorted by name. */
+  /** The nodes that run the service or should, sorted by name. */
   holders: KeptHolder[];
   /** The nodes on which the name was deployed by hand, sorted. While `release` is null, those deployments go on. */
   byHand: string[];
   unfit: UnfitNode[];
   conflicts: LostChange[];
-  /** Of one replica with files: the node that has them, if the service waits for that node however long it is away. */
+  /** For a single replica with files, the absent node that has them and that the service waits for indefinitely. */
   waitsFor?: string;
-  /** Of a service with `[cell.data]`: the nodes that report a copy, and whether they take it for a current one. */
+  /** For a service with `[cell.data]`, the nodes that report a copy, and whether each considers it current. */
   copies?: { node: string; nodeId: string; isLive: boolean; isCurrent: boolean }[];
-  /** Those of `problems` that are about its files: it waits for their node, or two sets have taken writes. */
+  /** The `problems` that concern files: the service waits for their node, or two sets of files have diverged. */
   fileProblems?: string[];
-  /** Everything that is not as it was asked for, one line each without the service's name: "cid is missing, replaced in 12 s". */
+  /**
+   * One line for each difference from the desired state, without the service's name: "cid is missing, replaced in 12
+   * s".
+   */
   problems: string[];
-  /** Facts that are no failure: a conflict, an undone release, a replacement that started without data. */
+  /** Notices that are not failures: a conflict, an undone release, a replacement that started without data. */
   notes: string[];
 }
 
@@ -159,12 +162,15 @@ export interface FleetNode {
   name: string;
   id: string;
   isLive: boolean;
-  /** False for a node that has published no record: its binary is too old for kept services. The rest is empty then. */
+  /**
+   * Whether the node can run kept services. If it is too old and has published no record, the following fields are
+   * empty.
+   */
   canKeep: boolean;
   labels: { [key: string]: string };
   capacity: number;
   managers: string[];
-  /** Of its gossip. */
+  /** The node's gossip preset. */
   preset: string;
   isDrained: boolean;
 }
@@ -175,26 +181,26 @@ export interface RecordRefusals {
   oversized: number;
   forged: number;
   future: number;
-  /** The writer is removed, or no member. */
+  /** The records whose writer was removed or is not a member. */
   stranger: number;
-  /** There was no room for more. */
+  /** The records that exceeded the table's capacity. */
   surplus: number;
 }
 
-/** The desired state of the cluster, and how far it holds. */
+/** The desired and the actual state of the cluster's kept services. */
 export interface FleetStatus {
-  /** Sorted by name. */
+  /** The kept services, sorted by name. */
   services: KeptService[];
-  /** Sorted by name. */
+  /** The nodes, sorted by name. */
   nodes: FleetNode[];
   refused: RecordRefusals;
 }
 
 /** One step of a change to a kept service. */
 export interface KeptProgress {
-  /** The last step has this set: nothing more happens by itself soon. `service` tells how the change has ended. */
+  /** True on the last step, when no more progress is expected soon. `service` then shows the result. */
   isSettled: boolean;
-  /** Null once the service is removed and no live node runs it. */
+  /** The service's state; null once it is removed and no live node runs it. */
   service: KeptService | null;
 }
 
@@ -224,15 +230,15 @@ export interface DrainProgress {
 }
 
 /**
- * The methods of the service `nucleus` that are about kept services. For a kept name `deploy`, `scale`, `stop`, `restart`,
- * `remove` and `follow` mean the cluster, too.
+ * The methods of the service `nucleus` that are about kept services. For a kept service, `deploy`, `scale`, `stop`,
+ * `restart`, `remove` and `follow` also apply to the whole cluster.
  */
 export interface FleetApi {
   /** All kept services and nodes. */
   fleet(): Promise<FleetStatus>; // @remote @idempotent
   /** One kept service; null for a name that is not kept. */
   kept(service: string): Promise<KeptService | null>; // @remote @idempotent
-  /** What the other nodes have of a name, by their records. */
+  /** Returns where a service is deployed and has files, according to the nodes' records. */
   whereabouts(service: string): Promise<Whereabouts>; // @remote @idempotent
   /**
    * A reason that this node has reported for a kept service, followed by the last lines of the instance; null if it has none.

@@ -1,23 +1,25 @@
 /**
  * The API of the node agent (`lib/agent`): its methods and their types, for its callers and for the agent itself.
  *
- * The agent is a service like any other: it has a schema, a socket, and a name (`nucleus`) that is a lock. So
- * `cell call nucleus status` works without this part, and so does a client in any language. Our own commands and workers are
- * compiled against the schema, so that an agent and a command of different versions refuse only what does not fit.
+ * The agent is a service like any other: it has a schema, a socket, and a name (`nucleus`) that it holds as a lock. So
+ * `cell call nucleus status` works without this part, and so does a client in any language. Cell's own commands and
+ * workers are compiled against the schema, so that between different versions only incompatible methods fail.
  *
- * **One declaration.** A signature in an `_api.ts` file says what a method takes and gives, and the tags behind it say who may
- * call it. Everything else follows: `make vectors` writes the schemas and `method_lists.json`, and `agentCalls` makes the
- * typed client. These are files because reading types takes the compiler, which the agent and its workers never load; a test
- * fails when they are not what the interfaces say.
+ * **Each method is declared once.** A signature in an `_api.ts` file gives its parameters and result, and the tags
+ * after it define who may call it. From these, `make vectors` generates the schemas and `method_lists.json`, and
+ * `agentCalls` builds the typed client. The results are checked in because reading types needs the compiler, which the
+ * agent and its workers never load. A test fails when they are outdated.
  *
- * **Tags.** This node's processes outside of a sandbox may call every method. Each needs one of the first three tags.
- * - `@local`: nobody else may. Such a method belongs to this node's own processes, or decides which cluster the node is in.
- * - `@remote`: so may the commands and agents of this node's managers.
+ * **Tags.** This node's processes outside of a sandbox may call every method. Each method needs one of the first three
+ * tags.
+ * - `@local`: only those processes may call it. Such a method serves this node's own processes, or decides which
+ *   cluster the node is in.
+ * - `@remote`: the commands and agents of this node's managers may also call it.
  * - `@process`: every process of a service may need it. Sandboxed ones may call it too, unless it is `@unsandboxed`.
- * - `@idempotent`: a second execution changes nothing, so a call that may have run is made again.
+ * - `@idempotent`: a second execution changes nothing, so a call that may have run is retried.
  *
- * **Two sizes.** Commands and the agent load `AGENT_SCHEMA`. A process of a service loads `PROCESS_SCHEMA`, which has only
- * the `@process` methods.
+ * **There are two schemas.** Commands and the agent load `AGENT_SCHEMA`. A process of a service loads `PROCESS_SCHEMA`,
+ * which has only the `@process` methods.
  */
 export { agentCalls, type AgentConnection } from "./client_stubs.ts";
 export * from "./supervision_api.ts";

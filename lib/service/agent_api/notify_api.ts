@@ -6,7 +6,7 @@ export interface NotifyUrl {
   url: string;
 }
 
-/** What may be shown of a URL. */
+/** The non-secret description of a notification URL. */
 export interface NotifyTarget {
   id: string;
   kind: "messages" | "heartbeat";
@@ -16,7 +16,7 @@ export interface NotifyTarget {
   error: string | null;
 }
 
-/** The URLs of the cluster. */
+/** The cluster's notification URLs, and the node that sends to them. */
 export interface NotifyStatus {
   targets: NotifyTarget[];
   /** The name of the node that sends; null without a URL, and until the nodes have chosen one. */
@@ -25,12 +25,12 @@ export interface NotifyStatus {
   warnings: string[];
 }
 
-/** Sets and tries the URLs that are told of problems. */
+/** Manages and tests the URLs that are notified of problems. */
 export interface NotifyApi {
   notifyStatus(): Promise<NotifyStatus>; // @remote @idempotent
-  /** Adds those that are not set yet. Throws INVALID_ARGUMENT, and RESOURCE_EXHAUSTED for more than 8 in all. */
+  /** Adds the URLs that are not set yet. Throws INVALID_ARGUMENT, and RESOURCE_EXHAUSTED for more than 8 in all. */
   addNotify(urls: NotifyUrl[]): Promise<NotifyStatus>; // @remote @idempotent
-  /** Throws NOT_FOUND. */
+  /** Removes a URL by its id. Throws NOT_FOUND. */
   removeNotify(id: string): Promise<NotifyStatus>; // @remote
   /** Makes one request to each URL from this node, and returns the results. */
   testNotify(): Promise<NotifyTarget[]>; // @remote

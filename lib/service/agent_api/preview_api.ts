@@ -4,14 +4,14 @@ import type { KeepRequest } from "./fleet_api.ts";
 import type { InstallRequest } from "./registry_api.ts";
 import type { ScaledDeployRequest } from "./supervision_api.ts";
 
-/** Stands in a `DeployChange` for a setting of a package that the agent cannot read. */
+/** The placeholder in a `DeployChange` for a setting of a package that the agent cannot read. */
 export const UNKNOWN_VALUE = "(unknown)";
 
 /** One thing that a deploy changes. */
 export interface DeployChange {
   /** "package", "instances", "sandbox", "env.NAME", or a key of cell.toml below `[cell]`, such as "access.allow". */
   key: string;
-  /** As cell.toml would have it; null where it is not set. A variable's value is never shown. */
+  /** The old value in cell.toml syntax; null if it is not set. A variable's value is never shown. */
   before: string | null;
   after: string | null;
 }
@@ -24,23 +24,26 @@ export interface DeployPreview {
   changes: DeployChange[];
   /** Lines for the user, such as that a secret wins over a variable. */
   warnings?: string[];
-  /** As the answer of the deploy would have them. */
+  /** The sandbox warnings that the deploy would return. */
   sandboxWarnings?: string[];
-  /** Of a deploy to one node: whether a new release would start beside the one that runs. */
+  /** For a deploy to one node, whether a new release would start beside the running one. */
   isSwap?: boolean;
-  /** Set if the service plays a role. */
+  /** The name of the built-in role, if the service is one. */
   role?: string;
-  /** Of a role: the variables that are true now, and would be false or not set. */
+  /** For a role, the variables that are true now and would become false or unset. */
   turnsOff?: string[];
 }
 
-/** The settings that close a service. */
+/** The settings that restrict a service: its access list and its sandbox. */
 export interface ServiceGuards {
   allow?: string[];
   capsid?: CapsidSettings;
 }
 
-/** Each preview throws what the deploy would throw before it changes anything. The package is in `packages/` of the node. */
+/**
+ * Dry runs of deploys. Each throws the validation errors of the real deploy. The package must be in the node's
+ * `packages/`.
+ */
 export interface PreviewApi {
   previewDeploy(request: ScaledDeployRequest, canaryShare?: number): Promise<DeployPreview>; // @remote @idempotent
   previewKeep(request: KeepRequest): Promise<DeployPreview>; // @remote @idempotent
@@ -49,6 +52,6 @@ export interface PreviewApi {
   previewRollback(service: string, to?: number): Promise<DeployPreview>; // @remote @idempotent
   /** The guards of the newest release of a service that is kept, or deployed here from files; null for any other name. */
   guards(service: string): Promise<ServiceGuards | null>; // @remote @idempotent
-  /** The wishes of a service's newest release for its sandbox that this node does not meet, one line each. */
+  /** Returns one line for each sandbox setting of a service's newest release that this node cannot enforce. */
   sandboxWarnings(service: string): Promise<string[]>; // @remote @idempotent
 }

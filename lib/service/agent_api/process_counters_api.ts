@@ -2,14 +2,14 @@
 import type { CallTotals } from "../../net/wire/mod.ts";
 import type { RecordedSpan } from "../../rpc/recording/mod.ts";
 
-/** The counters that a process gives itself. */
+/** The counters that a process reports about itself. */
 export interface ProcessCounters {
   uptimeMs: number;
   inFlight: number;
   /** Calls that have ended, and the ones of them that failed. */
   calls: number;
   errors: number;
-  /** Null from a process of an older version. */
+  /** The detailed call totals; null from a process of an older version. */
   totals: CallTotals | null;
 }
 
@@ -23,7 +23,7 @@ export interface ProcessReading {
   cpuMs: number | null;
   /** Private memory; null like `cpuMs`. */
   memoryBytes: number | null;
-  /** Null if the process did not answer in time. */
+  /** The process's own counters; null if it did not answer in time. */
   counters: ProcessCounters | null;
 }
 
@@ -43,7 +43,7 @@ export interface Capacity {
   memoryBytes: number;
 }
 
-/** The methods of the service `nucleus` that measure. */
+/** The methods of the service `nucleus` that report metrics and spans. */
 export interface ReadingsApi {
   /** All cores and memory of this node, used or not. */
   capacity(): Promise<Capacity>; // @remote @idempotent

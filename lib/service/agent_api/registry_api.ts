@@ -9,7 +9,7 @@ export interface Origin {
   service: string;
   /** The author's number of the release. */
   release: number;
-  /** The names on this node of the services that the code calls by other names. */
+  /** Maps each service name that the code imports to that service's name on this node. */
   aliases: { [imported: string]: string };
   /** The hosts that the operator has given a service with `[cell.http]`. */
   hosts?: string[];
@@ -24,7 +24,7 @@ export interface InstallRequest {
   origin: Origin;
   /** Keeps the releases of other species beside the new one. */
   parallel: boolean;
-  /** Replaces the environment of before. */
+  /** Replaces the previous environment. */
   env?: { [name: string]: string };
 }
 
@@ -37,7 +37,10 @@ export interface NamedRelease {
   origin: Origin | null;
 }
 
-/** The caller checks signatures. The agent checks names, and marks each release for the sandbox. */
+/**
+ * The agent's methods for installed services. The caller verifies signatures; the agent checks names, and marks each
+ * release for the sandbox.
+ */
 export interface RegistryApi {
   /**
    * Deploys releases without starting them: a service sleeps until it is called, and one that runs is swapped. Throws
@@ -46,6 +49,9 @@ export interface RegistryApi {
   install(requests: InstallRequest[]): Promise<DeployAnswer[]>; // @remote
   /** Every release on this node, with its origin. */
   origins(): Promise<NamedRelease[]>; // @remote @idempotent
-  /** An item of the registry that another node of the cluster holds, such as "packages/HASH". NOT_FOUND: it has none. */
+  /**
+   * Fetches a registry item, such as "packages/HASH", from another node of the cluster. Throws NOT_FOUND if that node
+   * lacks it.
+   */
   borrow(node: string, item: string): AsyncGenerator<Uint8Array, void, void>; // @local
 }

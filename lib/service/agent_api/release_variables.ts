@@ -1,4 +1,4 @@
-/** The variables by which the agent tells a worker about its release. */
+/** The environment variables in which the agent describes a release to its worker. */
 import type { Origin } from "./registry_api.ts";
 
 /** The share of calls that the release gets as a canary, then the numbers of the releases that it replaces: "0.05 3". */
@@ -19,7 +19,7 @@ export function originIn(env: { readonly [name: string]: string | undefined }): 
   return text === undefined ? undefined : JSON.parse(text) as Origin;
 }
 
-/** Tells the agent and the workers of `cell dev` that they are such. Its value is JSON. */
+/** The variable that marks the agent and the workers of `cell dev`. Its value is JSON. */
 export const DEV_VARIABLE = "CELL_DEV";
 
 /** `cell dev` gives a release this variable. Its agent skips `before_release` while this and all other variables stay the same. */

@@ -1,23 +1,23 @@
 /** The sandboxes of this node's instances: part of `AgentMethods`. */
 
-/** A limit of an instance. */
+/** A resource limit of an instance. */
 export interface InstanceLimit {
   value: number;
-  /** The kernel keeps it by a control group, or the agent by looking, or this machine cannot keep it. */
+  /** What enforces the limit: a cgroup, polling by the agent, or nothing on this machine. */
   keeper: "cgroup" | "agent" | "nobody";
 }
 
 /** The sandbox that a running instance has got. */
 export interface InstanceSandbox {
-  /** SERVICE@NUMBER */
+  /** The instance, as SERVICE@NUMBER. */
   instance: string;
   level: "bubblewrap" | "landlock" | "none";
-  /** It sees only its own files, or the machine's. */
+  /** Whether the instance sees only its own files, or the whole machine's. */
   view: "own" | "machine";
   network: "all" | "cluster" | "none";
-  /** Null where the service sets no limit. */
+  /** The memory limit; null if the service sets none. */
   memoryBytes: InstanceLimit | null;
-  /** Of one core. */
+  /** The CPU limit, as a fraction of one core. */
   cpuShare: InstanceLimit | null;
   processes: InstanceLimit | null;
   /** One sentence for each protection or limit that this machine does not give it. */
@@ -28,6 +28,9 @@ export interface InstanceSandbox {
 export interface SandboxApi {
   /** The sandbox of each running instance. Roles, and workers that an older version has started, have none. */
   sandboxes(): Promise<InstanceSandbox[]>; // @remote @idempotent
-  /** Whether a service is installed on the node with this id, or sees only its own files there. The store asks this. */
+  /**
+   * Whether a service on the node with this id was installed from a registry or sees only its own files. The store
+   * calls this.
+   */
   isUntrusted(service: string, node: string): Promise<boolean>; // @local @idempotent
 }

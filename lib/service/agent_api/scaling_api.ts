@@ -3,14 +3,14 @@ import type { ScalingRules } from "../scaling_rules/mod.ts";
 
 /** The agent's request that an instance report its load every second while it is busy. */
 export interface Sampling {
-  /** The method whose result belongs to each report. */
+  /** The name of the custom metric's method, whose result each report includes. */
   metric: string | null;
 }
 
 /** One report of an instance: means over the time since its last report. */
 export interface LoadSample {
   spanMs: number;
-  /** In cores. */
+  /** The CPU use, in cores. */
   cpu: number;
   inFlight: number;
   /** Calls a second. */
@@ -19,7 +19,9 @@ export interface LoadSample {
   memory: number;
   /** The result of the metric's method, or the reason why there is none. Null without a metric. */
   custom: number | string | null;
-  /** The calls that have ended, streams aside: the longest duration of a bucket in microseconds, and its calls. */
+  /**
+   * The latency histogram of completed non-streaming calls: each bucket's upper bound in microseconds, and its count.
+   */
   latencies: [number, number][];
 }
 
@@ -39,16 +41,16 @@ export interface ScalingChange {
 /** One metric beside its target. */
 export interface ScalingGauge {
   metric: "cpu" | "inFlight" | "rps" | "memory" | "custom" | "p99";
-  /** The mean of the instances: cores, calls, calls a second, bytes, the method's unit. Of "p99": milliseconds. */
+  /** The mean per instance, in cores, calls, calls per second, bytes or the method's unit. For "p99", milliseconds. */
   measured: number;
   target: number;
   /** The sum of all instances divided by the target; 0 for "p99". */
   instances: number;
-  /** For people: "cpu 83% of 50%". */
+  /** The display text, such as "cpu 83% of 50%". */
   text: string;
 }
 
-/** One node's part of the number. */
+/** One node's share of the desired instance count. */
 export interface ScalingShare {
   node: string;
   share: number;
@@ -59,7 +61,7 @@ export interface ScalingShare {
   room: number | null;
 }
 
-/** One change of the number. */
+/** A change of the desired instance count. */
 export interface ScalingDecision {
   at: Date;
   from: number;
@@ -74,7 +76,7 @@ export interface ScalingReport {
   mode: "auto" | "fixed" | "manual";
   /** Whether the numbers are the cluster's and not one node's. */
   isKept: boolean;
-  /** The bounds at this time of day. */
+  /** The minimum instance count at this time of day. */
   min: number;
   max: number;
   /** The minimum outside the times of `rules.minReplicasAt`. */
@@ -84,25 +86,25 @@ export interface ScalingReport {
   wanted: number;
   gauges: ScalingGauge[];
   shares: ScalingShare[];
-  /** The reasons why the number differs from what the gauges ask for. */
+  /** The reasons why the desired count differs from the count that the gauges need. */
   notes: string[];
-  /** The last ten since this agent started, the oldest first. */
+  /** The last ten decisions since this agent started, oldest first. */
   decisions: ScalingDecision[];
 }
 
-/** The methods. */
+/** The agent's autoscaling methods. */
 export interface ScalingApi {
   /** The number of a service's instances, and the reasons for it. Throws NOT_FOUND with near names. */
   scaling(service: string): Promise<ScalingReport>; // @remote @idempotent
   /**
-   * Lets the load decide the number again after `scale`, with other bounds and rules if `change` is given. Throws
-   * FAILED_PRECONDITION for a service without a target, and INVALID_ARGUMENT for rules that cannot be used.
+   * Turns autoscaling back on after `scale`, with new bounds and rules if `change` is given. Throws FAILED_PRECONDITION
+   * for a service without a target, and INVALID_ARGUMENT for invalid rules.
    */
   scaleByLoad(service: string, change?: ScalingChange): Promise<void>; // @remote @idempotent
-  /** For workers of scaled services. `instance` is SERVICE@NUMBER. */
+  /** Receives a load sample from a worker of an autoscaled service. `instance` is SERVICE@NUMBER. */
   reportLoad(instance: string, pid: number, sample: LoadSample): Promise<void>; // @process
-  /** For workers of scaled services, with each `reportLoad` after calls. */
+  /** Receives a worker's call counts by node. It follows each `reportLoad` that covers calls. */
   reportCallers(service: string, callers: CallsByNode): Promise<void>; // @process
-  /** For workers whose calls outlast the time for draining: true while the instance only ends as one too many. */
+  /** Whether a worker may keep serving its calls past the drain timeout. True if it is only being scaled in. */
   mayFinish(instance: string, pid: number): Promise<boolean>; // @process
 }

@@ -16,7 +16,7 @@ export interface SecretStatus {
 /** A change of one secret. */
 export interface SecretSetting {
   name: string;
-  /** Null removes it. */
+  /** The new value; null removes the secret. */
   value: string | null;
 }
 
@@ -29,8 +29,8 @@ export interface SecretsApi {
    */
   setSecret(service: string, name: string, value: string | null): Promise<KeepAnswer | null>; // @local
   /**
-   * As `setSecret`, for several secrets in one release, and also for a service that is deployed on this node alone. `follow`
-   * tells how its release fares.
+   * Like `setSecret`, for several secrets in one release, and also for a service that is deployed on this node alone.
+   * `follow` reports the release's progress.
    */
   setSecrets(service: string, secrets: SecretSetting[]): Promise<KeepAnswer | null>; // @remote
   /** The secrets of a service's current release, or those that wait for its first one. Sorted by name. */

@@ -3,7 +3,7 @@ import type { InstanceLoad } from "./supervision_api.ts";
 /** The size of the shared memory that holds a `HeartbeatPage`. */
 export const HEARTBEAT_PAGE_BYTES = 64;
 
-/** The places of its 64-bit floats. Workers and agents of different versions share them. */
+/** The indexes of the page's 64-bit floats. Workers and agents of different versions share this layout. */
 const IS_READ = 0;
 const BEATS = 1;
 const WRITTEN_AT = 2;
@@ -17,13 +17,13 @@ export type IdleLoad = Pick<InstanceLoad, "memoryBytes" | "cpuShare" | "eventLoo
 /** A heartbeat that was found in a page. */
 export interface WrittenHeartbeat {
   readonly load: IdleLoad;
-  /** By the wall clock, which is the only one that both processes have. */
+  /** When the heartbeat was written, by the wall clock, which is the only clock that both processes share. */
   readonly writtenAtMs: number;
 }
 
 /**
- * Memory in which an idle worker leaves its heartbeats for the agent, so that they wake nobody (decision 114). It has no
- * lock: a reader that overlaps the writer gets some figures of the heartbeat before.
+ * Shared memory to which an idle worker writes its heartbeats, so that they do not wake the agent (decision 114). It
+ * has no lock: a read that overlaps a write gets some values of the previous heartbeat.
  */
 export class HeartbeatPage {
   readonly #figures: Float64Array;
@@ -52,7 +52,9 @@ export class HeartbeatPage {
     figures[BEATS]!++;
   }
 
-  /** The latest heartbeat, once. The worker's code can write anything here: a figure that cannot be counts as 0. */
+  /**
+   * Returns the latest heartbeat if it is new. The worker's code can write anything here, so invalid values count as 0.
+   */
   take(): WrittenHeartbeat | undefined {
     const beats = this.#read(BEATS);
     if (beats === this.#beatsTaken) return undefined;

@@ -10,9 +10,11 @@ export interface HttpSite {
   methods: string | null;
 }
 
-/** Gateways ask for the sites every second, so the agent answers from memory. */
+/** The agent's methods about sites. Gateways poll every second, so the agent answers from memory. */
 export interface SitesApi {
-  /** Those of the whole cluster, by name: also the sleeping and stopped ones, and those of nodes that are away. */
+  /**
+   * Lists the sites of the whole cluster by name, including sleeping and stopped ones, and those of unreachable nodes.
+   */
   sites(): Promise<HttpSite[]>; // @remote @idempotent
   /**
    * Why this machine does not meet the conditions of a package, in words that follow the node's name; null if it does. A program

@@ -2,7 +2,7 @@
 
 /** A service that has called a species. */
 export interface SpeciesCaller {
-  /** "cell" for commands and scripts. */
+  /** The calling service; "cell" for commands and scripts. */
   service: string;
   lastCallAt: Date;
 }
@@ -14,7 +14,7 @@ export interface SpeciesUse {
   isNewest: boolean;
   /** Instances that answer; 0 while it sleeps. */
   up: number;
-  /** The latest caller first. */
+  /** The callers, most recent first. */
   callers: SpeciesCaller[];
   /** `callers` is complete from this time on; null if a node with a replica has not answered. */
   watchedSince: Date | null;

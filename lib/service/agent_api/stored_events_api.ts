@@ -10,12 +10,12 @@ export interface EventTotals {
   dead: number;
 }
 
-/** The end of a hand-over. */
+/** The result of moving a node's events to another node. */
 export interface HandOverResult {
   /** The name of the receiving node; null if there is none. */
   to: string | null;
   moved: EventTotals;
-  /** Without a problem, their handlers run only on this node. */
+  /** The events that stayed. Unless `problem` is set, their handlers run only on this node. */
   left: EventTotals;
   /** Why events have stayed that should have moved. */
   problem: string | null;
@@ -38,11 +38,17 @@ export interface RetriedPage {
 
 /** The methods of the service `nucleus` that count, list, retry or move all events of a node. */
 export interface StoredEventsApi {
-  /** Of this node, or the member with this id. For one that does not answer it is the last report, or null without any. */
+  /**
+   * Counts the events of this node, or of the member with this id. For an unreachable member it returns the last
+   * report, or null.
+   */
   eventTotals(node?: string): Promise<EventTotals | null>; // @remote @idempotent
   /** Moves this node's events and dead letters to another node, and then yields once. A cancel does not stop it. */
   handOverEvents(): AsyncGenerator<HandOverResult, void, void>; // @remote
-  /** Answers at once, and does the same when the kept services have left this drained node. The agent repeats it after a failure. */
+  /**
+   * Returns at once, and runs `handOverEvents` when the kept services have left this drained node. The agent retries
+   * after a failure.
+   */
   handOverAfterDrain(): Promise<void>; // @remote @idempotent
   /** The dead letters of each node that this one manages. */
   allDeadLetters(): AsyncGenerator<DeadLetterPage, void, void>; // @remote

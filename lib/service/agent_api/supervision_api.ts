@@ -1,13 +1,10 @@
-/**
- * What the node agent offers as a service: the methods of `AgentMethods` are what `cell call nucleus ...` calls, and these
- * types are its schema.
- */
+/** The agent's methods that supervise this node's services, and their types. `cell call nucleus ...` can call them. */
 
 import type { ScalingRules } from "../scaling_rules/mod.ts";
 import type { NetworkCondition } from "./cluster_api.ts";
 import type { Sampling } from "./scaling_api.ts";
 
-/** Where an instance is in its life. */
+/** The lifecycle state of an instance. */
 export type InstanceState = "starting" | "up" | "degraded" | "draining" | "down" | "crash-looping";
 
 /** What an instance reports with every heartbeat. */
@@ -17,9 +14,12 @@ export interface InstanceLoad {
   /** Calls and errors since the process started. */
   calls: number;
   errors: number;
-  /** Over the time since the heartbeat before. */
+  /** The call rate since the previous heartbeat. */
   callsPerSecond: number;
-  /** Latencies of the busiest method's median and of the slowest method's 99th percentile; null before the first call. */
+  /**
+   * The median latency of the busiest method; `p99Micros` is that of the slowest method. Both are null before the first
+   * call.
+   */
   p50Micros: number | null;
   p99Micros: number | null;
   /** Private memory of the process. */
@@ -38,16 +38,16 @@ export interface InstanceStatus {
   number: number;
   release: number;
   species: string;
-  /** Null while no process exists. */
+  /** The worker's pid; null while no process exists. */
   pid: number | null;
   state: InstanceState;
-  /** Why, where the state alone does not say: "exited with code 1", "no heartbeat and no answer to a ping". */
+  /** The reason for the state, such as "exited with code 1" or "no heartbeat and no answer to a ping". */
   reason: string | null;
-  /** How often it was started again since it was first wanted. */
+  /** The number of restarts of this instance. */
   restarts: number;
-  /** Since it came up; null while it is not. */
+  /** The time since the instance came up; null while it is not up. */
   uptimeMs: number | null;
-  /** Of the last heartbeat. */
+  /** The load from the last heartbeat. */
   load: InstanceLoad | null;
 }
 
@@ -66,7 +66,10 @@ export interface ReleaseStatus {
 /** One deployed service. */
 export interface ServiceStatus {
   name: string;
-  /** "idle": nothing runs and a call would start it. "stopped": by `cell stop`. */
+  /**
+   * The service's state. "idle" means that nothing runs and a call would start it; "stopped" is the result of `cell
+   * stop`.
+   */
   state: "up" | "degraded" | "starting" | "idle" | "stopped" | "down";
   reason: string | null;
   replicas: number;
@@ -78,7 +81,7 @@ export interface ServiceStatus {
   releases: ReleaseStatus[];
 }
 
-/** The agent and what it looks after. */
+/** The status of the agent and its services. */
 export interface NodeStatus {
   node: string;
   pid: number;
@@ -91,32 +94,32 @@ export interface NodeStatus {
   services: ServiceStatus[];
 }
 
-/** Whether everything that was asked for is there. */
+/** Whether the node is in its desired state. */
 export interface Health {
   healthy: boolean;
   /** What is wrong and why, one line each. */
   problems: string[];
 }
 
-/** What `deploy` and `swap` ask for. */
+/** The request of `cell deploy` and `cell swap`. */
 export interface DeployRequest {
   service: string;
   /** SHA-256 of a package in `packages/` of the home. */
   package: string;
-  /** "swap" wants the service to exist; "deploy" makes it, or a new release of it. */
+  /** "swap" requires that the service exists. "deploy" creates the service or a new release of it. */
   mode: "deploy" | "swap";
-  /** What is not given stays as it is or, for a new service, is the default. */
+  /** The instance count. Like every omitted setting, it stays unchanged, or gets the default for a new service. */
   replicas?: number;
   minReplicas?: number;
   maxReplicas?: number;
   idleMs?: number;
-  /** Share of one core, 0.6 for 60 %; for the autoscaler. */
+  /** The autoscaler's CPU target as a fraction of one core: 0.6 is 60 %. */
   cpuTarget?: number;
-  /** Replaces the environment of before; another one makes a new release, also of the same code. */
+  /** Replaces the previous environment. A changed environment makes a new release, even with the same code. */
   env?: { [name: string]: string };
   /** Keeps the releases that are active running beside the new one. */
   parallel?: boolean;
-  /** Replaces a release whose callers the new schema breaks. */
+  /** Deploys even if the new schema breaks callers. */
   force?: boolean;
   /** How long old and new run side by side under watch before the old is drained. */
   observeMs?: number;
@@ -124,32 +127,32 @@ export interface DeployRequest {
 
 /** A deploy with scaling rules. Agents of 5e40779 refuse a `DeployRequest` with more properties. */
 export interface ScaledDeployRequest extends DeployRequest {
-  /** The autoscaler's rules beside `cpuTarget`. They replace all rules of before, also if they are empty. */
+  /** The autoscaler's rules other than `cpuTarget`. They replace all previous rules, even if empty. */
   scaling?: ScalingRules;
 }
 
-/** What became of a `DeployRequest`. */
+/** The result of a `DeployRequest`. */
 export interface DeployAnswer {
   service: string;
   release: number;
   /** "created": the first release. "swapping": a new one is being started. "configured": only settings changed. */
   action: "created" | "swapping" | "configured" | "unchanged";
   species: string;
-  /** The wishes for a sandbox that this node does not meet, one line each. */
+  /** One line for each sandbox setting that this node cannot enforce. */
   sandboxWarnings?: string[];
 }
 
-/** How far a change has come. */
+/** The progress of a change to a service. */
 export interface Progress {
   phase: "starting" | "observing" | "draining" | "settled";
-  /** Instances that are up, of those that are wanted in the end. */
+  /** How many of the `wanted` instances are up. */
   up: number;
   wanted: number;
-  /** What has just happened, for people. */
+  /** Describes the latest event, for display. */
   message: string;
 }
 
-/** What a worker says when it serves. */
+/** The message with which a worker identifies itself to the agent. */
 export interface Registration {
   service: string;
   number: number;
@@ -159,22 +162,22 @@ export interface Registration {
   startedAt: Date;
 }
 
-/** What the agent answers to a registration. */
+/** The agent's reply to a registration. */
 export interface RegistrationAnswer {
   heartbeatMs: number;
-  /** Present while the service is scaled by its load. */
+  /** Requests load samples. Present while the service is autoscaled. */
   sampling?: Sampling;
 }
 
-/** What a worker says every `heartbeatMs`. */
+/** The message that a worker sends every `heartbeatMs`. */
 export interface Heartbeat {
-  /** SERVICE@NUMBER. */
+  /** The instance, as SERVICE@NUMBER. */
   instance: string;
   pid: number;
   load: InstanceLoad;
 }
 
-/** Those that are about this node alone. */
+/** The agent's methods about the services of this node. */
 export interface AgentApi {
   status(): Promise<NodeStatus>; // @remote @idempotent
   health(): Promise<Health>; // @remote @idempotent
@@ -182,37 +185,40 @@ export interface AgentApi {
   instances(): Promise<InstanceStatus[]>; // @remote @idempotent
 
   /**
-   * Records a new service or a new release of one; `follow` tells what becomes of it. Throws FAILED_PRECONDITION with
-   * `data.changes`, those from `data.release`, when the new schema breaks callers and neither `parallel` nor `force` is set.
+   * Stores a new service or release; `follow` reports its progress. Throws FAILED_PRECONDITION if the new schema breaks
+   * callers and neither `parallel` nor `force` is set. `data.changes` then lists the changes from `data.release`.
    */
   deploy(request: DeployRequest): Promise<DeployAnswer>; // @remote
   /** Like `deploy`. The new release gets only `share` of the calls, above 0 and at most 1, while it is watched. */
   deployCanary(request: DeployRequest, share: number): Promise<DeployAnswer>; // @remote
   /** Like `deploy`, or with `canaryShare` like `deployCanary`. */
   deployScaled(request: ScaledDeployRequest, canaryShare?: number): Promise<DeployAnswer>; // @remote
-  /** How many instances shall run. 0 stops all of them; the next call starts one. It ends scaling by load. */
+  /** Sets the instance count, and turns autoscaling off. With 0 all instances stop, and the next call starts one. */
   scale(service: string, replicas: number): Promise<void>; // @remote @idempotent
   /** Drains all instances; calls fail until `restart`, `scale` or `deploy`. */
   stop(service: string): Promise<void>; // @remote @idempotent
-  /** Replaces every instance by a fresh one, without a gap. For "nucleus": the agent executes its binary anew. */
+  /** Replaces every instance without downtime. For "nucleus", the agent re-executes its binary. */
   restart(service: string): Promise<void>; // @remote
-  /** Drains and forgets a service, or only its releases of one species. Of a service no process is left then. */
+  /**
+   * Drains and removes a service, or only its releases of one species. For a whole service it waits until all processes
+   * have exited.
+   */
   remove(service: string, species?: string): Promise<void>; // @remote
   /**
-   * What happens to a service until it is as it was asked for. Throws ABORTED when that failed: the new release was
-   * rolled back, or instances crash-loop; the message says why, with the last lines of the log.
+   * Streams a service's progress until it reaches its desired state. Throws ABORTED, with the reason and the last log
+   * lines, if the new release was rolled back or instances crash-loop.
    */
   follow(service: string): AsyncGenerator<Progress, void, void>; // @remote
-  /** How long nothing of a service answered because of its last change, in milliseconds; null when something always did. */
+  /** Returns the downtime that a service's last change caused, in milliseconds; null if there was none. */
   gap(service: string): Promise<number | null>; // @remote @idempotent
   /** Whether the old instances of a service end before the new ones begin because of a port that only one process can have. */
   endsForPort(service: string): Promise<boolean>; // @remote @idempotent
-  /** What people should know about the ports that a service had before its last change; null when they are open as before. */
+  /** Returns a warning about the ports that a service had before its last change; null if they are open as before. */
   portNews(service: string): Promise<string | null>; // @remote @idempotent
-  /** Drains every service and ends the agent; what was deployed is there again after the next start. */
+  /** Drains every service and stops the agent. The deployed services start again with the next agent. */
   shutdown(): Promise<void>; // @remote
 
-  /** Makes sure that an instance answers calls: resolves when one does. Throws NOT_FOUND with near names. */
+  /** Starts an instance if none runs, and resolves when one answers calls. Throws NOT_FOUND with similar names. */
   activate(service: string): Promise<{ instances: number }>; // @remote @process @idempotent
   /**
    * The path of a Unix socket that leads to an instance of a service, on whatever node; one that sleeps is woken. Instances of
@@ -220,14 +226,14 @@ export interface AgentApi {
    */
   reach(service: string, species?: string): Promise<string>; // @process @idempotent
 
-  /** For workers in a sandbox: makes the lock of the instance. Returns the pid that the kernel names for the caller. */
+  /** Takes the instance lock for a sandboxed worker. Returns the caller's pid outside the sandbox. */
   takeName(registration: Registration): Promise<number>; // @process @idempotent
-  /** For workers. */
+  /** Registers a worker that has begun to serve. */
   register(registration: Registration): Promise<RegistrationAnswer>; // @process @idempotent
-  /** For workers that are held: resolves when the instance may run the code of its service. */
+  /** Resolves when a held worker may run its service's code. */
   awaitTurn(registration: Registration): Promise<void>; // @process @idempotent
-  /** For workers. Throws NOT_FOUND when the agent does not know the instance: it shall register again. */
+  /** Receives a worker's heartbeat. Throws NOT_FOUND for an unknown instance, which must then register again. */
   heartbeat(heartbeat: Heartbeat): Promise<void>; // @process @idempotent
-  /** For idle workers: the agent shall read heartbeats in the shared memory that the caller has as its descriptor `fd`. */
+  /** Asks the agent to read an idle worker's heartbeats from the shared memory behind the worker's descriptor `fd`. */
   offerHeartbeatPage(instance: string, fd: number): Promise<void>; // @process @idempotent
 }

@@ -3,11 +3,11 @@ import type { Progress } from "./supervision_api.ts";
 
 /** A node's binary, and its last upgrade. */
 export interface UpgradeStatus {
-  /** Such as "linux-arm64-glibc". */
+  /** The node's platform, such as "linux-arm64-glibc". */
   platform: string;
-  /** Of the binary that the agent runs. */
+  /** The SHA-256 of the binary that the agent runs. */
   sha256: string;
-  /** Whether the agent's user may replace that file. */
+  /** Whether the agent's user may replace the binary. */
   isReplaceable: boolean;
   isUpgrading: boolean;
   /** If the last upgrade has failed: the hash of the binary that it tried, and the reason. Otherwise null. */
@@ -16,7 +16,7 @@ export interface UpgradeStatus {
   path?: string;
   /** The services that were failing before the last upgrade, which did not wait for them. */
   failingBefore?: string[];
-  /** The other nodes that may come back. `members` forgets one that was shut down in order. */
+  /** The other nodes that may come back. Unlike `members`, it includes nodes that were shut down cleanly. */
   rememberedNodes?: { id: string; name: string }[];
 }
 
@@ -28,7 +28,7 @@ export interface UpgradeRequest {
   sizeBytes?: number;
 }
 
-/** Only a node's managers may call these from other nodes. */
+/** The agent's methods for `cell upgrade`. From other nodes, only this node's managers may call them. */
 export interface UpgradeApi {
   upgradeStatus(): Promise<UpgradeStatus>; // @remote @idempotent
   /**

@@ -15,27 +15,27 @@ import { connectRemoteAgent } from "./connect_to_other_node.ts";
 import { waitForStartingAgent } from "./wait_for_starting_agent.ts";
 import { remoteNode } from "../discovery/mod.ts";
 
-/** `remove` answers when the instances have drained, and the longest `drain_timeout` is an hour. */
+/** The timeout of `remove`, which waits for the instances to drain. The longest `drain_timeout` is an hour. */
 const REMOVE_MS_MAX = 61 * MINUTE;
 
-/** How the agent is called. */
+/** The options of `connectToAgent`. */
 export interface ConnectToAgentOptions {
   /** The deadline of every call that gives no stream. @default 30_000 */
   timeoutMs?: number;
-  /** The node whose agent is meant: its name, its id, or the first 8 digits of that. @default this node */
+  /** The node whose agent to connect to: its name, its id, or the id's first 8 digits. @default this node */
   node?: string | undefined;
 }
 
-/** The agent's methods as calls. Connects again when the agent was restarted in between. */
+/** A typed client of the agent. It reconnects after the agent has restarted. */
 export interface AgentClient extends AgentMethods, AsyncDisposable {
-  /** Cancels what is in flight. */
+  /** Closes the connection, and cancels the calls in flight. */
   close(): Promise<void>;
 }
 
 /**
- * Connects to the agent of this `$CELL_HOME`, or through it to that of another node. Throws UNAVAILABLE, with what to do,
- * when none runs; waits for one that is starting. For another node: NOT_FOUND with near names when the cluster has none
- * like it, UNAVAILABLE when it has gone or cannot be reached.
+ * Connects to the agent of this `$CELL_HOME`, or through it to another node's agent. Waits for an agent that is
+ * starting, and throws UNAVAILABLE with advice if none runs. For another node it throws NOT_FOUND, with similar names,
+ * if the node is unknown, and UNAVAILABLE if it has left or cannot be reached.
  */
 export async function connectToAgent({ node, timeoutMs }: ConnectToAgentOptions = {}): Promise<AgentClient> {
   const open = async (signatures: Signatures): Promise<AgentConnection> => {
@@ -58,7 +58,7 @@ async function connectAgent(timeoutMs?: number, signatures: Signatures = "compil
     connectService(NUCLEUS, {
       ...schemaOption(signatures),
       callerService: "cell",
-      // A transport that was chosen for the calls of services does not keep a command from the agent.
+      // Always use the socket, so that a transport chosen for service calls cannot cut a command off from the agent.
       transport: "uds",
       ...(timeoutMs === undefined ? {} : { timeoutMs }),
     });
@@ -97,7 +97,8 @@ function clientOf(connection: AgentConnection, timeoutMs: number | undefined): A
       connection.call(method, args, method === "remove" ? { timeoutMs: REMOVE_MS_MAX, ...options } : options).catch(
         (error: unknown) => {
           if (remoteNode() !== undefined) throw error;
-          // An agent that was killed takes connections until the kernel has closed its socket, and then there is none.
+          // A killed agent accepts connections until the kernel has closed its socket, so check whether it still
+          // exists.
           throw ownerOf({ service: NUCLEUS, number: undefined }) === undefined ? toldAbsent(error) : error;
         },
       ),
@@ -106,12 +107,12 @@ function clientOf(connection: AgentConnection, timeoutMs: number | undefined): A
   return { ...calls, close, [Symbol.asyncDispose]: close };
 }
 
-/** Whether an error says that nobody serves the agent's name. */
+/** Whether an error means that the agent is not running. */
 function isNotRunning(error: unknown): boolean {
   return error instanceof CellError && error.code === "NOT_FOUND";
 }
 
-/** The error with what to do, where it says that nobody serves the agent's name. */
+/** Adds advice to an error that means that the agent is not running. Returns other errors unchanged. */
 function toldAbsent(error: unknown): unknown {
   if (!isNotRunning(error)) return error;
   return new CellError("UNAVAILABLE", `the nucleus is not running in ${home()}: start it with cell up`, {

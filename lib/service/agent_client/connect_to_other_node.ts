@@ -11,13 +11,13 @@ import { answerWithin, CellError, MINUTE, SECOND, toCellError } from "../../base
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { createClient, type RpcClient } from "../../rpc/mod.ts";
 
-/** How long the end of a tunnel may take whose last bytes are under way. */
+/** How long to wait for a closing tunnel to deliver its last bytes. */
 const END_MS_MAX = 1 * SECOND;
 
 /**
- * A connection to the agent of another node, through `own`, which is closed with it, or when this fails. `own` itself where
- * this very node is meant. `timeoutMs` bounds each question to the own agent. Throws NOT_FOUND with near names, UNAVAILABLE when the node has failed, has left or cannot be
- * reached, and what the agents say.
+ * Connects to another node's agent through `own`, which is closed with the result or on failure. Returns `own` itself
+ * if `node` is this node. `timeoutMs` limits each call to the local agent. Throws NOT_FOUND with similar names,
+ * UNAVAILABLE if the node has failed, has left or cannot be reached, and the agents' errors.
  */
 export async function connectRemoteAgent(
   own: AgentConnection,
@@ -64,7 +64,7 @@ class RemoteAgent implements AgentConnection {
       return new RemoteAgent(own, client, ended, name);
     } catch (error) {
       await client.close();
-      // What broke the tunnel says more than that the connection ended.
+      // Prefer the tunnel's error, which is more specific than a closed connection.
       const { code, message, retryable, data } = toCellError(await answerWithin(ended, END_MS_MAX) ?? error);
       const what = `reaching the nucleus of node ${name} (${address}): ${message}`;
       throw new CellError(code, what, { retryable, data, cause: error });
@@ -79,7 +79,7 @@ class RemoteAgent implements AgentConnection {
     }
   }
 
-  /** Not a generator around the stream: that could not be ended while it waits for an item. */
+  /** Wraps the stream by hand, because a generator could not be ended while it waits for an item. */
   stream(method: string, args: readonly unknown[]): AsyncGenerator<unknown, void, void> {
     const stream = this.client.stream(method, args);
     const named: AsyncGenerator<unknown, void, void> = {
@@ -95,14 +95,14 @@ class RemoteAgent implements AgentConnection {
     return named;
   }
 
-  /** What was sent last, such as a cancellation, still leaves. */
+  /** Closes the connection after the last frames, such as a cancellation, have been sent. */
   async close(): Promise<void> {
     await this.client.close();
     await answerWithin(this.ended, END_MS_MAX);
     await this.own.close();
   }
 
-  /** The error of a call whose connection was lost: there are several agents on the way, and one of them is meant. */
+  /** Adds the node's name to a lost-connection error, since several agents are involved. */
   #named(error: unknown): unknown {
     if (!this.client.draining || !(error instanceof CellError) || error.code !== "UNAVAILABLE") return error;
     const { message, retryable, data } = error;
@@ -112,7 +112,7 @@ class RemoteAgent implements AgentConnection {
   }
 }
 
-/** Nobody answers for a node that has gone; whoever asks is told at once instead of after a timeout. */
+/** Throws at once for a node that has failed or left, instead of waiting for a timeout. */
 function assertThere({ name, state, sinceMs }: Member): void {
   if (state === "alive" || state === "suspect") return;
   const forMs = sinceMs < MINUTE ? `${Math.round(sinceMs / SECOND)} s` : `${Math.round(sinceMs / MINUTE)} min`;

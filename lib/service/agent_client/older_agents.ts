@@ -38,7 +38,7 @@ interface GeneRefusal {
   readonly changes: readonly Change[];
 }
 
-/** Whether a value has more than nothing or an empty list at a path. The step "[]" stands for any item. */
+/** Whether the value at a path is set and not an empty list. The step "[]" matches any item. */
 function isSet(value: unknown, [step, ...rest]: readonly string[]): boolean {
   if (value === undefined || value === null) return false;
   if (step === undefined) return !Array.isArray(value) || value.length > 0;

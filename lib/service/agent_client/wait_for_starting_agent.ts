@@ -3,10 +3,10 @@ import { MS, orElse, SECOND } from "../../base/mod.ts";
 import { home, NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import { allPids, commandOf, effectiveUserId, environmentOf, processEntry } from "../../host/sys/mod.ts";
 
-/** A small board reads the binary from its card for this long. */
+/** The maximum wait for a starting agent. A small board may need this long to read the binary from its SD card. */
 const BEGINNING_MS_MAX = 5 * SECOND;
 const POLL_MS = 20 * MS;
-/** The commands of a shell that run an agent. */
+/** The subcommands that run an agent. */
 const AGENT_COMMANDS: ReadonlySet<string> = new Set([NUCLEUS, "worker"]);
 
 /**
@@ -31,13 +31,16 @@ function isAgent(pid: number): boolean {
   const command = commandOf(pid);
   // The kernel shows no arguments while a program is being executed, and an agent executes itself for its title.
   if (command.length === 0) return true;
-  // Bun stands before the program where nothing is compiled.
+  // When Cell runs from source, the subcommand follows Bun and the script.
   if (!command.slice(1, 3).some((word) => AGENT_COMMANDS.has(word))) return false;
   const variable = environmentOf(pid).find((text) => text.startsWith("CELL_HOME="))?.slice("CELL_HOME=".length);
   return variable === home() || variable === process.env["CELL_HOME"];
 }
 
-/** The kernel hides the program and the home of an agent that has a capability, as under systemd. So any new one of this user counts. */
+/**
+ * Whether a process is a young agent of this user. With a capability, as under systemd, the kernel hides its program
+ * and home.
+ */
 function isHiddenAgent(pid: number): boolean {
   if (orElse(() => statSync(`/proc/${pid}`).uid, undefined) !== effectiveUserId()) return false;
   const entry = processEntry(pid);

@@ -13,8 +13,8 @@ import { ownStage } from "../../host/home/mod.ts";
 import { clientClassOf } from "./stage_keys.ts";
 
 /**
- * A client of a service that need not be running yet: it is looked for by the first call. Throws INVALID_ARGUMENT for a name
- * or a transport that cannot be.
+ * Returns a client that connects on its first call, so the service need not be running yet. Throws INVALID_ARGUMENT for
+ * an invalid name or transport.
  */
 export function openService(name: string, options: ConnectServiceOptions = {}): RemoteService {
   return clientOf(name, options);

@@ -6,15 +6,14 @@ import { chooseDirectory } from "../discovery/mod.ts";
 import { withoutProxyMethods } from "../proxy_protocol/mod.ts";
 import { ownStage } from "../../host/home/mod.ts";
 
-/** A running service that does not say what it offers within this time is treated like one that is not running. */
+/** The timeout for getting a running service's schema. After it, the service counts as not running. */
 const ANSWER_MS_MAX = 2 * SECOND;
-/** The same for a deployed one that does not start within this time. */
+/** The timeout for starting a deployed service in order to get its schema. */
 const START_MS_MAX = 10 * SECOND;
 
 /**
- * The typed methods of a service as it runs now, of its newest release where several do; undefined when it cannot be asked. A
- * service that is deployed and idle is left alone, or started to be asked: `idle` says which. One that runs on other nodes
- * only is asked there.
+ * Returns the typed methods of a service's newest running release, on this or another node; undefined if it cannot be
+ * asked. `idle` decides whether an idle deployed service is started for this.
  */
 export async function liveSchema(name: string, idle: "leave" | "start"): Promise<Schema | undefined> {
   const service = serviceInStage(name, ownStage());
@@ -31,7 +30,7 @@ export async function liveSchema(name: string, idle: "leave" | "start"): Promise
 }
 
 async function schemaOf(endpoint: Endpoint): Promise<Schema | undefined> {
-  // Whoever cannot say it in its place leaves it to the instance.
+  // If the directory does not know the schema, ask the instance.
   const known = await answerWithin(endpoint.schema?.() ?? Promise.resolve(undefined), ANSWER_MS_MAX).catch(() =>
     undefined
   );

@@ -1,14 +1,16 @@
 /**
- * Clients of a service by its name. `openService` and `connectService` make one in the binary, `openPortably` under Node.
- * `remoteFunctions` turns a client into the exports of "cell:NAME", by the schema that was recorded (`pinned_schema.ts`)
- * or that runs now (`live_schema.ts`). `routing_config.ts` holds what `[cell.routing]` says.
+ * Clients that call a service by its name. `openService` and `connectService` create one in the binary, and
+ * `openPortably` under Node. `remoteFunctions` turns a client into the exports of "cell:NAME", using the recorded
+ * schema (`pinned_schema.ts`) or that of the running service (`live_schema.ts`). `routing_config.ts` holds the settings
+ * of `[cell.routing]`.
  *
- * **In a stage**, each of these maps the name by `serviceInStage`, and a client of the store maps its keys (`stage_keys.ts`).
+ * **In a stage**, each of these maps the name with `serviceInStage`, and a client of the store maps its keys
+ * (`stage_keys.ts`).
  *
- * **The caller chooses the transport** (`lib/rpc/routing/transport_choice.ts`), once for each client: by its option, by
- * the environment, else the fastest that works. A server says in its lock file that it takes shared memory, because an
- * older server would end the connection if it were asked. Commands that look into a service or speak with the agent
- * keep to the socket, whatever the environment says.
+ * **The caller chooses the transport** (`lib/rpc/routing/transport_choice.ts`), once for each client: from its option,
+ * else from the environment, else the fastest that works. A server advertises shared memory in its lock file, because
+ * an older server would close the connection if it were asked. Commands that inspect a service or call the agent always
+ * use the socket.
  */
 export { connectService, openService } from "./connect_service.ts";
 export { liveSchema } from "./live_schema.ts";

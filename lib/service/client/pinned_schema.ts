@@ -8,8 +8,8 @@ import { findAbove } from "../../host/file_trust/mod.ts";
 const TYPES_FOLDER = join(".cell", "types");
 
 /**
- * The schema of `service` that the project of a source file was last checked against: the nearest one on the way up that
- * counts. Undefined when none was recorded. Throws INVALID_ARGUMENT, which names the file, when it is not a schema.
+ * Returns the recorded schema of `service` from the nearest eligible `.cell/types` above a source file; undefined if
+ * there is none. Throws INVALID_ARGUMENT, naming the file, if it is not a schema.
  */
 export function findPinnedSchema(source: string, service: string): Schema | undefined {
   const { path } = findAbove(source, join(TYPES_FOLDER, `${service}.schema.json`));

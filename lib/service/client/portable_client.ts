@@ -13,7 +13,7 @@ import { activateOn, BridgedDirectory, type MachineAccess, MachineDirectory } fr
 import { ownNameOf } from "../federation/mod.ts";
 import { clientClassOf } from "./stage_keys.ts";
 
-/** This machine as Node can reach it: without locks, shared memory or anything else of libc. */
+/** Returns a `MachineAccess` that works under Node, without locks, shared memory or libc. */
 function portableAccess(home: () => string): MachineAccess {
   const owners = new LocklessOwners(home);
   return {
@@ -32,7 +32,10 @@ function portableAccess(home: () => string): MachineAccess {
   };
 }
 
-/** The instances of a service of another cluster. A test may still import it, for a mock to answer. */
+/**
+ * Returns a directory that refuses every call to another cluster's service. A test can still import the service and
+ * mock it.
+ */
 function outOfReach(name: string): Directory {
   const message = `connecting to ${name}: only what cell runs or deploys can call another cluster. In a test, mock it.`;
   return {

@@ -4,7 +4,7 @@ import { type CalledService, untypedCall } from "./untyped_call.ts";
 /** A remote method as the importing code sees it. */
 export type RemoteFunction = (...args: unknown[]) => Promise<unknown> | AsyncGenerator<unknown, void, void>;
 
-/** What the functions of a service are made from: its schema or, failing that, the names that the importer uses. */
+/** The source of a service's function names: its schema, or else the names that the importer uses. */
 export type KnownMethods = { readonly schema: Schema } | { readonly names: readonly string[] };
 
 /** The exports of the module "cell:SERVICE": one function per method. The connection is made by the first call. */

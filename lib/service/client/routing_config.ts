@@ -6,41 +6,41 @@ import type { Schema } from "../../schema/mod.ts";
 /** An instance reads its node's weight again after this time. */
 const WEIGHT_KEPT_MS = 2 * SECOND;
 
-/** What `[cell.routing]` of a service's cell.toml says. */
+/** The `[cell.routing]` settings of a service's cell.toml. */
 export interface ServiceRouting {
-  /** For all its callers. */
+  /** The routing options for all callers of this service. */
   readonly own: RoutingOptions;
   /** `[cell.routing.NAME]`: for its own calls of other services, by their names. */
   readonly of: { readonly [service: string]: RoutingOptions };
-  /** Whether it protects itself from overload. */
+  /** Whether the service sheds load when it is overloaded. */
   readonly shed: boolean;
 }
 
 let routingOfOthers: ServiceRouting["of"] = {};
 
-/** Says how this process calls other services from now on. */
+/** Sets the routing options for this process's calls to other services. */
 export function setCallerRouting(routing: Pick<ServiceRouting, "of"> | undefined): void {
   routingOfOthers = routing?.of ?? {};
 }
 
-/** What `setCallerRouting` was told, for a new thread. */
+/** Returns the options from `setCallerRouting`, to pass to a new thread. */
 export function callerRouting(): Pick<ServiceRouting, "of"> {
   return { of: routingOfOthers };
 }
 
-/** What this process says of its calls of a service. */
+/** Returns this process's routing options for its calls to `service`. */
 export function callerRoutingOf(service: string): RoutingOptions | undefined {
   return Object.hasOwn(routingOfOthers, service) ? routingOfOthers[service] : undefined;
 }
 
-/** The routing in a package's manifest, without what this version does not know. */
+/** Parses the routing in a package's manifest, ignoring options that this version does not know. */
 export function usableServiceRouting(stored: unknown): ServiceRouting {
   const { own, of, shed } = (stored ?? {}) as { [name: string]: unknown };
   const others = Object.entries(of ?? {}).map(([service, options]) => [service, usableRouting(options)] as const);
   return { own: usableRouting(own), of: Object.fromEntries(others), shed: shed !== false };
 }
 
-/** A warning for a key that no method can have, so that its calls would scatter; none for one that may be right. */
+/** Returns a warning if the routing key matches no parameter or field, so that calls would not be grouped. */
 export function keyWarnings(routing: ServiceRouting | undefined, schema: Schema): string[] {
   const key = routing?.own.key;
   const names = key === undefined ? "" : JSON.stringify([schema.methods, schema.types]);
@@ -50,7 +50,10 @@ export function keyWarnings(routing: ServiceRouting | undefined, schema: Schema)
     : [`[cell.routing] key = "${key}": no method has a parameter or field named ${unknown}`];
 }
 
-/** Makes what gives an instance's advice to its callers. A changed weight in node.toml counts without a restart. */
+/**
+ * Returns a function that gives an instance's routing advice for its callers. A changed weight in node.toml applies
+ * without a restart.
+ */
 export function adviser(routing: ServiceRouting | undefined, canary: Canary | undefined): () => InstanceAdvice {
   let weight = 1;
   let readAt = -Infinity;
@@ -67,7 +70,7 @@ function nodeWeight(): number | undefined {
   try {
     return readNodeWeight(nodeFile());
   } catch {
-    // The agent and `cell doctor` say what is wrong with the file; the service goes on with the weight of before.
+    // Keep the previous weight. The agent and `cell doctor` report the broken file.
     return undefined;
   }
 }

@@ -6,12 +6,12 @@ import { stageKeyPrefix } from "../../base/mod.ts";
 import { type RemoteCallOptions, ServiceClient } from "../../rpc/routing/mod.ts";
 
 const STORE = "consensus";
-/** The fields of requests and answers that have keys, and those that have more of such fields. */
+/** The fields of requests and answers that hold keys. `NESTED_FIELDS` hold objects with such fields. */
 const KEY_FIELDS = ["key", "keys", "prefix", "from", "to", "after", "waits_for"];
 const NESTED_FIELDS = ["if", "then", "else", "items", "results", "item", "previous"];
 const KEYED_METHODS = ["write", "read", "delete", "range", "txn", "watch", "queue", "leases"];
 
-/** The arguments of one of the store's methods, with the keys of `stage`. */
+/** Adds the prefix of `stage` to the keys in the arguments of a store method. */
 export function stagedStoreArguments(method: string, args: readonly unknown[], stage: string): readonly unknown[] {
   if (!KEYED_METHODS.includes(method)) return args;
   const prefix = stageKeyPrefix(stage);
@@ -19,7 +19,7 @@ export function stagedStoreArguments(method: string, args: readonly unknown[], s
   return mapKeys(args, (key) => prefix + key, { from: prefix, to: `${prefix.slice(0, -1)}0` }) as unknown[];
 }
 
-/** An answer of the store, with the keys as the code of `stage` knows them. */
+/** Removes the prefix of `stage` from the keys in an answer of the store. */
 export function plainStoreAnswer(answer: unknown, stage: string): unknown {
   const prefix = stageKeyPrefix(stage);
   return mapKeys(answer, (key) => key.startsWith(prefix) ? key.slice(prefix.length) : key);

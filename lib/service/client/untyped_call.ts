@@ -1,13 +1,12 @@
 import { CellError } from "../../base/mod.ts";
 import type { RemoteService } from "../../rpc/routing/mod.ts";
 
-/** What the functions of a module "cell:NAME" need of a service. */
+/** The part of a client that the functions of a "cell:NAME" module use. */
 export type CalledService = Pick<RemoteService, "service" | "call" | "stream" | "isStream">;
 
 /**
- * The result of a remote function of which only the name is known, because its service did not run when it was imported.
- * It is a promise of the result; for a method with a stream it is also that stream. So both `await f()` and
- * `for await (const item of f())` do what they would do had the schema been known.
+ * Calls a method whose schema is unknown, because its service was not running at import time. The result is both a
+ * promise and an async iterable, so `await f()` and `for await (const item of f())` work as they would with a schema.
  */
 export function untypedCall(service: CalledService, method: string, args: readonly unknown[]): Promise<unknown> {
   const result = service.isStream(method).then((isStream) =>
@@ -15,7 +14,7 @@ export function untypedCall(service: CalledService, method: string, args: readon
   );
   const promise = result.then((kind) => ("value" in kind ? kind.value : kind.stream));
   const items = async () => {
-    // Whoever reads the stream hears of a failure there; the promise is none of their business.
+    // The stream's reader gets any failure from the stream, so the promise must not be an unhandled rejection.
     promise.catch(() => {});
     const kind = await result;
     if ("stream" in kind) return kind.stream;

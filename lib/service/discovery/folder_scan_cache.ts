@@ -2,14 +2,14 @@ import { statSync } from "node:fs";
 import { SECOND } from "../../base/mod.ts";
 
 /**
- * A change leaves no trace in the time of a directory that was changed just before: file systems count in steps, of two
- * seconds at most. So nothing is remembered for that long after a change.
+ * Nothing is cached for this long after a directory has changed. Timestamps have a granularity of up to two seconds, so
+ * a second change may not alter the mtime.
  */
 export const SETTLED_MS = 2 * SECOND;
-/** Of more things than this everything is forgotten; it is found again. */
+/** The maximum number of cached keys. Beyond it the cache is cleared. */
 const KEYS_MAX = 256;
 
-/** Remembers what was found in a directory until something comes to it, goes from it or is renamed in it. */
+/** Caches scans of a directory until an entry is added, removed or renamed. */
 export class FolderScanCache<T> {
   readonly #found = new Map<string, T>();
   #state = "";
@@ -18,13 +18,13 @@ export class FolderScanCache<T> {
   get(path: string, key: string, scan: () => T): T {
     const { dev, ino, mtimeMs } = statSync(path);
     const state = `${dev} ${ino} ${mtimeMs}`;
-    // A time to come is one of a clock that was set back: then nobody knows how old it is.
+    // An mtime in the future, after the clock was set back, gives a negative age and disables the cache.
     const ageMs = Date.now() - mtimeMs;
     if (state !== this.#state || ageMs < SETTLED_MS || this.#found.size > KEYS_MAX) this.#found.clear();
     this.#state = state;
     const known = this.#found.get(key);
     if (known !== undefined) return known;
-    // The time is old, so every change from here on is seen in it.
+    // Cache the result only if the mtime is old enough to reveal every later change.
     const found = scan();
     if (ageMs >= SETTLED_MS) this.#found.set(key, found);
     return found;

@@ -3,24 +3,24 @@ import { type NameOwner, nameOwners } from "../../host/home/mod.ts";
 import { dialUnix } from "../../net/mod.ts";
 import { createClient, type Hello, type ServerStats } from "../../rpc/mod.ts";
 
-/** How long an instance may take to say who it is; one that is busy for longer is listed without it. */
+/** The default timeout for an instance's answer. A slower instance is listed without one. */
 const ANSWER_MS_MAX = 2 * SECOND;
 
 /** One live process that holds the name of a service, or of an instance of one, on this machine. */
 export interface Instance extends NameOwner {
-  /** What it says about itself; undefined when it does not answer: it starts, stops or blocks its event loop. */
+  /** The instance's own report; undefined if it does not answer because it is starting, stopping or blocked. */
   readonly answer: { readonly hello: Hello; readonly stats: ServerStats } | undefined;
 }
 
-/** How instances are asked. */
+/** The options of `listInstances`. */
 export interface ListOptions {
   /** "totals" asks for the bucket counts, too. @default without them */
   readonly detail?: "totals" | undefined;
-  /** @default 2_000 */
+  /** The timeout for each instance's answer. @default 2_000 */
   readonly withinMs?: number;
 }
 
-/** The live instances, sorted by service and number. What crashed processes left behind is removed on the way. */
+/** Lists the live instances, sorted by service and number. Also removes the files of crashed processes. */
 export function listInstances(options: ListOptions = {}): Promise<Instance[]> {
   return Promise.all(nameOwners().map((owner) => instanceOf(owner, options)));
 }

@@ -30,14 +30,14 @@ import { FolderScanCache } from "./folder_scan_cache.ts";
 const LISTED_NAMES_MAX = 5;
 
 /**
- * Makes sure that an instance of a service runs, with `species` one of that species on any node. Resolves to false when there is nobody to ask; throws, as not started,
- * what keeps it from running.
+ * Makes sure that an instance of a service runs; with `species`, one of that species on any node. Resolves to false if
+ * no agent runs. Its errors are marked as not started.
  */
 export type Activate = (service: string, species?: string) => Promise<boolean>;
 
-/** How a runtime learns who holds a name on this machine, and connects to that process. */
+/** The runtime-specific operations that find the owner of a name on this machine and connect to it. */
 export interface MachineAccess {
-  /** The absolute path of the home that the others look into. */
+  /** Returns the absolute path of the home that the other methods search. */
   home(): string;
   ownersOf(service: string): NameOwner[];
   ownerOf(id: InstanceId): NameOwner | undefined;
@@ -45,7 +45,7 @@ export interface MachineAccess {
   dial(owner: NameOwner, transport: LocalTransport): Promise<Link>;
 }
 
-/** That of the binary: it asks the locks, and may share memory. */
+/** The `MachineAccess` of the Cell binary, which checks the locks and may use shared memory. */
 export const NATIVE_ACCESS: MachineAccess = {
   home,
   ownersOf,
@@ -54,7 +54,7 @@ export const NATIVE_ACCESS: MachineAccess = {
   dial: (owner, transport) => dialLocal(owner.socket, { transport, secret: localSecret }),
 };
 
-/** The services of this user on this machine: whoever holds the lock of a name in the run directory serves it. */
+/** Finds this user's services on this machine. The process that holds a name's lock in the run directory serves it. */
 export class MachineDirectory implements Directory {
   readonly #listed = new FolderScanCache<readonly Endpoint[]>();
   readonly #endpointOf = (owner: NameOwner): Endpoint => endpointOf(this.access, owner);
@@ -66,8 +66,8 @@ export class MachineDirectory implements Directory {
   ) {}
 
   /**
-   * Costs little while nobody comes or goes, however many instances there are. One that has crashed since may still be
-   * listed: whoever connects to it is told, and then what it left behind is removed.
+   * Lists a service's instances, from a cache while the run directory is unchanged. A crashed instance may still be
+   * listed; connecting to it fails and removes its files.
    */
   async list(service: string): Promise<readonly Endpoint[]> {
     const run = existingRunDirectory(this.access.home());
@@ -103,7 +103,7 @@ export class MachineDirectory implements Directory {
     return readKeptSpecies(this.access.home(), service);
   }
 
-  /** Only the instances of this machine: the agent may have woken one on another node. */
+  /** Wakes a species and returns its local instances. They may be none, if the agent woke it on another node. */
   async wake(service: string, species: string): Promise<Endpoint[]> {
     await this.activate(service, species);
     return this.ready(service).filter((endpoint) => endpoint.species === species);
@@ -124,7 +124,7 @@ export class MachineDirectory implements Directory {
   }
 }
 
-/** This machine as the binary sees it. */
+/** The `MachineDirectory` of the Cell binary. */
 export class LocalDirectory extends MachineDirectory {
   constructor(activate?: Activate) {
     super(NATIVE_ACCESS, activate);
@@ -163,7 +163,7 @@ function notAccepting(owner: NameOwner, cause?: CellError): CellError {
   });
 }
 
-/** The error for a client that insists on shared memory. Without a pid the name's owner has yet to say what it offers. */
+/** The error for a client that requires shared memory. An owner without a pid has not published its transports yet. */
 function cannotShare(owner: NameOwner): CellError {
   if (owner.pid === undefined) return notAccepting(owner);
   const { instance, pid } = owner;
@@ -180,7 +180,7 @@ function goneAgain(service: string): CellError {
   });
 }
 
-/** The error for a service that nobody serves, where nobody could be asked to start it. */
+/** The error for a service that is not running, when there is no agent to start it. */
 function notRunning(access: MachineAccess, service: string): CellError {
   const message = service === NUCLEUS
     ? "the nucleus is not running here: start it with cell up"
@@ -190,7 +190,7 @@ function notRunning(access: MachineAccess, service: string): CellError {
 
 function adviceFor(access: MachineAccess, service: string): string {
   const running = access.servedNames();
-  // What was deployed is known to the agent, and that does not run.
+  // Only the agent knows what is deployed, and it is not running.
   const deployed = existsSync(stateFile(access.home())) ? " If it was deployed, cell up brings it back." : "";
   const near = didYouMean(service, running);
   if (near !== "") return near + deployed;

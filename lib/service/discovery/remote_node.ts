@@ -1,7 +1,7 @@
 import type { Directory } from "../../rpc/routing/mod.ts";
 import type { AgentConnection, Signatures } from "../agent_api/mod.ts";
 
-/** The node of another machine, which takes the place of this machine's node for a command with `--remote`. */
+/** The node on another machine that a command with `--remote` uses instead of the local one. */
 export interface RemoteNode {
   /** Finds the services of that node's cluster. */
   readonly directory: Directory;
@@ -11,7 +11,7 @@ export interface RemoteNode {
 
 let chosen: RemoteNode | undefined;
 
-/** Leads all later connections of this process, to services and to agents, through `node`. */
+/** Routes all later connections of this process, to services and to agents, through `node`. */
 export function useRemoteNode(node: RemoteNode): void {
   chosen = node;
 }

@@ -5,12 +5,12 @@ import { type MachineAccess, MachineDirectory, NATIVE_ACCESS } from "./local_dir
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { ServiceClient } from "../../rpc/routing/mod.ts";
 
-/** The agent gives up an instance that does not start long before. */
+/** The timeout for activating a service. The agent gives up a failing start much sooner. */
 const ACTIVATION_MS_MAX = 1 * MINUTE;
 
 /**
- * Asks the node agent for a running instance of a service. False when no agent runs. It is asked on behalf of all callers
- * that wait, so the question is part of no call and outlives each of them; how long they wait is their own business.
+ * Asks the node agent to start an instance of a service. Returns false if no agent runs. All waiting callers share the
+ * request, so it is independent of their deadlines.
  */
 export function activateService(service: string, species?: string): Promise<boolean> {
   return activateOn(NATIVE_ACCESS, service, species);
@@ -37,7 +37,7 @@ export async function callAgent<Method extends "activate" | "activateSpecies" | 
   try {
     return await outsideCalls(() => agent.call(method, args)) as Awaited<ReturnType<AgentMethods[Method]>>;
   } catch (thrown) {
-    // It may have ended at this very moment: then nobody has said that there is no such service.
+    // The agent may have just exited, in which case the error says nothing about the service.
     if (!isAgentHere()) return undefined;
     throw aboutTheService(args[0], toCellError(thrown));
   } finally {
@@ -45,7 +45,7 @@ export async function callAgent<Method extends "activate" | "activateSpecies" | 
   }
 }
 
-/** The agent's error as one of the call that needed the service, which was not made. */
+/** Converts the agent's error into a "not started" error of the call that needed the service. */
 function aboutTheService(service: string, error: CellError): CellError {
   if (error.code !== "DEADLINE_EXCEEDED") return notStarted(error);
   const message = `${service} did not start within ${ACTIVATION_MS_MAX} ms`;

@@ -1,16 +1,16 @@
 import { userFrames, withoutPackagePath } from "./user_stack_frames.ts";
 
-/** Causes of causes that are shown. */
+/** The maximum depth of causes shown. */
 const CAUSES_MAX = 4;
-/** Errors that are shown of one that stands for several, as that of `Promise.any`. */
+/** The maximum number of errors shown for an `AggregateError`, such as that of `Promise.any`. */
 const ERRORS_MAX = 10;
-/** What the text shows in its own way. */
+/** The properties that have their own formatting. */
 const SHOWN = ["name", "message", "stack", "cause"];
 
 /**
- * An error for a log: its name and message, the user's own frames, what else it carries, and its causes. The runtime's own
- * form shows a line of the bundle, which nobody wrote, and the frames of everything that led to the call. Throws what
- * looking at the error throws.
+ * Formats an error for a log: its name and message, the user's stack frames, its other properties, and its causes. The
+ * runtime's format would show a line of the generated bundle and all internal frames. Throws if reading the error
+ * throws.
  */
 export function errorText(error: Error, causes = CAUSES_MAX): string {
   const { name, message } = error;
@@ -18,7 +18,7 @@ export function errorText(error: Error, causes = CAUSES_MAX): string {
   return [withoutPackagePath(head), ...errorDetails(error, causes)].join("\n");
 }
 
-/** The lines of `errorText` behind the first one, without the fields that are `told` already. */
+/** Returns the lines of `errorText` after the first, omitting the properties in `told`. */
 export function errorDetails(error: Error, causes = CAUSES_MAX, told: readonly string[] = []): string[] {
   const lines = userFrames(error);
   for (const [key, value] of Object.entries(error)) {
@@ -29,13 +29,13 @@ export function errorDetails(error: Error, causes = CAUSES_MAX, told: readonly s
   if (cause !== undefined && cause !== null) lines.push(`caused by ${textOf(cause, causes - 1)}`);
   const errors: unknown = error instanceof AggregateError ? error.errors : undefined;
   if (!Array.isArray(errors)) return lines;
-  // Their causes are shown, and no more: errors of errors of errors would fill the log.
+  // Show only one level of causes for each, since deeper nesting would flood the log.
   for (const one of errors.slice(0, ERRORS_MAX)) lines.push(`caused by ${textOf(one, Math.min(causes - 1, 1))}`);
   if (errors.length > ERRORS_MAX) lines.push(`and by ${errors.length - ERRORS_MAX} more`);
   return lines;
 }
 
-/** Anything that was thrown, for a log. Never throws. */
+/** Formats any thrown value for a log. Never throws. */
 export function thrownText(thrown: unknown): string {
   try {
     return textOf(thrown, CAUSES_MAX);

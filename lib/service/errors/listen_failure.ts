@@ -1,15 +1,14 @@
 import { errorCode } from "../../base/mod.ts";
 
-/** Another process has the address, this user may not have it, or this machine has no such address. */
+/** The codes of a failed listen: the address is in use, forbidden, or not this machine's. */
 const CODES: ReadonlySet<string | undefined> = new Set(["EADDRINUSE", "EACCES", "EADDRNOTAVAIL"]);
-/** Files and outgoing connections fail with the same codes. */
+/** The system calls of a failed listen. Files and outgoing connections can fail with the same codes. */
 const SYSTEM_CALLS: ReadonlySet<unknown> = new Set(["listen", "bind"]);
-/** Causes of causes that are looked at: an error may be its own cause. */
+/** The maximum depth of causes searched, since causes may form a cycle. */
 const CAUSES_MAX = 4;
 
 /**
- * Why a server could not listen, if an error or what has caused it says so: EADDRINUSE, EACCES or EADDRNOTAVAIL. Undefined
- * for every other error.
+ * Returns EADDRINUSE, EACCES or EADDRNOTAVAIL if an error or one of its causes is a failed listen; otherwise undefined.
  */
 export function listenFailureOf(error: unknown): string | undefined {
   try {
@@ -18,7 +17,7 @@ export function listenFailureOf(error: unknown): string | undefined {
       if (CODES.has(code) && SYSTEM_CALLS.has((cause as { syscall?: unknown }).syscall)) return code;
     }
   } catch {
-    // User code may throw what cannot be looked at.
+    // User code may throw a value whose properties throw.
   }
   return undefined;
 }

@@ -7,8 +7,8 @@ import { listenFailureOf } from "./listen_failure.ts";
 const UNSEEN = new RegExp(`[${CONTROLS}]`, "gu");
 
 /**
- * A line that says which process has the port that an error is about; see `ownerOfPortIn`. Of a Unix socket it says what to
- * do. None for other errors.
+ * For an EADDRINUSE error, returns a line that names the process with the port (see `ownerOfPortIn`), or advice for a
+ * Unix socket. Empty for other errors.
  */
 export function portOwner(error: unknown): string[] {
   if (!(error instanceof Error) || listenFailureOf(error) !== "EADDRINUSE") return [];
@@ -21,8 +21,8 @@ export function portOwner(error: unknown): string[] {
 }
 
 /**
- * Which process has the port that a message names: "pid 123 (nginx) has port 8080". Undefined if the kernel does not say it,
- * as of another user's process.
+ * Names the process that has the port mentioned in a message: "pid 123 (nginx) has port 8080". Undefined if the kernel
+ * hides it, as for another user's process.
  */
 export function ownerOfPortIn(message: string): string | undefined {
   const ports = [...openPorts()].filter(([, { port }]) => mentionsPort(message, port));
@@ -37,7 +37,7 @@ export function ownerOfPortIn(message: string): string | undefined {
   return undefined;
 }
 
-/** The runtime's servers give the address in either of two fields. */
+/** Returns the Unix socket that an error names. The runtime's servers put it in `path` or in `address`. */
 function socketFileOf({ path, address }: Error & { path?: unknown; address?: unknown }): string | undefined {
   return [path, address].find((value) =>
     typeof value === "string" && statSync(value, { throwIfNoEntry: false })?.isSocket()
@@ -50,7 +50,7 @@ function nameOf(pid: number): string {
   return `pid ${pid} (${instance === undefined ? commandOf(pid) : formatInstanceId(instance)})`;
 }
 
-/** The name that a process has given itself, which may hold anything. */
+/** Returns a process's name with control characters replaced, since a process can set any name. */
 function commandOf(pid: number): string {
   return orElse(() => readFileSync(`/proc/${pid}/comm`, "utf8").trim().replace(UNSEEN, "?"), "which has ended");
 }

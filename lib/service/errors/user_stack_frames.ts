@@ -1,13 +1,13 @@
-/** A longer stack helps nobody. */
+/** The maximum number of stack frames shown. */
 const FRAMES_MAX = 20;
 /** Where the bundler puts what it compiled into the binary. */
 const COMPILED_ROOT = "/$bunfs/";
 const IS_FRAME_OF_FILE = /^\s+at (?:.*\()?(?:async )?(?:file:\/\/)?\//;
 
-/** Where the code of a release lies. The folder is named after a hash, and the user's files are not in it. */
+/** Matches the folder of a package in a path. It is named after a hash, and means nothing to the user. */
 const PACKAGE_PATH = /(?:file:\/\/)?\/[^\s():"']*\/packages\/[0-9a-f]{64}\/(?:app\/)?/g;
 
-/** A text with the places in packages shown as the files were called when they were packed. */
+/** Strips package folders from the paths in a text, leaving the file names as they were packed. */
 export function withoutPackagePath(text: string): string {
   return text.replace(PACKAGE_PATH, "");
 }

@@ -42,7 +42,10 @@ export async function dialForeign(
   );
 }
 
-/** As `staggeredDial`, but if every way refuses, only the last says why: a cluster that is not let in hears the same on each. */
+/**
+ * Like `staggeredDial`, but if every route refuses, it reports only the last refusal. A cluster without access gets the
+ * same one on each.
+ */
 async function dialAny(
   routes: readonly DialCandidate[],
   dial: Dial<DialCandidate, Link>,

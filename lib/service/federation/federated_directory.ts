@@ -8,9 +8,9 @@ import { parseRecord, type ServiceRecord } from "./service_record.ts";
 /** The service that records are written and read through. */
 export const DHT_SERVICE = "dht";
 
-/** A client that goes on calling reads the record again so often. */
+/** How often an active client reads the record again. */
 const FRESH_MS = 15 * SECOND;
-/** A client that reaches no instance reads it at most so often: the DHT nodes that store it limit each address. */
+/** The minimum interval between reads by a client that reaches no instance. DHT nodes rate-limit each address. */
 const RETRY_MS = 1 * SECOND;
 const FAR = 3;
 
@@ -50,7 +50,7 @@ export class FederatedDirectory implements Directory {
     private readonly dialer: NetworkDialer,
   ) {}
 
-  /** What was known stays while the DHT fails: the instances may be as well as ever. */
+  /** Lists the instances. While the DHT fails it returns the last known ones, which may still work. */
   list(): Promise<readonly Endpoint[]> {
     return this.#read(FRESH_MS).catch(() => this.#known);
   }

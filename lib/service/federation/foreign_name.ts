@@ -16,17 +16,17 @@ export function parseForeignName(text: string): ForeignName | undefined {
   return { service, cluster: formatPublicKey(parsePublicKey(key)) };
 }
 
-/** What a service calls itself: its name without a cluster's key. Throws as `parseForeignName`. */
+/** Returns a service name without its cluster key. Throws like `parseForeignName`. */
 export function ownNameOf(called: string): string {
   return parseForeignName(called)?.service ?? called;
 }
 
-/** Throws INVALID_ARGUMENT unless a service of this cluster or of another one can be called so. */
+/** Throws INVALID_ARGUMENT unless `text` is a valid service name, with or without a cluster key. */
 export function assertCalledName(text: string): void {
   assertServiceName(ownNameOf(text));
 }
 
-/** Whether `assertCalledName` takes it. */
+/** Whether `text` passes `assertCalledName`. */
 export function isCalledName(text: string): boolean {
   return succeeds(() => assertCalledName(text));
 }

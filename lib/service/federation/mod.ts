@@ -1,20 +1,20 @@
 /**
- * Services of other clusters: `NAME@ed25519:KEY`, where KEY is that of the other cluster's authority.
+ * Services of other clusters: `NAME@ed25519:KEY`, where KEY is the public key of the other cluster's authority.
  *
- * **Being found.** A public instance tells the cluster's `dht` roles that it is one (`ServiceAnnouncer`). The role on
- * the node with the authority's key writes a record of the service's instances into the DHT (`service_record.ts`), as a
- * mutable item of that key with the service's name as its salt. So it lies at SHA-1(key, name), and only that cluster
- * can write it.
+ * **Publishing.** A public instance announces itself to the cluster's `dht` roles (`ServiceAnnouncer`). The role on the
+ * node with the authority's key writes a record of the service's instances into the DHT (`service_record.ts`), as a
+ * mutable item of that key with the service's name as its salt. So the record is stored at SHA-1(key, name), and only
+ * that cluster can write it.
  *
- * **Finding.** `FederatedDirectory` reads the record through the caller's own `dht` role. It is a `Directory` like the others, so
- * balancing and retries are the same.
+ * **Finding.** `FederatedDirectory` reads the record through the caller's own `dht` role. It is a `Directory` like the
+ * others, so balancing and retries are the same.
  *
- * **Connecting** (`dial_foreign.ts`) is TLS from instance to instance. The caller pins the key in the name. It shows its own
- * authority's certificate behind its chain, and the instance looks that key up in its access list
- * (`lib/net/tls/foreign_cluster_identity.ts`). If the instance cannot be reached, the same TLS runs through a relay that the
- * record names.
+ * **Connecting** (`dial_foreign.ts`) uses TLS from instance to instance. The caller pins the key in the name. It
+ * appends its own authority's certificate to its chain, and the instance looks that key up in its access list
+ * (`lib/net/tls/foreign_cluster_identity.ts`). If the instance cannot be reached directly, the same TLS runs through a
+ * relay that the record names.
  *
- * `docs/internals/decisions/0043-a-cluster-signs-its-public-services.md` says what was turned down.
+ * `docs/internals/decisions/0043-a-cluster-signs-its-public-services.md` has the rejected alternatives.
  */
 export { ServiceAnnouncer } from "./service_announcer.ts";
 export { DHT_SERVICE, FederatedDirectory, fetchRecord } from "./federated_directory.ts";

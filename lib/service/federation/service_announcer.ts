@@ -5,12 +5,12 @@ import { DHT_SERVICE } from "./federated_directory.ts";
 
 /** How often a public instance looks for `dht` roles that do not know of it. */
 const POLL_MS = 1 * SECOND;
-/** Roles that are told. Each one is a relay for the service, and one of them writes its record. */
+/** The maximum number of `dht` roles to announce to. Each relays for the service, and one writes its record. */
 const ROLES_MAX = 64;
 
 /** Tells every `dht` role of the cluster that this instance is public, for as long as it is open. */
 export class ServiceAnnouncer {
-  /** By endpoint; undefined while it is being dialled. */
+  /** The connection to each role, by endpoint; undefined while it is being dialed. */
   readonly #told = new Map<string, RpcClient | undefined>();
   readonly #timer = setInterval(() => void this.#poll(), POLL_MS).unref();
   #isClosed = false;

@@ -1,7 +1,7 @@
-/** A record lists no more instances of a service. */
+/** The maximum number of instances in a record. */
 export const RECORD_INSTANCES_MAX = 32;
 const FORMAT = 1;
-/** Of one instance, and relays of one record. */
+/** The maximum number of addresses per instance, and of relays per record. */
 const ADDRESSES_MAX = 8;
 /** Names and addresses are printable and short. */
 const WORD = /^[!-~]{1,300}$/;
@@ -12,14 +12,14 @@ export interface RecordedInstance {
   readonly nodeId: string;
   readonly species: string;
   readonly release: number | null;
-  /** "tls:HOST:PORT" */
+  /** The instance's addresses, each as "tls:HOST:PORT". */
   readonly endpoints: readonly string[];
 }
 
-/** What a cluster says of one of its public services. */
+/** The DHT record that a cluster publishes for one of its public services. */
 export interface ServiceRecord {
   readonly instances: readonly RecordedInstance[];
-  /** "relay:HOST:PORT": each leads to all instances. */
+  /** The relays, each as "relay:HOST:PORT". Every relay reaches all instances. */
   readonly relays: readonly string[];
 }
 
@@ -44,7 +44,7 @@ export function parseRecord(text: string): ServiceRecord | undefined {
   }
 }
 
-/** Only the known fields, within the bounds. Throws if something is no list. */
+/** Copies the known fields and truncates the lists. Throws if one of them is not a list. */
 function bounded(instances: readonly RecordedInstance[], relays: readonly string[]): ServiceRecord {
   const some = (addresses: readonly string[]) => addresses.filter((_, index) => index < ADDRESSES_MAX);
   return {

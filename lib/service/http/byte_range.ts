@@ -1,4 +1,4 @@
-/** A response's status and headers, and which bytes of a file are its body. `end` is the offset behind them. */
+/** A response's status and headers, and the byte range of a file that is its body. `end` is exclusive. */
 export interface FilePart {
   readonly status: 200 | 206 | 416;
   readonly headers: readonly string[];
@@ -6,7 +6,7 @@ export interface FilePart {
   readonly end: number;
 }
 
-/** What answers the header Range (RFC 9110, 14.2). Several ranges and a malformed one get the whole file. */
+/** Evaluates a Range header (RFC 9110, 14.2). Multiple or malformed ranges select the whole file. */
 export function filePart(range: string | undefined, sizeBytes: number): FilePart {
   const [, first = "", last = ""] = /^bytes=(\d*)-(\d*)$/i.exec(range ?? "") ?? [];
   if ((first === "" && last === "") || (first !== "" && last !== "" && Number(last) < Number(first))) {
