@@ -1,13 +1,13 @@
 /**
- * Connections. A `Link` carries whole frames between two processes, whatever moves the bytes. The protocol above it
- * (`lib/rpc`) knows nothing else of the network.
+ * Connections. A `Link` carries whole frames between two processes over any transport. It is the only part of the
+ * network that the protocol above it (`lib/rpc`) sees.
  *
  *     wire/            the format of frames
- *     link/            the `Link` interface, links over any stream of bytes, trying several ways at once
+ *     link/            the `Link` interface, links over any byte stream, dialing several addresses at once
  *     unix/            links within one machine, over Unix sockets
  *     udp/             datagrams, for gossip and the DHT
- *     root_key_rules/  the rules of which keys may admit and remove nodes
- *     identity/        keys and certificates: who is who between machines
+ *     root_key_rules/  the rules for which keys may admit and remove nodes
+ *     identity/        the keys and certificates that identify nodes and instances
  *     tls/             links between machines over TLS, also through a relay
  *     quic/            links between machines over QUIC
  *

@@ -4,34 +4,34 @@ import { lost } from "./stall_watch.ts";
 import { countStreamGarbage } from "./stream_garbage.ts";
 import { StreamLink } from "./stream_link.ts";
 
-/** Bytes that wait for the tunnel to ask for them; beyond, whoever sends has to wait. */
+/** The maximum number of bytes buffered for the tunnel. Beyond it, the sender must wait. */
 const QUEUED_BYTES_MAX = 256 * KIB;
-/** One item of the tunnel's stream. */
+/** The maximum size of one item of the tunnel's stream. */
 const CHUNK_BYTES_MAX = 64 * KIB;
 
-/** Opens a tunnel: what is sent in one direction, for what comes in the other. */
+/** Opens a tunnel: takes the outgoing byte stream and returns the incoming one. */
 export type OpenTunnel = (outgoing: AsyncIterable<Uint8Array>) => AsyncGenerator<Uint8Array, void, void>;
 
-/** A link through a tunnel, and the end of the tunnel. */
+/** A link through a tunnel, with a promise for the tunnel's end. */
 export interface TunnelLink {
   readonly link: Link;
-  /** Resolves when nothing goes through the tunnel any more: with what broke it, if something did. */
+  /** Resolves when the tunnel has closed, with the error that broke it, if any. */
   readonly ended: Promise<unknown>;
 }
 
-/** Frames over a stream of bytes in each direction, as an agent carries them to another one. */
+/** Creates a link over a tunnel: a pair of byte streams that the local agent forwards to another agent. */
 export function tunnelLink(open: OpenTunnel, peer: Peer): TunnelLink {
   const stream = new TunnelStream();
-  // This process writes into the Unix socket of its own agent; what the agents have between them is theirs.
+  // The transport is "uds", because this process only sees the Unix socket to its own agent.
   const link = new StreamLink(stream, peer, "uds");
   return { link, ended: stream.run(open, link) };
 }
 
-/** What a `StreamLink` writes into and is fed from. */
+/** Adapts a tunnel to the byte stream that a `StreamLink` needs. */
 class TunnelStream {
   #queue: Uint8Array[] = [];
   #queuedBytes = 0;
-  /** The link was told that the buffer is full. */
+  /** Whether a write was cut short, so that the link waits for `onDrain`. */
   #isFull = false;
   #isEnded = false;
   #isPaused = false;
@@ -61,7 +61,7 @@ class TunnelStream {
     this.#wakeReader?.();
   }
 
-  /** The connection to the own agent decides about that. */
+  /** These do nothing: the connection to the local agent determines whether the process stays alive. */
   ref(): void {}
   unref(): void {}
 
@@ -75,7 +75,7 @@ class TunnelStream {
     this.#queue = [];
     this.#queuedBytes = 0;
     this.end();
-    // What ends the other direction has nothing to say to anybody.
+    // An error while closing the incoming stream does not matter.
     this.#incoming?.return().catch(() => {});
   }
 

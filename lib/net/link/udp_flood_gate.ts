@@ -1,18 +1,21 @@
 import { MS } from "../../base/mod.ts";
 import { dropDatagrams, type DroppedDatagrams } from "../../host/sys/mod.ts";
 
-/** For so long one socket's datagrams may keep everything else waiting. Shorter takes bursts for floods. */
+/** How long one socket's datagrams may block the event loop. A shorter time would mistake bursts for floods. */
 export const HELD_MS_MAX = 50 * MS;
-/** For so long the kernel then drops them: the process has this time for everything else. */
+/** How long the kernel drops datagrams after a flood is detected, so that the process can do other work. */
 export const DROP_MS = 100 * MS;
-/** Fewer than this in one go are no flood: something else has held the process up meanwhile. */
+/**
+ * The minimum number of datagrams in one tick that counts as a flood. With fewer, something else has blocked the
+ * process.
+ */
 export const DATAGRAMS_MIN = 8;
 
 /**
- * Keeps a UDP socket from keeping the event loop. The runtime (Bun 1.4.5) reads a socket until nothing is left in it: when
- * datagrams come faster than they are dealt with, no timer fires and no other socket is read for as long as that goes on, and
- * the process is taken for hung. So when it has gone on for `HELD_MS_MAX`, the kernel drops what comes until the loop has
- * turned, and for `DROP_MS` more what can be done without.
+ * Keeps a flooded UDP socket from starving the event loop. The runtime (Bun 1.4.5) reads a socket until it is empty.
+ * While datagrams arrive faster than they are handled, no timer fires and no other socket is read, so the process
+ * appears hung. After `HELD_MS_MAX` of that, the gate makes the kernel drop all datagrams until the next tick, and the
+ * dispensable ones for another `DROP_MS`.
  */
 export class FloodGate {
   private count = 0;
@@ -27,7 +30,7 @@ export class FloodGate {
     private readonly datagramsMin: number = DATAGRAMS_MIN,
   ) {}
 
-  /** Call it for each datagram that takes time. */
+  /** Counts a datagram. Call it for each datagram that is expensive to handle. */
   onDatagram(): void {
     if (this.isClosed) return;
     if (this.count++ === 0) {

@@ -3,18 +3,18 @@ import { isIP } from "node:net";
 import { CellError, formatAddress } from "../../base/mod.ts";
 import type { QuicAddress } from "./runtime_bindings.ts";
 
-/** Takes apart what `formatAddress` has made. */
+/** Splits the output of `formatAddress` into host and port. */
 export function splitAddress(address: string): { readonly host: string; readonly port: number } {
   const colon = address.lastIndexOf(":");
   return { host: address.slice(0, colon).replace(/^\[|\]$/g, ""), port: Number(address.slice(colon + 1)) };
 }
 
-/** The same of an address as the runtime has it. */
+/** Formats one of the runtime's QUIC addresses as `HOST:PORT`. */
 export function describeAddress({ address, port }: QuicAddress): string {
   return formatAddress(address, port);
 }
 
-/** The IP address of a host. Throws UNAVAILABLE for a name that nobody has. */
+/** Resolves a host name to an IP address. Throws UNAVAILABLE if the lookup fails. */
 export async function resolveHost(host: string): Promise<string> {
   if (isIP(host) !== 0) return host;
   try {

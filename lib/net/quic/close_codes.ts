@@ -1,22 +1,22 @@
 import { CellError } from "../../base/mod.ts";
 import { lost } from "../link/mod.ts";
 
-/** What the peer is told when a connection ends (RFC 9000, section 20.2: application error codes). */
+/** The application error codes sent to the peer when a connection closes (RFC 9000, section 20.2). */
 export const CloseCode = {
-  /** In order: everything that was sent has been read. */
+  /** A graceful close: everything that was sent has been read. */
   done: 0,
-  /** At once: what was on its way is lost. */
+  /** An abrupt close: data in flight is lost. */
   destroyed: 1,
-  /** The peer is not who it has to be, or no longer. */
+  /** The peer failed authentication, or is no longer trusted. */
   refused: 2,
-  /** The peer does not follow the order of a connection. */
+  /** The peer violated the protocol. */
   protocol: 3,
 } as const;
 
-/** A reason goes into one packet. */
+/** The maximum length of a close reason, so that it fits into one packet. */
 export const REASON_LENGTH_MAX = 500;
 
-/** What the runtime says of a session that ended with an error. */
+/** The runtime's error for a failed session. */
 interface SessionError extends Error {
   readonly type?: "transport" | "application";
   readonly errorCode?: bigint;
@@ -24,8 +24,8 @@ interface SessionError extends Error {
 }
 
 /**
- * Why a connection that carried frames is over. The runtime has no error for one whose peer was silent for too long, and
- * none for an end in order, which is only seen where the peer ended its stream before.
+ * Converts the end of an established session to an error. The runtime reports no error for an idle timeout, so
+ * undefined means that. A graceful close never gets here, because the peer ends its stream first.
  */
 export function endError(error: Error | undefined): CellError {
   if (error === undefined) return lost("the peer, or the network to it, was silent for too long");
@@ -40,13 +40,13 @@ export function endError(error: Error | undefined): CellError {
   return lost(error.message);
 }
 
-/** The number with which a session ended: 256 to 511 for a TLS alert (RFC 9001, section 4.8). */
+/** Returns the error code with which a session ended: 256 to 511 for a TLS alert (RFC 9001, section 4.8). */
 export function errorCodeOf(error: unknown): number | undefined {
   const { errorCode } = error as SessionError;
   return errorCode === undefined ? undefined : Number(errorCode);
 }
 
-/** Whether the peer said it, and not this side. */
+/** Whether a session ended with an application error code, which the peer has sent. */
 export function isApplicationError(error: unknown): boolean {
   return (error as SessionError).type === "application";
 }

@@ -2,19 +2,19 @@ import { ignoreDatagramErrors } from "../../host/sys/mod.ts";
 import type { QuicEndpoint, QuicRuntime, QuicSession } from "./runtime_bindings.ts";
 import { SOCKET_OPTIONS } from "./session_options.ts";
 
-/** Everything that is dialed over one version of IP goes through one socket, which is there as long as it is used. */
+/** The reference-counted socket that all outgoing connections of one IP version share. */
 interface Shared {
   readonly endpoint: QuicEndpoint;
   users: number;
-  /** The kernel keeps errors of its datagrams to itself. */
+  /** Whether ICMP error reports have been disabled on the socket. */
   ignoresErrors: boolean;
 }
 
 const shared = new Map<"ipv4" | "ipv6", Shared>();
 
 /**
- * Runs `connect` with the socket for a version of IP; the session that it gives keeps that socket open. The runtime would
- * share one by itself, and take one that is bound to IPv6 for an IPv4 address, from where no packet ever leaves.
+ * Runs `connect` with the shared socket for an IP version; the returned session keeps that socket open. The runtime's
+ * own sharing would use an IPv6 socket for an IPv4 address, and no packet would be sent.
  */
 export async function withDialEndpoint(
   quic: QuicRuntime,
@@ -45,7 +45,7 @@ function open(quic: QuicRuntime, family: "ipv4" | "ipv6"): Shared {
   return entry;
 }
 
-/** A socket has its port when it is first used. */
+/** Disables ICMP error reports as soon as the socket has a port, which it gets on first use. */
 function ignoreErrorsOnce(entry: Shared): void {
   const port = entry.endpoint.address?.port;
   if (!entry.ignoresErrors && port !== undefined) entry.ignoresErrors = ignoreDatagramErrors(port);
@@ -54,6 +54,6 @@ function ignoreErrorsOnce(entry: Shared): void {
 function release(family: "ipv4" | "ipv6", entry: Shared): void {
   if (--entry.users > 0) return;
   if (shared.get(family) === entry) shared.delete(family);
-  // Held open, it would keep the process alive.
+  // An open endpoint would keep the process alive.
   void entry.endpoint.close().catch(() => {});
 }

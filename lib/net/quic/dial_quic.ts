@@ -12,8 +12,8 @@ import { connectOptions } from "./session_options.ts";
 import { whyUnroutable } from "./route_check.ts";
 
 /**
- * A handshake that ends without a word is begun anew, so often in all. The runtime ends one that way now and then when this
- * process was stopped in the midst of it for a second, as a machine does that has too much to do.
+ * The maximum number of attempts when a handshake ends without an error. The runtime sometimes ends a handshake that
+ * way if the process is paused for a second, as on an overloaded machine.
  */
 export const HANDSHAKES_MAX = 3;
 
@@ -21,16 +21,16 @@ export const HANDSHAKES_MAX = 3;
 export interface DialQuicOptions extends Pick<DialTlsOptions, "host" | "port" | "expect" | "signal"> {
   readonly credentials: CredentialsSource;
   readonly trust: Trust;
-  /** For everything until the server has let this side in: name, handshake, introduction. @default options.handshakeMs */
+  /** The timeout for the name lookup, the handshake and the introductions together. @default options.handshakeMs */
   readonly timeoutMs?: number;
-  /** @default DEFAULT_QUIC_OPTIONS */
+  /** Overrides of the QUIC timeouts and limits. @default DEFAULT_QUIC_OPTIONS */
   readonly options?: Partial<QuicOptions>;
 }
 
 /**
- * Connects to an instance and returns when both sides know who the other is. Throws UNAUTHENTICATED when one of them does
- * not believe the other, UNAVAILABLE when nobody answers or somebody else is there, CANCELLED by `signal`; no frame has
- * been sent then.
+ * Connects to an instance over QUIC, and resolves when both sides are authenticated. Throws UNAUTHENTICATED if either
+ * side refuses the other, UNAVAILABLE if nobody or the wrong instance answers, and CANCELLED if `signal` aborts. After
+ * an error, no frame has been sent.
  */
 export async function dialQuic(given: DialQuicOptions, begin: Begin = connect): Promise<QuicLink> {
   const options = { ...DEFAULT_QUIC_OPTIONS, ...given.options };
@@ -57,12 +57,13 @@ export async function dialQuic(given: DialQuicOptions, begin: Begin = connect): 
   }
 }
 
-/** Sends the first packet of a connection that `handshake` is. */
+/** Starts the QUIC session for `handshake` by sending its first packet. */
 export type Begin = (given: DialQuicOptions, options: QuicOptions, handshake: OutboundHandshake) => Promise<void>;
 
 async function connect(given: DialQuicOptions, options: QuicOptions, handshake: OutboundHandshake): Promise<void> {
   const [quic, host] = await Promise.all([loadQuic(), resolveHost(given.host)]);
-  // The runtime (Bun 1.4.5) would hold back all that this process has dialed while the kernel refuses these packets.
+  // Check the route first: while the kernel refuses a packet, the runtime (Bun 1.4.5) stalls all outgoing connections
+  // of this process.
   const reason = await whyUnroutable(host, given.port);
   if (handshake.isSettled) return;
   if (reason !== undefined) {

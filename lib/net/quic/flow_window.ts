@@ -1,19 +1,21 @@
 import { SECOND } from "../../base/mod.ts";
 import type { QuicStream } from "./runtime_bindings.ts";
 
-/** What a side may send before the other one has said anything: enough for introductions and the first calls. */
+/** The bytes that a side may send before the first grant: enough for the introductions and the first calls. */
 export const INITIAL_WINDOW_BYTES = 64 * 1024;
-/** A grant: how many bytes may have been sent altogether, as a little-endian unsigned integer. */
+/** The size of a grant: the total number of bytes that the peer may send, as a little-endian unsigned integer. */
 const GRANT_BYTES = 8;
-/** A grant is sent when this share of the window would be free by it. */
+/** A grant is sent when it would free at least this fraction of the window. */
 const GRANT_SHARE = 1 / 4;
-/** The last grant is said again this often. The runtime's server ends a connection after 60 s without a byte on any stream. */
+/**
+ * The interval at which the last grant is repeated. The runtime's server closes a connection after 60 s without a byte
+ * on any stream.
+ */
 export const REPEAT_MS = 20 * SECOND;
 
 /**
- * How much each side may send: absolute numbers of bytes, said on a stream of their own. The runtime takes in whatever a
- * peer sends and holds it for a reader that does not read, whatever windows it was told (bytes without end, measured), so
- * the windows of QUIC itself bound nothing.
+ * Flow control on top of QUIC: each side grants the other an absolute byte limit, on a separate stream. QUIC's own
+ * windows have no effect, because the runtime was measured to buffer everything that a peer sends without limit.
  */
 export class FlowWindow {
   private limit = INITIAL_WINDOW_BYTES;
@@ -31,7 +33,7 @@ export class FlowWindow {
     return this.limit - this.sent;
   }
 
-  /** The stream for grants, in both directions; says at once what the peer may send. */
+  /** Attaches the bidirectional stream for grants, and sends the first grant. */
   open(stream: QuicStream): void {
     this.stream = stream;
     stream.onerror = () => {};
@@ -46,7 +48,7 @@ export class FlowWindow {
     this.sent += byteCount;
   }
 
-  /** Bytes were read and handed on. */
+  /** Records that received bytes have been consumed, and sends a grant if one is due. */
   onConsumed(byteCount: number): void {
     this.consumed += byteCount;
     if (this.consumed + this.windowBytes - this.granted >= this.windowBytes * GRANT_SHARE) this.grant();

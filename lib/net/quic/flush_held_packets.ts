@@ -5,7 +5,7 @@ import type { QuicOptions } from "./quic_options.ts";
 import { loadQuic, type QuicEndpoint } from "./runtime_bindings.ts";
 import { connectOptions } from "./session_options.ts";
 
-/** What every connection of a socket is made with. */
+/** The credentials and options for creating a connection on a socket. */
 export interface ConnectionBasis {
   readonly credentials: CredentialsSource;
   readonly options: QuicOptions;
@@ -13,16 +13,16 @@ export interface ConnectionBasis {
 
 /** The port for discarded datagrams (RFC 863): nobody answers there. */
 const DISCARD_PORT = 9;
-/** So many refused packets are lost in one go at most; the next check finds the others. */
+/** The maximum number of refused packets to discard in one call. The next check handles the rest. */
 const LOST_MAX = 32;
 
 /**
- * Sends what the connections of a socket hold back, except for the packets that the kernel refuses. Those are lost, as on a network:
- * QUIC sends them again, less and less often, until their connection is over. Returns how many those were; undefined where packets
- * cannot be lost.
+ * Unblocks a socket that is stuck on packets that the kernel refuses, by discarding those packets. QUIC retransmits
+ * them with back-off until their connection ends. Returns the number of discarded packets; undefined if the platform
+ * cannot discard them.
  *
- * The runtime (Bun 1.4.5) tries again by itself after a second, and begins with the packet that was refused. It tries at once when a
- * connection of the socket is destroyed, so one is made for that.
+ * The runtime (Bun 1.4.5) retries after a second, starting with the refused packet. It retries immediately when a
+ * connection of the socket is destroyed, so this function creates a dummy connection and destroys it.
  */
 export async function sendHeldPackets(
   endpoint: QuicEndpoint,
@@ -33,7 +33,7 @@ export async function sendHeldPackets(
     const { address, destroyed } = endpoint;
     if (address === undefined || destroyed) return lost;
     const nobody = formatAddress(address.address, DISCARD_PORT);
-    // This sends everything that is not held back, so that nothing else is lost.
+    // Connecting first flushes all packets that are not blocked, so that only a refused one is discarded.
     const session = await quic.connect(nobody, connectOptions(endpoint, credentials(), options));
     session.onerror = () => {};
     for (const end of [session.opened, session.closed]) end.catch(() => {});

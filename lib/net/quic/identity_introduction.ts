@@ -1,29 +1,29 @@
 import { CellError } from "../../base/mod.ts";
 import { PROOF_BYTES_MAX } from "../identity/mod.ts";
 
-/** The version of the first bytes; ALPN says the version of everything behind them. */
+/** The version of the introduction's format. ALPN negotiates the version of everything after it. */
 const VERSION = 1;
 /** Version, kind, length of the body (16 bits, little-endian). */
 const HEADER_BYTES = 4;
 
-/** What the first bytes of a side are. */
+/** The kinds of introduction, the first message that each side sends. */
 export const IntroductionKind = {
   /** A client's proof of who it is. */
   proof: 1,
-  /** A server lets the client in; the body is its endorsement, or empty. */
+  /** The server admits the client. The body is its endorsement, or empty. */
   admitted: 2,
-  /** A server does not; the body says why, in UTF-8. */
+  /** The server refuses the client. The body is the reason, in UTF-8. */
   refused: 3,
 } as const;
 
-/** No body is longer. */
+/** The maximum size of an introduction's body. */
 export const INTRODUCTION_BYTES_MAX = PROOF_BYTES_MAX;
 
-/** What a side says before its first frame. */
+/** The message that each side sends before its first frame. */
 export interface Introduction {
   readonly kind: number;
   readonly body: Uint8Array;
-  /** What came behind it. */
+  /** The bytes received after the introduction. */
   readonly rest: Uint8Array;
 }
 
@@ -41,7 +41,7 @@ export class IntroductionReader {
 
   constructor(private readonly kinds: readonly number[]) {}
 
-  /** Takes a chunk; gives the introduction once it is complete. Throws INVALID_ARGUMENT for what is none. */
+  /** Adds a chunk, and returns the introduction once it is complete. Throws INVALID_ARGUMENT if it is malformed. */
   push(chunk: Uint8Array): Introduction | undefined {
     this.bytes = this.bytes.length === 0 ? chunk : Buffer.concat([this.bytes, chunk]);
     const { bytes, kinds } = this;

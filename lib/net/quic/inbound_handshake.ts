@@ -9,10 +9,10 @@ import { peerOf, QuicLink } from "./quic_link.ts";
 import { QuicByteStream, type QuicStreamOwner } from "./quic_stream.ts";
 import type { QuicHandshake, QuicSession, QuicStream } from "./runtime_bindings.ts";
 
-/** What a refused client may be told at most. */
+/** The maximum size of the reason sent to a refused client. */
 const REFUSAL_BYTES_MAX = 1024;
 
-/** What this side's TLS stack has against a client's certificate (RFC 8446, section 6.2), for this side's log. */
+/** Log messages for the alerts with which this side's TLS stack refuses a client (RFC 8446, section 6.2). */
 const OWN_ALERTS: { [alert: number]: string } = {
   0x12a: "its certificate, or a signature in it, is not right",
   0x12d: "its certificate has expired, or is not yet valid; are the clocks of both machines right?",
@@ -25,9 +25,12 @@ const OWN_ALERTS: { [alert: number]: string } = {
 const FRAMES_ID = 0n;
 const GRANTS_ID = 4n;
 
-/** A connection of a listener: an unauthenticated peer that is given some time to prove who it is, then a link. */
+/**
+ * The server side of a new connection. The client has a limited time to authenticate, and then the connection becomes a
+ * link.
+ */
 export class InboundHandshake implements QuicStreamOwner {
-  /** The runtime does not know it before the handshake is done. */
+  /** The client's address, which the runtime reports only after the handshake. */
   private address = "an unknown address";
   private readonly reader = new IntroductionReader([IntroductionKind.proof]);
   private readonly timer: ReturnType<typeof setTimeout>;
@@ -38,14 +41,15 @@ export class InboundHandshake implements QuicStreamOwner {
   constructor(private readonly session: QuicSession, private readonly listener: ListenerContext) {
     const { handshakeMs } = listener.options;
     this.timer = setTimeout(() => this.abandon(`it did not say who it is within ${handshakeMs} ms`), handshakeMs);
-    // Told by the promises below; without a handler the runtime reports each as an unhandled rejection.
+    // The promises below report errors. Without this handler, the runtime would also report them as unhandled
+    // rejections.
     session.onerror = () => {};
     session.onstream = (stream) => this.onStream(stream);
     session.opened.then((handshake) => this.onOpened(handshake), (error) => this.onFailed(error));
     session.closed.then(() => this.onGone(), (error) => this.onFailed(error));
   }
 
-  /** Ends it at once, unless the client has been let in. */
+  /** Closes the connection immediately, unless the client has been admitted. */
   abandon(why: string): void {
     if (this.isDecided) return;
     this.decide(this.refusal(why));
@@ -78,7 +82,7 @@ export class InboundHandshake implements QuicStreamOwner {
     }
   }
 
-  /** The first stream is for frames, the second for windows; which is heard of first is up to the network. */
+  /** Accepts the client's two streams: the first for frames, the second for grants. They can arrive in either order. */
   private onStream(stream: QuicStream): void {
     const { session, listener } = this;
     if (stream.id === FRAMES_ID && this.bytes === undefined) {
@@ -105,7 +109,7 @@ export class InboundHandshake implements QuicStreamOwner {
     return link;
   }
 
-  /** Tells the client why, and waits a moment until it has read it. */
+  /** Sends the client the reason for its refusal, and gives it a moment to read it. */
   private refuse(error: CellError): void {
     if (this.isDecided) return;
     this.decide(error);

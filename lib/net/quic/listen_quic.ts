@@ -19,22 +19,22 @@ import {
 import { listenOptions, SOCKET_OPTIONS } from "./session_options.ts";
 import { unrefLinger } from "./unref_linger.ts";
 
-/** How a port is listened on. */
+/** The options of `listenQuic`. */
 export interface ListenQuicOptions extends Pick<ListenTlsOptions, "port" | "credentials" | "trust"> {
   /** An address of this machine; "0.0.0.0" and "::" are all of them. */
   readonly host: string;
   /** Receives each connection whose client has proved which instance it is. */
   onLink(link: QuicLink): void;
-  /** Hears of connections that were not let in, of at most REPORTS_MAX. */
+  /** Called for refused connections, at most REPORTS_MAX times a second. */
   onRefused?(error: CellError): void;
-  /** @default DEFAULT_QUIC_OPTIONS */
+  /** Overrides of the QUIC timeouts and limits. @default DEFAULT_QUIC_OPTIONS */
   readonly options?: Partial<QuicOptions>;
 }
 
 /** A port that accepts connections. */
 export type QuicListener = Omit<TlsListener, "closeWhere">;
 
-/** The listener, as its connections see it. */
+/** The parts of the listener that an `InboundHandshake` uses. */
 export interface ListenerContext {
   /** DER of the certificate that the handshake shows: the one that was current when listening began. */
   readonly shownCertificate: Uint8Array;
@@ -42,7 +42,7 @@ export interface ListenerContext {
   readonly trust: Trust;
   readonly options: QuicOptions;
   onLink(link: QuicLink): void;
-  /** The client is let in, or not because of `error`. Called once for each. */
+  /** Called once for each handshake: without `error` if the client is admitted, and with it if refused. */
   onDecided(handshake: InboundHandshake, error: CellError | undefined): void;
 }
 
@@ -109,7 +109,7 @@ class PortListener implements QuicListener, ListenerContext {
     const { endpoint } = this;
     if (endpoint === undefined) return Promise.resolve();
     this.endpoint = undefined;
-    // It ends, and frees its port, with the last of its connections.
+    // The endpoint closes and frees its port after its last connection ends.
     void endpoint.close();
     this.seconds.close();
     for (const handshake of [...this.handshakes]) handshake.abandon("this instance stopped listening");
@@ -163,7 +163,7 @@ class PortListener implements QuicListener, ListenerContext {
   }
 }
 
-/** The runtime tells why it could not bind by a number in a message only. */
+/** Extracts the errno of a failed bind, which the runtime reports only in the message. */
 function errnoOf(failure: Error | undefined): number | undefined {
   const number = /\((\d+)\)$/.exec(failure?.message ?? "")?.[1];
   return number === undefined ? undefined : Number(number);

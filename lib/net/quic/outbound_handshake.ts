@@ -23,13 +23,16 @@ import { peerOf, QuicLink } from "./quic_link.ts";
 import { QuicByteStream, type QuicStreamOwner } from "./quic_stream.ts";
 import type { QuicSession } from "./runtime_bindings.ts";
 
-/** From here on an error of the transport is a TLS alert (RFC 9001, section 4.8). */
+/** The first transport error code that represents a TLS alert (RFC 9001, section 4.8). */
 const CRYPTO_ERROR = 0x100;
 
-/** A connection that is being made: handshake, certificate, both introductions, and then a link. */
+/**
+ * The client side of a new connection: the handshake, the certificate check and both introductions, which result in a
+ * link.
+ */
 export class OutboundHandshake implements QuicStreamOwner {
   isSettled = false;
-  /** Whether the handshake ended before its end, and nobody has said why. */
+  /** Whether the session ended during the handshake without an error. */
   hasEndedSilently = false;
   private readonly address: string;
   private readonly expect: Expected;
@@ -37,7 +40,7 @@ export class OutboundHandshake implements QuicStreamOwner {
   private readonly reader = new IntroductionReader([IntroductionKind.admitted, IntroductionKind.refused]);
   private session: QuicSession | undefined;
   private bytes: QuicByteStream | undefined;
-  /** Whose certificate the handshake showed, and until when that is taken. */
+  /** The certificate that the server presented, its identity, and whether it is unexpired. */
   private shown:
     | { readonly identity: VerifiedIdentity; readonly certificate: Uint8Array; readonly isCurrent: boolean }
     | undefined;
@@ -52,10 +55,11 @@ export class OutboundHandshake implements QuicStreamOwner {
     return this.outcome.promise;
   }
 
-  /** The first packet is on its way. */
+  /** Attaches the session, whose first packet has just been sent. */
   begin(session: QuicSession, credentials: Credentials): void {
     this.session = session;
-    // Told by the promises below; without a handler the runtime reports each as an unhandled rejection.
+    // The promises below report errors. Without this handler, the runtime would also report them as unhandled
+    // rejections.
     session.onerror = () => {};
     if (this.isSettled) return session.destroy();
     session.closed.then(() => this.onEnded(), (error) => this.onFailed(error));
@@ -78,7 +82,7 @@ export class OutboundHandshake implements QuicStreamOwner {
     this.fail(error ?? this.unavailable("the other side closed the connection"));
   }
 
-  /** The time is over. */
+  /** Fails the handshake with a timeout error. */
   giveUp(timeoutMs: number): void {
     this.fail(this.unavailable(`${this.stage} within ${timeoutMs} ms`));
   }
@@ -130,7 +134,10 @@ export class OutboundHandshake implements QuicStreamOwner {
     this.outcome.resolve(link);
   }
 
-  /** Who the server is: whose certificate it showed, if that is current or endorsed by the same instance's current one. */
+  /**
+   * Returns the server's identity, if its certificate is current or is endorsed by a current certificate of the same
+   * instance.
+   */
   private verifyServer(endorsement: Uint8Array): VerifiedIdentity {
     const { identity, certificate, isCurrent } = this.shown!;
     const nowMs = Date.now();
@@ -178,7 +185,7 @@ export class OutboundHandshake implements QuicStreamOwner {
     this.fail(alert ?? this.unavailable(message));
   }
 
-  /** How far this came, for errors. */
+  /** Describes how far the handshake got, for errors. */
   private get stage(): string {
     if (this.session === undefined) {
       return isIP(this.given.host) === 0 ? "its name was not found" : "this process did not come to send anything";

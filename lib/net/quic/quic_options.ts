@@ -1,39 +1,38 @@
 import { MIB, SECOND } from "../../base/mod.ts";
 
-/** What a QUIC connection waits for, holds and lets unauthenticated peers do. */
+/** The timeouts and limits of QUIC connections. */
 export interface QuicOptions {
   /**
-   * How long a connection may take from its first packet to both sides knowing each other: two round trips and what gets
-   * lost on them. Longer helps on bad lines, and lets those who never finish hold their place as long.
+   * The timeout from a connection's first packet to mutual authentication: two round trips plus retransmissions. A
+   * longer time helps on lossy networks, but lets clients that never finish hold their slot for longer.
    * @default 5_000
    */
   handshakeMs: number;
   /**
-   * After this long without a packet from the peer the connection is lost; the smaller of both sides' holds, in whole
-   * seconds. Nothing else tells that the peer's process or machine is gone without a word. Shorter notices that earlier,
-   * longer survives longer gaps in the network.
+   * The idle timeout: the connection is lost after this long without a packet from the peer. The smaller value of both
+   * sides applies, in whole seconds. It is the only way to detect a crashed peer. A shorter time detects that sooner; a
+   * longer time survives longer outages.
    * @default 15_000
    */
   idleMs: number;
-  /** Where nothing else is sent, a sign of life goes out this often: at most a third of `idleMs`. @default 5_000 */
+  /** The interval between keep-alives on an idle connection: at most a third of `idleMs`. @default 5_000 */
   keepAliveMs: number;
   /**
-   * How long a connection that was dialed and that nobody holds open (`Link.unref`) lives in a process that does not
-   * listen: the runtime's QUIC sockets keep a process alive, so a script would never end. Longer saves a busy script
-   * handshakes, shorter lets it end earlier.
+   * How long a dialed connection stays open after `Link.unref`, in a process that does not listen. The runtime's QUIC
+   * sockets keep a process alive, so a script would otherwise never exit. A longer time saves a busy script handshakes;
+   * a shorter time lets it exit sooner.
    * @default 250
    */
   unrefLingerMs: number;
   /**
-   * What the peer may have sent beyond what was read: what a reader that pauses holds in memory at most. Throughput is at
-   * most this per round trip: 4 MiB are 80 MB/s on a way of 50 ms.
+   * The receive window: the maximum number of unread bytes that the peer may send, and so the most that a paused reader
+   * buffers. Throughput is at most one window per round trip: 4 MiB allow 80 MB/s at 50 ms.
    * @default 4 MiB
    */
   windowBytes: number;
   /**
-   * Clients of a listener that have not proved who they are, at once. When one more comes, the one that has taken longest
-   * must go: honest ones need two round trips, so they get through as long as fewer than this many come meanwhile. Each
-   * takes some 60 KiB.
+   * The maximum number of unauthenticated clients of a listener. One more evicts the oldest. An honest client needs two
+   * round trips, so it succeeds if fewer than this many arrive in that time. Each takes about 60 KiB.
    * @default 512
    */
   unauthenticatedMax: number;
@@ -48,5 +47,5 @@ export const DEFAULT_QUIC_OPTIONS: QuicOptions = {
   unauthenticatedMax: 512,
 };
 
-/** No connection is lost for less silence. */
+/** The shortest possible idle timeout. */
 export const IDLE_MS_MIN = 1 * SECOND;

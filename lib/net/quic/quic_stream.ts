@@ -8,30 +8,30 @@ import { DRAINABLE, type QuicEndpoint, type QuicSession, type QuicStream } from 
 /** How long an ended connection waits for its peer to have read all and to close it. */
 export const END_LINGER_MS = 2 * SECOND;
 
-/** How long it may take until the runtime says that a session is over whose stream it has ended. */
+/** The maximum delay between the runtime ending a stream and reporting the end of its session. */
 export const SESSION_END_MS = 50;
 
-/** How often a paused stream looks at what its peer has sent. */
+/** The interval at which a paused stream checks whether its peer has exceeded the window. */
 const OVERRUN_CHECK_MS = 20;
 
 const NANOSECONDS_PER_MS = 1e6;
 
-/** Whom a stream tells what happens. */
+/** The callbacks of a `QuicByteStream`. */
 export interface QuicStreamOwner {
-  /** A chunk, which is the owner's from now on. */
+  /** Receives a chunk. The callee takes ownership of the bytes. */
   onData(chunk: Uint8Array): void;
-  /** There is room again. */
+  /** Called when the stream accepts writes again. */
   onDrain(): void;
-  /** The stream is over; undefined when the peer ended it after its last byte. Called once and last. */
+  /** Called exactly once, as the last callback. `error` is undefined if the peer ended the stream gracefully. */
   onClosed(error: CellError | undefined): void;
 }
 
 /**
- * A connection as bytes in order both ways: one bidirectional stream for them, one for how much each side takes, and the
- * session's end as theirs.
+ * Presents a QUIC connection as a `ByteStream`. One bidirectional stream carries the bytes and another carries flow
+ * control grants. The byte stream ends with the session.
  *
- * The runtime gives what arrived through an async iterator only, in batches of up to 16 chunks; who has paused leaves the
- * rest of a batch where it is and asks for no further one, so that the peer runs into its window (`FlowWindow`).
+ * The runtime delivers data only through an async iterator, in batches of up to 16 chunks. A paused stream stops in the
+ * middle of a batch and requests no more, so that the peer exhausts its window (`FlowWindow`).
  */
 export class QuicByteStream implements ByteStream {
   private paused = false;
@@ -67,19 +67,19 @@ export class QuicByteStream implements ByteStream {
     return this.isOver ? undefined : Number(this.session.stats.smoothedRtt) / NANOSECONDS_PER_MS;
   }
 
-  /** Whoever hears of everything from now on. */
+  /** Sends all further callbacks to `owner`. */
   handOver(owner: QuicStreamOwner): void {
     this.owner = owner;
   }
 
-  /** The stream on which both sides say how much they take. */
+  /** Attaches the stream that carries the flow control grants. */
   openWindow(stream: QuicStream): void {
     this.window.open(stream);
   }
 
   write(bytes: Uint8Array<ArrayBuffer>, offset: number, byteCount: number): number {
     if (this.isOver || this.isEnding) return -1;
-    // A writer that somebody waits for takes nothing.
+    // The runtime's writer refuses writes while its drain is awaited.
     if (this.isWaitingForDrain) return 0;
     const { writer } = this.stream;
     const room = writer.desiredSize;
@@ -87,7 +87,7 @@ export class QuicByteStream implements ByteStream {
     const taken = Math.min(room, byteCount, this.window.room);
     if (taken > 0 && !writer.writeSync(bytes.subarray(offset, offset + taken))) return -1;
     this.window.onSent(taken);
-    // Room in the window is told by the peer.
+    // Wait for a drain only if the writer was the limit. If the window was, the peer's next grant resumes writing.
     if (taken < byteCount && taken === room) this.waitForDrain();
     return taken;
   }
@@ -107,7 +107,7 @@ export class QuicByteStream implements ByteStream {
     resumed?.();
   }
 
-  /** The runtime's QUIC sockets know neither; `UnrefLinger` does what can be done. */
+  /** The runtime's QUIC sockets support neither `ref` nor `unref`. `UnrefLinger` approximates them. */
   ref(): void {}
   unref(): void {}
 
@@ -123,7 +123,7 @@ export class QuicByteStream implements ByteStream {
     this.destroy(CloseCode.destroyed);
   }
 
-  /** Ends the session at once and tells the peer why. The owner is told nothing. */
+  /** Closes the session immediately, and sends the peer the code and reason. The owner gets no callback. */
   destroy(code: number, reason = ""): void {
     this.isOver = true;
     clearTimeout(this.endTimer);
@@ -135,7 +135,7 @@ export class QuicByteStream implements ByteStream {
     if (this.isWaitingForDrain) return;
     this.isWaitingForDrain = true;
     const drained = this.stream.writer[DRAINABLE]() ?? Promise.resolve();
-    // Rejects with the stream's end, which is told otherwise.
+    // The promise rejects when the stream ends, which is reported elsewhere.
     drained.then(() => {
       this.isWaitingForDrain = false;
       this.onRoom();
@@ -146,7 +146,7 @@ export class QuicByteStream implements ByteStream {
     if (!this.isOver && !this.isWaitingForDrain) this.owner.onDrain();
   }
 
-  /** A peer that sends more than it may would fill the memory of who has paused. */
+  /** Disconnects a peer that exceeds its grant, because it would fill the memory of a paused reader. */
   private checkOverrun(): void {
     if (this.isOver || !this.window.isOverrun(Number(this.stream.stats.bytesAccumulated))) return;
     this.destroy(CloseCode.protocol, "more was sent than was granted");
@@ -165,11 +165,11 @@ export class QuicByteStream implements ByteStream {
         }
       }
     } catch (error) {
-      // A reset stream, which is of no use to anybody, or the end of the session, which gives its own reason soon after.
+      // The stream was reset or the session has ended. Wait briefly, because the session reports a better reason.
       afterSessionEnd(() => this.fail(error as Error));
       return;
     }
-    // The runtime ends the stream of a session that was silent for too long as if the peer had, and the session soon after.
+    // On an idle timeout, the runtime first ends the stream as if the peer had, and ends the session soon after.
     const wasSilent = performance.now() - this.heardAtMs >= IDLE_MS_MIN;
     if (wasSilent) afterSessionEnd(() => this.onPeerEnd());
     else this.onPeerEnd();
@@ -199,8 +199,8 @@ export class QuicByteStream implements ByteStream {
 }
 
 /**
- * Runs `work` when the end of the session should have been told. In two halves: after a stop of this process the first one
- * is over at once, before anything that has happened is told, and the second is not.
+ * Runs `work` after the runtime has had time to report the session's end. It chains two timers, because after a pause
+ * of this process the first fires before any pending events are delivered.
  */
 function afterSessionEnd(work: () => void): void {
   setTimeout(() => setTimeout(work, SESSION_END_MS / 2), SESSION_END_MS / 2);

@@ -7,20 +7,20 @@ import {
   verifyIdentity,
 } from "../identity/mod.ts";
 
-/** Differs from every other thing that an instance signs: a client's proof must not pass for a server's endorsement. */
+/** The domain separation label, so that a client's proof is never valid as a server's endorsement. */
 const LABEL = Buffer.from("cell quic server endorsement 1\0");
 
 /**
- * What a listener says whose certificate was renewed since it began to listen: its signature over the certificate that the
- * handshake shows and its current one, then the current one (DER).
+ * Creates the endorsement that a listener sends if its certificate was renewed after it started: its signature over the
+ * presented and the current certificate, followed by the current certificate (DER).
  */
 export function endorse({ privateKey, certificate }: Credentials, shown: Uint8Array): Uint8Array {
   return Buffer.concat([sign(null, contentOf(shown, certificate), privateKey), certificate]);
 }
 
 /**
- * Who a listener is that showed the certificate `shown` in its handshake and endorses it. Throws UNAUTHENTICATED, as
- * `verifyIdentity` does, and undefined when the endorsement is not about that certificate.
+ * Verifies a listener's endorsement of the certificate `shown`, and returns the endorser's identity; undefined if the
+ * signature does not cover that certificate. Throws UNAUTHENTICATED, like `verifyIdentity`.
  */
 export function verifyEndorsement(
   endorsement: Uint8Array,

@@ -2,15 +2,15 @@ import { isIPv6 } from "node:net";
 import { errorCode } from "../../base/mod.ts";
 
 /**
- * Why this machine cannot send a datagram to an address, such as "ENETUNREACH": it has no route, or a firewall of its own is in the
- * way. Undefined when it can. The kernel is asked by an empty datagram.
+ * Tests with an empty datagram whether this machine can send to an address. Returns undefined if it can, or else the
+ * error, such as "ENETUNREACH" for a missing route. A local firewall also causes an error.
  */
 export async function whyUnroutable(host: string, port: number): Promise<string | undefined> {
   try {
     const socket = await Bun.udpSocket({
       hostname: isIPv6(host) ? "::" : "0.0.0.0",
       connect: { hostname: host, port },
-      // What the network says of the datagram is of no interest.
+      // Ignore ICMP errors: only a local refusal matters.
       socket: { error() {} },
     });
     try {

@@ -5,55 +5,55 @@ import type { KeyObject, X509Certificate } from "node:crypto";
  * of this and has some of it otherwise.
  */
 
-/** Who a packet came from. */
+/** A socket address in the runtime's form. */
 export interface QuicAddress {
   readonly address: string;
   readonly family: "ipv4" | "ipv6";
   readonly port: number;
 }
 
-/** Where a stream's bytes are put. */
+/** The sending half of a QUIC stream. */
 export interface QuicWriter {
-  /** Bytes that it takes before it wants to be left alone; null when the stream is gone. */
+  /** The number of bytes that the writer accepts now; null if the stream is closed. */
   readonly desiredSize: number | null;
-  /** Copies the chunk and takes all of it, or nothing and returns false. */
+  /** Copies and queues the whole chunk, or returns false and queues nothing. */
   writeSync(chunk: Uint8Array): boolean;
-  /** Resolves when there is room again; null when there is or the stream is gone. */
+  /** Returns a promise that resolves when the writer has drained; null if it is not full or the stream is closed. */
   [DRAINABLE](): Promise<unknown> | null;
-  /** Sends FIN behind what was taken; -1 when it cannot now. */
+  /** Sends FIN after the queued bytes. Returns -1 if it cannot do so now. */
   endSync(): number;
 }
 
-/** The protocol by which the runtime's writers tell that they take more. */
+/** The symbol of the method by which the runtime's writers signal a drain. */
 export const DRAINABLE: unique symbol = Symbol.for("Stream.drainableProtocol") as never;
 
 /** A bidirectional stream. */
 export interface QuicStream extends AsyncIterable<Uint8Array[]> {
   readonly writer: QuicWriter;
-  /** Rejects with what ended it. */
+  /** Settles when the stream closes, and rejects with its error, if any. */
   readonly closed: Promise<void>;
-  /** Bytes that its writer holds for what congestion or the peer does not let out yet. */
+  /** The number of bytes that the writer buffers while congestion or flow control blocks sending. */
   highWaterMark: number;
   readonly destroyed: boolean;
-  /** 0n for the first that the client opened, 4n for its second, and so on. */
+  /** The stream id: 0n for the first stream that the client opened, 4n for its second, and so on. */
   readonly id: bigint | null;
-  /** Received and not read. */
+  /** `bytesAccumulated` is the number of bytes received but not yet read. */
   readonly stats: { readonly bytesAccumulated: bigint };
   onerror: ((error: Error) => void) | undefined;
   destroy(error?: Error, options?: { code?: number; reason?: string }): void;
 }
 
-/** How a session is ended. */
+/** The code and reason with which a session is closed. */
 export interface QuicCloseOptions {
   code: number;
   type: "application";
   reason?: string;
 }
 
-/** What a finished handshake found out. */
+/** The result of a completed handshake. */
 export interface QuicHandshake {
   readonly remote: QuicAddress;
-  /** A name of OpenSSL's, such as CERT_HAS_EXPIRED; undefined when the chain leads to the authority. */
+  /** OpenSSL's name for the validation error, such as CERT_HAS_EXPIRED; undefined if the chain is valid. */
   readonly validationErrorCode?: string;
 }
 
@@ -63,7 +63,10 @@ export interface QuicSession {
   readonly closed: Promise<void>;
   readonly destroyed: boolean;
   readonly endpoint: QuicEndpoint | null;
-  /** A server's certificate. Of a client the runtime gives the certificate BEHIND its own: never to be believed. */
+  /**
+   * On a client, the server's certificate. On a server, the SECOND certificate of the client's chain, which must never
+   * be trusted.
+   */
   readonly peerCertificate: X509Certificate | undefined;
   onerror: ((error: Error) => void) | undefined;
   onstream: ((stream: QuicStream) => void) | undefined;
@@ -79,19 +82,19 @@ export interface QuicEndpoint {
   readonly destroyed: boolean;
   readonly closed: Promise<void>;
   readonly stats: QuicEndpointStats;
-  /** Takes no new connection and ends when the last one has. */
+  /** Stops accepting connections, and closes after the last one has ended. */
   close(): Promise<void>;
   /** Ends all of its connections. */
   destroy(error?: Error): Promise<void>;
 }
 
-/** What an endpoint counts. */
+/** The packet counters of an endpoint. */
 export interface QuicEndpointStats {
   readonly packetsReceived: bigint;
   readonly packetsSent: bigint;
 }
 
-/** How an endpoint is made. */
+/** The options for creating an endpoint. */
 export interface QuicEndpointOptions {
   address?: string;
   maxConnectionsPerHost?: number;
@@ -104,16 +107,16 @@ export interface QuicEndpointOptions {
   udpSendBufferSize?: number;
 }
 
-/** What both sides say about a connection. */
+/** The session options common to clients and servers. */
 export interface QuicSessionOptions {
   endpoint: QuicEndpoint | QuicEndpointOptions;
   alpn: string | string[];
   ca: Uint8Array[];
   enableEarlyData: boolean;
-  /** Milliseconds between signs of life while nothing else is sent. */
+  /** The interval between keep-alives on an idle connection, in milliseconds. */
   keepAlive: number;
   transportParams: {
-    /** Seconds. */
+    /** The idle timeout, in seconds. */
     maxIdleTimeout: number;
     initialMaxStreamDataBidiLocal: number;
     initialMaxStreamDataBidiRemote: number;
@@ -127,13 +130,13 @@ export interface QuicSessionOptions {
   cc?: "reno" | "cubic" | "bbr";
 }
 
-/** What a server says besides. */
+/** The session options of a server. */
 export interface QuicListenOptions extends QuicSessionOptions {
   sni: { [name: string]: { keys: KeyObject[]; certs: Uint8Array[] } };
   verifyClient: boolean;
 }
 
-/** What a client says besides. */
+/** The session options of a client. */
 export interface QuicConnectOptions extends QuicSessionOptions {
   keys: KeyObject[];
   certs: Uint8Array[];
@@ -141,7 +144,7 @@ export interface QuicConnectOptions extends QuicSessionOptions {
   verifyPeer: "manual";
 }
 
-/** The runtime's module. */
+/** The parts of the `node:quic` module that Cell uses. */
 export interface QuicRuntime {
   readonly QuicEndpoint: new (options: QuicEndpointOptions) => QuicEndpoint;
   listen(onSession: (session: QuicSession) => void, options: QuicListenOptions): Promise<QuicEndpoint>;
@@ -155,7 +158,7 @@ export function loadQuic(): Promise<QuicRuntime> {
   return loading ??= importQuietly();
 }
 
-/** Everybody would be warned at each start that node:quic is experimental. Nothing else that is warned of gets lost. */
+/** Imports node:quic without its warning that it is experimental. Other warnings are still emitted. */
 async function importQuietly(): Promise<QuicRuntime> {
   const { emitWarning } = process;
   process.emitWarning = ((...args: Parameters<typeof emitWarning>) => {

@@ -9,15 +9,15 @@ import type {
   QuicSessionOptions,
 } from "./runtime_bindings.ts";
 
-/** The most that the runtime can be told. */
+/** The highest connection limit that the runtime accepts. */
 const CONNECTIONS_MAX = 65_535;
 
-/** What both sides speak after the handshake; a peer that does not say so is refused. */
+/** The ALPN protocol name. A peer that does not offer it is refused. */
 export const PROTOCOL = "cell/1";
 /**
- * What every socket is told. Two of the runtime's endpoints answer each other's stateless resets with stateless resets, ten
- * thousand a second, and a process that was started again could not make one that is believed. And its limits of
- * connections count those that have proved who they are.
+ * The options of every QUIC socket. Stateless resets are off: two of the runtime's endpoints answer each other's resets
+ * endlessly, ten thousand a second, and a restarted process could not produce a valid reset anyway. The connection
+ * limits are at their maximum, because they also count authenticated peers.
  */
 export const SOCKET_OPTIONS = {
   disableStatelessReset: true,
@@ -25,10 +25,10 @@ export const SOCKET_OPTIONS = {
   maxConnectionsTotal: CONNECTIONS_MAX,
 } as const satisfies QuicEndpointOptions;
 
-/** Asked for in the handshake; certificates name instances, not hosts. */
+/** The SNI name in the handshake. It is constant, because certificates name instances and not hosts. */
 const SERVER_NAME = "cell";
 
-/** What a listener says; its certificate cannot be changed later (see mod.ts). */
+/** Returns the runtime's options for a listener. Its certificate cannot be changed later (see mod.ts). */
 export function listenOptions(
   endpoint: QuicEndpointOptions,
   credentials: Credentials,
@@ -43,7 +43,7 @@ export function listenOptions(
   };
 }
 
-/** What a dialer says. It judges the server's certificate itself. */
+/** Returns the runtime's options for a client. The caller must verify the server's certificate itself. */
 export function connectOptions(
   endpoint: QuicEndpoint,
   credentials: Credentials,
@@ -67,7 +67,7 @@ function sessionOptions(
     endpoint,
     alpn: PROTOCOL,
     ca: [Buffer.from(authorityPem)],
-    // What is sent early can be sent again by somebody else.
+    // 0-RTT data can be replayed.
     enableEarlyData: false,
     keepAlive: keepAliveMs,
     transportParams: {

@@ -2,30 +2,31 @@ import { MS } from "../../base/mod.ts";
 import type { QuicEndpoint } from "./runtime_bindings.ts";
 
 /**
- * After this long the watch checks whether something has left. Shorter ends the connections' wait earlier, and costs more checks.
+ * The interval between checks of whether the socket has sent anything. A shorter one unblocks it sooner, but costs more
+ * checks.
  */
 export const CHECK_MS = 25 * MS;
-/** After a refused packet it is looked so often whether there are more: QUIC sends each again. */
+/** The number of further checks after a refused packet, because QUIC retransmits it. */
 export const FURTHER_CHECKS = 40;
 
-/** Sends what the connections of a socket hold back. Resolves to whether the kernel refused a packet of theirs. */
+/** Flushes a socket's blocked packets. Resolves to whether the kernel refused any. */
 export type SendHeld = (endpoint: QuicEndpoint) => Promise<boolean>;
 
 /**
- * Notices that nothing leaves through a UDP socket any more, although a connection has something to send. The runtime (Bun 1.4.5)
- * holds back what all connections of a socket send while the kernel refuses a packet of one, such as a packet to a peer without a
- * route. A full congestion window looks the same, so `sendHeld` has to find out. The watch costs nothing at rest.
+ * Detects that a UDP socket has stopped sending although a connection has data. The runtime (Bun 1.4.5) blocks all
+ * connections of a socket while the kernel refuses one packet, for example to a peer without a route. A full congestion
+ * window looks the same, so `sendHeld` must tell the two apart. It costs nothing while the socket is idle.
  */
 export class SharedSocketUnblocker {
   private static readonly ofEndpoints = new WeakMap<QuicEndpoint, SharedSocketUnblocker>();
   private isChecking = false;
   private furtherChecks = 0;
-  /** What the socket had sent when a connection last had something to send. */
+  /** The socket's count of sent packets at the last `onSend`. */
   private sentBefore = 0n;
 
   private constructor(private readonly endpoint: QuicEndpoint, private readonly sendHeld: SendHeld) {}
 
-  /** The one that all connections of a socket share. */
+  /** Returns the unblocker that all connections of a socket share. */
   static of(endpoint: QuicEndpoint, sendHeld: SendHeld): SharedSocketUnblocker {
     let watch = SharedSocketUnblocker.ofEndpoints.get(endpoint);
     if (watch === undefined) {
@@ -34,7 +35,7 @@ export class SharedSocketUnblocker {
     return watch;
   }
 
-  /** A connection has something to send, which leaves at the end of the turn. */
+  /** Records that a connection has written data, which should be sent at the end of this tick. */
   onSend(): void {
     this.sentBefore = this.endpoint.stats.packetsSent;
     if (this.isChecking) return;
@@ -42,7 +43,10 @@ export class SharedSocketUnblocker {
     this.checkLater(undefined);
   }
 
-  /** `sentAtCheck` is what the socket had sent at the last check: at the first one, the last packet may be a moment old. */
+  /**
+   * Schedules a check. `sentAtCheck` is the packet count at the previous check. One check is not enough, because the
+   * last write may be only a moment old.
+   */
   private checkLater(sentAtCheck: bigint | undefined): void {
     setTimeout(() => void this.check(sentAtCheck), CHECK_MS).unref();
   }

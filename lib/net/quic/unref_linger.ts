@@ -1,4 +1,4 @@
-/** What can be ended when nobody holds it. */
+/** A link that can be closed once it is unreferenced. */
 interface Closable {
   close(): void;
 }
@@ -12,10 +12,12 @@ interface UnreferencedLink {
 }
 
 /**
- * Lets a process end although it has connections. The runtime's QUIC sockets have no `unref`, so a released link is closed a
- * little later, unless it is held again. A listener keeps the process alive anyway: the time counts from the end of the last one.
+ * Emulates `unref`, which the runtime's QUIC sockets lack, so that a process with idle connections can exit. A released
+ * link is closed after a short delay, unless it is held again. A listener keeps the process alive anyway, so the delay
+ * starts only when the last listener has closed.
  *
- * A lone caller holds and releases its link for every call. So a timer runs on meanwhile, and looks at the link when it fires.
+ * A sequential caller holds and releases its link for every call. So the timer is not reset each time, but checks the
+ * link when it fires.
  */
 class UnrefLinger {
   private readonly links = new Map<Closable, UnreferencedLink>();
@@ -33,7 +35,7 @@ class UnrefLinger {
     if (entry.timer === undefined && this.listenerCount === 0) this.checkAfter(lingerMs, link, entry);
   }
 
-  /** The link is closed. */
+  /** Stops tracking a link that has closed. */
   forget(link: Closable): void {
     clearTimeout(this.links.get(link)?.timer);
     this.links.delete(link);
@@ -63,5 +65,5 @@ class UnrefLinger {
   }
 }
 
-/** The one of this process. */
+/** The process-wide `UnrefLinger`. */
 export const unrefLinger: UnrefLinger = new UnrefLinger();

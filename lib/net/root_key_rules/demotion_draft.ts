@@ -4,11 +4,11 @@ import { type Demotion, majorityOf, type RootId } from "./statement_types.ts";
 /** A demotion before it is signed. */
 export type DemotionDraft = Omit<Demotion, "kind" | "id" | "bytes">;
 
-/** How a vote against an authority stands. */
+/** The tally of the votes to demote an authority. */
 export interface Ballot {
   readonly voters: readonly RootId[];
   readonly authorities: number;
-  /** More than half of `authorities`. */
+  /** The number of votes needed: more than half of `authorities`. */
   readonly needed: number;
 }
 
@@ -25,8 +25,8 @@ export function ballotOf(list: RootList, target: RootId, nowMs: number): Ballot 
 }
 
 /**
- * The demotion that `signer` can sign by what `list` knows; undefined while votes are missing. It cites all that the
- * target has signed, and keeps `members`.
+ * Drafts the demotion of `target` by `signer`; undefined while `list` has too few votes. The draft cites all statements
+ * that the target has signed, and keeps the certificates of `members` valid.
  */
 export function draftDemotion(
   list: RootList,

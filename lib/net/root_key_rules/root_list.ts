@@ -9,25 +9,35 @@ import {
   type Vote,
 } from "./statement_types.ts";
 
-/** Roots in a cluster's whole life, demoted ones included. */
+/** The maximum number of roots in a cluster's lifetime, including demoted ones. */
 export const ROOTS_MAX = 128;
-/** Grants between a root and the founder. A handshake shows them all, and has 16 KiB. */
+/**
+ * The maximum number of grants between a root and the founder. A handshake carries them all, and is limited to 16 KiB.
+ */
 export const LINEAGE_MAX = 12;
-/** Statements in a list, and their bytes. A demotion has 16 bytes for each member of the cluster. */
+/**
+ * The limits on the number and total size of a list's statements. A demotion has 16 bytes for each member of the
+ * cluster.
+ */
 export const STATEMENTS_MAX = 1024;
 export const LIST_BYTES_MAX = 8 * MIB;
-/** Certificates of a demoted root count for this long at most: none that it made before lasts longer. */
+/**
+ * How long a demoted root's certificates stay valid at most. No certificate issued before the demotion lasts longer.
+ */
 export const MEMBERS_GRACE_MS = 90 * 24 * 60 * MINUTE;
 
-/** The places that grants and votes leave free, so that an authority cannot fill the list against its own demotion. */
+/**
+ * The number of list entries reserved for demotions, so that an authority cannot block its own demotion by filling the
+ * list.
+ */
 const DEMOTIONS_RESERVED = 2 * ROOTS_MAX;
 
-/** Why a statement is not taken. */
+/** The reason why the list refuses a statement. */
 export type Refusal = "known" | "unknown root" | "demoted signer" | "not entitled" | "too deep" | "full";
 
 /** The roots of one cluster, as one node knows them. `mod.ts` has the rules. */
 export class RootList {
-  /** Grants and demotions, each behind all that it rests on. */
+  /** The grants and demotions, each after all statements that it depends on. */
   #log: (Grant | Demotion)[] = [];
   #grants = new Map<RootId, Grant>();
   /** By target. */
@@ -42,7 +52,7 @@ export class RootList {
     return this.#log.length === 0;
   }
 
-  /** Takes a statement, and drops those that it makes void. Undefined when it was taken. */
+  /** Adds a statement, and drops the statements that it makes void. Returns the reason if it is refused. */
   add(statement: Statement): Refusal | undefined {
     const refusal = this.#refusalOf(statement);
     if (refusal !== undefined) return refusal;
@@ -52,12 +62,12 @@ export class RootList {
     return undefined;
   }
 
-  /** All statements, in an order in which another list takes them. */
+  /** Returns all statements, in an order in which another list accepts them. */
   statements(): Statement[] {
     return [...this.#log, ...this.#votes.values()];
   }
 
-  /** All roots, demoted ones included, each behind the one that promoted it. */
+  /** Returns all roots, including demoted ones, each after the root that promoted it. */
   roots(): RootId[] {
     return [this.founder, ...this.#grants.keys()];
   }
@@ -80,7 +90,7 @@ export class RootList {
     return this.#grants.values().find(({ signer }) => signer === root)?.signerNode;
   }
 
-  /** The authorities whose keys a node has: one, or none. Two promotions at the same time can make it two. */
+  /** Returns the authorities whose keys are on a node: normally at most one, but two after concurrent promotions. */
   authoritiesAt(node: string): RootId[] {
     return this.authorities().filter((root) => this.nodeOf(root) === node);
   }
@@ -101,7 +111,7 @@ export class RootList {
     return [...this.#votes.values()].filter((vote) => vote.target === target && isFresh(vote, nowMs));
   }
 
-  /** Whether a certificate that `root` has made for `member` counts at `nowMs`. */
+  /** Whether a certificate that `root` has issued to `member` is valid at `nowMs`. */
   vouches(root: RootId, member: string, nowMs: number): boolean {
     const isKept = ({ members, atMs }: Demotion) => members.has(member) && nowMs <= atMs + MEMBERS_GRACE_MS;
     return this.isRoot(root) && (this.#demotions.get(root)?.some(isKept) ?? true);
@@ -154,14 +164,14 @@ export class RootList {
     return new Set([signer, ...counted.map((vote) => vote.signer)]).size >= majorityOf(electorate.size);
   }
 
-  /** Builds the list anew without the target's uncited statements. All that rests on those falls out on the way. */
+  /** Rebuilds the list without the target's uncited statements, and without everything that depends on them. */
   #demote(demotion: Demotion): Refusal | undefined {
     const rest = new RootList(this.founder);
     for (const statement of this.#log) {
       const isVoid = statement.signer === demotion.target && !demotion.cited.includes(statement.id);
       if (!isVoid && rest.#stands(statement)) rest.#append(statement);
     }
-    // It rests on a statement that it makes void itself.
+    // Refuse a demotion that depends on a statement that it would itself make void.
     if (!rest.#stands(demotion)) return "not entitled";
     if (!rest.#hasCapacityFor(demotion)) return "full";
     rest.#append(demotion);
@@ -172,7 +182,7 @@ export class RootList {
     return undefined;
   }
 
-  /** Whether the roots are still there that a statement rests on. */
+  /** Whether the roots that a statement depends on are still in the list. */
   #stands(statement: Grant | Demotion): boolean {
     if (!this.isRoot(statement.signer)) return false;
     return statement.kind === "grant" || (this.isRoot(statement.target) && this.#isEntitled(statement));

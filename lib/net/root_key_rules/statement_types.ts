@@ -11,7 +11,7 @@ interface Signed {
   /** A hash of `bytes`. */
   readonly id: string;
   readonly signer: RootId;
-  /** As it was signed and travels; the rules look at its length only. */
+  /** The signed encoding of the statement. The rules use only its length. */
   readonly bytes: Uint8Array;
 }
 
@@ -25,7 +25,7 @@ export interface Grant extends Signed {
   readonly signerNode: string | undefined;
 }
 
-/** An authority's wish that another one be demoted. */
+/** An authority's vote to demote another authority. */
 export interface Vote extends Signed {
   readonly kind: "vote";
   readonly target: RootId;
@@ -39,11 +39,11 @@ export interface Demotion extends Signed {
   readonly atMs: number;
   /** The authorities that its signer knew. Votes are counted against these, so that all nodes count alike. */
   readonly authorities: readonly RootId[];
-  /** Of other authorities; the signature is the signer's vote. */
+  /** The votes of other authorities. The demotion's signature counts as its signer's vote. */
   readonly votes: readonly Vote[];
-  /** Ids of the target's grants and demotions that stay. */
+  /** The ids of the target's grants and demotions that stay valid. */
   readonly cited: readonly string[];
-  /** The members whose certificates from the target count until they have new ones. */
+  /** The members whose certificates from the target stay valid until they are renewed. */
   readonly members: ReadonlySet<string>;
 }
 
@@ -54,7 +54,7 @@ export function isFresh(vote: Vote, atMs: number): boolean {
   return Math.abs(atMs - vote.atMs) <= VOTE_LIFETIME_MS;
 }
 
-/** The fewest that are more than half. */
+/** Returns the smallest number that is more than half of `authorities`. */
 export function majorityOf(authorities: number): number {
   return Math.floor(authorities / 2) + 1;
 }

@@ -2,8 +2,8 @@ import { CellError, GrowableBuffer } from "../../base/mod.ts";
 import { beginFrame, endFrame, GOAWAY_BYTES_MAX, HEADER_BYTES, Kind, readGoaway, writeGoaway } from "../wire/mod.ts";
 
 /**
- * What a server sends first to whom it lets in: a pong. In TLS 1.3 a client is done with its handshake before the server
- * has seen its certificate, so without an answer it would not know.
+ * The first frame that a server sends to an admitted client: a pong. It is needed because a TLS 1.3 client finishes its
+ * handshake before the server has checked its certificate.
  */
 export const ADMITTED: Uint8Array<ArrayBuffer> = (() => {
   const writer = new GrowableBuffer();
@@ -11,7 +11,7 @@ export const ADMITTED: Uint8Array<ArrayBuffer> = (() => {
   return writer.written().slice();
 })();
 
-/** What a server sends first to whom it does not let in: a goaway that says why, which no alert of TLS could. */
+/** Returns the first frame for a refused client: a goaway with the reason, which a TLS alert could not carry. */
 export function refusalFrame(message: string): Uint8Array<ArrayBuffer> {
   const writer = new GrowableBuffer();
   writeGoaway(writer, 0, "permission", message);
@@ -22,13 +22,13 @@ export function refusalFrame(message: string): Uint8Array<ArrayBuffer> {
 export class AdmissionReader {
   private received: Uint8Array = new Uint8Array(0);
 
-  /** `server` is who answers, for errors. */
+  /** `server` names the server in errors. */
   constructor(private readonly server: string) {}
 
   /**
-   * Takes the next bytes. Returns those behind the answer once the server has let this client in, and undefined while the
-   * answer is not complete. Throws UNAUTHENTICATED with the server's reason when it did not, UNAVAILABLE when these bytes are
-   * no answer.
+   * Adds received bytes. Once the server has admitted this client, returns the bytes after its reply; undefined while
+   * the reply is incomplete. Throws UNAUTHENTICATED with the server's reason for a refusal, and UNAVAILABLE for a
+   * malformed reply.
    */
   push(chunk: Uint8Array): Uint8Array | undefined {
     const bytes = this.received = this.received.length === 0 ? chunk : Buffer.concat([this.received, chunk]);

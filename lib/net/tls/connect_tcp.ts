@@ -18,21 +18,21 @@ const EVENTS: Bun.SocketHandler<OutboundHandshake> = {
   close: (socket, error) => socket.data.onClosed(error),
   error(socket, error) {
     socket.data.onClosed(error);
-    // It was a handler that failed, perhaps: then the socket is still open.
+    // The socket is still open if the error came from a handler.
     socket.terminate();
   },
   // The promise below is rejected as well.
   connectError: () => {},
 };
 
-/** Connects `outgoing` to a port, with TLS as `tls` says. Rejects when there is no connection. */
+/** Opens the TCP and TLS connection for the handshake `outgoing`. Rejects if it cannot connect. */
 export async function connectTcp(
   host: string,
   port: number,
   tls: SecureOptions,
   outgoing: OutboundHandshake,
 ): Promise<void> {
-  // The runtime cannot take back a connect. One that nobody answers would keep the process alive for two minutes.
+  // The runtime cannot cancel a connect, and an unanswered one would keep the process alive for two minutes.
   let fd = nextDescriptor();
   outgoing.done.catch(() => abandonConnect(fd, port));
   try {

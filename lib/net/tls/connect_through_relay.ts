@@ -6,11 +6,11 @@ import type { OutboundHandshake } from "./outbound_handshake.ts";
 import { chainOf } from "./peer_certificate.ts";
 import type { SecureOptions } from "./secure_options.ts";
 
-/** Connects `outgoing` to whatever is at the far end of `pipe`, with TLS as `tls` says. */
+/** Opens the TLS connection for the handshake `outgoing` over a relay's `pipe`. */
 export async function connectPipe(pipe: Pipe, tls: SecureOptions, outgoing: OutboundHandshake): Promise<void> {
   pipe.on("error", (error) => outgoing.fail(error));
   pipe.on("drain", () => outgoing.onDrain());
-  // Only connections through a relay need it.
+  // Loaded lazily, because only relayed connections need node:tls.
   const { connect } = await import("node:tls");
   if (pipe.destroyed) return outgoing.onClosed();
   const socket = connect({ ...tls, socket: pipe });
@@ -26,14 +26,14 @@ export async function connectPipe(pipe: Pipe, tls: SecureOptions, outgoing: Outb
   socket.on("data", (chunk: Uint8Array) => outgoing.onData(chunk));
   socket.on("drain", () => outgoing.onDrain());
   socket.on("error", (error) => outgoing.onClosed(error));
-  // It comes after all data, however the pipe ended.
+  // "close" is emitted after all data, however the pipe ended.
   socket.on("close", () => outgoing.onClosed());
   outgoing.begin(stream);
 }
 
 /**
- * A socket of node:tls, which takes whatever it is given and says afterwards that it was too much. What it says is not
- * enough: it drains into the pipe below whether that keeps up or not, so the pipe is asked as well.
+ * Adapts a node:tls socket to `ByteStream`. The socket's own backpressure is not enough, because it drains into the
+ * underlying pipe whether or not that keeps up. So the pipe's backpressure is checked too.
  */
 class PipeStream implements ByteStream {
   constructor(private readonly socket: TLSSocket, private readonly pipe: Pipe) {}
@@ -44,7 +44,7 @@ class PipeStream implements ByteStream {
     let taken = 0;
     while (taken < byteCount && !socket.writableNeedDrain && !pipe.writableNeedDrain) {
       const count = Math.min(byteCount - taken, PIPE_BYTES);
-      // It keeps what it is given until it has left.
+      // Copy the bytes, because the socket keeps the buffer until it is sent.
       socket.write(bytes.slice(offset + taken, offset + taken + count));
       taken += count;
     }

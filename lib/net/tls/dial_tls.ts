@@ -8,7 +8,7 @@ import type { LinkRegistry } from "./revocable_link_registry.ts";
 import { type Expected, OutboundHandshake, type Pin } from "./outbound_handshake.ts";
 import { clientOptions, type CredentialsSource } from "./secure_options.ts";
 
-/** Everything of a connection until the server has let this side in takes no longer. */
+/** The default timeout from the start of a dial until the server has admitted this client. */
 export const DIAL_MS = 5 * SECOND;
 
 /** The instance to connect to, and how. */
@@ -16,28 +16,27 @@ export interface DialTlsOptions {
   /** An address or a name. */
   readonly host: string;
   readonly port: number;
-  /** Bytes that lead to that port already, through a relay (`bytePipe`). @default a TCP connection of its own */
+  /** An existing byte stream to that port through a relay (`bytePipe`). @default a TCP connection of its own */
   readonly pipe?: Pipe;
-  /** Without any, the server must let anonymous clients in: that is how a machine joins. */
+  /** The client's credentials. A joining machine has none, so its server must admit anonymous clients. */
   readonly credentials?: CredentialsSource;
   readonly trust: Trust | Pin;
   /** The instance that must answer there. @default any of the cluster */
   readonly expect?: Expected;
-  /** For looking up the name, the connection and the handshake together. @default DIAL_MS */
+  /** The timeout for the name lookup, the connect and the handshake together. @default DIAL_MS */
   readonly timeoutMs?: number;
-  /** Gives up. */
+  /** Cancels the dial. */
   readonly signal?: AbortSignal;
-  /** The port was reached; the handshake begins. */
+  /** Called when the port has been reached and the handshake begins. */
   readonly onConnected?: (() => void) | undefined;
-  /** Where the link is listed while it lives, so that it can be closed when its node is revoked. */
+  /** The registry that tracks the open link, so that it can be closed when its node is revoked. */
   readonly registry?: LinkRegistry;
 }
 
 /**
- * Connects to an instance (TLS 1.3, both sides show certificates) and resolves when it has let this side in. Throws
- * UNAUTHENTICATED when one side does not take the other's certificate, saying which and what to do; UNAVAILABLE with
- * `data.started` false when nobody answers there in time, when it is no cell, or another instance than expected; CANCELLED
- * by `signal`.
+ * Connects to an instance with mutual TLS 1.3, and resolves when the server has admitted this client. Throws
+ * UNAUTHENTICATED if either side refuses the other's certificate. Throws UNAVAILABLE, with `data.started` false, on a
+ * timeout or if the server is not the expected Cell instance. Throws CANCELLED if `signal` aborts.
  */
 export async function dialTls(options: DialTlsOptions): Promise<StreamLink<RemotePeer>> {
   const { host, port, pipe, timeoutMs = DIAL_MS, signal } = options;

@@ -12,9 +12,9 @@ import { type PresentedCertificates, verifyPresented } from "./peer_certificate.
 export type AdmitsCluster = (clusterKey: string) => boolean;
 
 /**
- * Says who a client of another cluster is. Such a client shows its authority's certificate last; undefined if this one does not,
- * or shows that of `own`. Its service is named `SERVICE@KEY`, so that nothing takes it for a service of this cluster. Throws
- * UNAUTHENTICATED if its cluster is not admitted, and as `verifyIdentity`.
+ * Verifies a client of another cluster, whose chain ends with its CA certificate. Returns undefined if the chain has
+ * none, or has this cluster's. The service is named `SERVICE@KEY`, so that it cannot be mistaken for a local one.
+ * Throws UNAUTHENTICATED if the cluster is not admitted, and like `verifyIdentity`.
  */
 export function foreignIdentity(
   shown: PresentedCertificates,
@@ -38,7 +38,7 @@ export function foreignIdentity(
   return { ...identity, service: `${identity.service}@${clusterKey}`, clusterKey };
 }
 
-/** The key of a founder's certificate; undefined of any other. A grant has a URI. */
+/** Returns the public key if `der` is a founder's CA certificate. Unlike a grant, that has no URI. */
 function authorityIn(der: Uint8Array): Uint8Array | undefined {
   try {
     const { isIssuer, pathLength, uri, publicKey } = readCertificate(der);

@@ -2,21 +2,21 @@ import { assert, KeyedBuckets, TokenBucket } from "../../base/mod.ts";
 import type { TlsLimits } from "./unauthenticated_client_limits.ts";
 
 /**
- * Addresses that are remembered. When one more comes, the least recent of those without an unauthenticated peer inside
- * is forgotten; it may then be as fast as a new one, and whoever has so many addresses is held up by the rate for all.
+ * The maximum number of addresses with their own rate limit. Beyond it, the least recent address without an
+ * unauthenticated peer is evicted. An attacker with that many addresses is still bound by the overall rate.
  */
 export const ADDRESSES_MAX = 4096;
 
-/** Why somebody is not let in. */
+/** The reason why a client may not begin a handshake. */
 export type Refusal = "too many at once" | "too many of this address" | "too fast" | "too fast from this address";
 
 /**
- * Who may begin a handshake: counts those who have not proved who they are, altogether and by address, and how fast new
- * ones come (a token bucket of one second's worth, altogether and by address). Whoever is refused costs nothing but the
- * accept; whoever is let in must `leave` exactly once.
+ * Limits the number of unauthenticated clients and the rate of new ones, both overall and per address. The rates are
+ * token buckets that hold one second's worth. A refused client costs only the accept. Call `leave` exactly once for
+ * each admitted client.
  */
 export class HandshakeLimiter {
-  /** The number of unauthenticated peers inside, for each network that has some. */
+  /** The number of unauthenticated peers of each network that has any. */
   private readonly insideOf = new Map<string, number>();
   private readonly byAddress: KeyedBuckets;
   private readonly rate: TokenBucket;
@@ -28,27 +28,27 @@ export class HandshakeLimiter {
     this.byAddress = new KeyedBuckets(perSecond, perSecond, ADDRESSES_MAX, (network) => this.insideOf.has(network));
   }
 
-  /** Unauthenticated peers inside. */
+  /** The current number of unauthenticated peers. */
   get inside(): number {
     return this.insideCount;
   }
 
-  /** Addresses that are remembered. */
+  /** The number of addresses whose rate is tracked. */
   get addressCount(): number {
     return this.byAddress.size;
   }
 
-  /** Lets a client of `address` in, or says why not. */
+  /** Admits a client from `address`, or returns the reason for refusing it. */
   enter(address: string): Refusal | undefined {
     const { limits } = this;
     const nowMs = performance.now();
     const network = networkOf(address);
     const ownRate = this.byAddress.of(network, nowMs);
     const inside = this.insideOf.get(network) ?? 0;
-    // One address must not use up what the others may do.
+    // Check the address's rate first, so that one address cannot use up the overall rate.
     if (!ownRate.hasToken(nowMs)) return "too fast from this address";
     if (!this.rate.hasToken(nowMs)) return "too fast";
-    // Last: whoever hears one of these may come in when another has left.
+    // Check these last: a client refused for these reasons can be admitted as soon as another leaves.
     if (inside >= limits.unauthenticatedPerAddressMax) return "too many of this address";
     if (this.insideCount >= limits.unauthenticatedMax) return "too many at once";
     ownRate.take(nowMs);
@@ -58,7 +58,7 @@ export class HandshakeLimiter {
     return undefined;
   }
 
-  /** A client of `address` that was let in is gone, or has proved who it is. */
+  /** Records that an admitted client from `address` has disconnected or authenticated. */
   leave(address: string): void {
     const network = networkOf(address);
     const inside = this.insideOf.get(network);
@@ -69,7 +69,10 @@ export class HandshakeLimiter {
   }
 }
 
-/** Whom an address belongs to: itself for IPv4, its first 64 bits for IPv6, of which one customer has all. */
+/**
+ * Returns the key by which an address is limited: the IPv4 address itself, or the /64 of an IPv6 address, which belongs
+ * to one customer.
+ */
 export function networkOf(address: string): string {
   if (!address.includes(":")) return address;
   const [head = "", tail] = address.replace(/%.*$/, "").split("::");

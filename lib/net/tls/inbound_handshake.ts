@@ -9,46 +9,49 @@ import { PROTOCOL } from "./secure_options.ts";
 import { readTcpState } from "./tcp_tuning.ts";
 import { reasonOf } from "./tls_errors.ts";
 
-/** The runtime's socket with the connection that lives on it. */
+/** An accepted socket of the runtime, with its `InboundHandshake` as data. */
 export type InboundSocket = Bun.Socket<InboundHandshake | undefined>;
 
-/** The listener, as its connections see it. */
+/** The parts of the listener that an `InboundHandshake` uses. */
 export interface InboundOwner {
   readonly trust: Trust;
   readonly limits: TlsLimits;
   /** Whether clients without a certificate are let in. */
   readonly takesAnonymous: boolean;
   readonly admitsCluster: AdmitsCluster | undefined;
-  /** The client is let in. */
+  /** Called when the client is admitted. */
   onAdmitted(incoming: InboundHandshake, link: StreamLink<RemotePeer> | StreamLink<AnonymousPeer>): void;
-  /** The client is not let in, or went away before it was. */
+  /** Called when the client is refused, or disconnects before it is admitted. */
   onRefused(error: CellError): void;
-  /** The connection is gone: the last call. */
+  /** Called last, when the connection has closed. */
   onGone(incoming: InboundHandshake): void;
 }
 
 /**
- * What a client may send until its handshake is done. A hello and two certificates have 2 to 3 KiB; a chain of 200 certificates
- * took 5 ms to look at.
+ * The maximum number of bytes in a client's handshake. A hello and two certificates have 2 to 3 KiB; a chain of 200
+ * certificates took 5 ms to check.
  */
 export const HANDSHAKE_BYTES_MAX = 16 * KIB;
-/** Answers that wait for a client without a certificate who does not read them; it gets no more until it does. */
+/** The high-water mark of the send queue for a client without a certificate. */
 export const ANONYMOUS_QUEUE_BYTES = 32 * KIB;
 /**
- * What a client without a certificate may send in all. A machine that joins sends some 500 bytes; everything beyond that is
- * work for nothing, whatever it is: pings, payloads that are skipped, frames that nobody waits for.
+ * The total number of bytes that a client without a certificate may send. A joining machine sends about 500; anything
+ * more, such as pings or skipped payloads, only wastes CPU.
  */
 export const ANONYMOUS_BYTES_MAX = 16 * KIB;
-/** How the runtime says that a client showed no certificate at all. */
+/** The runtime's error code for a client that presented no certificate. */
 const NO_CERTIFICATE = "UNABLE_TO_GET_ISSUER_CERT";
 
-/** A connection of a listener: an unauthenticated peer that is given some time to prove who it is, then a link. */
+/**
+ * The server side of a new connection. The client has a limited time to authenticate, and then the connection becomes a
+ * link.
+ */
 export class InboundHandshake {
   private socket: InboundSocket | undefined;
   private timer: ReturnType<typeof setTimeout> | undefined;
-  /** Once the client is let in. */
+  /** The link, once the client is admitted. */
   link: StreamLink<RemotePeer> | StreamLink<AnonymousPeer> | undefined;
-  /** What the client may still send, and before its handshake is done in records. */
+  /** The client's remaining allowances: plaintext bytes, and TLS record bytes during the handshake. */
   private bytesLeft = Infinity;
   private recordBytesLeft = HANDSHAKE_BYTES_MAX;
   private isDecided = false;
@@ -64,7 +67,10 @@ export class InboundHandshake {
     this.endAfter(handshakeMs, `it did not finish its handshake within ${handshakeMs} ms`);
   }
 
-  /** The stack is done: `error` says what it thinks of the certificate, or why there is no handshake. */
+  /**
+   * Handles the end of the TLS handshake. `error` is the stack's objection to the certificate, or the reason why the
+   * handshake failed.
+   */
   onHandshake(error: Error | null): void {
     if (this.isDecided || this.socket === undefined) return;
     const { socket, owner, address } = this;
@@ -89,7 +95,7 @@ export class InboundHandshake {
     this.admit(socket, { kind: "instance", ...identity, address });
   }
 
-  /** Bytes have arrived that TLS has yet to read. */
+  /** Counts encrypted bytes against the handshake's limit, before TLS reads them. */
   onRecord(chunk: Uint8Array): void {
     if (this.isDecided) return;
     this.recordBytesLeft -= chunk.length;
@@ -118,13 +124,13 @@ export class InboundHandshake {
     this.owner.onGone(this);
   }
 
-  /** The handshake cannot begin, and its socket is closed. */
+  /** Refuses a client whose handshake cannot begin. Its socket is already closed. */
   giveUp(error: CellError): void {
     this.decide(error);
     this.onClosed();
   }
 
-  /** Makes room for another client: this one has been unauthenticated for longest. */
+  /** Evicts this client, the oldest unauthenticated one, to make room for a new client. */
   giveWay(): void {
     const error = refusal(this.address, "others came after it, and no more strangers are let in at once");
     if (!this.isDecided) this.decide(error);
@@ -152,7 +158,7 @@ export class InboundHandshake {
       this.bytesLeft = ANONYMOUS_BYTES_MAX;
       this.timer = setTimeout(() => {
         link.destroy(refusal(this.address, `without a certificate it may stay ${anonymousMs} ms, and that is over`));
-        // A link that was closed before has waited for its client to go.
+        // Also terminate the socket, because a link that was closed earlier may still be waiting for its client.
         socket.terminate();
       }, anonymousMs);
     }
@@ -161,7 +167,10 @@ export class InboundHandshake {
     owner.onAdmitted(this, link);
   }
 
-  /** The client sends what nobody reads: it is told so, and nothing more is decrypted until it has had time to hear it. */
+  /**
+   * Disconnects an anonymous client that has exceeded its allowance. It is sent the reason, and nothing more is
+   * decrypted in the meantime.
+   */
   private dismiss(): void {
     const { link, socket } = this;
     const error = refusal(this.address, `without a certificate it may send ${ANONYMOUS_BYTES_MAX} bytes in all`);
@@ -173,14 +182,16 @@ export class InboundHandshake {
     this.timer = setTimeout(() => socket?.terminate(), CLOSE_LINGER_MS);
   }
 
-  /** Tells the client why, and does not wait longer than for a handshake until it has gone. */
+  /**
+   * Sends the client the reason for its refusal, and closes. The handshake timeout limits the wait for its disconnect.
+   */
   private refuse(socket: InboundSocket, error: CellError): void {
     this.decide(error);
     this.bytesLeft = 0;
     socket.end(refusalFrame(error.message));
   }
 
-  /** There was no handshake: its client learns no more than the alert that the stack has sent. */
+  /** Handles a failed handshake. The client gets only the alert that the TLS stack has sent. */
   private fail(socket: InboundSocket, error: Error): void {
     const alert = alertOfErrorCode(error.message);
     this.decide(

@@ -12,13 +12,15 @@ import { HandshakeLimiter, networkOf, type Refusal } from "./handshake_limiter.t
 import { type PortRange, portsOf, prepare } from "./tcp_tuning.ts";
 import { networkError } from "./tls_errors.ts";
 
-/** How a port is listened on. */
+/** The options of `listenTls`. */
 export interface ListenTlsOptions {
   /** An address of this machine, or a name for one; "0.0.0.0" and "::" are all of them. */
   readonly host: string;
-  /** 0 for any that is free; of a range the first one that is. */
+  /** The port to listen on. 0 picks any free port, and a range picks its first free port. */
   readonly port: number | PortRange;
-  /** A Unix socket to listen at in the place of the port, which is then 0. Its clients count as those of loopback. */
+  /**
+   * A Unix socket to listen on instead of the port, which must then be 0. Its clients count as coming from loopback.
+   */
   readonly path?: string;
   readonly credentials: CredentialsSource;
   readonly trust: Trust;
@@ -27,26 +29,30 @@ export interface ListenTlsOptions {
   /** Receives each connection whose client has proved which instance it is. */
   onLink(link: StreamLink<RemotePeer>): void;
   /**
-   * Receives each connection whose client has no certificate at all; without this such a client is refused, and one with a
-   * certificate that is not right always is. The link counts as an unauthenticated peer's and lives `anonymousMs` at most.
+   * Receives each connection whose client has no certificate. Without this callback such clients are refused; a client
+   * with an invalid certificate is always refused. The link counts as unauthenticated, and is closed after
+   * `anonymousMs`.
    */
   onAnonymous?(link: StreamLink<AnonymousPeer>): void;
-  /** Hears of connections that were not let in: in a second of REPORTS_MAX refused ones, and as many turned away, at most. */
+  /**
+   * Called for refused connections: per second, for at most REPORTS_MAX failed handshakes and as many rate-limited
+   * clients.
+   */
   onRefused?(error: CellError): void;
-  /** @default DEFAULT_TLS_LIMITS */
+  /** Overrides of the limits for unauthenticated clients. @default DEFAULT_TLS_LIMITS */
   readonly limits?: Partial<TlsLimits>;
 }
 
 /** A port that accepts connections. */
 export interface TlsListener {
   readonly port: number;
-  /** Such as "0.0.0.0:9043". */
+  /** The address that the listener is bound to, such as "0.0.0.0:9043". */
   readonly address: string;
-  /** Clients that have not proved who they are. */
+  /** The current number of unauthenticated clients. */
   readonly unauthenticated: number;
-  /** Ends at once every link whose peer `isMeant`, with `error` for its owner, and returns how many there were. */
+  /** Immediately destroys every link whose peer matches `isMeant` with `error`, and returns their number. */
   closeWhere(isMeant: (peer: RemotePeer) => boolean, error: CellError): number;
-  /** Stops accepting. Handshakes end, links that exist live on. */
+  /** Stops accepting connections and aborts the handshakes. Established links stay open. */
   close(): Promise<void>;
 }
 
@@ -68,11 +74,11 @@ class PortListener implements TlsListener, InboundOwner {
   readonly admitsCluster: AdmitsCluster | undefined;
   private readonly gate: HandshakeLimiter;
   private readonly handshakes = new Set<InboundHandshake>();
-  /** Who is inside of the gate, the first to come first. */
+  /** The unauthenticated clients, oldest first. */
   private readonly inside = new Set<InboundHandshake>();
   private readonly registry = new LinkRegistry();
   private readonly listener: Bun.SocketListener<InboundHandshake | undefined>;
-  /** Of those who were heard, and of those who were too many: neither shall hide the other. */
+  /** Separate logs for failed handshakes and for rate-limited clients, so that neither kind hides the other. */
   private readonly refusals: RefusalLog;
   private readonly turnedAway: RefusalLog;
 
@@ -130,8 +136,8 @@ class PortListener implements TlsListener, InboundOwner {
   }
 
   /**
-   * Who is honest needs less time than a flood that keeps to the rates for so many others: so the first to come makes room, of
-   * all or of its address.
+   * Admits a client, evicting the oldest unauthenticated one (overall or of its address) if all slots are taken. An
+   * honest client finishes before a rate-limited flood can evict it.
    */
   private enter(host: string): Refusal | undefined {
     const why = this.gate.enter(host);
@@ -168,7 +174,7 @@ class PortListener implements TlsListener, InboundOwner {
     }
   }
 
-  /** The records of TLS are seen here first. */
+  /** Returns the handlers of the raw TCP socket, which see the TLS records before they are decrypted. */
   private events(): Bun.SocketHandler<InboundHandshake | undefined> {
     return { open: (socket) => this.accept(socket), data: (socket, chunk) => socket.data?.onRecord(chunk) };
   }
@@ -176,7 +182,7 @@ class PortListener implements TlsListener, InboundOwner {
   /** A client has connected and has sent nothing yet. */
   private accept(raw: InboundSocket): void {
     const { remotePort } = raw;
-    // It has none when its client has gone in the meantime, which the declared type does not say.
+    // The address is undefined if the client has already disconnected, despite the declared type.
     const remoteAddress = this.options.path === undefined ? raw.remoteAddress as string | undefined : "127.0.0.1";
     if (remoteAddress === undefined) return raw.terminate();
     const host = plainHost(remoteAddress);
@@ -195,7 +201,7 @@ class PortListener implements TlsListener, InboundOwner {
       const [, socket] = raw.upgradeTLS<InboundHandshake | undefined>(this.upgrade(incoming));
       incoming.begin(socket);
     } catch (error) {
-      // There are no credentials, or such that the stack does not take.
+      // The credentials are missing, or the TLS stack has rejected them.
       raw.terminate();
       incoming.giveUp(toCellError(error, "INTERNAL"));
     }
@@ -216,7 +222,7 @@ const EVENTS: Bun.SocketHandler<InboundHandshake | undefined> = {
   close: (socket, error) => socket.data?.onClosed(error),
   error(socket, error) {
     socket.data?.onClosed(error);
-    // It was a handler that failed, perhaps: then the socket is still open.
+    // The socket is still open if the error came from a handler.
     socket.terminate();
   },
 };

@@ -1,63 +1,67 @@
 /**
- * TLS 1.3 over TCP, or over any pipe of bytes. Calls go this way between near machines and where UDP is blocked, a
- * machine joins this way, and an instance is reached this way through a relay. Certificates, frames and link are
- * those of every other transport (`lib/net/identity`, `lib/net/wire`, `Link`).
+ * TLS 1.3 over TCP, or over any byte pipe. It is used for calls between nearby machines and where UDP is blocked, for
+ * joining a cluster, and for reaching an instance through a relay. Certificates, frames and links are the same as on
+ * every other transport (`lib/net/identity`, `lib/net/wire`, `Link`).
  *
- * **Letting in.** Both sides let the stack accept any certificate. They rely on it for secrecy, and for the proof that
- * the peer holds the key of the certificate it shows. `verifyIdentity` checks what the certificate says, in the
- * callback of the handshake, with errors that say what to do.
- * - A client checks before its own certificate has left (RFC 8446, section 4.4.2: it is sent last). So a server of
- *   another cluster learns nothing of it.
- * - A server answers with its first frame: a pong, or a goaway with the reason `permission`. In TLS 1.3 a client is
- *   done before the server has looked at its certificate, and would otherwise count as connected. That costs no round
- *   trip, since a client's first question is one anyway. So after `dialTls` the client really is let in.
- * - Tickets are off: a client that comes back proves again who it is.
+ * **Admission.** Both sides configure the TLS stack to accept any certificate. They rely on it only for encryption, and
+ * for the proof that the peer has the key of its certificate. `verifyIdentity` checks the certificate in the handshake
+ * callback, with errors that say what to do.
+ * - A client checks the server before it sends its own certificate (RFC 8446, section 4.4.2: that is sent last). So a
+ *   server of another cluster learns nothing about the client.
+ * - A server replies with its first frame: a pong, or a goaway with the reason `permission`. A TLS 1.3 client finishes
+ *   its handshake before the server has checked its certificate, and would otherwise consider itself connected. This
+ *   costs no extra round trip, since a client's first request needs one anyway. So when `dialTls` resolves, the client
+ *   has been admitted.
+ * - Session tickets are off: a returning client authenticates again.
  *
- * **Clients without a certificate** are let in only where `onAnonymous` says so, as `anonymous` peers. A client whose
- * certificate is not right never is. A machine that joins knows the fingerprint of the authority from its token. So the
- * server sends its authority's certificate behind its own (300 bytes per handshake), and the machine checks everything
- * from there.
+ * **Clients without a certificate** are admitted, as `anonymous` peers, only if `onAnonymous` is set. A client with an
+ * invalid certificate is never admitted. A joining machine knows only the authority's fingerprint, from its token. So
+ * the server appends the authority's certificate to its chain (300 bytes per handshake), and the machine verifies the
+ * chain against that.
  *
- * **Clients of other clusters** are let in only where `admitsCluster` says so (`foreign_cluster_identity.ts`).
+ * **Clients of other clusters** are admitted only if `admitsCluster` allows it (`foreign_cluster_identity.ts`).
  *
- * **Unauthenticated peers.** A peer is unauthenticated until it has proved who it is; one without a certificate stays so.
- * `HandshakeLimiter` bounds their number and how fast they come, by address (by /64 for IPv6) and altogether, before any
- * state of TLS exists. A handshake has 5 seconds, whatever trickles in. When all places are taken, or all of one
- * address, the oldest unauthenticated peer is closed, so silent connections keep nobody out. Connections that were let in notice
- * nothing of this.
+ * **Unauthenticated peers.** A peer is unauthenticated until its certificate is verified; a peer without a certificate
+ * stays so. `HandshakeLimiter` limits their number and their rate, per address (per /64 for IPv6) and overall, before
+ * any TLS state is allocated. A handshake times out after 5 seconds, even if bytes trickle in. When all slots are
+ * taken, overall or for one address, the oldest unauthenticated peer is closed, so idle connections cannot lock others
+ * out. Authenticated connections are unaffected.
  *
- * **Relays.** `bytePipe` makes a stream of a call with a stream each way. `pipeToTcp` is the other end of that call:
- * the agent of the instance's node connects to the instance on the same machine and copies bytes. The two instances do
- * their TLS inside, so the agent in between can neither read nor change anything. Both ends hold 64 KiB in each
- * direction and then stop asking.
+ * **Relays.** `bytePipe` turns a bidirectional streaming call into a byte stream. `pipeToTcp` is the other end of that
+ * call: the agent of the instance's node connects to the local instance and copies bytes. The two instances run TLS end
+ * to end, so the agent in between can neither read nor change anything. Both ends buffer 64 KiB in each direction and
+ * then apply backpressure.
  *
- * **Credentials of the moment.** The listener accepts TCP, and makes each connection a TLS one with the credentials
- * that the process has by then. That is as fast, leaves no memory behind after 4,000 handshakes, and makes renewal
- * free.
+ * **Renewal.** The listener accepts plain TCP, and upgrades each connection to TLS with the process's current
+ * credentials. That is as fast as a TLS listener, leaked no memory in 4,000 handshakes, and needs no action when a
+ * certificate is renewed.
  *
  * **Turned down.**
- * - node:tls for TCP: up to a third more processor time per call, 1.5 to 3 times as much per byte, measured with an
- *   echo. Only a pipe uses it.
- * - A listener per certificate: a port cannot be taken over without a gap.
- * - TLS options of the listener, which are fixed when it begins to listen, and `setKeyCert`, which forgets ALPN.
+ * - node:tls for TCP: up to a third more CPU time per call, and 1.5 to 3 times as much per byte, measured with an echo.
+ *   Only pipes use it.
+ * - A new listener for each certificate: a port cannot be handed over without downtime.
+ * - The listener's own TLS options, which are fixed when it starts, and `setKeyCert`, which drops ALPN.
  *
- * `docs/internals/decisions/0022-tls-answers-with-a-frame.md` says why neither the stack nor its alerts refuse clients.
+ * `docs/internals/decisions/0022-tls-answers-with-a-frame.md` explains why clients are refused with a frame and not by
+ * the stack's alerts.
  *
- * **The runtime** (Bun 1.4.5).
- * - `getPeerX509Certificate` gives the leaf only, `getPeerCertificate(false)` the chain.
- * - `upgradeTLS` has an undeclared `isServer`.
+ * **The runtime's behaviour** (Bun 1.4.5).
+ * - `getPeerX509Certificate` returns only the leaf, and `getPeerCertificate(false)` the chain.
+ * - `upgradeTLS` has an undeclared option `isServer`.
  * - `handshake` reports "UNABLE_TO_GET_ISSUER_CERT" for a client without any certificate.
- * - ALPN that does not match is an alert, none at all is not, so both sides check it.
- * - Node's TLSSocket over a stream reports drained while that stream is full, so the pipe is asked as well.
- * - A connect that nobody answers cannot be taken back, and keeps the process alive. On Linux its socket is shut down
- *   (`abandonConnect`). Elsewhere, and after the lookup of a name, it lives until the kernel gives up, and is closed if
- *   it succeeds after all.
- * - A write costs a record, some 10 us of TCP, and a wake-up of the reader. So links here gather what a turn of the
- *   event loop writes after its first write (`StreamLinkOptions.gathers`).
+ * - A mismatched ALPN causes an alert but a missing one does not, so both sides check it.
+ * - Node's TLSSocket over a stream reports a drain while that stream is full, so the pipe's backpressure is checked
+ *   too.
+ * - An unanswered connect cannot be cancelled, and keeps the process alive. On Linux its socket is shut down
+ *   (`abandonConnect`). On other systems, and after a name lookup, it lasts until the kernel times out, and is closed
+ *   if it still succeeds.
+ * - A write costs a TLS record, about 10 us in TCP, and a wake-up of the reader. So after the first write of an
+ *   event-loop tick, TLS links batch the further writes (`StreamLinkOptions.gathers`).
  *
- * **Invariants.** A link is handed out only after both sides have accepted each other. Every connection is given to
- * `onLink`, or told to `onRefused`, or counted. Every unauthenticated peer that is counted is uncounted exactly once. No
- * certificate, however broken, makes an anonymous peer. `data.started` is false in every error of `dialTls`.
+ * **Invariants.** A link is handed out only after both sides have accepted each other. Every connection is passed to
+ * `onLink`, reported to `onRefused`, or counted as a suppressed report. Every unauthenticated peer releases its slot
+ * exactly once. A client with an invalid certificate never becomes an anonymous peer. `data.started` is false in every
+ * error of `dialTls`.
  */
 export { bytePipe } from "./relay_byte_pipe.ts";
 export { DIAL_MS, dialTls, type DialTlsOptions } from "./dial_tls.ts";

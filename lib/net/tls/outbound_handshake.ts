@@ -8,20 +8,20 @@ import { PROTOCOL } from "./secure_options.ts";
 import { readTcpState } from "./tcp_tuning.ts";
 import { reasonOf } from "./tls_errors.ts";
 
-/** Whom a connection must reach; what is not named may be anything. */
+/** The identity that the server must have. An omitted field matches anything. */
 export interface Expected {
   readonly node?: string;
   readonly service?: string;
   readonly instance?: string;
 }
 
-/** Trust in an authority of which nothing but the fingerprint is known: what a token carries to a machine that joins. */
+/** Trust in an authority by its fingerprint alone, as a joining machine has it from its token. */
 export interface Pin {
   /** SHA-256 of the public key of the authority (DER SubjectPublicKeyInfo), 32 bytes. */
   readonly authorityFingerprint: Uint8Array;
 }
 
-/** How a server is checked. */
+/** The options of an `OutboundHandshake`. */
 export interface OutboundOptions {
   readonly trust: Trust | Pin;
   readonly expect: Expected;
@@ -29,22 +29,25 @@ export interface OutboundOptions {
   readonly onConnected: (() => void) | undefined;
 }
 
-/** A connection that is being made: handshake, certificate, the server's answer, and then a link. */
+/**
+ * The client side of a new connection: the handshake, the certificate check and the server's admission, which result in
+ * a link.
+ */
 export class OutboundHandshake {
   private stream: ByteStream | undefined;
   private peer: RemotePeer | undefined;
-  /** Once the server has let this side in. */
+  /** The link, once the server has admitted this client. */
   link: StreamLink<RemotePeer> | undefined;
   private readonly admission: AdmissionReader;
   private readonly outcome = Promise.withResolvers<StreamLink<RemotePeer>>();
   private isSettled = false;
 
-  /** `address` is what is connected to. */
+  /** `address` is the server's address. */
   constructor(private readonly options: OutboundOptions, private readonly address: string) {
     this.admission = new AdmissionReader(address);
   }
 
-  /** How far this came, for errors. */
+  /** Describes how far the handshake got, for errors. */
   get stage(): string {
     if (this.stream === undefined) return "nothing answered there";
     return this.peer === undefined
@@ -60,12 +63,15 @@ export class OutboundHandshake {
   /** There is a connection; the handshake begins. */
   begin(stream: ByteStream): void {
     this.stream = stream;
-    // It came too late.
+    // The connection may have opened after the dial was given up.
     if (this.isSettled) stream.terminate();
     else this.options.onConnected?.();
   }
 
-  /** The stack is done. The client's certificate has not left yet, and does not if the server is not who it has to be. */
+  /**
+   * Verifies the server at the end of the TLS handshake. The client's certificate has not been sent yet, and never is
+   * if this fails.
+   */
   onHandshake(shown: PresentedCertificates, error: Error | null): void {
     if (this.isSettled) return;
     const { leaf } = shown;
@@ -113,7 +119,7 @@ export class OutboundHandshake {
     link.onClosed(error ?? undefined);
   }
 
-  /** Gives up. Nothing was asked of the server, so nothing was started there. */
+  /** Aborts the handshake. No request was sent, so the error is marked as not started. */
   fail(error: unknown): void {
     if (this.isSettled) return;
     this.isSettled = true;
@@ -130,7 +136,7 @@ export class OutboundHandshake {
     return createPinnedTrust(authority, trust.authorityFingerprint);
   }
 
-  /** Why there is no handshake: the server's alert if it sent one. */
+  /** Returns the error for a failed handshake, based on the server's alert if it sent one. */
   private handshakeError(error: Error | null): CellError {
     const { address } = this;
     if (error instanceof CellError) return error;

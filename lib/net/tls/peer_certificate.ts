@@ -1,13 +1,13 @@
 import { LINEAGE_MAX } from "../root_key_rules/mod.ts";
 import { type Trust, type VerifiedIdentity, verifyIdentity } from "../identity/mod.ts";
 
-/** What the stack can say about the other side once the handshake is done. */
+/** The peer's certificates and the negotiated protocol, after the TLS handshake. */
 export interface PresentedCertificates {
   /** DER of the peer's own certificate, of which it has proved to hold the key; undefined when it showed none. */
   readonly leaf: Uint8Array | undefined;
   /** The protocol that both sides agreed on. */
   readonly protocol: string | false | null;
-  /** DER of the peer's certificate and of those behind it. The last is the founder's, when the peer sent that as well. */
+  /** Returns the peer's certificate chain as DER, leaf first. The last is the founder's, if the peer sent that. */
   readonly chain: () => Uint8Array[];
 }
 
@@ -17,10 +17,10 @@ interface ChainLink {
   readonly issuerCertificate?: ChainLink;
 }
 
-/** Certificates of a chain that are looked at: an instance's, a node's, a lineage, the founder's. */
+/** The maximum length of a chain: the instance's certificate, the node's, the grants, and the founder's. */
 const CHAIN_LENGTH_MAX = LINEAGE_MAX + 3;
 
-/** What a socket of the runtime has been shown. */
+/** Returns the certificates that the peer has presented on a runtime socket. */
 export function presentedTo(socket: Bun.Socket<unknown>): PresentedCertificates {
   return {
     leaf: socket.getPeerX509Certificate()?.raw,
@@ -41,8 +41,8 @@ export function chainOf(leaf: ChainLink | undefined): Uint8Array[] {
 }
 
 /**
- * Says who a peer is, as `verifyIdentity` does. A peer whose root is not known yet is looked at again with the grants in its
- * chain: a node that was off during a promotion has no other way to hear of it.
+ * Verifies a peer like `verifyIdentity`. If that fails, it learns the grants in the peer's chain and tries again: a
+ * node that was offline during a promotion has no other way to learn the new root.
  */
 export function verifyPresented(shown: PresentedCertificates, trust: Trust, address: string): VerifiedIdentity {
   try {

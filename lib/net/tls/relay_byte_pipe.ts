@@ -1,23 +1,23 @@
 import { Duplex } from "node:stream";
 import { PIPE_BYTES, PipeOutbox } from "./relay_pipe_outbox.ts";
 
-/** Bytes both ways, that lead to a port. */
+/** A bidirectional byte stream to a remote port, through a relay. */
 export interface Pipe extends Duplex {
-  /** Keeps the process alive, when what carries the bytes can. */
+  /** Keeps the process alive, if the underlying transport supports that. */
   ref?(): void;
   unref?(): void;
 }
 
-/** What carries the bytes of a pipe, such as the link of a relay. */
+/** The `ref` and `unref` of a pipe's underlying transport, such as the link to a relay. */
 export type RelayHandle = Required<Pick<Pipe, "ref" | "unref">>;
 
-/** Gives bytes to the far end and returns those that come from there: what a call with a stream each way is. */
+/** A bidirectional streaming call: takes the outgoing bytes and returns the incoming bytes. */
 export type Exchange = (outgoing: AsyncIterable<Uint8Array>) => AsyncIterable<Uint8Array>;
 
 /**
- * A stream of bytes both ways through `exchange`, which is called at once. Neither direction holds more than PIPE_BYTES and
- * one write for a far end that does not keep up. The end of what comes back ends everything, as that of the pipe itself
- * does. A link over this pipe lets `relay` keep the process alive, or not.
+ * Creates a duplex stream over `exchange`, which is called immediately. Each direction buffers at most PIPE_BYTES plus
+ * one write. When either the incoming stream or the pipe ends, both directions end. The pipe's `ref` and `unref` are
+ * forwarded to `relay`.
  */
 export function bytePipe(exchange: Exchange, relay?: RelayHandle): Pipe {
   const outbox = new PipeOutbox();

@@ -1,6 +1,6 @@
 import { KIB } from "../../base/mod.ts";
 
-/** As much as one direction of a pipe holds before its writer has to wait, and one write more. No piece of bytes is longer. */
+/** The buffer size of each direction of a pipe, which one write may exceed. It is also the maximum size of a chunk. */
 export const PIPE_BYTES = 64 * KIB;
 
 /** Cuts bytes into pieces of at most PIPE_BYTES. */
@@ -8,29 +8,29 @@ export function* piecesOf(bytes: Uint8Array): Generator<Uint8Array> {
   for (let start = 0; start < bytes.length; start += PIPE_BYTES) yield bytes.subarray(start, start + PIPE_BYTES);
 }
 
-/** The way from a stream that pushes its bytes to somebody who asks for them: holds what was written last until it is taken. */
+/** Adapts a stream that pushes bytes to an async iterator. It holds one write until the consumer has taken it. */
 export class PipeOutbox {
   private bytes: Uint8Array | undefined;
   private onTaken: (() => void) | undefined;
   private wake: () => void = () => {};
   private ended = false;
 
-  /** Keeps `bytes`, and calls back once when more is welcome. Nothing else may be put before that. */
+  /** Stores `bytes`, and calls `onTaken` once they are consumed. Do not call `put` again before that. */
   put(bytes: Uint8Array, onTaken: () => void): void {
-    // Nobody will ask for it any more.
+    // After the end there is no consumer, so drop the bytes.
     if (this.ended) return onTaken();
     this.bytes = bytes;
     this.onTaken = onTaken;
     this.wake();
   }
 
-  /** Nothing more will be put; what is there is still given out. */
+  /** Ends the input. Bytes already stored are still yielded. */
   end(): void {
     this.ended = true;
     this.wake();
   }
 
-  /** What is put, in pieces. To be called once. */
+  /** Yields the written bytes in chunks. Call it only once. */
   async *chunks(): AsyncGenerator<Uint8Array> {
     try {
       while (true) {

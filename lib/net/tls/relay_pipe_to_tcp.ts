@@ -4,28 +4,28 @@ import { piecesOf, PIPE_BYTES } from "./relay_pipe_outbox.ts";
 import { prepare } from "./tcp_tuning.ts";
 import { networkError } from "./tls_errors.ts";
 
-/** A relayed pipe through which nothing went for so long, or up to twice as long, is closed. */
+/** The idle timeout of a relayed pipe. It is checked at this interval, so closing can take up to twice as long. */
 export const RELAY_IDLE_MS = 5 * MINUTE;
 /** How long the port behind a relay may take to accept; it is on the same machine. */
 export const RELAY_CONNECT_MS = 2 * SECOND;
 
-/** Where a relay carries bytes to. */
+/** The destination of a relay. */
 export interface PipeToTcpOptions {
-  /** @default "127.0.0.1" */
+  /** The host to connect to. @default "127.0.0.1" */
   readonly host?: string;
   readonly port: number;
   /** A Unix socket to connect to in the place of the port. */
   readonly path?: string;
-  /** @default RELAY_IDLE_MS */
+  /** The idle timeout. @default RELAY_IDLE_MS */
   readonly idleMs?: number;
 }
 
 /**
- * Connects to a port, sends there what comes from `bytes` and gives what comes back: the far end of a `bytePipe`. Holds
- * PIPE_BYTES and one piece in each direction at most. It ends when either side does, or is idle; who stops iterating ends
- * the connection. The end of `bytes` closes the connection: what the port has answered just before is lost where it has
- * not come yet, for who ends a pipe reads no more (`Link.close`). Throws UNAVAILABLE with `data.started` false when nobody
- * accepts there, UNAVAILABLE when it was idle.
+ * The far end of a `bytePipe`: connects to a port, sends it `bytes`, and yields the bytes that it sends back. Each
+ * direction buffers at most PIPE_BYTES plus one chunk. The connection closes when either side ends, when it is idle, or
+ * when the caller stops iterating. At the end of `bytes`, replies still in flight are dropped, because a closing link
+ * reads no more (`Link.close`). Throws UNAVAILABLE: with `data.started` false if the connect fails, or after the idle
+ * timeout.
  */
 export async function* pipeToTcp(
   bytes: AsyncIterable<Uint8Array>,
@@ -39,7 +39,7 @@ export async function* pipeToTcp(
     yield* connection.chunks();
   } finally {
     connection.terminate();
-    // Nobody waits for it: a source that is being asked answers when it can.
+    // Do not await this: `return` waits for a pending `next` of the source.
     source.return?.().catch(() => {});
   }
 }
@@ -55,7 +55,7 @@ const EVENTS: Bun.SocketHandler<RelayedConnection> = {
   connectError: () => {},
 };
 
-/** A TCP connection that is read when somebody asks, and written as fast as it takes. */
+/** A TCP connection with backpressure in both directions. */
 class RelayedConnection {
   private socket: Bun.Socket<RelayedConnection> | undefined;
   private inbox: Uint8Array[] = [];
@@ -117,7 +117,7 @@ class RelayedConnection {
   }
 
   onOpen(socket: Bun.Socket<RelayedConnection>): void {
-    // It came too late.
+    // The connection may have opened after it was given up.
     if (this.closed) return socket.terminate();
     prepare(socket);
     this.socket = socket;

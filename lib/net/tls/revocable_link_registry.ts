@@ -16,12 +16,12 @@ export class LinkRegistry {
     this.links.add(link);
   }
 
-  /** The link is gone. */
+  /** Stops tracking a link that has closed. */
   remove(link: InstanceLink): void {
     this.links.delete(link);
   }
 
-  /** Ends at once every link whose peer `isMeant`, with `error` for its owner, and returns how many there were. */
+  /** Immediately destroys every link whose peer matches `isMeant` with `error`, and returns their number. */
   closeWhere(isMeant: (peer: RemotePeer) => boolean, error: CellError): number {
     const meant = [...this.links].filter(({ peer }) => isMeant(peer));
     for (const link of meant) link.destroy(error);

@@ -3,14 +3,14 @@ import { RawDatagramSocket, resendSooner, tcpBacklog } from "../../host/sys/mod.
 import type { ByteStream, StreamLink, TcpState } from "../link/mod.ts";
 
 /**
- * After this long without a byte the kernel asks whether the other machine is still there, once a second, and gives the
- * connection up after ten questions: a machine that lost its power says nothing. Together that is QUIC's `idleMs`.
- * The kernel asks only while nothing is unacknowledged. A connection with calls has `DeadPeerDetector` of `lib/rpc`.
+ * The idle time before TCP keep-alive starts, which detects a machine that has lost power. The kernel then probes once
+ * a second and closes the connection after ten probes, so the total equals QUIC's `idleMs`. It probes only while no
+ * data is unacknowledged; connections with calls in flight use `DeadPeerDetector` in `lib/rpc`.
  */
 export const KEEP_ALIVE_MS = 5 * SECOND;
 /**
- * A lone call whose packet is lost waits so long, and a round trip. A peer may delay its acknowledgement by 40 ms, so a shorter
- * wait would resend packets that have arrived.
+ * The minimum retransmission timeout. A single call whose packet is lost waits this long plus a round trip. A peer may
+ * delay its acknowledgement by 40 ms, so a shorter timeout would resend packets that have arrived.
  */
 const RESEND_MS = 50 * MS;
 
@@ -20,7 +20,7 @@ export interface PortRange {
   readonly to: number;
 }
 
-/** Bytes leave at once, a loss is repaired soon, and the death of the other machine is noticed. */
+/** Configures a TCP socket: no Nagle delay, keep-alive, and a short retransmission timeout. */
 export function prepare(socket: Pick<Bun.Socket, "setNoDelay" | "setKeepAlive"> & Pick<ByteStream, "fd">): void {
   socket.setNoDelay(true);
   socket.setKeepAlive(true, KEEP_ALIVE_MS);
@@ -40,7 +40,10 @@ export function readTcpState({ fd, localAddress }: ByteStream, link: StreamLink)
   };
 }
 
-/** Asks by binding a socket. The list of interfaces would also leave out an address whose cable is pulled for a moment. */
+/**
+ * Whether this machine has lost an address. It tests by binding a socket, because the list of interfaces also omits an
+ * address whose cable is briefly unplugged.
+ */
 function isLost(address: string): boolean {
   try {
     new RawDatagramSocket(address, 0, false).close();
@@ -50,7 +53,7 @@ function isLost(address: string): boolean {
   }
 }
 
-/** The ports that may be taken, in order. Throws INVALID_ARGUMENT for numbers that are no ports. */
+/** Expands a port or range into the ports to try, in order. Throws INVALID_ARGUMENT for invalid port numbers. */
 export function portsOf(port: number | PortRange): number[] {
   const { from, to } = typeof port === "number" ? { from: port, to: port } : port;
   const isPort = (number: number) => Number.isInteger(number) && number >= 0 && number <= PORT_MAX;

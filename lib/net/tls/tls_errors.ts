@@ -6,7 +6,9 @@ export function reasonOf(error: Error): string {
   return packed === undefined ? error.message : packed.toLowerCase().replaceAll("_", " ");
 }
 
-/** An error of the operating system about an address, as what was attempted, what it means and its name. */
+/**
+ * Converts a system's network error to a `CellError`. The message has `attempted`, an explanation, and the errno name.
+ */
 export function networkError(attempted: string, error: unknown): CellError {
   if (error instanceof CellError) return error;
   const errno = errorCode(error) ?? "no errno";

@@ -1,31 +1,31 @@
 import { SECOND } from "../../base/mod.ts";
 
-/** What a listener does for clients that have not proved who they are. */
+/** A listener's limits for unauthenticated clients. */
 export interface TlsLimits {
   /**
-   * How long a client may take from its first byte to its certificate. Longer helps clients on slow lines, and lets those
-   * that say nothing hold their place as long.
+   * The timeout from a client's first byte to its certificate. A longer time helps clients on slow networks, but lets
+   * idle clients hold their slot for longer.
    * @default 5_000
    */
   handshakeMs: number;
-  /** How long a client without a certificate, where such are let in, may stay. @default 60_000 */
+  /** How long an admitted client without a certificate may stay connected. @default 60_000 */
   anonymousMs: number;
   /**
-   * Clients that have not proved who they are, at once: handshakes, and links without a certificate. When one more comes, the
-   * one that came first must go: honest ones are done before the rates let so many others in. A handshake takes 25 KiB; fewer
-   * make it easier to keep others out.
+   * The maximum number of unauthenticated clients: handshakes, and links without a certificate. One more evicts the
+   * oldest; an honest client finishes before the rate limits admit this many others. A handshake takes 25 KiB. A lower
+   * limit makes it easier to lock clients out.
    * @default 512
    */
   unauthenticatedMax: number;
-  /** The same for one address, or one /64 of IPv6, of which the one that came first must go. @default 64 */
+  /** Like `unauthenticatedMax`, for one IPv4 address or one IPv6 /64. @default 64 */
   unauthenticatedPerAddressMax: number;
   /**
-   * New connections per second. A handshake takes 0.7 ms of the processor, so the default lets unauthenticated peers
-   * have a third of one; as many again may come at once after a pause of a second.
+   * The maximum rate of new connections, with a burst of one second's worth. A handshake takes 0.7 ms of CPU, so the
+   * default lets unauthenticated peers use a third of a core.
    * @default 400
    */
   connectionsPerSecond: number;
-  /** The same for one address, or one /64 of IPv6. @default 100 */
+  /** Like `connectionsPerSecond`, for one IPv4 address or one IPv6 /64. @default 100 */
   connectionsPerSecondPerAddress: number;
 }
 

@@ -2,24 +2,29 @@ import { isPrivateAddress, MINUTE, plainHost, SECOND, setBounded } from "../../b
 import type { DatagramOptions, DatagramSocket, UdpKind } from "./datagram_socket.ts";
 import { SecondAddressSockets } from "./second_addresses.ts";
 
-/** Peers that are remembered with the address at which they asked. The one that was silent longest makes room. */
+/** The maximum number of peers whose local destination address is remembered. The least recently heard is evicted. */
 const PEERS_MAX = 16_384;
-/** A peer is forgotten after this silence, as a router would forget it. Its address may have left this machine. */
+/**
+ * A peer's entry expires after this much silence, like a NAT mapping. This machine may have lost the address by then.
+ */
 const PEER_MS = 2 * MINUTE;
-/** While datagrams come to the first socket, the machine's addresses are checked so often. */
+/** The interval at which the machine's addresses are rechecked, while the wildcard socket receives datagrams. */
 const REFRESH_MS = 1 * SECOND;
 
 /** Opens one socket. With `sharedPort`, it shares that port with a socket of this process that listens on all addresses. */
 export type OpenOne = (options: DatagramOptions, sharedPort?: number) => Promise<DatagramSocket>;
 
 /**
- * A socket that answers each peer from the address that the peer has sent to. A router lets no other answer in. The runtime does not
- * tell that address, so each second address of the machine has a socket of its own.
+ * A socket that replies to each peer from the address to which that peer sent, because a NAT router drops other
+ * replies. The runtime does not report that address, so each secondary address of the machine has its own socket.
  */
 export class AllAddressesSocket implements DatagramSocket {
   #first!: DatagramSocket;
   readonly #seconds: SecondAddressSockets<DatagramSocket>;
-  /** By "PORT HOST"; the address is empty for the first socket. Nothing is noted while there is no second one. */
+  /**
+   * The local address that each peer sent to, by "PORT HOST"; empty for the wildcard socket. Unused while there is no
+   * secondary socket.
+   */
   readonly #peers = new Map<string, { readonly address: string; readonly atMs: number }>();
   #refreshedAtMs = performance.now();
 
@@ -30,7 +35,7 @@ export class AllAddressesSocket implements DatagramSocket {
         options.onDatagram(datagram, port, host);
       };
       const socket = await openOne({ ...options, host: address, port: 0, kind: "runtime", onDatagram }, this.port);
-      // The first socket decides whether the process lives on.
+      // Only the wildcard socket keeps the process alive.
       socket.unref();
       return socket;
     });
@@ -63,7 +68,7 @@ export class AllAddressesSocket implements DatagramSocket {
   }
 
   sendNow(datagram: Uint8Array, port: number, host: string): boolean {
-    // A second socket fails when its address has left this machine.
+    // A secondary socket fails if this machine has lost its address.
     return this.#secondFor(port, host)?.sendNow(datagram, port, plainHost(host)) ||
       this.#first.sendNow(datagram, port, host);
   }
@@ -77,7 +82,10 @@ export class AllAddressesSocket implements DatagramSocket {
     this.#first.close();
   }
 
-  /** A datagram to an address that the machine has just been given arrives here, too. The peer's next one finds its socket. */
+  /**
+   * Records a datagram on the wildcard socket. It may have been sent to a new address of the machine, so refresh the
+   * sockets for the peer's next datagram.
+   */
   #noteAtFirst(port: number, host: string): void {
     const nowMs = performance.now();
     if (this.#seconds.size > 0) setBounded(this.#peers, peerKey(port, host), { address: "", atMs: nowMs }, PEERS_MAX);

@@ -3,26 +3,29 @@ import { KIB } from "../../base/mod.ts";
 /** Longer datagrams are not delivered. No path of the internet carries them whole. */
 export const DATAGRAM_BYTES_MAX = 4 * KIB;
 
-/** What receives. */
+/** The implementation that receives datagrams: the runtime's socket or io_uring. */
 export type UdpKind = "runtime" | "uring";
 
-/** Where a socket listens, and who hears it. */
+/** The options of a `DatagramSocket`. */
 export interface DatagramOptions {
   readonly host: string;
-  /** 0 lets the kernel choose. */
+  /** The port to bind; 0 lets the kernel choose. */
   readonly port: number;
   /** Whether a socket at "::" leaves IPv4 to another one. @default false */
   readonly isIpv6Only?: boolean;
   /**
-   * The address that others are told. If this machine has it, datagrams to the internet leave from it, unless they answer one that
-   * came to another address. @default the kernel's choice
+   * This node's advertised address. If the machine has it, it is the source of datagrams to the internet, except
+   * replies to datagrams that arrived at another address. @default the kernel's choice
    */
   readonly publicHost?: string | undefined;
-  /** @default $CELL_UDP, else "runtime" */
+  /** The implementation to use. @default $CELL_UDP, else "runtime" */
   readonly kind?: UdpKind;
-  /** Fewer datagrams in one go are no flood, however long they take: the process may have had no processor. @default 8 */
+  /**
+   * The minimum number of datagrams in one tick that counts as a flood. With fewer, the process may just have been
+   * starved of CPU. @default 8
+   */
   readonly floodMin?: number;
-  /** The bytes are the receiver's to keep. */
+  /** Receives each datagram. The callback may keep the bytes. */
   onDatagram(datagram: Uint8Array, port: number, host: string): void;
 }
 
@@ -30,27 +33,30 @@ export interface DatagramOptions {
 export interface DatagramSocket {
   readonly kind: UdpKind;
   readonly port: number;
-  /** Sends at the end of this turn of the event loop. The caller leaves the bytes as they are. */
+  /** Sends a datagram at the end of this event-loop tick. The caller must not modify the bytes. */
   send(datagram: Uint8Array, port: number, host: string): void;
   /** Sends at once, for a caller that times the answer. Returns whether the kernel has taken it. */
   sendNow(datagram: Uint8Array, port: number, host: string): boolean;
-  /** Lets the process end although the socket is open. A ring cannot: close it. */
+  /** Lets the process exit although the socket is open. This has no effect with io_uring: close the socket instead. */
   unref(): void;
-  /** Sends what waits, and frees the port. */
+  /** Sends the queued datagrams and closes the socket. */
   close(): void;
 }
 
-/** A datagram and its receiver. */
+/** A datagram and its destination. */
 export interface Addressed {
   readonly datagram: Uint8Array;
   readonly port: number;
   readonly host: string;
 }
 
-/** What an implementation provides; `SendBatch` makes a `DatagramSocket` of it. */
+/** The interface of a socket implementation. `SendBatch` wraps it into a `DatagramSocket`. */
 export interface BoundSocket extends Omit<DatagramSocket, "send"> {
-  /** Undefined where the platform cannot join datagrams. */
+  /** The socket's descriptor; undefined if the platform has no UDP segmentation offload. */
   readonly fd: number | undefined;
-  /** Sends several in one system call, until one fails. Returns how many have left. @default none have */
+  /**
+   * Sends several datagrams in one system call, until one fails. Returns the number sent. @default each is sent
+   * separately
+   */
   sendMany?(all: readonly Addressed[]): number;
 }

@@ -2,7 +2,7 @@ import { isIP } from "node:net";
 import { DatagramRing, RawDatagramSocket } from "../../host/sys/mod.ts";
 import { type BoundSocket, DATAGRAM_BYTES_MAX, type DatagramOptions } from "./datagram_socket.ts";
 
-/** Binds a socket that io_uring reads. Undefined where there can be no ring. */
+/** Binds a socket that is read through io_uring. Returns undefined if io_uring is unavailable. */
 export function bindRingSocket(
   { host, port, isIpv6Only = false, onDatagram }: DatagramOptions,
 ): BoundSocket | undefined {

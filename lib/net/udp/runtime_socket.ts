@@ -23,7 +23,7 @@ export async function bindRuntimeSocket(
         gate.onDatagram();
         if (datagram.length <= DATAGRAM_BYTES_MAX) onDatagram(datagram, fromPort, fromHost);
       },
-      // The fate of an earlier datagram. The protocols above notice who does not answer.
+      // Ignore errors about earlier datagrams. The protocols above detect peers that do not answer.
       error() {},
     },
   });
@@ -41,7 +41,7 @@ export async function bindRuntimeSocket(
       try {
         return socket.send(datagram, toPort, toHost);
       } catch {
-        // No route, or a family that this socket has not.
+        // There is no route, or the socket does not support the address family.
         return false;
       }
     },

@@ -1,7 +1,10 @@
 import { networkInterfaces } from "node:os";
 import { ANY_HOSTS, isPrivateAddress } from "../../base/mod.ts";
 
-/** Each costs a listener of QUIC 1 MiB. Questions to further addresses are answered from the address that the kernel chooses. */
+/**
+ * The maximum number of secondary addresses with their own socket; each costs a QUIC listener 1 MiB. Requests to
+ * further addresses are answered from the address that the kernel chooses.
+ */
 export const SECOND_ADDRESSES_MAX = 8;
 /** Addresses for documentation (RFC 5737, RFC 3849). They stand for the internet, and nothing is sent to them. */
 const OUTSIDE = { IPv4: "192.0.2.1", IPv6: "2001:db8::1" } as const;
@@ -17,9 +20,9 @@ export interface MachineAddress {
 }
 
 /**
- * The addresses that the kernel would not answer from. It takes the source of a datagram from the route, so an answer to the internet
- * leaves from `defaultSource`. A private address that is alone on its interface, such as that of Docker or of a VPN, has a route of
- * its own. So has a private address of IPv6.
+ * Returns the secondary addresses: those that the kernel would not use as the source of a reply. It takes the source
+ * from the route, so a reply to the internet comes from `defaultSource`. Private addresses with their own route are
+ * omitted: IPv6 ones, and IPv4 ones that are alone on their interface, such as Docker's or a VPN's.
  */
 export function secondAddresses(ofFamily: readonly MachineAddress[], defaultSource: string | undefined): string[] {
   const sharesDevice = (one: MachineAddress): boolean =>
@@ -30,8 +33,8 @@ export function secondAddresses(ofFamily: readonly MachineAddress[], defaultSour
 }
 
 /**
- * Keeps a socket for each second address of this machine, beside one socket that listens on all addresses. A machine with one address
- * gets none.
+ * Keeps a socket for each secondary address of this machine, in addition to a wildcard socket. A machine with one
+ * address needs none.
  */
 export class SecondAddressSockets<Socket extends { close(): unknown }> {
   /** By address. */
@@ -58,7 +61,9 @@ export class SecondAddressSockets<Socket extends { close(): unknown }> {
     return this.#sockets.get(address);
   }
 
-  /** Follows a change of the machine's addresses. It takes 20 us when there is none, and never rejects. */
+  /**
+   * Updates the sockets if the machine's addresses have changed. It takes 20 us if they have not, and never rejects.
+   */
   refresh(): Promise<void> {
     if (this.#families.length === 0) return Promise.resolve();
     return this.#refreshing ??= this.#follow(machineAddresses()).finally(() => this.#refreshing = undefined);
@@ -84,7 +89,7 @@ export class SecondAddressSockets<Socket extends { close(): unknown }> {
 
   async #add(address: string, present: readonly string[]): Promise<void> {
     if (this.#sockets.has(address)) return;
-    // An address also vanishes while its cable is out. So its socket stays until the room is needed.
+    // An address also disappears while its cable is unplugged. So keep its socket until the limit is reached.
     const gone = this.#sockets.keys().find((one) => !present.includes(one));
     if (this.#sockets.size >= SECOND_ADDRESSES_MAX && gone !== undefined) this.#drop(gone);
     if (this.#sockets.size >= SECOND_ADDRESSES_MAX) return;
@@ -101,7 +106,10 @@ export class SecondAddressSockets<Socket extends { close(): unknown }> {
   }
 }
 
-/** None for a socket at one address, and on a platform that cannot share a port. */
+/**
+ * Returns the address families that need secondary sockets: none unless `host` is a wildcard and the platform can share
+ * a port.
+ */
 function familiesOf(host: string, isIpv6Only: boolean): (keyof typeof OUTSIDE)[] {
   if (process.platform !== "linux" || !ANY_HOSTS.has(host)) return [];
   if (host === "0.0.0.0") return ["IPv4"];
@@ -120,7 +128,7 @@ function machineAddresses(): MachineAddress[] {
   }
 }
 
-/** Undefined without a default route. */
+/** Returns the source address of the default route; undefined if there is no such route. */
 async function defaultSourceOf(family: keyof typeof OUTSIDE): Promise<string | undefined> {
   const hostname = family === "IPv4" ? "0.0.0.0" : "::";
   try {

@@ -1,14 +1,20 @@
 import { setSegmentBytes } from "../../host/sys/mod.ts";
 import type { Addressed, BoundSocket, DatagramSocket, UdpKind } from "./datagram_socket.ts";
 
-/** The kernel splits one send into at most so many datagrams. So many also leave without waiting for the end of the turn. */
+/**
+ * The maximum number of datagrams into which the kernel splits one send. A full batch is sent without waiting for the
+ * end of the tick.
+ */
 export const BATCH_MAX = 64;
-/** Joining costs two further system calls and a copy. */
+/** The minimum number of datagrams worth joining, which costs two more system calls and a copy. */
 const JOINED_MIN = 4;
-/** One send is one UDP packet until it is split. */
+/** The size limit of a joined send, which is one UDP packet until the kernel splits it. */
 const JOINED_BYTES_MAX = 65_000;
 
-/** Gathers the datagrams of a turn, and joins neighbours of one size that go to one receiver. The order stays. */
+/**
+ * Batches the datagrams of one event-loop tick, and joins consecutive ones with the same size and destination. Their
+ * order is preserved.
+ */
 export class SendBatch implements DatagramSocket {
   readonly kind: UdpKind;
   readonly port: number;
@@ -53,7 +59,7 @@ export class SendBatch implements DatagramSocket {
     const waiting = this.#waiting;
     if (waiting.length === 0) return;
     this.#waiting = [];
-    /** Those before this index have left. */
+    /** The datagrams before this index have been sent. */
     let sent = 0;
     for (let from = 0, to; from < waiting.length; from = to) {
       to = endOfRun(waiting, from);
@@ -64,13 +70,16 @@ export class SendBatch implements DatagramSocket {
     this.#sendApart(waiting.slice(sent));
   }
 
-  /** After one that fails the rest goes one by one. */
+  /** Sends datagrams without joining them. After a failure, the rest are sent one by one. */
   #sendApart(all: readonly Addressed[]): void {
     const sent = all.length > 1 ? this.socket.sendMany?.(all) ?? 0 : 0;
     for (const { datagram, port, host } of all.slice(sent)) this.socket.sendNow(datagram, port, host);
   }
 
-  /** False if the kernel or the network card cannot split, or the datagrams are too long for the path. */
+  /**
+   * Sends datagrams as one buffer. Returns false if the kernel or network card cannot split it, or if they exceed the
+   * path's MTU.
+   */
   #sendJoined(run: readonly Addressed[]): boolean {
     const { fd } = this.socket;
     const { datagram: { length }, port, host } = run[0]!;

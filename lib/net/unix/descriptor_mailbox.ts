@@ -9,18 +9,21 @@ import {
 } from "../../host/sys/mod.ts";
 import { socketPath } from "./socket_path.ts";
 
-/** A sender that keeps a mailbox full cannot keep its owner reading. The kernel queues 10 letters, under systemd 512. */
+/**
+ * The maximum number of messages read at once, so that a sender cannot keep the reader busy forever. The kernel queues
+ * 10 messages, or 512 under systemd.
+ */
 const LETTERS_AT_ONCE_MAX = 1024;
 
 /**
- * A socket file at which other processes leave open files. It wakes nobody: a sender says by another way that it has left
- * something. So it needs no place in the event loop. Linux only.
+ * A Unix datagram socket to which other processes send file descriptors. It is not in the event loop, so a sender must
+ * notify the owner in another way. Linux only.
  */
 export class DescriptorMailbox {
   readonly #fd: number;
   readonly #inode: number;
 
-  /** Replaces a file that lies at `path`. The folder is closed to other users. */
+  /** Replaces any file at `path`. The folder must be private to this user. */
   constructor(private readonly path: string) {
     rmSync(path, { force: true });
     this.#fd = withShortPath(path, bindMessageSocket);
@@ -33,7 +36,7 @@ export class DescriptorMailbox {
     }
   }
 
-  /** Gives each waiting letter to `read`, and closes its descriptors afterwards. */
+  /** Passes each waiting message to `read`, and closes its descriptors afterwards. */
   empty(read: (letter: DescriptorMessage) => void): void {
     for (let count = 0; count < LETTERS_AT_ONCE_MAX; count++) {
       const letter = receiveDescriptors(this.#fd);
@@ -46,7 +49,10 @@ export class DescriptorMailbox {
     }
   }
 
-  /** Removes the file, unless another process has replaced it. Unread letters are dropped. Once. */
+  /**
+   * Closes the socket and removes its file, unless another process has replaced it. Unread messages are dropped. Call
+   * it only once.
+   */
   close(): void {
     const isOwn = lstatSync(this.path, { throwIfNoEntry: false })?.ino === this.#inode;
     closeSync(this.#fd);
@@ -54,7 +60,7 @@ export class DescriptorMailbox {
   }
 }
 
-/** Leaves a letter in the mailbox at `path`. False while that is full; throws when there is none. */
+/** Sends a message to the mailbox at `path`. Returns false if the mailbox is full, and throws if it does not exist. */
 export function postToMailbox(path: string, letter: DescriptorMessage): boolean {
   return withShortPath(path, (short) => sendDescriptors(short, letter));
 }

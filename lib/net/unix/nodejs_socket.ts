@@ -5,15 +5,19 @@ import { type ByteStream, type LocalPeer, StreamLink } from "../link/mod.ts";
 import { attempt, isTrusted, refused } from "./socket_errors.ts";
 import { socketPath } from "./socket_path.ts";
 
-/** Node queues what the kernel does not take. It gets no more than this at once, so the link's own queue stays the bound. */
+/**
+ * The maximum size of one write. Node buffers whatever the kernel does not accept, so larger writes would bypass the
+ * link's queue limit.
+ */
 const WRITE_BYTES_MAX = 64 * KIB;
 
 /**
- * Connects like `dialUnix`, through `node:net`. Node does not tell who is at the other end: the socket's owner stands for the
- * peer's user, and `pid` is taken on trust.
+ * Connects like `dialUnix`, through `node:net`. Node cannot read peer credentials, so the socket file's owner is used
+ * as the peer's user, and `pid` is not verified.
  */
 export async function dialNodeSocket(path: string, pid: number): Promise<StreamLink<LocalPeer>> {
-  // A static import would load it into every process of the binary, which never comes here: 1.5 MB each.
+  // Loaded lazily: a static import would cost every process of the binary 1.5 MB, although only Node.js clients use
+  // this.
   const { connect } = require("node:net") as typeof import("node:net");
   return await attempt("connecting to", path, async () => {
     const { uid } = statSync(path);
@@ -48,7 +52,8 @@ export function nodeSocketLink(socket: Socket, peer: LocalPeer): StreamLink<Loca
         const end = Math.min(byteCount, taken + WRITE_BYTES_MAX);
         // A copy, since the link writes over its buffer. Small ones come from Node's pool.
         socket.write(Buffer.from(bytes.subarray(offset + taken, offset + end)), onWritten);
-        // The peer was gone before: a call in these bytes has certainly not started, and may be made elsewhere.
+        // The peer had already disconnected, so report these bytes as unsent. Their calls can then be retried
+        // elsewhere.
         if (socket.errored !== null) return taken === 0 ? -1 : taken;
         taken = end;
       }

@@ -5,7 +5,7 @@ export function isTrusted(uid: number, own: number): boolean {
   return uid === own || uid === 0;
 }
 
-/** Runs something that fails with errors of the operating system, and says which path it was about. */
+/** Runs a socket operation, and converts a system error to a `CellError` that names `verb` and `path`. */
 export async function attempt<T>(verb: string, path: string, run: () => T | Promise<T>): Promise<T> {
   try {
     return await run();

@@ -3,22 +3,25 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import { CellError } from "../../base/mod.ts";
 
-/** What `sockaddr_un.sun_path` holds without its final NUL: 108 bytes on Linux (unix(7)), 104 on the BSDs and macOS. */
+/**
+ * The capacity of `sockaddr_un.sun_path` without its final NUL. The field has 108 bytes on Linux (unix(7)), and 104 on
+ * the BSDs and macOS.
+ */
 const PATH_BYTES_MAX = process.platform === "linux" ? 107 : 103;
 
 /** How a path that is too long gets a short name. */
 export type Shortening = "descriptor" | "symlink";
 
-/** A name for a socket's path that the kernel accepts. */
+/** A path to a socket that is short enough for `sockaddr_un`. */
 export interface SocketPath {
   readonly path: string;
-  /** The name is not needed any more; what lies at the real path stays. */
+  /** Removes the short alias. The file at the real path stays. */
   release(): void;
 }
 
 /**
- * The path itself when it fits. Otherwise its folder gets a short name for the moment: on Linux an open descriptor's,
- * which needs no file system; elsewhere a symbolic link's in a private temporary folder.
+ * Returns the path itself if it fits into a socket address, or else a temporary short alias. On Linux the alias uses a
+ * descriptor of the folder, which needs no new file; elsewhere it uses a symlink in a private temporary folder.
  */
 export function socketPath(
   path: string,

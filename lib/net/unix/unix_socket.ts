@@ -7,13 +7,13 @@ import { type LocalPeer, StreamLink } from "../link/mod.ts";
 import { attempt, isTrusted, refused } from "./socket_errors.ts";
 import { type Shortening, socketPath } from "./socket_path.ts";
 
-/** How a Unix socket is listened on. */
+/** The options of `listenUnix`. */
 export interface ListenUnixOptions {
   /** Receives each connection whose peer is the same user or root. */
   onLink(link: StreamLink<LocalPeer>): void;
-  /** Hears of each connection that was refused because of its user. */
+  /** Called for each connection that is refused because it comes from another user. */
   onRefused?(error: CellError): void;
-  /** @default what suits the platform */
+  /** How to shorten a long path. @default what suits the platform */
   shortening?: Shortening;
 }
 
@@ -24,13 +24,13 @@ export interface Listener {
   close(): Promise<void>;
 }
 
-/** How a Unix socket is connected to. */
+/** The options of `dialUnix`. */
 export interface DialUnixOptions {
-  /** @default what suits the platform */
+  /** How to shorten a long path. @default what suits the platform */
   shortening?: Shortening;
 }
 
-/** The runtime's socket with the link that lives on it. */
+/** A socket of the runtime, with its link as data. */
 type LinkSocket = Bun.Socket<StreamLink<LocalPeer> | undefined>;
 
 const EVENTS: Bun.SocketHandler<StreamLink<LocalPeer> | undefined> = {
@@ -42,11 +42,11 @@ const EVENTS: Bun.SocketHandler<StreamLink<LocalPeer> | undefined> = {
 };
 
 /**
- * Listens at `path` with mode 0600; longer paths than sockaddr_un holds work. A socket file that lies there is replaced:
- * whoever calls this holds the name's lock.
+ * Listens at `path` with mode 0600. The path may be longer than sockaddr_un allows. An existing socket file is
+ * replaced, so the caller must hold the name's lock.
  *
- * The socket is bound to a name beside the final one and moved there once it listens and has its mode, so that whoever
- * finds the file can connect.
+ * The socket is bound to a temporary name and renamed once it listens and has its mode, so that a client that finds the
+ * file can always connect.
  */
 export async function listenUnix(path: string, options: ListenUnixOptions): Promise<Listener> {
   const temporary = join(dirname(path), `.${basename(path)}.${process.pid}`);
@@ -138,6 +138,6 @@ function credentialsOf(socket: LinkSocket): LocalPeer {
   // The runtime has the property; its type declarations do not.
   const { fd } = socket as unknown as { fd: number };
   const peer: LocalPeer = { kind: "process", ...peerCredentials(fd) };
-  // The number of a closed socket may be another connection's.
+  // A closed socket's descriptor may have been reused by another connection.
   return Object.defineProperty(peer, "descriptor", { get: () => socket.readyState > 0 ? fd : undefined });
 }

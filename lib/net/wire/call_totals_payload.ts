@@ -2,30 +2,33 @@
 
 /** Durations of calls. The buckets are those of `LatencyHistogram`: every power of two begins one. */
 export interface Durations {
-  /** The longest whole number of microseconds in each bucket that is not empty, ascending. */
+  /** The upper bound of each non-empty bucket, in whole microseconds, ascending. */
   upperMicros: number[];
-  /** The calls in each of these buckets. */
+  /** The number of calls in each bucket of `upperMicros`. */
   counts: number[];
   sumMicros: number;
 }
 
-/** The calls of one method that ended in one way. */
+/** The totals of the calls of one method that ended with the same code. */
 export interface OutcomeTotals {
   method: string;
   /** "OK", or the code of the error. */
   code: string;
-  /** The duration of a stream says nothing of the server's speed. */
+  /** Whether the method streams. A stream's duration does not indicate the server's speed. */
   hasStreams: boolean;
   durations: Durations;
 }
 
 /** The calls that one service has made. */
 export interface CallerTotals {
-  /** Empty for commands and scripts, "*" for all services beyond the server's limit. */
+  /**
+   * The calling service; empty for commands and scripts, and "*" for all services beyond the number that the server
+   * tracks.
+   */
   service: string;
   calls: number;
   errors: number;
-  /** Without streams. Of fast calls it is a sample, so its counts may differ from `calls`. */
+  /** The durations of non-streaming calls. Fast calls are sampled, so the counts may differ from `calls`. */
   durations: Durations;
 }
 

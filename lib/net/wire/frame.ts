@@ -1,7 +1,7 @@
-/** Bytes in front of every payload. */
+/** The size of a frame's header. */
 export const HEADER_BYTES = 20;
 
-/** What a frame is for: the header's byte 4. */
+/** The kinds of frames, stored in byte 4 of the header. */
 export const Kind = {
   request: 1,
   response: 2,
@@ -17,7 +17,7 @@ export const Kind = {
   upgrade: 11,
 } as const;
 
-/** The header's byte 5. */
+/** The flags of a frame, stored in byte 5 of the header. */
 export const Flag = {
   /** A request's payload begins with a metadata map. */
   metadata: 1,
@@ -42,7 +42,10 @@ export interface Frame {
   end: number;
 }
 
-/** In bytes 12 to 15 of a client's cancel: another instance has answered the call, so its end is no error. */
+/**
+ * A reason in bytes 12 to 15 of a client's cancel frame: another instance has answered the call, so the cancellation is
+ * not an error.
+ */
 export const CANCEL_OVERTAKEN = 1;
-/** Likewise: the caller's deadline has passed. */
+/** A reason in bytes 12 to 15 of a client's cancel frame: the caller's deadline has passed. */
 export const CANCEL_LATE = 2;

@@ -5,7 +5,7 @@ import { Flag, type Frame, HEADER_BYTES, Kind } from "./frame.ts";
 export const GOAWAY_BYTES_MAX = 4 * KIB;
 /** Longest payload of an upgrade frame. */
 export const UPGRADE_BYTES_MAX = 1 * KIB;
-/** A MessagePack unsigned integer of any width. */
+/** The longest payload of a credit frame: a MessagePack unsigned integer of any width. */
 export const CREDIT_BYTES_MAX = 9;
 
 const UNBOUNDED = 0xffffffff;
@@ -51,7 +51,8 @@ export function beginFrame(
   writer.reserve(HEADER_BYTES);
   const start = writer.length;
   const { view } = writer;
-  // The bits are the same. Given a fraction or 2^31 and more, `setUint32` is a call into the runtime: 170 instructions.
+  // `setInt32` writes the same bits as `setUint32`, which calls into the runtime (170 instructions) for fractions and
+  // values from 2^31.
   view.setInt32(start, 0, true);
   view.setInt32(start + 4, kind | (flags << 8) | (method << 16), true);
   view.setInt32(start + 8, callId | 0, true);
@@ -77,7 +78,7 @@ export function readHeader(bytes: Uint8Array, offset: number, frame: Frame): num
   return readUint32(bytes, offset);
 }
 
-/** Throws INVALID_ARGUMENT when no correct peer sends this header: the connection is beyond repair then. */
+/** Throws INVALID_ARGUMENT for a header that violates the protocol. The connection must then be closed. */
 export function checkHeader(frame: Frame, payloadBytes: number): void {
   const payloadBytesMax = PAYLOAD_BYTES_MAX[frame.kind];
   if (payloadBytesMax === undefined) {

@@ -3,26 +3,35 @@ import type { CellError } from "../../base/mod.ts";
 import { type Frame, HEADER_BYTES } from "./frame.ts";
 import { checkHeader, readHeader } from "./frame_header.ts";
 
-/** First size of the buffer for a frame that arrives in pieces; it doubles as bytes arrive, never because of a claim. */
+/**
+ * The initial buffer size for a frame that spans chunks. The buffer doubles as bytes arrive, never because a header
+ * announces them.
+ */
 const PARTIAL_BYTES_MIN = 4 * KIB;
 
 const NO_BYTES = new Uint8Array(0);
-/** For all readers of the process: large frames are put together in it, up to those with a message of 1 MiB and a little more. */
+/**
+ * The reusable buffer in which all readers of the process assemble large frames. It fits a message of a little over 1
+ * MiB.
+ */
 const spare = new SpareBuffer(32 * KIB, 2 * MIB);
 
-/** Who is told what was read. */
+/** The callbacks of a `FrameReader`. */
 export interface FrameSink {
   /** A whole frame. The frame and its bytes are only valid until this returns. */
   onFrame(frame: Frame): void;
   /** A frame whose payload is longer than the limit: it is skipped, and `frame` has only its header. */
   onOversized(frame: Frame): void;
-  /** The bytes are no frames. The reader has stopped; the owner of a link says so in a goaway and closes. */
+  /**
+   * Called when the bytes are not valid frames. The reader has stopped; the link's owner should send a goaway and
+   * close.
+   */
   onViolation(error: CellError): void;
 }
 
 /**
- * Cuts a stream of bytes, given in pieces of any size, into frames. A frame that lies whole in one piece is handed on
- * where it lies; only one that spans pieces is put together in a buffer of its own.
+ * Splits a byte stream, given in chunks of any size, into frames. A frame within one chunk is delivered without
+ * copying; only a frame that spans chunks is assembled in a buffer.
  */
 export class FrameReader {
   private readonly frame: Frame = {
@@ -39,7 +48,7 @@ export class FrameReader {
   /** The beginning of a frame that is not complete: `partialLength` bytes of `partial`. */
   private partial: Uint8Array<ArrayBuffer> = NO_BYTES;
   private partialLength = 0;
-  /** How many bytes it will have, once its header is read into `frame`; until then 0. A header is never read twice. */
+  /** The total size of the incomplete frame; 0 until its header is read into `frame`. A header is never read twice. */
   private partialFrameBytes = 0;
   /** Payload bytes of a too long frame that are still to be dropped. */
   private skipBytes = 0;
@@ -51,7 +60,7 @@ export class FrameReader {
 
   constructor(
     private readonly sink: FrameSink,
-    /** Longest payload that is delivered; what has begun to arrive is measured by what this was then. */
+    /** The maximum payload size. A change does not affect a frame that has already begun to arrive. */
     public payloadBytesMax: number,
     private readonly chunks: "given" | "lent" = "given",
   ) {}
@@ -62,8 +71,8 @@ export class FrameReader {
   }
 
   /**
-   * Takes the next bytes: those of `chunk` from `start` to `end`. Frames inside may be delivered from `chunk` itself, so it
-   * must not be written to again, unless chunks are `"lent"`: then only until this returns.
+   * Adds the bytes of `chunk` from `start` to `end`. Frames may be delivered from `chunk` itself, so the caller must
+   * not modify it. If chunks are `"lent"`, the caller may reuse it once this returns.
    */
   push(chunk: Uint8Array, start = 0, end = chunk.length): void {
     if (this.stopped) return;
@@ -82,7 +91,7 @@ export class FrameReader {
     if (!this.delivering) this.run(NO_BYTES, 0, 0);
   }
 
-  /** Delivers nothing any more and lets go of every byte. */
+  /** Stops delivery permanently and releases all buffers. */
   stop(): void {
     this.stopped = true;
     this.partial = this.held = this.frame.bytes = NO_BYTES;

@@ -9,7 +9,7 @@ export type GoawayReason = (typeof GOAWAY_REASONS)[number];
 
 /** A goaway frame's payload; its header's call id is the newest request that was accepted. */
 export interface Goaway {
-  /** "protocol" when the peer gave one that is not known here. */
+  /** The reason for closing. An unknown reason is read as "protocol". */
   reason: GoawayReason;
   message: string;
 }
@@ -54,6 +54,6 @@ function writeText(writer: GrowableBuffer, text: string): void {
 function readText(cursor: Cursor): string {
   const length = readStringHead(cursor);
   const start = cursor.skip(length);
-  // A copy: bytes that change while a decoder measures and then converts them would make it write past its buffer.
+  // Decode a copy: if shared memory changed during decoding, the decoder could write past its buffer.
   return new TextDecoder().decode(new Uint8Array(cursor.bytes.subarray(start, start + length)));
 }

@@ -1,8 +1,8 @@
 import { CellError, type GrowableBuffer } from "../../base/mod.ts";
 
 /**
- * The little MessagePack that the protocol itself speaks: unsigned integers and skipping what is not understood. Values of
- * user types are `lib/schema`'s business.
+ * The subset of MessagePack that the protocol itself needs: unsigned integers, and skipping unknown values.
+ * `lib/schema` encodes the values of user types.
  */
 
 /** The most bytes that an unsigned integer takes. */
@@ -35,7 +35,7 @@ export function writeUint(writer: GrowableBuffer, value: number): void {
   }
 }
 
-/** A place in bytes from outside. Every step is checked against `end`. */
+/** A read position in untrusted bytes. Every read is checked against `end`. */
 export class Cursor {
   constructor(readonly bytes: Uint8Array, public offset: number, readonly end: number) {}
 
@@ -60,7 +60,7 @@ export class Cursor {
   }
 }
 
-/** Reads a number from 0 on, in any format; its fraction is dropped, and one above 2^53 comes back rounded. */
+/** Reads a non-negative number in any MessagePack format. A fraction is dropped, and a value above 2^53 is rounded. */
 export function readUint(cursor: Cursor): number {
   const at = cursor.offset;
   const head = cursor.byte();
@@ -74,10 +74,10 @@ export function readUint(cursor: Cursor): number {
   );
 }
 
-/** A copy of one number: a view of the message would hold on to its memory. */
+/** Scratch space for one number. A view of the message would keep the message's memory alive. */
 const scratch = new DataView(new ArrayBuffer(8));
 
-/** A number in a format that is not made for unsigned ones; NaN for anything else. */
+/** Reads a float or a signed integer; NaN for any other type. */
 function readUnusual(cursor: Cursor, head: number): number {
   const byteCount = head === 0xca ? 4 : head === 0xcb ? 8 : head >= 0xd0 && head <= 0xd3 ? 1 << (head - 0xd0) : 0;
   if (byteCount === 0) return NaN;
@@ -115,9 +115,12 @@ export function readStringHead(cursor: Cursor): number {
 /** Longest string that `readAscii` reads. */
 export const ASCII_LENGTH_MAX = 255;
 
-/** The bytes of one string. They are checked and decoded here: those of the message may change in between. */
+/**
+ * Scratch space in which a string is checked and decoded, because the message may be in shared memory and change in
+ * between.
+ */
 const text = new Uint8Array(ASCII_LENGTH_MAX);
-/** Its beginnings, by their length. */
+/** Cached views of the prefixes of `text`, by length. */
 const textViews: Uint8Array[] = [];
 const decoder = new TextDecoder();
 
@@ -144,8 +147,8 @@ export function readAscii(cursor: Cursor, previous?: string): string | undefined
 }
 
 /**
- * Steps over one value of any type. Nesting costs a counter, not the stack: whatever is announced must be paid for with
- * bytes that are there.
+ * Skips one value of any type. It tracks nesting with a counter and not by recursion, and its work is bounded by the
+ * bytes actually present.
  */
 export function skipValue(cursor: Cursor): void {
   for (let values = 1; values > 0; values--) {

@@ -24,34 +24,34 @@ export const HTTP_REQUEST_BYTES_MAX: number = METADATA_BYTES_MAX - 512;
 export interface HttpRequestStamp {
   readonly method: string;
   readonly path: string;
-  /** Names and values, in turn. */
+  /** The headers, as alternating names and values. */
   readonly headers: readonly string[];
   readonly address: string;
 }
 
 /** Marks a call as the delivery of an event. */
 export interface EventStamp {
-  /** Printable ASCII. */
+  /** The event's id, in printable ASCII. */
   readonly id: string;
-  /** From 1. */
+  /** The number of this delivery attempt, starting at 1. */
   readonly attempt: number;
-  /** Epoch milliseconds. */
+  /** The time of publication, in epoch milliseconds. */
   readonly publishedAt: number;
-  /** Epoch milliseconds; only for the run of a schedule. */
+  /** The scheduled time in epoch milliseconds, if this is a run of a schedule. */
   readonly scheduledAt?: number;
 }
 
-/** What travels beside the arguments of a call. */
+/** The metadata that is sent with a call's arguments. */
 export interface Metadata {
-  /** Milliseconds that the caller still waits. */
+  /** The time left until the caller's deadline, in milliseconds. */
   deadlineMs: number | undefined;
   /** W3C `traceparent`. */
   trace: string | undefined;
   /** The calling service. */
   service: string | undefined;
-  /** Undefined stands for "medium". */
+  /** The call's priority; undefined means "medium". */
   priority?: Priority | undefined;
-  /** The caller will ask how long the call has waited and run. */
+  /** Set if the caller will later request how long the call has waited and run. */
   isTimed?: true | undefined;
   event?: EventStamp | undefined;
   /** An `HttpRequestStamp`, as JSON in UTF-8. */
@@ -62,7 +62,7 @@ export interface Metadata {
 
 /** Writes the metadata of one client's calls; what is the same for all of them is encoded once. */
 export class MetadataWriter {
-  /** The entry "service", empty for a client that is no service. */
+  /** The encoded entry "service"; empty if the client is not a service. */
   private readonly serviceEntry: Uint8Array;
 
   constructor(service: string | undefined) {
@@ -129,7 +129,7 @@ function writeHttp(writer: GrowableBuffer, json: Uint8Array): void {
   writer.append(json);
 }
 
-/** A copy, because the frame's memory is used again. */
+/** Reads the value of `http` as a copy, because the frame's memory is reused. */
 function readHttp(cursor: Cursor): Uint8Array {
   const start = cursor.skip(readStringHead(cursor));
   return new Uint8Array(cursor.bytes.subarray(start, cursor.offset));
@@ -151,7 +151,7 @@ function writeEvent(writer: GrowableBuffer, { id, attempt, publishedAt, schedule
   writeUint(writer, Math.floor(scheduledAt));
 }
 
-/** Undefined without an id. */
+/** Reads the value of `event`; undefined if it has no id. */
 function readEvent(cursor: Cursor): EventStamp | undefined {
   const event: { -readonly [Key in keyof EventStamp]: EventStamp[Key] } = { id: "", attempt: 1, publishedAt: 0 };
   for (let entries = readMapHead(cursor); entries > 0; entries--) {
@@ -177,7 +177,7 @@ function appendShort(writer: GrowableBuffer, source: Uint8Array): void {
   writer.length = length + source.length;
 }
 
-/** The keys as they are usually written: short strings. */
+/** The frequent keys in their usual encoding, for fast comparison. */
 const DEADLINE_KEY = keyBytes("deadline");
 const SERVICE_KEY = keyBytes("service");
 const TRACE_KEY = keyBytes("trace");
@@ -212,7 +212,7 @@ export function readMetadata(bytes: Uint8Array, start: number, end: number, into
   return cursor.offset;
 }
 
-/** A key that is rare or unknown, or one that is written in a longer form than necessary. */
+/** Reads an entry whose key is rare, unknown, or not in its shortest encoding. */
 function readOther(cursor: Cursor, into: Metadata): void {
   const key = readAscii(cursor);
   if (key === "deadline") into.deadlineMs = readUint(cursor);

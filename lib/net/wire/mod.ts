@@ -1,27 +1,27 @@
 /**
  * Frames: a 20-byte header, then a payload. `docs/internals/protocol.md` is the normative text.
  *
- * **Why a format of our own.** A fixed header takes a handful of byte loads, gives the payload's length before memory
- * is spent on it, and can be patched after the payload was encoded in place. Turned down: HTTP/2 framing (HPACK and its
- * state cost more than our whole header, and our frame is a message, not a part of one); length-prefixed MessagePack
- * envelopes (the receiver decodes a map before it knows the addressee, and can check a limit only afterwards); protobuf
- * (a second schema language).
+ * **Why a custom format.** A fixed header is parsed with a few byte loads, gives the payload's length before any memory
+ * is allocated, and can be patched after the payload was encoded in place. Turned down: HTTP/2 framing (HPACK and its
+ * state cost more than this whole header, and a frame here is always a whole message); length-prefixed MessagePack
+ * envelopes (the receiver must decode a map before it can route the message or check a limit); protobuf (a second
+ * schema language).
  *
- * **Writing.** `beginFrame` puts a header with length 0 into the link's `GrowableBuffer`, the codec appends the payload,
- * `endFrame` patches the length. Nothing is copied, and no size is computed in advance.
+ * **Writing.** `beginFrame` writes a header with length 0 into the link's `GrowableBuffer`, the codec appends the
+ * payload, and `endFrame` patches the length. Nothing is copied, and no size is computed in advance.
  *
- * **Reading.** `FrameReader` takes chunks as the transport delivers them. It hands on a frame inside one chunk as a
- * range of that chunk. For a frame that spans chunks it grows a buffer by doubling as bytes arrive, never because a
- * header announces many. It drops a payload over the limit as it arrives and reports it once: the call gets an error
- * and the connection lives. A header that no correct peer sends is a violation, after which the reader stops for good.
+ * **Reading.** `FrameReader` takes chunks as the transport delivers them. It delivers a frame inside one chunk as a
+ * range of that chunk. For a frame that spans chunks it doubles a buffer as bytes arrive, never because a header
+ * announces them. It discards an oversized payload as it arrives and reports it once: the call gets an error and the
+ * connection stays open. An invalid header is a protocol violation, after which the reader stops permanently.
  *
- * **Memory that the peer can change.** Chunks may lie in shared memory. The reader reads each header once, into the
- * frame that it hands on, and never looks at it again. Text becomes a string only from a checked copy. Of a chunk that
- * is only `"lent"`, the reader keeps nothing but copies.
+ * **Memory that the peer can change.** Chunks may be in shared memory. The reader copies each header into the `Frame`
+ * once, and never reads it again. Strings are decoded only from a checked copy. The reader keeps no reference to a
+ * `"lent"` chunk, only copies.
  *
- * **Invariants.** Every frame is delivered exactly once and in order, however the chunks are cut. Between two frames
- * the reader holds only the bytes of an incomplete one. `pause` takes effect between two frames, not between two
- * chunks.
+ * **Invariants.** Every frame is delivered exactly once and in order, however the stream is split into chunks. Between
+ * two frames the reader holds only the bytes of an incomplete frame. `pause` takes effect after the current frame, even
+ * in the middle of a chunk.
  */
 export type { CallerTotals, CallTotals, Durations, OutcomeTotals } from "./call_totals_payload.ts";
 export { CANCEL_LATE, CANCEL_OVERTAKEN, Flag, type Frame, HEADER_BYTES, Kind } from "./frame.ts";

@@ -1,4 +1,4 @@
-/** How much a call matters to an overloaded server, the least first. On the wire a priority is its place in this list. */
+/** The priorities of calls on an overloaded server, lowest first. On the wire, a priority is its index in this list. */
 export const PRIORITIES = ["low", "medium", "high", "critical"] as const;
 
 /** One of `PRIORITIES`. */
