@@ -3,6 +3,7 @@ import { COPIES_CONDITION, MINUTE, SECOND } from "../../../base/mod.ts";
 import { absenceOf, type CopyHint, copyNodesOf, type Sizing } from "./mod.ts";
 import { withHello } from "./testing/hello_service_fixture.ts";
 import type { NodeTraits, SimulatedAgent } from "./testing/simulated_agent.ts";
+import { SimulatedFleet } from "./testing/simulated_fleet.ts";
 
 const LINUX = { machine: { platform: "linux-x64", programs: [] } };
 const COPIED = { keep: "exactly-one", where: [COPIES_CONDITION] } as const;
@@ -163,4 +164,17 @@ test("a follower's hint that comes before the first owner's does not end the ser
   hint(others[0]!, "behind");
   world.run(5 * SECOND);
   expect([world.replicaNodes("hello"), others[0]!.status("hello").problems]).toEqual([holders, []]);
+});
+
+test("a first deploy waits when a follower's hint arrives before any status of the owner", () => {
+  const world = new SimulatedFleet({ nodes: [LINUX, LINUX] });
+  const follower = world.nodes[0]!;
+  hint(follower, "behind");
+  world.run(SECOND);
+  follower.keep("hello", "v1", COPIED);
+  world.run(SECOND);
+  expect(follower.status("hello")).toMatchObject({ isSettled: false, up: 0 });
+  // No owner ever reports, so the command has to end with the reason.
+  world.run(MINUTE);
+  expect(follower.status("hello")).toMatchObject({ isSettled: true, problems: [expect.stringContaining("may lack")] });
 });

@@ -25,7 +25,7 @@ import { filesWaitMs, forkedNodesOf } from "./data_placement.ts";
 import { place } from "./placement.ts";
 import { failsToRestart, type RolloutTracker } from "./rollout_tracker.ts";
 import { type MemberNode, obeys, unfitness } from "./fleet_membership.ts";
-import { areChosenUp, attemptOf, hasPassed, type Plan, type PlanContext, replacedAtMs } from "./service_plan.ts";
+import { areChosenUp, attemptOf, hasPassed, isFirstTrial, type Plan, type PlanContext, replacedAtMs } from "./service_plan.ts";
 import { SILENCE_MS_MAX } from "./rollout_waves.ts";
 
 const SILENT = `it has said nothing for ${SILENCE_MS_MAX / SECOND} s`;
@@ -83,6 +83,7 @@ export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanConte
   const isGrowing = !isRollingOut && size.trial !== undefined && size.trial.keep !== size.keep &&
     context.nowMs < tracker.silenceEndsAtMs;
   const isCopying = plan.copies?.isMoving === true && plan.live.some((id) => reports.get(id)!.status.hasLease);
+  const isOwnerAwaited = lacksFirstOwner(plan) && context.nowMs < tracker.silenceEndsAtMs;
   const copying = isCopying ? [`its data is being copied to ${plan.copies!.target?.name ?? "a node that fits"}`] : [];
   const forks = forkProblemsOf(plan);
   const wait = size.isStopped ? undefined : waitText(plan, context);
@@ -99,7 +100,13 @@ export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanConte
       ...orphanNotesOf(plan, context),
     ],
   };
-  return { service, isSettled: !isComing && !isGoing && !isGrowing && !isCopying };
+  return { service, isSettled: !isComing && !isGoing && !isGrowing && !isCopying && !isOwnerAwaited };
+}
+
+/** Whether only followers have reported copies of a new service. The owner fills them before gossip has spread its status. */
+function lacksFirstOwner(plan: Plan): boolean {
+  return isFirstTrial(plan) && plan.copies?.candidates.length === 0 &&
+    plan.reports.values().every(({ status }) => status.copy?.state !== "owner");
 }
 
 /** The nodes that get no replica of a service, and why. */
