@@ -192,4 +192,5 @@ export const add = (): number => Number(db.run("INSERT INTO posts DEFAULT VALUES
   expect(await refusal("rm", "--delete-data", ...STAGE)).toContain("the applications blog and shop share the stage");
   for (const app of ["blog", "shop"]) await ann.ok(["rm", "--delete-data", "--app", app, ...STAGE]);
   expect(["posts--pr-17", "orders--pr-17", "plain--pr-17", "orders"].map(folders)).toEqual([0, 0, 1, 1]);
+  expect((await ann.ok(["logs", "nucleus", "-n", "1000"])).stdout).not.toContain("TypeError");
 }, 4 * MINUTE);

@@ -192,7 +192,10 @@ export class DataNode implements DataApi {
         supervisor.tasks.has(service) || hasLeasedWorker(service),
       onOwner: (capture, record) => this.#onOwner(service, capture, record),
       onChange: () => {
-        const { hint, mayRun, wantsLease, problem, isPreparing, owner } = this.replica(service)!;
+        const replica = this.replica(service);
+        // A dropped replica still finishes its last step.
+        if (replica === undefined) return;
+        const { hint, mayRun, wantsLease, problem, isPreparing, owner } = replica;
         const state = JSON.stringify([hint, mayRun, wantsLease, problem, isPreparing, owner === undefined]);
         if (state === published) return;
         published = state;
