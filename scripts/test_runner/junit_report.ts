@@ -2,11 +2,11 @@
 import type { Outcome } from "./pass_fail_counts.ts";
 
 /** The most characters of a failure's message that the summary of a run repeats. */
-const MESSAGE_LENGTH_MAX = 240;
+const MESSAGE_LENGTH_MAX = 800;
 
 const ENTITIES: Readonly<Record<string, string>> = { lt: "<", gt: ">", amp: "&", quot: '"', apos: "'" };
 
-/** The counts of a report, and one line for each failed test: its place, its title and the start of its message. */
+/** The counts of a report, and one line for each failed test: its place, its title and its message. */
 export function outcomeOf(junit: string): Outcome {
   const totals = junit.match(/<testsuites\b[^>]*>/)?.[0] ?? "";
   const count = (name: string): number => Number(attribute(totals, name));
@@ -15,10 +15,16 @@ export function outcomeOf(junit: string): Outcome {
   const failures = [...junit.matchAll(/(<testcase\b[^>]*>)\s*(<(?:failure|error)\b[^>]*>)/g)].map(
     ([, test, failure]) => {
       const place = `${attribute(test!, "file")}:${attribute(test!, "line")}`;
-      return `${place} ${attribute(test!, "name")}: ${attribute(failure!, "message").slice(0, MESSAGE_LENGTH_MAX)}`;
+      return `${place} ${attribute(test!, "name")}: ${shortened(attribute(failure!, "message"))}`;
     },
   );
   return { passed: count("tests") - failed - skipped, failed, skipped, failures };
+}
+
+/** Cuts the middle out of a long message: a failed command's output has the reason at its end. */
+function shortened(message: string): string {
+  const half = MESSAGE_LENGTH_MAX / 2;
+  return message.length <= MESSAGE_LENGTH_MAX ? message : `${message.slice(0, half)} ... ${message.slice(-half)}`;
 }
 
 /** The value of an attribute of an XML tag, on one line; empty if the tag lacks it. */
