@@ -21,7 +21,7 @@ describe.skipIf(!IS_SOAK || lacksGuest() || whyNoReleasedBinary("fdf4ef19") !== 
   });
 
   test("cell upgrade brings fdf4ef19 and its service to this build", async () => {
-    const [, unit] = /```ini\n(.*?)```/s.exec(await Bun.$`git show fdf4ef19:docs/operating/agent.md`.text())!;
+    const [, unit] = /```ini\n(.*?)```/s.exec(await Bun.$`git show fdf4ef19:docs/operations.md`.text())!;
     await vps.shell(`cat > ${UNIT_FILE}`, vps.laptop.write("unit", unit!));
     await vps.shell("install /dev/stdin /usr/local/bin/cell", await releasedBinary("fdf4ef19"));
     await vps.shell("useradd --system --home-dir /var/lib/cell cell; systemctl enable --now cell-nucleus");
