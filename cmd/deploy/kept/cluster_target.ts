@@ -110,9 +110,6 @@ export function clusterTarget(release: Release, options: ClusterOptions): Source
           "--canary: the agent is too old for canaries of kept services. Upgrade it first",
         );
       }
-      if (request.canary !== undefined && programSettings(prepared.built.config).http !== undefined) {
-        warn(["each request goes to either release, so both have to serve the files that the other's pages name"]);
-      }
       if (before?.copies !== undefined && dataSettings(prepared.built.config) === undefined) {
         if (!prepared.built.hasConfig) throw noConfigError(request.service);
         warn([droppedTableWarning(request.service)]);

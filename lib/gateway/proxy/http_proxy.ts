@@ -11,6 +11,7 @@ import {
 } from "../../service/proxy_protocol/mod.ts";
 import { type RequestRecorder, traceOf } from "../http_mapping/mod.ts";
 import type { ClientSocket } from "../websocket/mod.ts";
+import { visitorLot } from "./canary_cookie.ts";
 import { ClientResponses, headersOf, type ResponseSource, statusResponse } from "./client_response.ts";
 import { ClientWaits } from "./client_waits.ts";
 import { type LaneKind, Lanes } from "./lanes.ts";
@@ -54,6 +55,8 @@ export interface SiteRequest {
   readonly signal: AbortSignal;
   /** Whether text is compressed for a client that accepts it. @default false */
   readonly compresses?: boolean;
+  /** The visitor's lot during a canary. `answer` sets it. */
+  readonly trialLot?: number;
 }
 
 /** Passes requests and WebSockets to services. */
@@ -80,7 +83,11 @@ export class HttpProxy {
     const { request, server } = asked;
     try {
       const isSocket = request.method === "GET" && request.headers.get("upgrade")?.toLowerCase() === "websocket";
-      return await (isSocket ? this.#openSocket(asked) : this.#request(asked));
+      const visitor = visitorLot(asked.service, request.headers);
+      const placed = visitor === undefined ? asked : { ...asked, trialLot: visitor.lot };
+      const response = await (isSocket ? this.#openSocket(placed) : this.#request(placed));
+      if (visitor?.setCookie !== undefined) response?.headers.append("set-cookie", visitor.setCookie);
+      return response;
     } catch (thrown) {
       server.timeout(request, IDLE_SECONDS);
       if (request.signal.aborted) return new Response(null, { status: CLIENT_CLOSED });
@@ -158,6 +165,7 @@ export class HttpProxy {
     const options: RemoteCallOptions = trace === undefined ? { signal } : { signal, trace };
     const recorded = this.options.recorder.ofSite(service, request, head.target);
     if (recorded !== undefined) options.span = recorded.id;
+    if (asked.trialLot !== undefined) options.trialLot = asked.trialLot;
     server.timeout(request, 0);
     return new ProxyCall(lane.client, method, options, (code) => {
       this.#lanes.release(lane);

@@ -44,6 +44,8 @@ export interface RemoteCallOptions {
   span?: string;
   /** For "consistent-hash": the call's key, in place of the one in its arguments. */
   key?: string;
+  /** From 0 to below 1. While a release is on trial, all calls with the same lot go to the same release. */
+  trialLot?: number;
   /** See `RoutingOptions`. */
   attempts?: number;
   /** False keeps this call from being hedged. */

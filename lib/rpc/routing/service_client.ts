@@ -113,7 +113,7 @@ export class ServiceClient implements RemoteService {
       atOnce: () => {
         if (!this.#needsNoCare(method, options)) return undefined;
         startedAt = performance.now();
-        connection = this.#pool.pick(method, this.#keyHash(method, args, options));
+        connection = this.#pool.pick(method, this.#keyHash(method, args, options), undefined, options.trialLot);
         return connection?.client.stream(method, watched.args, this.#prioritised(options));
       },
       retried: (begin, error) => {
@@ -156,7 +156,7 @@ export class ServiceClient implements RemoteService {
     options: RemoteCallOptions | undefined,
     keyHash: number | undefined,
   ): Promise<unknown> {
-    const connection = this.#pool.pick(method, keyHash);
+    const connection = this.#pool.pick(method, keyHash, undefined, options?.trialLot);
     if (connection === undefined) return this.#run(this.#callRequest(method, args, options));
     if (connection.hasIdempotent) this.#hedger.onCall(options);
     connection.fallback ??= this.#fallbackOf(connection);

@@ -39,6 +39,7 @@ export interface Need {
   readonly method: string | undefined;
   /** The hash of the call's key, if the strategy has keys. That is known only when an instance has answered. */
   keyHash?(): number | undefined;
+  readonly options?: { readonly trialLot?: number };
 }
 
 const NONE: ReadonlySet<string> = new Set();
@@ -94,7 +95,12 @@ export class Pool {
    * A connection for a call of `method` (undefined for what every server answers), other than to the instances `tried`.
    * Undefined when there is none, or none to the owner of the call's key.
    */
-  pick(method: string | undefined, keyHash?: number, tried: ReadonlySet<string> = NONE): PooledConnection | undefined {
+  pick(
+    method: string | undefined,
+    keyHash?: number,
+    tried: ReadonlySet<string> = NONE,
+    trialLot?: number,
+  ): PooledConnection | undefined {
     const nowMs = this.tick();
     if (this.#asleep !== undefined) return undefined;
     for (;;) {
@@ -102,7 +108,7 @@ export class Pool {
         this.#mismatches.isEmpty;
       const connection = isPlain
         ? this.traffic.balancer.pick(nowMs)
-        : this.#pickWithCare(method, keyHash, tried, nowMs);
+        : this.#pickWithCare(method, keyHash, tried, nowMs, trialLot);
       if (connection === undefined || !connection.client.draining) return connection;
       this.#drop(connection);
     }
@@ -160,13 +166,14 @@ export class Pool {
     keyHash: number | undefined,
     tried: ReadonlySet<string>,
     nowMs: number,
+    trialLot: number | undefined,
   ): PooledConnection | undefined {
     const { balancer } = this.traffic;
     if (keyHash !== undefined && (!this.#hasListed || this.#missingOwner(keyHash, tried) !== undefined)) {
       return undefined;
     }
     const isFirst = tried.size === 0;
-    const onTrial = isFirst && method !== undefined ? this.#onTrial(method, keyHash, nowMs) : undefined;
+    const onTrial = isFirst && method !== undefined ? this.#onTrial(method, keyHash, nowMs, trialLot) : undefined;
     if (onTrial !== undefined) return onTrial;
     const fits = this.#mismatches.isEmpty ||
       this.#mismatches.fitting([this.endpointSet.preferred[0]?.species], method).length > 0;
@@ -175,11 +182,17 @@ export class Pool {
   }
 
   /** An instance of the release on trial, if this call is of its share. A key stays on its side. */
-  #onTrial(method: string, keyHash: number | undefined, nowMs: number): PooledConnection | undefined {
+  #onTrial(
+    method: string,
+    keyHash: number | undefined,
+    nowMs: number,
+    trialLot: number | undefined,
+  ): PooledConnection | undefined {
     const { onTrial, trialShare, preferred } = this.endpointSet;
     if (onTrial.length === 0 || preferred.length === 0) return undefined;
-    this.#trialCredit = keyHash === undefined ? this.#trialCredit % 1 + trialShare : keyHash % 1024 / 1024 + trialShare;
-    if (this.#trialCredit < 1) return undefined;
+    const lot = trialLot ?? (keyHash === undefined ? undefined : keyHash % 1024 / 1024);
+    if (lot === undefined) this.#trialCredit = this.#trialCredit % 1 + trialShare;
+    if ((lot === undefined ? this.#trialCredit : lot + trialShare) < 1) return undefined;
     const fit = onTrial.filter((one) =>
       one.health === "up" && this.#mismatches.fitting([one.species], method).length > 0
     );
@@ -248,7 +261,7 @@ export class Pool {
       for (let step = 0; step < STEPS_MAX; step++) {
         const keyHash = need.keyHash?.();
         if (keyHash !== undefined && !this.#hasListed) await this.#list();
-        const picked = this.pick(need.method, keyHash, tried);
+        const picked = this.pick(need.method, keyHash, tried, need.options?.trialLot);
         if (picked !== undefined) return picked.weight > 0 ? picked : await this.#insteadOfStandby(picked, need, tried);
         const wished = this.#missingOwner(keyHash, tried) ?? (step === 0 ? this.#unaskedTrial(tried) : undefined);
         if (wished !== undefined) {

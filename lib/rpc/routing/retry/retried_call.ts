@@ -233,7 +233,7 @@ export class RetriedCall<T> {
   }
 
   #pick(): PooledConnection | undefined {
-    return this.pool.pick(this.request.method, this.request.keyHash?.(), this.#tried);
+    return this.pool.pick(this.request.method, this.request.keyHash?.(), this.#tried, this.request.options.trialLot);
   }
 
   /** Asks the instance itself. One that dies instead of answering was not given the call. */
