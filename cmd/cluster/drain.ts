@@ -77,6 +77,10 @@ async function drain(
   leaveData: boolean,
   isDetached: boolean,
 ): Promise<DrainProgress> {
+  for (const { name, canary, holders } of (await agent.fleet()).services) {
+    if (canary === undefined || !holders.some((holder) => holder.node === node)) continue;
+    say(`${name} leaves ${node} only when its canary has ended. To end the canary now: cell rollback ${name}`);
+  }
   const line = new ProgressLine();
   let last: DrainProgress = { remaining: [], byHand: [] };
   try {
