@@ -35,10 +35,12 @@ export {
   stageRefusal,
 } from "./access/mod.ts";
 export {
+  canaryLink,
   chooseDirectory,
   type Instance,
   KEPT_SPECIES_SUFFIX,
   listInstances,
+  readKeptSpecies,
   remoteNode,
   useRemoteNode,
 } from "./discovery/mod.ts";

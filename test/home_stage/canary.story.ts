@@ -1,9 +1,11 @@
 /** The canary of a kept service, on a VPS and two boards in three regions: no caller is near it by chance. */
 import { expect, test } from "bun:test";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
 import { untilKept, untilNodeSpecsKnown, untilRunning } from "../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, HomeStage, until } from "../harness/mod.ts";
-import { callFromPython, generatePython, lacksPythonStage } from "./python_clients.ts";
+import { generatePython, lacksPythonStage, runPython } from "./python_clients.ts";
 
 /** With the variable FAILS, every tenth request fails. */
 function helloSource(word: string): string {
@@ -26,6 +28,16 @@ export async function request(count: number): Promise<string[]> {
   while (words.length < count) words.push(await get().then((response) => response.text(), String));
   return words;
 }
+export async function visit(count: number): Promise<string[]> {
+  const visits: string[] = [];
+  const get = (headers: object) => fetch("http://127.0.0.1:8080/", { headers: { host: "hello.localhost", ...headers } });
+  while (visits.length < count) {
+    const page = await get({ accept: "text/html" });
+    const script = await get({ cookie: page.headers.get("set-cookie")?.split(";")[0] ?? "" });
+    visits.push(await page.text() + " " + await script.text());
+  }
+  return visits;
+}
 export async function call(count: number, isKeyed: boolean): Promise<string[]> {
   const [plain, keyed] = await (connected ??= clients());
   const words: string[] = [];
@@ -38,6 +50,18 @@ export async function call(count: number, isKeyed: boolean): Promise<string[]> {
 `;
 
 const CALLS = 400;
+
+/** Connects before the canary begins, and keeps its client. It prints the first round of calls in which v2 had its share. */
+const LONG_LIVED = `import json, time
+from hello_client import HelloClient
+with HelloClient() as client:
+    words = [client.greet("")]
+    open("connected", "w").close()
+    deadline = time.monotonic() + 120
+    while abs(words.count("v2") - ${CALLS / 20}) > 1 and time.monotonic() < deadline:
+        words = [client.greet("") for _ in range(${CALLS})]
+print(json.dumps(words))
+`;
 
 function callsFrom(node: ClusterNode, isKeyed = false): Promise<string[]> {
   return node.call<string[]>(`caller-${node.name}`, "call", `count:=${CALLS}`, `isKeyed:=${isKeyed}`);
@@ -73,7 +97,10 @@ test.skipIf(lacksPythonStage())(
       return [stage.cluster.node(node), ...nodes.filter(({ name }) => name !== node)];
     };
 
+    const generated = Promise.all(nodes.map((node) => runPython(node, client, LONG_LIVED)));
+    await until(() => nodes.every(({ folder }) => existsSync(join(folder, "connected"))), "the generated clients");
     const [host, ...others] = await startCanary("v2", 2);
+    for (const words of await generated) expect(Math.abs(countOf("v2", words) - CALLS / 20)).toBeLessThanOrEqual(1);
     expect((await vps.ok(["status", "--all"])).stdout).toContain("release 2 is a canary with 5 % of the calls");
     for (const node of nodes) {
       await until(
@@ -92,10 +119,13 @@ test.skipIf(lacksPythonStage())(
       async () => Math.abs(countOf("v2", await requestsFrom(far)) - CALLS / 20) <= 1,
       "5 % of the requests of another node's gateway",
     );
-    await until(
-      async () => countOf("v1", await callFromPython(host!, client, "greet('')", 20)) === 20,
-      "generated clients beside the canary to call the release before",
-    );
+    await until(async () => {
+      const visits = await far.call<string[]>(`caller-${far.name}`, "visit", `count:=${CALLS}`);
+      const onCanary = countOf("v2 v2", visits);
+      return onCanary > 0 && onCanary < CALLS / 10 && onCanary + countOf("v1 v1", visits) === CALLS;
+    }, "each visitor to get a page and its script from one release");
+    expect((await vps.ok(["drain", host!.name, "--detach"])).stderr).toContain("only when its canary has ended");
+    await vps.ok(["drain", host!.name, "--undo"]);
     await vps.ok(["rollback", "hello"]);
     await untilRunning(vps, nodes.map(({ name }) => `${name}:3`));
 

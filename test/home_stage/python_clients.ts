@@ -16,10 +16,10 @@ export async function generatePython(node: ClusterNode): Promise<string> {
 }
 
 /** Makes a call `count` times, each with a new client. Returns the answers, and the code of each error. */
-export async function callFromPython(node: ClusterNode, client: string, call: string, count = 1): Promise<unknown[]> {
-  node.write("hello_client.py", client);
-  const program = node.write(
-    "program.py",
+export function callFromPython(node: ClusterNode, client: string, call: string, count = 1): Promise<unknown[]> {
+  return runPython(
+    node,
+    client,
     `import json
 from hello_client import CellError, HelloClient
 def answer():
@@ -31,6 +31,12 @@ def answer():
 print(json.dumps([answer() for _ in range(${count})]))
 `,
   );
+}
+
+/** Runs a program that imports `hello_client`, and returns the JSON list that it prints. */
+export async function runPython(node: ClusterNode, client: string, source: string): Promise<unknown[]> {
+  node.write("hello_client.py", client);
+  const program = node.write("program.py", source);
   const asUser = ["setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"];
   const { exit, stdout, stderr } = await node.cell([program], { command: [...asUser, PYTHON, "-B"] });
   if (exit !== 0) throw new Error(`${node.name}: python exited with ${exit}:\n${stderr}`);

@@ -1,13 +1,13 @@
-import { readdirSync, rmSync } from "node:fs";
+import { lstatSync, readdirSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { MS, orElse, toCellError } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import { canaryOf, type CodeRecord, type Fleet, type Plan, runningSpeciesOf } from "../../cluster/fleet/mod.ts";
-import { formatInstanceId, runDirectory } from "../../host/home/mod.ts";
+import { formatInstanceId, home, NUCLEUS, runDirectory } from "../../host/home/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type { KeptCanary, KeptSpecies } from "../../rpc/routing/mod.ts";
-import { KEPT_SPECIES_SUFFIX } from "../../service/mod.ts";
+import { canaryLink, KEPT_SPECIES_SUFFIX } from "../../service/mod.ts";
 import { statsOf } from "../process/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 import type { StandInSockets } from "./stand_in_sockets.ts";
@@ -88,6 +88,8 @@ export class SpeciesMonitor {
 
   #publish(service: string, kept: KeptSpecies | undefined): void {
     const path = join(runDirectory(), service + KEPT_SPECIES_SUFFIX);
+    const link = canaryLink(home(), service);
+    if (kept?.canary === undefined) rmSync(link, { force: true });
     if (kept === undefined) {
       if (this.#watches.delete(service)) this.standIns.review(service);
       return rmSync(path, { force: true });
@@ -99,6 +101,7 @@ export class SpeciesMonitor {
     if (text !== watch.text) replaceFile(path, text);
     watch.text = text;
     watch.hasCanary = kept.canary !== undefined;
+    if (watch.hasCanary && !lstatSync(link, { throwIfNoEntry: false })) symlinkSync(`${NUCLEUS}.sock`, link);
   }
 
   /** The services that have a replica here, or a canary anywhere: only the nodes' reports tell where it runs, and its end. */

@@ -3,6 +3,7 @@ import type { Link } from "../../net/mod.ts";
 import { type Directory, DOUBT_MS, type Endpoint } from "../../rpc/routing/mod.ts";
 import { DEFAULT_LIMITS } from "../../rpc/mod.ts";
 import { isSandboxed } from "../../service/mod.ts";
+import { canaryFor, CanaryProxy } from "./canary_proxy.ts";
 import { dialBest } from "./best_instance.ts";
 import { instancesForConnection } from "./instances_for_connection.ts";
 import type { BridgeTarget } from "./bridge_target.ts";
@@ -16,6 +17,10 @@ export class Bridge {
   #clients = 0;
   #isDraining = false;
   readonly #connections = new Map<BridgedConnection, Endpoint>();
+  /** The release number of the service's canary. */
+  #canary: number | undefined;
+  /** The proxy for that canary, once a client has needed it. */
+  #proxy: Promise<CanaryProxy> | undefined;
 
   constructor(private readonly target: BridgeTarget, private readonly directory: Directory) {
     directory.onChange?.(() => void this.#doubtMissing());
@@ -35,7 +40,8 @@ export class Bridge {
     if (this.#clients >= connectionsMax) return refuse(client, "limit", `the bridge has ${connectionsMax} clients`);
     this.#clients++;
     try {
-      await this.#carry(client);
+      this.checkForCanary();
+      await (this.#canary === undefined ? this.#carry(client) : this.#serveByProxy(client));
     } catch (thrown) {
       const { code, message } = toCellError(thrown);
       refuse(client, code === "PERMISSION_DENIED" || code === "UNAUTHENTICATED" ? "permission" : "draining", message);
@@ -48,6 +54,34 @@ export class Bridge {
   drain(): void {
     this.#isDraining = true;
     for (const connection of this.#connections.keys()) connection.drain(GOING_DOWN);
+    this.#closeProxy();
+  }
+
+  /** Has the clients connect again if a canary has begun or ended since they connected. */
+  checkForCanary(): void {
+    const { service, species } = this.target;
+    const canary = canaryFor(this.directory.keptSpecies?.(service), species)?.release;
+    if (canary !== this.#canary) this.#closeProxy();
+    this.#canary = canary;
+    if (canary === undefined) return;
+    for (const connection of this.#connections.keys()) connection.drain("a canary has begun");
+  }
+
+  async #serveByProxy(client: Link): Promise<void> {
+    if (this.#isDraining) throw new CellError("UNAVAILABLE", GOING_DOWN);
+    const opening = this.#proxy ??= CanaryProxy.open(this.target);
+    const proxy = await opening.catch((error: unknown) => {
+      if (this.#proxy === opening) this.#proxy = undefined;
+      throw error;
+    });
+    await proxy.serve(client);
+  }
+
+  #closeProxy(): void {
+    void this.#proxy?.then((proxy) => proxy.close(), () => {
+      // The clients that waited for the proxy have got this error.
+    });
+    this.#proxy = undefined;
   }
 
   async #carry(client: Link): Promise<void> {
@@ -55,7 +89,7 @@ export class Bridge {
     // A directory that has listed once hears of changes.
     await this.directory.list(service);
     // An instance of this machine would take the bridge for the caller, and believe the name that a request gives.
-    const found = (await instancesForConnection(this.directory, service, species, Math.random())).filter((
+    const found = (await instancesForConnection(this.directory, service, species)).filter((
       { distance },
     ) => distance > 0 || !isSandboxed(client.peer));
     if (found.length === 0) {

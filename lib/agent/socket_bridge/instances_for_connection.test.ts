@@ -12,7 +12,6 @@ const CANARY = { share: 0.05, species: "b", replaces: "b", release: 3, replacedR
 async function idsFor(
   kept: KeptSpecies,
   species: string | undefined,
-  lot: number,
   running = RUNNING,
 ): Promise<string[]> {
   const directory: Directory = {
@@ -21,28 +20,27 @@ async function idsFor(
     keptSpecies: () => kept,
     wake: (_, woken) => Promise.resolve([endpointOf("bob/s@2", woken, 1)]),
   };
-  return (await instancesForConnection(directory, "s", species, lot)).map(({ id }) => id);
+  return (await instancesForConnection(directory, "s", species)).map(({ id }) => id);
 }
 
-test("a canary gets its share of the connections, and no other ones", async () => {
+test("a canary gets no whole connection", async () => {
   const kept = { species: [], canary: CANARY };
-  expect(await idsFor(kept, "b", 0.049)).toEqual(["ann/s@2"]);
-  expect(await idsFor(kept, "b", 0.05)).toEqual(["ann/s@1", "bob/s@1"]);
+  expect(await idsFor(kept, "b")).toEqual(["ann/s@1", "bob/s@1"]);
 });
 
 test("only a species that the cluster keeps is woken", async () => {
-  expect(await idsFor({ species: ["b", "a"] }, "a", 0)).toContain("bob/s@2");
-  expect(await idsFor({ species: ["b", "a"] }, "z", 0)).not.toContain("bob/s@2");
+  expect(await idsFor({ species: ["b", "a"] }, "a")).toContain("bob/s@2");
+  expect(await idsFor({ species: ["b", "a"] }, "z")).not.toContain("bob/s@2");
 });
 
-test("a canary keeps its share while the release before is down on its node", async () => {
+test("a canary gets a connection only while the release before is down on all nodes", async () => {
   const kept = { species: [], canary: CANARY };
-  expect(await idsFor(kept, "b", 0.5, RUNNING.slice(1))).toEqual(["bob/s@1"]);
-  expect(await idsFor(kept, "b", 0.5, RUNNING.slice(1, 2))).toEqual(["ann/s@2"]);
+  expect(await idsFor(kept, "b", RUNNING.slice(1))).toEqual(["bob/s@1"]);
+  expect(await idsFor(kept, "b", RUNNING.slice(1, 2))).toEqual(["ann/s@2"]);
 });
 
 test("a client without a species of its own is never connected to an old one", async () => {
   const [kept, old] = [{ species: ["b", "a"], newest: ["b"] }, endpointOf("cid/s@1", "a", 9)];
-  expect(await idsFor(kept, undefined, 0, [old])).toEqual(["bob/s@2"]);
-  expect(await idsFor(kept, "z", 0, [old, RUNNING[0]!])).toEqual(["ann/s@1"]);
+  expect(await idsFor(kept, undefined, [old])).toEqual(["bob/s@2"]);
+  expect(await idsFor(kept, "z", [old, RUNNING[0]!])).toEqual(["ann/s@1"]);
 });

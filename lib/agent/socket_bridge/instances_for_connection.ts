@@ -1,14 +1,13 @@
 import { type Directory, type Endpoint, type KeptCanary, nodeOf, speciesToReach } from "../../rpc/routing/mod.ts";
 
 /**
- * The instances that a client of `species` may be connected to. Its species is woken if it sleeps. Such a client makes all calls
- * on one connection, so a canary gets its share of the connections. `lot` is from 0 to below 1. Throws as `Directory.find`.
+ * The instances that a client of `species` may be connected to. Wakes that species if it sleeps. A canary would get all calls of
+ * the connection, so it is returned only if no other instance runs. Throws as `Directory.find`.
  */
 export async function instancesForConnection(
   directory: Directory,
   service: string,
   species: string | undefined,
-  lot: number,
 ): Promise<Endpoint[]> {
   const kept = directory.keptSpecies?.(service);
   const listed = await directory.find(service, kept?.canary === undefined ? "near" : "everywhere");
@@ -25,9 +24,7 @@ export async function instancesForConnection(
   if (kept?.canary === undefined) return found;
   const canaries = canariesAmong(listed, kept.canary);
   const others = found.filter((endpoint) => !canaries.includes(endpoint));
-  const isOfOldSpecies = species !== kept.canary.replaces && others.some((one) => one.species === species);
-  const isDrawn = lot < kept.canary.share && canaries.length > 0 && !isOfOldSpecies;
-  return isDrawn || others.length === 0 ? canaries : others;
+  return others.length === 0 ? canaries : others;
 }
 
 /** The instances of the canary's species that run beside the release before, or are the newest on the canary's node. */

@@ -2,12 +2,14 @@ import { join } from "node:path";
 import type { AgentMethods } from "../../service/agent_api/mod.ts";
 import { CellError, SPECIES_PATTERN } from "../../base/mod.ts";
 import { storedSandboxes } from "../../host/sandbox/mod.ts";
-import { assertServiceName, parseInstanceId, runDirectory } from "../../host/home/mod.ts";
+import { assertServiceName, home, parseInstanceId, runDirectory } from "../../host/home/mod.ts";
+import type { Peer } from "../../net/mod.ts";
 import type { Endpoint } from "../../rpc/routing/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
-import { assertStageReaches, chooseDirectory, isSandboxed, originOf } from "../../service/mod.ts";
+import { assertStageReaches, chooseDirectory, isSandboxed, originOf, readKeptSpecies } from "../../service/mod.ts";
 import type { BridgeProcesses } from "./bridge_processes.ts";
 import { instancesForConnection } from "./instances_for_connection.ts";
+import { canaryFor } from "./canary_proxy.ts";
 import { bestFirst } from "./best_instance.ts";
 
 /** What the agent answers `reach` with. */
@@ -22,8 +24,22 @@ export class ReachRpcHandler implements Pick<AgentMethods, "reach"> {
     }
     const peer = currentCall()?.peer;
     const found = await find(service, species);
-    const [best] = bestFirst(found, species);
-    if (best!.distance === 0) return join(runDirectory(), `${best!.id}.sock`);
+    const ranked = bestFirst(found, species);
+    const here = ranked.find(({ distance }) => distance === 0);
+    const bridge = (): Promise<string> => this.#bridgeFor(peer, service, species, found);
+    if (here === undefined) return await bridge();
+    const direct = join(runDirectory(), `${here.id}.sock`);
+    // A canary must not fail a caller that cannot have a bridge, such as a sandbox without a network.
+    if (canaryFor(readKeptSpecies(home(), service), species) !== undefined) return await bridge().catch(() => direct);
+    return here === ranked[0] ? direct : await bridge();
+  }
+
+  async #bridgeFor(
+    peer: Peer | undefined,
+    service: string,
+    species: string | undefined,
+    found: readonly Endpoint[],
+  ): Promise<string> {
     const caller = peer?.kind === "process" ? originOf(peer)?.service() : undefined;
     if (caller === undefined) {
       throw new CellError(
@@ -55,7 +71,7 @@ function hasNoNetwork(service: string): boolean {
 async function find(service: string, species: string | undefined): Promise<Endpoint[]> {
   const directory = chooseDirectory(service, "auto");
   try {
-    return await instancesForConnection(directory, service, species, Math.random());
+    return await instancesForConnection(directory, service, species);
   } finally {
     directory.close?.();
   }

@@ -1,4 +1,4 @@
-import { answerWithin, CellError, COMMAND_SERVICE, MINUTE, Notifier } from "../../base/mod.ts";
+import { answerWithin, CellError, COMMAND_SERVICE, MINUTE, Notifier, SECOND } from "../../base/mod.ts";
 import { assertServiceName, markDescendants, serviceOfProcess } from "../../host/home/mod.ts";
 import { listenUnix } from "../../net/mod.ts";
 import { chooseDirectory, DRAIN_GRACE_MS, originOf } from "../../service/mod.ts";
@@ -7,6 +7,7 @@ import { bridgeSocket } from "./bridge_target.ts";
 
 /** A script that runs again and again finds its bridge still there; one that ran once does not keep the memory for long. */
 const IDLE_MS = 1 * MINUTE;
+const CANARY_POLL_MS = 1 * SECOND;
 
 /**
  * Runs a bridge in this process, with the arguments of `bridgeArguments`. Resolves when its last client is gone and either
@@ -21,6 +22,7 @@ export async function runBridge([caller = "", service = "", species]: readonly s
   const listener = await listenUnix(bridgeSocket(process.pid), {
     onLink: (link) => void bridge.serve(link, originOf(link.peer)?.service()).then(() => clientLeft.notify()),
   });
+  setInterval(() => bridge.checkForCanary(), CANARY_POLL_MS).unref();
   console.log("listening");
   const agentEnded = new AbortController();
   // Only an agent that goes down writes something before the pipe closes.

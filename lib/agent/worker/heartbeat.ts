@@ -1,7 +1,9 @@
+import { existsSync } from "node:fs";
 import { toCellError } from "../../base/mod.ts";
+import { home } from "../../host/home/mod.ts";
 import type { LogFile } from "../../host/logs/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
-import type { RunningService } from "../../service/mod.ts";
+import { canaryLink, type RunningService } from "../../service/mod.ts";
 import { AgentLink } from "./agent_link.ts";
 import { LoadMeter } from "./heartbeat_load_meter.ts";
 import type { LoadSampler } from "./autoscaler_load_sampler.ts";
@@ -31,6 +33,8 @@ export function startHeartbeat(
 class Beat implements Heartbeat {
   readonly #meter = new LoadMeter();
   readonly #agent: AgentLink;
+  readonly #canaryLink: string;
+  #hasCanary: boolean;
   #timer: Timer | undefined;
   #dueAt = 0;
   /** The latest beat since the last one that was told: one that finds a report under way tells nothing itself. */
@@ -50,6 +54,8 @@ class Beat implements Heartbeat {
     private readonly handlers: Record<string, Handler>,
   ) {
     this.#agent = new AgentLink(worker, service.schema.species);
+    this.#canaryLink = canaryLink(home(), worker.service);
+    this.#hasCanary = existsSync(this.#canaryLink);
   }
 
   start(): void {
@@ -66,6 +72,7 @@ class Beat implements Heartbeat {
   async #report(lateMs: number): Promise<void> {
     // What children print goes past the log's own count.
     this.log.checkSize();
+    this.#checkForCanary();
     // The next one does not wait for an answer that may never come.
     this.#schedule();
     this.#lateMsMax = Math.max(this.#lateMsMax, lateMs);
@@ -90,6 +97,13 @@ class Beat implements Heartbeat {
     if (metric === undefined || this.#isStopped) return;
     const handler = metric !== null && Object.hasOwn(this.handlers, metric) ? this.handlers[metric] : undefined;
     this.#sampler = new LoadSampler(this.service, handler, (...report) => void this.#agent.send(...report));
+  }
+
+  /** A generated client notices a canary only when it connects, and it would keep its connection for good. */
+  #checkForCanary(): void {
+    const hadCanary = this.#hasCanary;
+    this.#hasCanary = existsSync(this.#canaryLink);
+    if (this.#hasCanary && !hadCanary) this.service.reconnectSocketClients("a canary has begun");
   }
 
   #schedule(): void {

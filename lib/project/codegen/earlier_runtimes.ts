@@ -1,7 +1,8 @@
 import { createHash } from "node:crypto";
 
 /**
- * The SHA-256 of the runtimes that earlier releases put into clients, and that behave like today's outside of stages.
+ * The SHA-256 of the runtimes that earlier releases put into clients, and that behave like today's outside of stages
+ * and canaries.
  * Remove a hash as soon as the runtime gets a fix that those clients lack.
  */
 const EQUIVALENT_RUNTIMES: ReadonlySet<string> = new Set([

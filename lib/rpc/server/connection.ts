@@ -79,7 +79,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
   private requestsLeft: number;
   private handshakeTimer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(readonly server: Server, readonly link: Link) {
+  constructor(readonly server: Server, readonly link: Link, private readonly onClosed?: () => void) {
     const { limits, authorize } = server;
     if (authorize === undefined) this.access = OPEN;
     this.requestsLeft = isUnauthenticated(link.peer) ? UNAUTHENTICATED_REQUESTS_MAX : Infinity;
@@ -199,6 +199,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     const reason = new CellError("CANCELLED", `the caller is gone${error === undefined ? "" : `: ${error.message}`}`);
     for (const call of this.calls.values()) call.abort(reason);
     this.server.onConnectionClosed(this);
+    this.onClosed?.();
   }
 
   sendPing(id = 0): void {

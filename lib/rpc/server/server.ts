@@ -86,8 +86,8 @@ export interface ServerOptions {
 
 /** Answers calls on any number of links. */
 export interface RpcServer {
-  /** Takes over a link that was just made. */
-  accept(link: Link): void;
+  /** Serves a new link, and calls `onClosed` when that link has closed. */
+  accept(link: Link, onClosed?: () => void): void;
   /**
    * Refuses new calls in a way that callers may retry elsewhere, lets running ones finish for `graceMs`, aborts the rest
    * and closes every link. After `graceMs`, calls without streams go on for as long as `mayGoOn` says so every second.
@@ -97,6 +97,8 @@ export interface RpcServer {
   endStreams(isChosen: (method: string) => boolean): void;
   /** Sends the connected clients, or `only` that one, elsewhere. Their calls in flight go on, and they may connect again. */
   dismissClients(why: string, only?: Link["peer"]): void;
+  /** Tells the clients on Unix sockets to connect again for their next call. Their calls in flight go on. */
+  reconnectSocketClients(why: string): void;
   stats(): ServerStats;
   /** The durations of the calls that have ended, by method and code, and by caller. */
   totals(): CallTotals;
@@ -175,10 +177,10 @@ export class Server implements RpcServer, LoadReport {
     return Math.round(performance.now() - this.steadyStartMs);
   }
 
-  accept(accepted: Link): void {
+  accept(accepted: Link, onClosed?: () => void): void {
     const link = outputHold()?.wrap(accepted, "server") ?? accepted;
     const { connectionsMax } = this.limits;
-    const connection = new ServerConnection(this, link);
+    const connection = new ServerConnection(this, link, onClosed);
     const isFull = this.connections.size >= connectionsMax && !this.evictIdleConnection() &&
       this.connections.size >=
         connectionsMax + this.reservedHeadroomFor(link.peer, connection.callerClaiming(undefined).service);
@@ -205,7 +207,7 @@ export class Server implements RpcServer, LoadReport {
       if (mayGoOn !== undefined && hasCalls && await mayGoOn()) timer = setTimeout(onTime, DRAIN_ASK_MS).unref();
       else for (const connection of [...this.connections]) connection.end(error);
     };
-    let timer = setTimeout(onTime, graceMs);
+    let timer = graceMs === Infinity ? undefined : setTimeout(onTime, graceMs);
     for (const connection of [...this.connections]) {
       connection.goaway("draining", drainingError(this.schema.name).message);
     }
@@ -229,6 +231,12 @@ export class Server implements RpcServer, LoadReport {
   dismissClients(why: string, only?: Link["peer"]): void {
     const dismissed = [...this.connections].filter(({ link }) => only === undefined || link.peer === only);
     for (const connection of dismissed) connection.goaway("draining", why);
+  }
+
+  reconnectSocketClients(why: string): void {
+    for (const connection of [...this.connections]) {
+      if (connection.link.transport === "uds") connection.goaway("idle", why);
+    }
   }
 
   stats(): ServerStats {

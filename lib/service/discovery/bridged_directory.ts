@@ -17,8 +17,15 @@ export class BridgedDirectory implements Directory {
   /** The caller's own species, once it was found on other nodes only. */
   #woken: Endpoint | undefined;
 
-  /** `species` is the one that the caller was compiled against. */
-  constructor(private readonly access: MachineAccess, private readonly species: string | undefined) {
+  /**
+   * `species` is the species that the caller was compiled against. A caller that `staysLocal` keeps calling the instances of this
+   * machine during a canary, because it has asked for a transport that a bridge lacks.
+   */
+  constructor(
+    private readonly access: MachineAccess,
+    private readonly species: string | undefined,
+    private readonly staysLocal = false,
+  ) {
     this.#local = new MachineDirectory(access, (service, species) => activateOn(access, service, species));
   }
 
@@ -27,14 +34,15 @@ export class BridgedDirectory implements Directory {
     const species = this.#woken?.species;
     const isBridged = species !== undefined && this.keptSpecies(service)?.species.includes(species) &&
       here.every((endpoint) => endpoint.species !== species);
-    return isBridged ? [...here, this.#woken!] : here.length > 0 ? here : this.#elsewhere;
+    if (isBridged) return this.#duringCanary(service, [...here, this.#woken!]);
+    return here.length > 0 ? this.#duringCanary(service, here) : this.#elsewhere;
   }
 
   async find(service: string): Promise<Endpoint[]> {
     try {
-      return await this.#local.find(service);
+      return this.#duringCanary(service, await this.#local.find(service));
     } catch (notHere) {
-      if (this.access.ownerOf({ service: NUCLEUS, number: undefined })?.isOnline !== true) throw notHere;
+      if (!this.#isInCluster()) throw notHere;
       await this.#reach(service, notHere);
       const here = this.#local.ready(service);
       return here.length > 0 ? here : this.#elsewhere = [this.#bridged(service, notHere)];
@@ -49,10 +57,19 @@ export class BridgedDirectory implements Directory {
     const isUp = await activateOn(this.access, service, species);
     const here = this.#local.ready(service).filter((endpoint) => endpoint.species === species);
     if (here.length > 0 || !isUp) return here;
-    const noAgent = new CellError("UNAVAILABLE", `reaching ${service}: the node agent does not run`, {
-      data: { started: false },
-    });
-    return [this.#woken = this.#bridged(service, noAgent, species)];
+    return [this.#woken = this.#bridged(service, noAgent(service), species)];
+  }
+
+  /** Replaces the instances of a canary and of the release before with a bridge, which gives the canary its share. */
+  #duringCanary(service: string, endpoints: readonly Endpoint[]): Endpoint[] {
+    const canary = this.staysLocal ? undefined : this.keptSpecies(service)?.canary;
+    if (canary === undefined || !this.#isInCluster()) return [...endpoints];
+    const old = endpoints.filter(({ species }) => species !== canary.species && species !== canary.replaces);
+    return [...old, this.#bridged(service, noAgent(service), canary.replaces)];
+  }
+
+  #isInCluster(): boolean {
+    return this.access.ownerOf({ service: NUCLEUS, number: undefined })?.isOnline === true;
   }
 
   /** A path is good for one connection, so each one asks anew. */
@@ -75,4 +92,8 @@ export class BridgedDirectory implements Directory {
 /** An agent from before `reach` says so. */
 function lacksMethod({ code, message }: CellError): boolean {
   return code === "NOT_FOUND" && message.includes(`${NUCLEUS} has no method`);
+}
+
+function noAgent(service: string): CellError {
+  return new CellError("UNAVAILABLE", `reaching ${service}: the node agent does not run`, { data: { started: false } });
 }

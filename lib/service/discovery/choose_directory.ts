@@ -29,9 +29,10 @@ export function chooseDirectory(service: string, transport: TransportChoice, who
   }
   const local = new LocalDirectory(activateService);
   if (service === NUCLEUS || ownNetwork() === "none") return local;
-  if (ownNetwork() === "cluster") return new BridgedDirectory(NATIVE_ACCESS, undefined);
+  const isLocalTransport = transport === "uds" || transport === "shm";
+  if (ownNetwork() === "cluster") return new BridgedDirectory(NATIVE_ACCESS, undefined, isLocalTransport);
   const agent = localAgent();
-  if (transport === "uds" || transport === "shm") return new LocalOnlyDirectory({ local, agent, transport });
+  if (isLocalTransport) return new LocalOnlyDirectory({ local, agent, transport });
   const dialer = new NetworkDialer(agent, who);
   const isInsisting = transport === "quic" || transport === "tls";
   return new ClusterDirectory({ local, agent, dialer, isInsisting });

@@ -18,3 +18,11 @@ export function readKeptSpecies(home: string, service: string): KeptSpecies | un
   const kept = orElse(() => JSON.parse(readFileSync(path, "utf8")) as KeptSpecies | null, null);
   return Array.isArray(kept?.species) ? kept : undefined;
 }
+
+/**
+ * The path of a link to the agent's socket that exists while a kept service has a canary. A generated client that can connect
+ * to it calls `reach`, even if this machine has an instance.
+ */
+export function canaryLink(home: string, service: string): string {
+  return join(home, "run", `${service}.canary`);
+}

@@ -14,7 +14,7 @@
  * - When no node has the service, the error names the nodes that could not be asked
  *   (`lib/rpc/routing/errors/service_not_found.ts`).
  */
-export { KEPT_SPECIES_SUFFIX } from "./kept_species_file.ts";
+export { canaryLink, KEPT_SPECIES_SUFFIX, readKeptSpecies } from "./kept_species_file.ts";
 export { activateOn } from "./start_on_demand.ts";
 export { BridgedDirectory } from "./bridged_directory.ts";
 export { chooseDirectory } from "./choose_directory.ts";

@@ -100,6 +100,10 @@ class HostedRole implements RunningService {
     return this.service.stats();
   }
 
+  reconnectSocketClients(why: string): void {
+    this.service.reconnectSocketClients(why);
+  }
+
   takeCallsByNode(): Map<string, number> {
     return this.service.takeCallsByNode();
   }

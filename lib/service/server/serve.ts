@@ -48,6 +48,8 @@ export interface RunningService {
   totals(): CallTotals;
   /** See `RpcServer.takeCallsByNode`. */
   takeCallsByNode(): Map<string, number>;
+  /** See `RpcServer.reconnectSocketClients`. */
+  reconnectSocketClients(why: string): void;
   /**
    * Gives the name up at once, so that a successor can start; refuses new calls in a way that callers make them again;
    * lets running ones finish for at most `graceMs`, then closes. See `RpcServer.drain` for `mayGoOn`.
@@ -241,6 +243,10 @@ class Served implements RunningService {
 
   stats(): ServerStats {
     return this.parts.server.stats();
+  }
+
+  reconnectSocketClients(why: string): void {
+    this.parts.server.reconnectSocketClients(why);
   }
 
   takeCallsByNode(): Map<string, number> {

@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { readFileSync, writeFileSync } from "node:fs";
+import { MINUTE } from "../../../../lib/base/mod.ts";
 import { until } from "../../../harness/mod.ts";
 import { WAIT_MS_MAX } from "../../../harness/until.ts";
 import { hex, list, unhex } from "./hex_values.ts";
@@ -116,6 +118,32 @@ export const SERVICE_CASES: readonly Case[] = [
     const text = "x".repeat(2000);
     const taken = await context.take(400, "prefixed", list(">", undefined), { items: list(text), repeat: 300 });
     assert.deepEqual(valueOf(taken), Array(300).fill(hex(`>${text}`)));
+  }],
+  ["kept: a connected client gives a canary of other types its share, also beside a replica", async (context) => {
+    const { services } = context;
+    const [home, service] = [await services.homeAcrossBridge(), "tried"];
+    const deploy = (file: string, ...flags: string[]) =>
+      services.cell(["deploy", file, "--name", service, ...flags], home);
+    await deploy(services.suiteWith("first.ts", ""), "--keep", "every-node");
+    await context.open("suite", { home, service });
+    await assertAdds(context);
+    // The new method changes every index, and the canary subtracts.
+    const canary = services.suiteWith("canary.ts", "export const aaa = () => 0;");
+    writeFileSync(canary, readFileSync(canary, "utf8").replace("a + b", "a - b"));
+    await deploy(canary, "--canary", "25%", "--observe", "10m", "--detach");
+    const countCanaryAnswers = async (): Promise<number> => {
+      const call = { do: "call", method: "add", args: list(2, 1), timeoutMs: WAIT_MS_MAX };
+      let count = 0;
+      for (let round = 0; round < 40; round++) count += Number(await context.program.do(call) === "01");
+      return count;
+    };
+    await until(async () => await countCanaryAnswers() === 10, "a quarter of the calls", 2 * MINUTE);
+    failureOf(await context.call("fail", "by proxy", null), "NOT_FOUND", "by proxy");
+    const taken = await context.take(400, "prefixed", list(">", undefined), { items: list("x"), repeat: 300 });
+    assert.deepEqual(valueOf(taken), Array(300).fill(hex(">x")));
+    await services.cell(["rollback", service], home);
+    await until(async () => await countCanaryAnswers() === 0, "the end of the canary");
+    await services.cell(["rm", service], home);
   }],
   ["deployed: no call fails while the service is swapped, to another species too", async (context) => {
     const { services, services: { longHome: home } } = context;

@@ -161,6 +161,12 @@ static cell_error *cell__find_socket(const char *folder, const char *service, co
     bool is_held = false;
     *descriptor = -1;
     cell_error *error = cell__check_owner(folder, service);
+    // During a canary this link leads to the agent, whose bridge splits the calls.
+    char canary[CELL__NAME_BYTES_MAX];
+    snprintf(canary, sizeof canary, "%.200s.canary", service);
+    if (!error) error = cell__connect_socket(folder, canary, descriptor);
+    *is_agent = *descriptor >= 0;
+    if (*is_agent) return NULL;
     if (!error) error = cell__list_instances(folder, service, species, &listed, &is_held);
     cell__instance *instances = (void *)listed.data;
     size_t count = listed.length / sizeof *instances;

@@ -64,6 +64,11 @@ func (l locator) dial(ctx context.Context) (*connection, *CellError) {
 	if err != nil {
 		return nil, err
 	}
+	// During a canary this link leads to the agent, whose bridge splits the calls.
+	if agent, _ := dialSocket(ctx, run, l.service+".canary", agentService); agent != nil {
+		defer agent.close(nil)
+		return l.reach(ctx, agent, run)
+	}
 	holders := l.holders(run)
 	for _, instance := range holders {
 		if link, err := dialSocket(ctx, run, instance.name+".sock", l.service); link != nil || err != nil {

@@ -87,6 +87,11 @@ final class CellLocator {
   }
 
   private CellConnection find(CellRunDirectory run) throws IOException {
+    // During a canary this link leads to the agent, whose bridge splits the calls.
+    SocketChannel agent = run.connect(service + ".canary");
+    if (agent != null) {
+      return throughAgent(run, agent);
+    }
     List<CellHolder> holders = holders(run.path);
     for (CellHolder holder : holders) {
       SocketChannel channel = run.connect(holder.name() + ".sock");
@@ -98,8 +103,13 @@ final class CellLocator {
     if (channel == null) {
       throw holders.stream().anyMatch(CellHolder::isAlive) ? notAccepting() : notRunning();
     }
-    channel =
-        run.connect(reach(new CellConnection(lock, AGENT, new byte[] {(byte) 0x80}, channel)));
+    return throughAgent(run, channel);
+  }
+
+  private CellConnection throughAgent(CellRunDirectory run, SocketChannel agent)
+      throws IOException {
+    SocketChannel channel =
+        run.connect(reach(new CellConnection(lock, AGENT, new byte[] {(byte) 0x80}, agent)));
     if (channel == null) {
       throw notAccepting();
     }

@@ -61,6 +61,10 @@ def _read_lock(path: str) -> dict[str, Any]:
 def _dial_local(run: str, service: str, species: str) -> socket.socket | None:
     """Connects to an instance of the client's species if there is one, else to one of the newest release."""
     holders = _holders(run, service, "sock")
+    # During a canary this link leads to the agent, whose bridge splits the calls.
+    if holders and (agent := _dial(run, f"{service}.canary")) is not None:
+        agent.close()
+        return None
 
     def rank(name: str) -> tuple[bool, int, float]:
         release = holders[name].get("release")

@@ -41,6 +41,10 @@ impl RunFolder {
     /// Connects to the best instance of a service on this machine, or else to the node agent.
     pub fn find(&self, service: &str, species: &str) -> Result<(UnixStream, Listener)> {
         self.check_owner(service)?;
+        // During a canary this link leads to the agent, whose bridge splits the calls.
+        if let Ok(Some(socket)) = self.connect(&format!("{service}.canary")) {
+            return Ok((socket, Listener::Agent));
+        }
         let listing = fs::read_dir(&self.0).map_err(|error| self.failure(&error))?;
         let files: Vec<_> = listing.filter_map(|entry| entry.ok()?.file_name().into_string().ok()).collect();
         let holders = |suffix| {

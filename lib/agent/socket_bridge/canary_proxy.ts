@@ -1,0 +1,80 @@
+import { COMMAND_SERVICE, toCellError } from "../../base/mod.ts";
+import type { Link } from "../../net/mod.ts";
+import { createServer, currentCall, type Handler, ownRefusal, type RpcServer } from "../../rpc/mod.ts";
+import {
+  type KeptCanary,
+  type KeptSpecies,
+  type RemoteCallOptions,
+  type RemoteService,
+  ServiceClient,
+} from "../../rpc/routing/mod.ts";
+import type { Method, Schema } from "../../schema/mod.ts";
+import { chooseDirectory } from "../../service/mod.ts";
+import type { BridgeTarget } from "./bridge_target.ts";
+
+/** The canary that gets a share of the calls of a client of `species`. The clients of an old species have none. */
+export function canaryFor(kept: KeptSpecies | undefined, species: string | undefined): KeptCanary | undefined {
+  const isOld = species !== undefined && kept?.species.includes(species) && !kept.newest?.includes(species);
+  return isOld ? undefined : kept?.canary;
+}
+
+/**
+ * Serves a bridge's clients during one canary. A generated client makes all its calls on one connection, so copying frames
+ * would send them all to one release. This proxy repeats each call with Cell's own client, which gives the canary its share.
+ */
+export class CanaryProxy {
+  readonly #server: RpcServer;
+
+  /** Connects to the service, and offers the types of the release before the canary. Throws as a call does. */
+  static async open({ caller, service }: BridgeTarget): Promise<CanaryProxy> {
+    const clientOf = (schema?: Schema): RemoteService =>
+      new ServiceClient(service, chooseDirectory(service, "auto"), {
+        ...schema && { schema },
+        ...caller !== COMMAND_SERVICE && { callerService: caller },
+      });
+    const untyped = clientOf();
+    const schema = await untyped.schema().finally(() => untyped.close());
+    return new CanaryProxy(schema, clientOf(schema));
+  }
+
+  constructor(schema: Schema, private readonly client: RemoteService) {
+    const handlers = Object.entries(schema.methods).map(([name, method]) => [name, forwarder(client, name, method)]);
+    this.#server = createServer({ schema, handlers: Object.fromEntries(handlers), instance: `${schema.name}-bridge` });
+  }
+
+  /** Resolves when the client is gone. */
+  serve(client: Link): Promise<void> {
+    return new Promise((resolve) => this.#server.accept(client, resolve));
+  }
+
+  /** Tells the clients to connect again. Resolves when their last call has ended, however long a stream lasts. */
+  async close(): Promise<void> {
+    await this.#server.drain(Infinity);
+    await this.client.close();
+  }
+}
+
+/** A nested call inherits the deadline, the priority, the trace and the cancellation of the client's call. */
+function forwarder(client: RemoteService, name: string, { resultStream, timeoutMs }: Method): Handler {
+  const call = (...args: unknown[]): Promise<unknown> => client.call(name, args, ownDeadline()).catch(passOn);
+  async function* stream(...args: unknown[]): AsyncGenerator<unknown> {
+    try {
+      yield* client.stream(name, args);
+    } catch (error) {
+      passOn(error);
+    }
+  }
+  return { fn: resultStream ? stream : call, options: timeoutMs === undefined ? {} : { timeoutMs } };
+}
+
+/** Without a timeout of its own, the nested call would end after the default 30 s even if the client waits longer. */
+function ownDeadline(): RemoteCallOptions {
+  const timeoutMs = currentCall()!.remainingMs();
+  return Number.isFinite(timeoutMs) ? { timeoutMs } : {};
+}
+
+/** A server removes `started: false` from a handler's error. Here it is true, because the proxy has done nothing else. */
+function passOn(thrown: unknown): never {
+  const error = toCellError(thrown);
+  throw (error.data as { started?: unknown } | null | undefined)?.started === false ? ownRefusal(error) : error;
+}
