@@ -43,7 +43,10 @@ export function tooOldFor(node: string, what: string): CellError {
   return new CellError("FAILED_PRECONDITION", `the agent of ${node} is too old to do this for ${what}. ${advice}`);
 }
 
-/** As `settleRelease`, on one node. Returns the text for its instances, unless all is said. Throws ABORTED if it was undone. */
+/**
+ * Like `settleRelease`, but on one node. Returns a description of the instances, or undefined if the caller has nothing
+ * left to print. Throws ABORTED if the release was undone.
+ */
 export async function settleOnNode(
   agent: AgentClient,
   { id: _, ...answer }: KeepAnswer,

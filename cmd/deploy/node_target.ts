@@ -18,7 +18,7 @@ import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 import { remoteSession } from "../remote/current_session.ts";
 
-/** This node, or the one of `--on`. */
+/** Returns the deploy target for a single node: this one, or the node of `--on`. */
 export function nodeTarget(options: ReleaseOptions): SourceTarget {
   const { on } = options;
   const isHere = on === undefined && remoteSession() === undefined;
@@ -70,7 +70,7 @@ async function deployOnNode(
   return true;
 }
 
-/** Says a node's answer and its warnings, and follows the release unless `--detach` is given. Throws like `settle`. */
+/** Prints a node's answer and warnings, and follows the release unless `--detach` is given. Throws like `settle`. */
 export async function followAnswer(
   agent: AgentClient,
   answer: DeployAnswer,
@@ -99,7 +99,7 @@ export async function reportOnNode(
   return downtimeMs;
 }
 
-/** Follows the service; what failed is said with what is left of it. */
+/** Follows the release until it settles. If it fails, the error also describes what still runs. */
 export async function settle(
   agent: AgentClient,
   answer: DeployAnswer,
@@ -138,8 +138,8 @@ async function whatIsLeft(
 }
 
 /**
- * The other releases that are active beside the one that has settled. Throws ABORTED when that is not active: somebody else
- * deployed another one meanwhile.
+ * Returns the other releases that are active beside the settled one. Throws ABORTED if the settled release is not
+ * active, because another deploy has replaced it.
  */
 export async function othersBeside(
   agent: AgentClient,
@@ -156,7 +156,7 @@ export async function othersBeside(
   throw new CellError("ABORTED", `deploying release ${release} of ${service}: ${found}`);
 }
 
-/** What the agent has done with the request, where that is not what the command's name says. */
+/** Prints what the agent did with the request, if that differs from what the command's name suggests. */
 function announce(
   { service, release, action }: DeployAnswer,
   mode: Release["mode"],
@@ -178,7 +178,7 @@ function announce(
   if (action === "created" && detach) say(`${service} is being started: release ${release}${later}`);
 }
 
-/** How a new release meets the one that runs. */
+/** Describes how a new release takes over from the running one. */
 function takeoverText({ parallel, canary }: ReleaseOptions): string {
   if (parallel) return "runs beside it";
   if (canary === undefined) return "takes over";

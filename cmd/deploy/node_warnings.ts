@@ -3,14 +3,17 @@ import { askNodes } from "../observe/ask_nodes.ts";
 import { nameList } from "../terminal/name_list.ts";
 import { warn } from "../terminal/warn.ts";
 
-/** After a deploy to several nodes: says once what each of them warns of, such as a limit that it cannot keep or a lost port. */
+/**
+ * After a deploy to several nodes, prints each distinct warning of the nodes once, such as an unenforced limit or a
+ * lost port.
+ */
 export async function warnOfNodes(
   agent: AgentClient,
   service: string,
   nodes: readonly { nodeId: string }[],
 ): Promise<void> {
   const members = (await agent.members()).filter(({ id }) => nodes.some(({ nodeId }) => nodeId === id));
-  // A release that went well does not fail for want of a warning, so nodes that do not answer are left out.
+  // Nodes that do not answer are skipped, so that fetching warnings cannot fail a successful release.
   const answers = await askNodes(members, async (other) => {
     const [sandbox, ports] = await Promise.all([other.sandboxWarnings(service), other.portNews(service)]);
     return ports === null ? sandbox : [...sandbox, ports];

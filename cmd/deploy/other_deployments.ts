@@ -7,7 +7,7 @@ import { warn } from "../terminal/warn.ts";
 import { guardWarnings, VARIABLE_PREFIX } from "./change_summary.ts";
 import { whereaboutsOf } from "./kept/fleet_queries.ts";
 
-/** The names in a service's environment on one node, and its guards there. */
+/** A service's variable names, secret names and guards on one node. */
 interface Deployment {
   readonly node: string;
   readonly isDeployed: boolean;
@@ -44,7 +44,7 @@ export async function warnOfBareNodes(
   }
 }
 
-/** Before a take-over: names the variables, secrets and guards that only other nodes have. */
+/** Before the cluster takes over a service, warns of the variables, secrets and guards that only other nodes have. */
 export async function warnOfTakeoverLosses(
   agent: AgentClient,
   { service, env }: DeployRequest,
@@ -71,7 +71,10 @@ export async function warnOfTakeoverLosses(
   if (lost !== undefined) warn([`${service} loses ${lost}. The cluster gets the variables and secrets of ${own.node}`]);
 }
 
-/** `A and B, which it has on bob`; undefined if the deployments have only `known` names. */
+/**
+ * Describes the variables and secrets that are not in `known`: `A and B, which it has on bob`. Undefined if there are
+ * none.
+ */
 function namesBeyond(deployments: readonly Deployment[], known: readonly string[]): string | undefined {
   const found = deployments.flatMap(({ node, variables, secrets }) =>
     [...variables, ...secrets].filter((name) => !known.includes(name)).map((name) => ({ node, name }))

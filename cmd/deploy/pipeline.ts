@@ -1,7 +1,7 @@
 /**
- * Every deploy takes these steps: say what its packages change, hand them to a target, and report. The targets are one node
- * (`node_target.ts`), a share for every node (`spread_target.ts`), the cluster (`kept/cluster_target.ts`), and one node for the
- * packages of the registry (`install_target.ts`).
+ * The steps of every deploy: print what its packages change, pass them to a target, and report the result. A target is
+ * one node (`node_target.ts`), a share of the replicas on each node (`spread_target.ts`), the cluster
+ * (`kept/cluster_target.ts`), or one node for packages from the registry (`install_target.ts`).
  */
 import type { DeployChange, DeployRequest, ScaledDeployRequest } from "../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
@@ -44,19 +44,21 @@ export interface Prepared extends Release {
   readonly request: ScaledDeployRequest;
 }
 
-/** The place that packages go to. */
+/** The destination of a deploy, such as one node or the cluster. */
 export interface Target<Request, Report> {
-  /** Brings the packages to the agents that judge them, and asks those what would change. */
+  /** Uploads the packages to the agents concerned, and asks them what would change. */
   preview(agent: AgentClient, request: Request): Promise<NodePreview[]>;
   /** Deploys, follows the roll-out and reports it. */
   apply(agent: AgentClient, request: Request, changes: readonly DeployChange[]): Promise<Report>;
 }
 
-/** The target of a source. Its `apply` returns whether an example call should follow. */
+/**
+ * A target for a release that is built from source. Its `apply` returns whether to print an example call afterwards.
+ */
 export interface SourceTarget extends Target<Prepared, boolean> {
-  /** "here": this node alone. "elsewhere": the node of `--on`. "cluster": any nodes. */
+  /** Where the release runs: "here" on this node only, "elsewhere" on the node of `--on`, or "cluster" on any nodes. */
   readonly reach: "here" | "elsewhere" | "cluster";
-  /** The agent that knows the current release. The pipeline closes it. */
+  /** Connects to the agent that knows the current release. The pipeline closes the connection. */
   connect(): Promise<AgentClient>;
 }
 
@@ -75,7 +77,7 @@ export async function deployTo<Request, Report>(
   return dryRun ? { changes, isSwap } : { changes, isSwap, report: await target.apply(agent, request, changes) };
 }
 
-/** Says what the packages of a deploy change, and returns the changes of their settings. */
+/** Prints what the packages of a deploy change, and returns the changes of their settings. */
 export async function sayPreviews(
   agent: AgentClient,
   previews: readonly NodePreview[],
@@ -97,7 +99,7 @@ export async function buildAndDeploy(
   options: ReleaseOptions & KeepOptions,
 ): Promise<void> {
   const env = environmentFor(options);
-  // Whether there is an agent is known sooner than whether the source can be built.
+  // Connect before building, so that a missing agent is reported at once.
   await using agent = await target.connect();
   const guards = new InheritedGuards(agent, target.reach === "cluster");
   const guardsOf = (service: string) => guards.of(service);

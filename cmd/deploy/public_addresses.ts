@@ -8,11 +8,14 @@ import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { askForAdvice } from "./advice_query.ts";
 
-/** A claim of a host reaches the other nodes within a second or two. */
+/** The maximum wait for a host's claim to reach the other nodes, which usually takes a second or two. */
 const CLAIM_MS_MAX = 5 * SECOND;
 const ORDER_MS_MAX = 45 * SECOND;
 
-/** Waits for the first certificates of a service, and says its public URLs. Returns false if the cluster has no public node. */
+/**
+ * Waits for a service's first certificates, and prints its public URLs. Returns false if the cluster has no public
+ * node.
+ */
 export async function sayPublicAddresses(
   service: string,
   sites: readonly HttpSite[],
@@ -40,7 +43,7 @@ export async function sayPublicAddresses(
   return true;
 }
 
-/** Says the ports of a gateway that was deployed with `--public`. `isHere` is whether it runs on this machine. */
+/** Prints the ports of a gateway that was deployed with `--public`. `isHere` is whether it runs on this machine. */
 export async function sayPublicPorts(agent: AgentClient, isHere: boolean): Promise<void> {
   const status = await askForAdvice("which ports are public", agent.publicNode());
   if (status === null) return;

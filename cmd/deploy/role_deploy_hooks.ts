@@ -6,7 +6,8 @@ import { decommissionRole } from "./decommission_role.ts";
 import { say } from "../terminal/stderr.ts";
 
 /**
- * Sees to it that a role can do without the instances that a deployment with fewer of them ends. Throws like `decommissionRole`.
+ * Prepares a role for the removal of surplus instances when a deploy lowers their count. Throws like
+ * `decommissionRole`.
  */
 export async function decommissionSurplus(
   agent: AgentClient,
@@ -24,18 +25,19 @@ export async function admitRole(
   name: string | undefined,
   { instances, on, detach }: Pick<ReleaseOptions, "instances" | "on" | "detach">,
 ): Promise<boolean> {
-  // Another node may have what this one lacks, and nobody waits for the end of a deployment in the background.
+  // Skip the check for another node, which may have what this one lacks, and for a detached deploy, which waits for
+  // nothing.
   if (typeof source === "string" || on !== undefined || detach || instances === 0) return false;
   return await source.admit?.(name ?? source.name) ?? false;
 }
 
-/** Finishes the deployment of a role that asks for it, and says what its operator should know. */
+/** Runs a role's `settle` hook after its deploy, and prints the warnings that the hook returns. */
 export async function settleRole(source: DeploySource, service: string, instances: number): Promise<void> {
   if (typeof source === "string" || source.settle === undefined || instances === 0) return;
   for (const warning of await source.settle(service, instances)) say(`${stderrStyle().yellow("warning:")} ${warning}`);
 }
 
-/** Whether instances of a role go to several nodes without being told: where there are others. */
+/** Whether a role's instances are spread over several nodes even without `--spread`. That requires other live nodes. */
 export async function isSpreadByItself(source: DeploySource, instances: number | undefined): Promise<boolean> {
   if (typeof source === "string" || source.isSpread !== true || instances === undefined || instances < 2) return false;
   await using agent = await connectToAgent();

@@ -52,7 +52,7 @@ export function command(program: Program): AnyCommand {
         await scaleKept(agent, service, count, detach);
         return await tellIfFixed(agent, service, on);
       }
-      // With none, a role is only stopped: its instances come back.
+      // Scaling to zero only stops a role. Its instances will return, so they are not decommissioned.
       if (count > 0) await decommissionRole(program, agent, service, on, count);
       await sayingWhere(service, on, () => agent.scale(service, count));
       if (!detach) await followProgress(agent, service);
@@ -79,7 +79,7 @@ async function free(service: string, on: string | undefined): Promise<void> {
   if (report.notes.includes(STOPPED_NOTE)) say(`It stays stopped. To start it: cell restart ${service}${onOption(on)}`);
 }
 
-/** An agent of an earlier version has no answer, and scales nothing by load. */
+/** Tells the user if the replica count no longer follows the load. Older agents have no autoscaling and no report. */
 async function tellIfFixed(agent: AgentClient, service: string, on: string | undefined): Promise<void> {
   const report = await agent.scaling(service).catch(() => undefined);
   if (report?.mode === "fixed") {

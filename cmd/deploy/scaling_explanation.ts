@@ -35,7 +35,7 @@ export function scalingLines(report: ScalingReport, style: Style, now: Date): st
   ];
 }
 
-/** `1 to 4 in the cluster` */
+/** Formats the replica bounds: `1 to 4 in the cluster`. */
 export function boundsText({ min, max, isKept }: ScalingReport): string {
   return `${min} to ${max}${isKept ? " in the cluster" : ""}`;
 }

@@ -1,6 +1,9 @@
 import { CellError } from "../../lib/base/mod.ts";
 
-/** Calls one of the agent's methods about scaling. An agent that is too old for it gets `instead`, else FAILED_PRECONDITION is thrown. */
+/**
+ * Calls one of the agent's scaling methods. If the agent is too old, runs `instead`, or throws FAILED_PRECONDITION
+ * without it.
+ */
 export async function callScalingRpc<T>(
   attempted: string,
   call: () => Promise<T>,

@@ -7,7 +7,7 @@ import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { askForAdvice } from "./advice_query.ts";
 
-/** Runs a deploy, and says where the service's scaling does something that its author may not expect. */
+/** Runs a deploy, and warns if the service will scale in a way that its author may not expect. */
 export async function withScalingWarnings<Answer>(
   agent: AgentClient,
   { service, scaling, replicas }: ScaledDeployRequest,

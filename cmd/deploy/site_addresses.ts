@@ -8,7 +8,7 @@ import { askForAdvice } from "./advice_query.ts";
 const GATEWAY = "gateway";
 const ANSWER_MS_MAX = 5 * SECOND;
 
-/** Says where a service with `[cell.http]` answers, or how to start the gateway that it needs. */
+/** Prints the URLs of a service with `[cell.http]`, or how to start the gateway that it needs. */
 export async function saySiteAddresses(agent: AgentClient, service: string, isDetached: boolean): Promise<void> {
   const sites = (await unlessTooOld(agent.sites()) ?? []).filter((site) => site.service === service);
   if (sites.length === 0) return;

@@ -6,7 +6,7 @@ import { nameList, nodesText } from "../terminal/name_list.ts";
 import { OutcomeError } from "../cli/negative_outcome_error.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 
-/** What has become of a node's part. */
+/** The result of a `--spread` deploy on one node. */
 export interface Outcome {
   node: string;
   nodeId: string;
@@ -15,7 +15,7 @@ export interface Outcome {
   replicas: number;
   release: number | null;
   action: string | null;
-  /** Instances that were up in the end; null where nobody waited for it, or it failed. */
+  /** The number of instances that were up at the end. Null if the deploy was detached or failed. */
   up: number | null;
   error: { code: Code; message: string } | null;
   /** After an error, the release that still answers there; else null. */
@@ -30,7 +30,7 @@ const COLUMNS: readonly Column[] = [
   { title: "RESULT", align: "left" },
 ];
 
-/** What was done, a line for each node. */
+/** Formats the outcomes as a table with a row for each node. */
 export function outcomeLines(outcomes: readonly Outcome[], style: Style): string[] {
   const rows = outcomes.map((outcome) => [
     outcome.node,
@@ -47,7 +47,7 @@ function resultOf({ action, up, error }: Outcome, style: Style): string {
   return up === null ? `${action}` : style.green(`${counted(up, "instance")} up`);
 }
 
-/** Throws when a node failed: which, why, and what runs now. */
+/** Throws if the deploy failed on any node. The error names the nodes, the reasons, and what runs now. */
 export function assertAll(service: string, outcomes: readonly Outcome[]): void {
   const failed = outcomes.filter(({ error }) => error !== null);
   const [first] = failed;

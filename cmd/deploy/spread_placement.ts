@@ -1,21 +1,22 @@
 import type { Spread } from "../../lib/service/agent_api/mod.ts";
 import { compareText } from "../../lib/base/mod.ts";
 
-/** Where a node is. */
+/** A node's name and location. */
 export interface Place {
   readonly name: string;
   readonly region: string;
   readonly zone: string;
 }
 
-/** Gives out places one after the other, over and over. */
+/** Returns the next item in round-robin order. */
 type Rotation<T> = () => T;
 
 /**
- * How many of `count` replicas each place is given, in the order of `places`. One after the other goes to the next region,
- * zone or node, and what is next is as far away as possible: of two replicas by node, the second is in another region if
- * there is one, else in another zone. Larger regions and zones come first, then the order is that of the names, so that the
- * same places get the same shares again. The shares of a smaller count are never above those of a larger one.
+ * Distributes `count` replicas, and returns each place's share in the order of `places`.
+ *
+ * Replicas go round-robin to regions, zones or nodes, as far apart as possible: when spreading by node, the second
+ * replica goes to another region if there is one, or else to another zone. Larger regions and zones come first and
+ * names break ties, so the result is deterministic. Raising `count` never lowers a share.
  */
 export function spread(places: readonly Place[], by: Spread, count: number): number[] {
   if (places.length === 0) return [];
@@ -40,7 +41,7 @@ function rotationBy(places: readonly Place[], by: Spread): Rotation<Place> {
   }
 }
 
-/** The largest group first, then by name; its items by name. */
+/** Groups places by a key. The groups are sorted by descending size and then by name, and their items by name. */
 function groups(places: readonly Place[], keyOf: (place: Place) => string): Place[][] {
   return [...Map.groupBy(places, keyOf)]
     .sort(([a, first], [b, second]) => second.length - first.length || compareText(a, b))

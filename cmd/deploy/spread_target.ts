@@ -26,13 +26,13 @@ import { UsageError } from "../cli/usage_error.ts";
 /** How a release is spread. */
 export interface Spreading {
   by: Spread;
-  /** Of all nodes together. */
+  /** The total number of replicas on all nodes. */
   replicas: number;
   /** Whether this node has to get a share, because it has the files that the others wait for. */
   isNeededHere: boolean;
 }
 
-/** A node's part of it. */
+/** One node's share of the replicas. */
 interface Share {
   readonly member: Member;
   readonly replicas: number;
@@ -40,7 +40,9 @@ interface Share {
   readonly maxReplicas: number | undefined;
 }
 
-/** Every node that is alive gets its share of the replicas. If one fails, the others keep the release. */
+/**
+ * The deploy target that gives every live node a share of the replicas. If one node fails, the others keep the release.
+ */
 export class SpreadTarget implements SourceTarget {
   readonly reach = "cluster";
   #shares: readonly Share[] = [];
@@ -54,7 +56,7 @@ export class SpreadTarget implements SourceTarget {
     return connectToAgent();
   }
 
-  /** A node that fails here fails again in `apply`, which reports it beside the others. */
+  /** Previews the deploy on each node. Errors are ignored here, because they recur in `apply`, which reports them. */
   async preview(agent: AgentClient, { built, request }: Prepared): Promise<NodePreview[]> {
     await this.#place(agent, request);
     say(stderrStyle().dim(`sending ${built.service} to ${nameList(this.#shares.map(({ member }) => member.name))}`));
@@ -171,7 +173,10 @@ function assertBetween(replicas: number, min: number | undefined, max: number | 
   }
 }
 
-/** Minimum and maximum are shared out like the replicas, so no node is asked for what contradicts itself. */
+/**
+ * Computes each node's share. The minimum and maximum are distributed like the replicas, so each node's bounds stay
+ * consistent.
+ */
 function sharesOf(
   members: readonly Member[],
   by: Spread,
@@ -217,7 +222,7 @@ async function settle(agent: AgentClient, service: string, tell: (text: string) 
   return up;
 }
 
-/** Names of other nodes on which the service runs: what they have is as before. */
+/** Returns the nodes that run the service but have no share in this deploy, and so stay unchanged. */
 async function nodesWithout(agent: AgentClient, service: string, shares: readonly Share[]): Promise<string[]> {
   const found = await agent.discover(service);
   const given = new Set(shares.map(({ member }) => member.id));

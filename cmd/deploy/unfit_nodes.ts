@@ -6,8 +6,8 @@ import { askNodes } from "../observe/ask_nodes.ts";
 import { say } from "../terminal/stderr.ts";
 
 /**
- * The members whose machines can run a package. Names each other one on stderr with its reason. A node that does not answer
- * counts as able, so the deploy reports it. Throws FAILED_PRECONDITION if none is left.
+ * Returns the members whose machines can run a package, and prints on stderr why the others cannot. A node that does
+ * not answer is included, so that the deploy reports it. Throws FAILED_PRECONDITION if no member is left.
  */
 export async function ableMembers(members: readonly Member[], request: DeployRequest): Promise<Member[]> {
   const conditions = conditionsOfPackage(packageManifest(request.package), request.env);

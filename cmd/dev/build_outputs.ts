@@ -1,16 +1,17 @@
-/** A file that changes during so many builds in a row is written by the build, although somebody edits it too. */
+/** A file that changes during this many consecutive builds counts as build output, even if the user also edits it. */
 const REPEATS_MAX = 3;
 
 /**
- * Tells a save during `[cell] build` from the build's own output, which must not start the next build. The file system does
- * not say who wrote. So the build runs once more: a file that changes again is output.
+ * Distinguishes files that the user saves during `[cell] build` from the build's own output, which must not trigger a
+ * rebuild. The file system does not report the writer, so the build runs once more: a file that changes again is
+ * output.
  */
 export class BuildOutputs {
   readonly #edited = new Set<string>();
   #outputs = new Set<string>();
   #repeats = 0;
 
-  /** These files have changed while no build ran. */
+  /** Records files that changed while no build was running. */
   onEdited(files: readonly string[]): void {
     for (const file of files) this.#edited.add(file);
   }

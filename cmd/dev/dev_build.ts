@@ -10,8 +10,8 @@ import { expandInChild } from "../run/expand_in_child.ts";
 import { devConfig } from "./dev_config.ts";
 
 /**
- * Packs a service against the types of its `callees`, and records those in its project. Also returns what the
- * compiler has read. Throws what is wrong in the source.
+ * Packs a service against the types of its `callees`, and records those types in its project. Also returns the
+ * compiler's result. Throws if the source has errors.
  */
 export async function buildForDev(
   source: ServiceSource,

@@ -4,10 +4,13 @@ import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
 import { StreamOutput } from "../terminal/stdout.ts";
 
-/** The agent's notes of a release that goes well. `cell logs` has them. */
+/** Matches the agent's routine messages about a healthy release. Only `cell logs` shows them. */
 const ROUTINE = /^(?:is up after |ended: exited with code 0$)/;
 
-/** One log for all services, each line behind its service's name. Their output goes to stdout, and Cell's words to stderr. */
+/**
+ * The merged log of all services, with the service's name before each line. Service output goes to stdout, and Cell's
+ * messages go to stderr.
+ */
 export class DevLog {
   #width = 0;
 

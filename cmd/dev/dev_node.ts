@@ -15,10 +15,13 @@ const START_MS_MAX = 60 * SECOND;
 const POLL_MS = 20 * MS;
 const HOME_POLL_MS = 250 * MS;
 const LOCK_FILE = "dev.lock";
-/** These lead to a real cluster, or to its trace collector. */
+/** Matches the environment variables that point to a real cluster or its trace collector. */
 const FOREIGN_VARIABLE = /^(?:CELL_(?:REMOTE|STAGE|AGENT_ROLES)$|OTEL_)/;
 
-/** Makes `.cell/dev` of a project the home of this process, until its end. Throws ALREADY_EXISTS beside another `cell dev`. */
+/**
+ * Makes the project's `.cell/dev` the home of this process and locks it. Throws ALREADY_EXISTS if another `cell dev`
+ * uses it.
+ */
 export function claimDevHome(root: string): void {
   for (const name of Object.keys(process.env)) if (FOREIGN_VARIABLE.test(name)) delete process.env[name];
   mkdirSync(join(root, ".cell"), { recursive: true, mode: 0o755 });
@@ -39,7 +42,7 @@ export function assertDevHome(): void {
   throw new CellError("FAILED_PRECONDITION", why);
 }
 
-/** Throws like `assertDevHome` as soon as that would. Resolves after `ended`. */
+/** Polls the home, and throws like `assertDevHome` if it disappears. Resolves once `ended` aborts. */
 export async function watchDevHome(ended: AbortSignal): Promise<void> {
   for (; !ended.aborted; await Bun.sleep(HOME_POLL_MS)) assertDevHome();
 }
@@ -96,7 +99,7 @@ export class DevAgent implements AsyncDisposable {
     return this.#child.exited;
   }
 
-  /** Resolves when it answers. Throws like `waitForAgent`. */
+  /** Resolves when the agent answers. Throws like `waitForAgent`. */
   async ready(): Promise<void> {
     await waitForAgent(START_MS_MAX, {
       pid: this.#child.pid,

@@ -6,7 +6,7 @@ import { assertTrusted } from "./dev_variables.ts";
 /** The services of a project, as far as their `cell.toml` can be read. */
 export interface DevProject {
   readonly services: readonly ServiceIdentity[];
-  /** The mistake in each of the other folders, or in the application's own. */
+  /** The configuration errors, by the folder of the service or application. */
   readonly problems: ReadonlyMap<string, string>;
 }
 

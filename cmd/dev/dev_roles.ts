@@ -26,7 +26,9 @@ export async function startGateway(agent: AgentClient, roles: readonly RoleEntry
   }
 }
 
-/** A browser tries both loopback addresses for `localhost`. A machine may lack that of IPv6. */
+/**
+ * Whether a port is free on both loopback addresses, since browsers try both for `localhost`. A machine may lack IPv6.
+ */
 function isFree(port: number): boolean {
   const canListen = (hostname: string, port: number): boolean =>
     succeeds(() => Bun.listen({ hostname, port, exclusive: true, socket: { data() {} } }).stop(true));

@@ -19,10 +19,10 @@ import { devVariables } from "./dev_variables.ts";
 import { MigrationId } from "./migration_id.ts";
 import { ServiceInputs } from "./service_inputs.ts";
 
-/** A service waits no longer for another one's build or start. After a save, somebody waits for the answer. */
+/** The maximum wait for another service's build or start. It is shorter after a save, when the developer is waiting. */
 const WAIT_MS_MAX = { first: 30 * SECOND, later: 2 * SECOND };
 
-/** The session as its services see it. */
+/** The state of a `cell dev` session that its services share. */
 export interface DevContext {
   readonly root: string;
   readonly agent: AgentClient;
@@ -31,7 +31,7 @@ export interface DevContext {
   readonly services: ReadonlyMap<string, DevService>;
   /** Resolves to the gateway's port when the node can take a release. */
   ready(): Promise<number>;
-  /** A service has finished a step, after which it or its callers may be out of date. */
+  /** Called when a service finishes a step, after which it or its callers may be out of date. */
   onProgress(): void;
 }
 
@@ -160,7 +160,7 @@ export class DevService {
     }
   }
 
-  /** Does not wait for a service that waits for this one. */
+  /** Waits while `other` is in one of `phases`. Returns at once if the wait would form a cycle. */
   async #waitWhile(other: DevService | undefined, phases: readonly DevService["phase"][]): Promise<void> {
     for (let link = other; link !== undefined; link = link.#awaited) if (link === this) return;
     this.#awaited = other;

@@ -22,7 +22,7 @@ import type { DevService } from "./dev_service.ts";
 import { DevWatcher } from "./dev_watcher.ts";
 import type { DevSettings } from "./dev_worker.ts";
 
-/** A real gateway on this machine needs 8080. */
+/** The default port. It avoids 8080, which a real gateway on this machine needs. */
 const PORT_DEFAULT = 4000;
 
 /** Runs a project until a signal comes. Throws before anything starts if the folder is no application or service. */

@@ -5,7 +5,7 @@ import { inspectPath, usersThatCount } from "../../lib/host/file_trust/mod.ts";
 import { parseEnvironment, type ServiceIdentity } from "../../lib/project/package/mod.ts";
 import { readEnvironmentFile } from "../options/env_file.ts";
 
-/** Lines for the developer's own commands. No service may have these variables. */
+/** Matches the lines of `.env` that configure the developer's own commands. Services must not get these variables. */
 const COMMAND_SETTING = /^[ \t]*(?:export[ \t]+)?CELL_(?:HOME|REMOTE|STAGE)[ \t]*=.*$/gm;
 
 /**

@@ -7,7 +7,10 @@ import { readDevProject } from "./dev_project.ts";
 import { type DevContext, DevService } from "./dev_service.ts";
 import { listSources } from "./service_inputs.ts";
 
-/** An editor's save takes less. A longer change, such as a checkout, may cost a second release. */
+/**
+ * The debounce time, which is longer than an editor's save. A slower change, such as a checkout, may cause a second
+ * release.
+ */
 const SETTLE_MS = 15 * MS;
 
 /** The dependencies of `DevWatcher`. */

@@ -3,7 +3,7 @@ import { FENCE_VARIABLE } from "../../lib/service/agent_api/mod.ts";
 
 /** The JSON in `DEV_VARIABLE`. */
 export interface DevSettings {
-  /** `entry` is the absolute path of the source. */
+  /** The service to debug. `entry` is the absolute path of its source. */
   readonly inspected?: { readonly service: string; readonly entry: string };
 }
 

@@ -20,7 +20,7 @@ export class MigrationId {
     for (const file of files) this.#changed.add(file);
   }
 
-  /** The changes so far are in the package `sha256`. */
+  /** Updates the id after the changes so far have been built into the package `sha256`. */
   onBuilt(source: ServiceSource, sha256: string): void {
     const script = beforeReleaseOf(source.config)?.script;
     if (script === undefined || source.kind !== "typescript" || source.config.build !== undefined) this.#id = undefined;

@@ -12,7 +12,7 @@ const NO_SOURCE = /^[.#]|^(?:node_modules|__pycache__|4913)$|(?:~|___|\.(?:tmp|l
 const SCRIPT = /\.(?:[cm]?[jt]sx?|vue|svelte)$/;
 /** One of these changes when a package is installed. */
 const PACKAGE_FILES = ["package.json", "node_modules/.package-lock.json", "bun.lock", "pnpm-lock.yaml", "yarn.lock"];
-/** A walk enters no more folders once it has found so many files. */
+/** The number of files after which the directory walk stops. */
 const FILES_MAX = 20_000;
 
 /** The files and folders in `root` that a developer may edit. `root` is the first folder. */
@@ -82,7 +82,7 @@ export class ServiceInputs {
   }
 }
 
-/** The other files that scripts import by relative paths, and the places where they look in vain. */
+/** Returns the other files that the scripts import by relative paths, including the paths of unresolved imports. */
 function importedBy(own: readonly string[]): Set<string> {
   const imported = new Set<string>();
   for (const script of own) {

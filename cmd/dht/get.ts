@@ -10,7 +10,7 @@ import { outputAbortSignal } from "../terminal/output_abort_signal.ts";
 import { itemHash, itemKey, plainSaltOption } from "./item_key.ts";
 import { authorOption, bootstrapOption, given, withDht } from "./open_dht.ts";
 
-/** A watch whose role has gone looks for it again so often, a second apart: it may be restarting. */
+/** The maximum number of reconnects, one second apart, after a watch loses the role, which may be restarting. */
 const RECONNECTS_MAX = 30;
 
 /** Whether a word can be the hash of an immutable value, or an info-hash. */
@@ -103,7 +103,7 @@ export function watchCommand(program: Program): AnyCommand {
     });
 }
 
-/** `value` if it is text, else `base64`. */
+/** Converts a result to JSON, with the field `value` for text or `base64` for bytes. */
 function foundJson({ value, ...rest }: Found): object {
   return typeof value === "string" ? { value, ...rest } : { base64: value.toBase64(), ...rest };
 }

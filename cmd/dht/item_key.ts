@@ -14,7 +14,7 @@ export function itemKey(key: string | undefined, plainSalt: true | undefined): {
   throw new UsageError(`expected a key, found ${found}; an item without a salt needs --plain-salt`);
 }
 
-/** The word that names an immutable item. Throws UsageError if there is none. */
+/** Returns the request fields for an immutable item. Throws UsageError if the hash is missing. */
 export function itemHash(hash: string | undefined): { key: string } {
   if (hash) return { key: hash };
   throw new UsageError("expected the hash of an immutable value, found none");

@@ -19,16 +19,16 @@ import { say } from "../terminal/stderr.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
 const DHT = "dht";
-/** A value of many chunks in a small network is paced by the rate limits of its few nodes. */
+/** The timeout of a call. It is long because rate limits slow down a value with many chunks in a small network. */
 const CALL_MS_MAX = 10 * MINUTE;
 
 /** The methods of the service. */
 export type Dht = Omit<typeof Api, "expose">;
 
-/** How long something is kept: from a second to ten years. */
+/** Parses a time to live, from one second to ten years. */
 export const parseTtl = durationWithin(SECOND, 3_650 * 24 * 60 * MINUTE);
 
-/** Lets a command do without the role. */
+/** Creates the `--bootstrap` option, which lets a command work without a running `dht` role. */
 export function bootstrapOption() {
   return new Option("--bootstrap <host:port>", "ask through this node, without a dht role here")
     .argParser((value: string, before: string | undefined) => before === undefined ? value : `${before},${value}`);
@@ -56,7 +56,7 @@ export function keyOption() {
   });
 }
 
-/** A public key in its usual spelling. */
+/** Parses a public key and returns its canonical text. Throws UsageError. */
 export function parseKeyText(text: string): string {
   try {
     return formatPublicKey(parsePublicKey(text));
@@ -65,12 +65,14 @@ export function parseKeyText(text: string): string {
   }
 }
 
-/** The fields that have a value: a request leaves the others out. */
+/** Returns the object without its undefined fields. */
 export function given<T extends object>(fields: T): { [Key in keyof T]?: Exclude<T[Key], undefined> } {
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as never;
 }
 
-/** Does something with the role `dht`, or with a node of its own that enters at `bootstrap`. */
+/**
+ * Runs `act` with the `dht` role or, if `bootstrap` is given, with a temporary node that joins through that address.
+ */
 export async function withDht<T>(
   program: Program,
   bootstrap: string | undefined,

@@ -24,7 +24,7 @@ export function subcommands(program: Program): AnyCommand[] {
   ].map((create) => create(program).hook("preAction", refuseRoleOptions));
 }
 
-/** Options before the action's name are the role's. They would have no effect. */
+/** Throws UsageError for options before the subcommand's name. They belong to the role and would have no effect. */
 function refuseRoleOptions(action: AnyCommand): void {
   const role = action.parent!;
   const stray = role.options.find((option) => role.getOptionValueSource(option.attributeName()) === "cli");

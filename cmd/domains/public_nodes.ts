@@ -7,7 +7,7 @@ const ANSWER_MS_MAX = 15 * SECOND;
 const NODES_AT_ONCE = 16;
 const POLL_MS = 200 * MS;
 
-/** The command that a cluster without a public node lacks. */
+/** The advice to show if the cluster has no public node. */
 export const GO_PUBLIC = "On the node that the internet reaches, run: cell deploy gateway --public";
 
 /** A public node, and its last answer. */
@@ -19,11 +19,11 @@ export interface PublicNode {
 
 /** Connections to the public nodes of the cluster. */
 export class PublicNodes implements AsyncDisposable {
-  /** Sorted by name. */
+  /** The public nodes, sorted by name. */
   nodes: PublicNode[] = [];
   /** A sentence for each node that runs a gateway and has not answered. */
   readonly silent: string[] = [];
-  /** Sentences to put before `GO_PUBLIC` if members are off, since one of them may be public. Else empty. */
+  /** A note to print before `GO_PUBLIC` if members are offline, since one of them may be public. Otherwise empty. */
   offNote = "";
   readonly #connections = new AsyncDisposableStack();
 
@@ -48,13 +48,16 @@ export class PublicNodes implements AsyncDisposable {
     return found;
   }
 
-  /** The node that takes changes. Throws FAILED_PRECONDITION if there is none. */
+  /** The node to send changes to. Throws FAILED_PRECONDITION if there is no public node. */
   get first(): PublicNode {
     if (this.nodes[0] !== undefined) return this.nodes[0];
     throw new CellError("FAILED_PRECONDITION", this.silent[0] ?? `no public gateway runs. ${this.offNote}${GO_PUBLIC}`);
   }
 
-  /** One row for each host. Where nodes differ, it is that with an error, or else that with the oldest certificate. */
+  /**
+   * One row for each host. If the nodes disagree, a row with an error wins, and otherwise the row with the oldest
+   * certificate.
+   */
   get domains(): Domain[] {
     const endOf = ({ expiresAt }: Domain): number => expiresAt?.getTime() ?? 0;
     const rows = this.nodes.flatMap(({ status }) => status.domains).sort((one, other) => endOf(one) - endOf(other));
@@ -100,7 +103,7 @@ export class PublicNodes implements AsyncDisposable {
   }
 }
 
-/** "2027-03-26" */
+/** Formats a date as "2027-03-26". */
 export function dayText(date: Date): string {
   return date.toISOString().slice(0, 10);
 }

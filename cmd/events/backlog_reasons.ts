@@ -13,10 +13,12 @@ export interface ExplainedStatus extends HandlerStatus {
   reason: WaitReason | null;
 }
 
-/** By node name: its services, or "away" for a node that is not alive. A node that did not tell is absent. */
+/**
+ * The services of each node by node name, or "away" if the node is not alive. Nodes that did not answer are omitted.
+ */
 export type ServicesByNode = ReadonlyMap<string, readonly Pick<ServiceStatus, "name" | "state">[] | "away">;
 
-/** Adds the reasons. Only the nodes of handlers that stand still are asked. */
+/** Adds to each handler's status the reason why its events wait. Only the nodes of stalled handlers are queried. */
 export async function withReasons(
   agent: AgentClient,
   handlers: readonly HandlerStatus[],
@@ -36,7 +38,7 @@ export async function withReasons(
   return handlers.map((row) => ({ ...row, reason: waitReason(row, parties, services, kept) }));
 }
 
-/** The reason of one handler. A failing service is named before a stopped one, and that before a node that is away. */
+/** Returns why a handler's events wait. "failing" takes precedence over "stopped", and "stopped" over "node away". */
 export function waitReason(
   row: HandlerStatus,
   parties: readonly EventParty[],

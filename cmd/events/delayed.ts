@@ -45,7 +45,7 @@ export function delayedLine({ event, count, nextAt }: DelayedStatus): string {
   return `${event}  delayed ${count}  next ${timeText(nextAt)}`;
 }
 
-/** `2027-03-01 03:00:00 UTC (in 5 h 10 m)` */
+/** Formats a time with its distance from now: `2027-03-01 03:00:00 UTC (in 5 h 10 m)`. */
 export function timeText(time: Date, timeZone = "UTC"): string {
   const aheadMs = time.getTime() - Date.now();
   const distance = aheadMs >= 0 ? `in ${formatDuration(aheadMs)}` : `${formatDuration(-aheadMs)} ago`;

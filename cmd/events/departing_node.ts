@@ -8,7 +8,7 @@ import { nameList } from "../terminal/name_list.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 
-/** A command goes on without the numbers after this time. */
+/** The timeout for counting events, after which the command continues without the counts. */
 const COUNT_MS_MAX = 5 * SECOND;
 
 /** Moves the events of `agent`'s node to another node, and says so. Returns the problem if some could not move. */

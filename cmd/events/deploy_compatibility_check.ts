@@ -10,13 +10,14 @@ import { askEvents } from "./agent_query.ts";
 import { needsAboveLimits } from "./handler_resource_check.ts";
 import { backlogWarnings, knownParties } from "./release_warnings.ts";
 
-/** A node that takes longer to tell its size counts as one of unknown size. */
+/** The timeout for asking a node's capacity, after which the capacity counts as unknown. */
 const ASK_MS_MAX = 5 * SECOND;
 
 /**
- * Refuses a release whose events do not fit those of the cluster, or whose handlers need more than any node has. Throws
- * SchemaErrors with the places in the source; with `force` it warns. It also warns of harm to events that wait.
- * `together` are the releases of the same deploy. They count in place of those that they replace.
+ * Refuses a release whose event types conflict with the cluster's, or whose handlers need more resources than any node
+ * has. Throws SchemaErrors with source positions, or only warns with `force`. Also warns if the release affects waiting
+ * events. `together` lists the releases of the same deploy, which are checked instead of the releases that they
+ * replace.
  */
 export async function checkEvents(
   { service, events, eventPlaces, config }: BuiltPackage,
@@ -64,7 +65,7 @@ async function needsProblems(agent: AgentClient, { events, eventPlaces }: Declar
   return [];
 }
 
-/** Undefined for a node that is away, of an earlier version, or not managed by this one. */
+/** Returns a node's capacity, or undefined if the node is unreachable, too old, or not managed by this node. */
 async function capacityOf({ id }: Member): Promise<Capacity | undefined> {
   try {
     await using agent = await connectToAgent({ node: id, timeoutMs: ASK_MS_MAX });

@@ -3,16 +3,16 @@ import { FROM_PROGRAM, fromJson, readArguments } from "../../lib/schema/json/mod
 import { type EventType, resolve, unknownCodec } from "../../lib/schema/mod.ts";
 import type { KnownEvent } from "../../lib/service/mod.ts";
 
-/** The readings of an event that no service gives a type: fields of any name, else any value. */
+/** The types to try for an event that no service declares: an object with any fields, and then any value. */
 const UNTYPED: readonly EventType[] = [
   { type: { kind: "object", properties: {}, index: { kind: "unknown" } }, types: {} },
   { type: { kind: "unknown" }, types: {} },
 ];
 
-/** Hears of a field that is kept although it looks like a misspelling. */
+/** Receives a warning about a field that is kept although its name looks misspelled. */
 type Warn = (line: string) => void;
 
-/** The event that words of a command line describe, as `cell call` reads them. Throws INVALID_ARGUMENT. */
+/** Parses an event from command-line arguments in the syntax of `cell call`. Throws INVALID_ARGUMENT. */
 export function eventOfArguments(name: string, words: readonly string[], known: KnownEvent, warn: Warn): unknown {
   return readEvent(known, warn, ({ type, types }) => {
     const method = { gene: "", params: [{ name: "event", type }], result: { kind: "undefined" } as const };
@@ -55,7 +55,10 @@ function withAnyFields(eventType: EventType): EventType {
   return JSON.parse(JSON.stringify(eventType), opened) as EventType;
 }
 
-/** Reads by each type that the event may have, until the cluster's types accept the value. Throws the first refusal. */
+/**
+ * Parses the event with each candidate type until the cluster's types accept the value. Otherwise throws the first
+ * error.
+ */
 function firstFitting(
   candidates: readonly EventType[],
   check: KnownEvent["check"],
@@ -77,7 +80,10 @@ function firstFitting(
   throw new CellError(refusal!.code, refusal!.message.replace(/^args\[0\]\./, "").replace(/^args\[0\]/, "event"));
 }
 
-/** Handlers may each take other fields of one event. So each one's type gets the fields of the others, as optional ones. */
+/**
+ * Adds the other handlers' fields to each handler's type as optional fields, since handlers may use different parts of
+ * an event.
+ */
 function joined(taken: readonly EventType[]): EventType[] {
   if (taken.length === 1) return [...taken];
   const all = taken.map((type, index) => withSuffix(type, `_${index + 1}`));
@@ -96,7 +102,7 @@ function joined(taken: readonly EventType[]): EventType[] {
   }));
 }
 
-/** The same type with other names for its definitions, so that they can stand beside those of another service. */
+/** Appends a suffix to the names of a type's definitions, so that they do not collide with another service's. */
 function withSuffix(eventType: EventType, suffix: string): EventType {
   const renamed = (_: string, value: { kind?: unknown; name?: string } | null): unknown =>
     value?.kind === "ref" ? { kind: "ref", name: value.name + suffix } : value;

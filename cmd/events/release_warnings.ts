@@ -7,7 +7,9 @@ import { keyRuleOf, NO_EVENTS } from "../../lib/schema/mod.ts";
 import { incompatibilitiesOfReleases, type Party, readParties, withoutEvents } from "../../lib/service/mod.ts";
 import { remoteSession } from "../remote/current_session.ts";
 
-/** The events of the cluster's releases; none if the agent has never met an event, or is too old for them. */
+/**
+ * Returns the event declarations of the cluster's releases, or none if the agent has never seen an event or is too old.
+ */
 export async function knownParties(agent: AgentClient): Promise<Party[]> {
   // The question would make the agent load its code for events.
   if (!(await remoteSession()?.client.call("hasEvents", []) ?? existsSync(eventsFolder()))) return [];
@@ -39,7 +41,10 @@ export async function backlogWarnings(agent: AgentClient, next: Party, parties: 
   );
 }
 
-/** The same for a rollback to a package of this node, with the event types that it breaks. `parties` are those from before. */
+/**
+ * Like `backlogWarnings`, for a rollback to a package on this node. Also warns of the event types that the rollback
+ * breaks. `parties` are the declarations before the rollback.
+ */
 export function rollbackWarnings(
   agent: AgentClient,
   service: string,
@@ -68,7 +73,7 @@ export function removalWarnings(agent: AgentClient, service: string): Promise<st
   });
 }
 
-/** A node whose events cannot be read still takes a release. */
+/** Returns the warnings, or the reason why the check failed. Unreadable events must not block a release. */
 async function orReason(warnings: () => Promise<string[]>): Promise<string[]> {
   try {
     return await warnings();

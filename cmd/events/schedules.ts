@@ -33,7 +33,7 @@ export function scheduleLine({ handler, cron, timeZone, last, nextAt }: Schedule
   return `${handler}  cron "${cron}"  last ${result}  next ${timeText(nextAt, timeZone)}`;
 }
 
-/** Says when each schedule of a release runs next. */
+/** Prints the next run time of each schedule of a release. */
 export function sayNextRuns(service: string, events: ServiceEvents | undefined): void {
   for (const [method, { cron, timeZone }] of Object.entries(events?.handles ?? {})) {
     if (cron === undefined) continue;

@@ -38,7 +38,7 @@ export function deadLines(letters: readonly DeadLetter[], nowMs: number, style: 
   return titledTable(columns("ID", "EVENT", "HANDLER", "ATTEMPTS", "DIED", "ERROR"), rows, style);
 }
 
-/** Everything about one dead letter. */
+/** Formats all fields of a dead letter. */
 export function letterLines(letter: DeadLetter): string[] {
   const { id, event, handler, node, publishedAt, diedAt, attempts, code, error, value } = letterJson(letter);
   const fields = { id, event, handler, node, published: publishedAt, died: diedAt, attempts };

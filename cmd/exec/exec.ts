@@ -44,7 +44,7 @@ export function command(): AnyCommand {
     });
 }
 
-/** Joins this process's standard files, signals and exit code to those of the command. */
+/** Runs the command through the agent, and relays its standard streams, signals and exit code. */
 async function relay(agent: AgentClient, request: ExecRequest): Promise<void> {
   const signals = new SignalRelay();
   const write = { stdout: programOutput("stdout"), stderr: programOutput("stderr") };

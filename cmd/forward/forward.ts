@@ -36,7 +36,7 @@ export function command(): AnyCommand {
     });
 }
 
-/** Throws what the first connection would fail with. */
+/** Throws early if connections to the service would fail. */
 async function assertReachable(service: string): Promise<void> {
   const client = await connectService(service);
   try {

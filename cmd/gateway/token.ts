@@ -95,7 +95,7 @@ async function store(
   say(stderrStyle().dim(`token ${record.id} is not shown again. Send it as: Authorization: Bearer TOKEN`));
 }
 
-/** On the command line other users of the machine could read it. */
+/** Reads a token from stdin. On the command line, other users of the machine could see it. */
 async function tokenOfStdin(): Promise<string> {
   if (process.stdin.isTTY) say("Paste the token, then press Enter.");
   for await (const { text } of stdinLines()) return text;

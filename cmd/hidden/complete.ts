@@ -6,18 +6,18 @@ import { readTypedLine } from "../completions/typed_line_parser.ts";
 import { onOneLine } from "../terminal/escape_controls.ts";
 
 /**
- * What the shells' scripts ask. Prints `files` or `words` (whether file names fit, too), then what fits. Users save these
- * scripts, so the ways to ask and to answer stay:
+ * Answers the completion scripts of the shells. Prints `files` if file names are candidates too, or else `words`, and
+ * then the candidates. Users save these scripts, so the request and answer formats must not change:
  *
- * | `cell __complete` | asked by | answer for each candidate |
+ * | `cell __complete` | used by | answer for each candidate |
  * |---|---|---|
- * | `line LINE WORDBREAKS`, up to the cursor | bash | a line: text quoted for the cursor's place, tab, description |
- * | `zsh WORD...`, the last as it was typed | zsh | the word and what is shown for it, each with U+0000 behind it |
+ * | `line LINE WORDBREAKS`, up to the cursor | bash | a line: text quoted for the cursor's position, tab, description |
+ * | `zsh WORD...`, the last as it was typed | zsh | the word and its display text, each followed by U+0000 |
  * | `fish WORD...` | fish | the word, tab, description, U+0000 |
  * | `words WORD...`, the last as it was typed | old scripts of zsh and fish | a line: the word, tab, description |
  *
- * zsh and fish quote what they insert. Words with control characters are left out where the shell could not be told them, or
- * would send them to the terminal.
+ * zsh and fish quote the text that they insert. Words with control characters are omitted if the format cannot carry
+ * them, or if the shell would send them to the terminal.
  */
 export async function main([mode = "", ...rest]: string[], program: Program): Promise<void> {
   const answer = mode === "line" ? await forBash(rest, program) : await forOthers(mode, rest, program);
@@ -49,7 +49,7 @@ function canInsert(mode: string, word: string): boolean {
   return mode === "zsh" || onOneLine(other) === other;
 }
 
-/** The candidates that begin with the last word and can be an argument: that ends at U+0000, and is UTF-8. */
+/** Returns the candidates that begin with the last word and are valid as an argument: UTF-8 without U+0000. */
 async function fitting(
   words: readonly string[],
   program: Program,

@@ -2,7 +2,7 @@ import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, SECOND } from "../../lib/base/mod.ts";
 
-/** An agent that has hundreds of services answers within milliseconds; one that does not within this hangs. */
+/** The time after which an agent counts as hung. Even with hundreds of services it answers within milliseconds. */
 const STATUS_MS_MAX = 10 * SECOND;
 
 /** The status of the agent, here or on another node, or undefined when none runs. */

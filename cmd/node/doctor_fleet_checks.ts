@@ -8,7 +8,7 @@ import { nameList } from "../terminal/name_list.ts";
 import { askFleet } from "../deploy/kept/fleet_queries.ts";
 import { refusedText, tooOldText } from "../observe/fleet_status_lines.ts";
 
-/** An agent that takes longer is silent; another check says so. */
+/** The timeout for the agent's answer. Another check reports an unresponsive agent. */
 const AGENT_MS_MAX = 2 * SECOND;
 
 /** The checks of `cell doctor` that compare the nodes of the cluster. `roles` differ between versions, and are not compared. */
@@ -32,7 +32,7 @@ async function withFleet(
   }
 }
 
-/** Nodes with shorter timings take those with longer ones for dead. */
+/** Checks that all nodes use the same preset. Nodes with shorter timeouts would declare slower nodes dead. */
 function examinePresets(nodes: readonly FleetNode[]): Finding {
   const groups = [...Map.groupBy(nodes.filter(({ canKeep }) => canKeep), ({ preset }) => preset)];
   if (groups.length <= 1) return ok(groups.length === 0 ? "none is published" : `"${groups[0]![0]}" on every node`);

@@ -4,11 +4,14 @@ import { stderrStyle } from "../terminal/color.ts";
 import { runningAgent } from "./agent_status_probe.ts";
 import { say } from "../terminal/stderr.ts";
 
-/** An agent that has begun turns its network on within a fraction of this. */
+/** The maximum wait for a new agent to start its network, which usually takes a fraction of this time. */
 const DECIDED_MS_MAX = 5 * SECOND;
 const POLL_MS = 20 * MS;
 
-/** The status of an agent that has just begun, as soon as it knows whether it has a network; the last one after a while. */
+/**
+ * Polls a new agent until its network is no longer starting, and returns its status. On timeout, returns the last
+ * status.
+ */
 export async function withNetwork(status: NodeStatus, node?: string): Promise<NodeStatus> {
   let last = status;
   for (const startedAt = performance.now(); last.network.state === "starting";) {
@@ -19,12 +22,12 @@ export async function withNetwork(status: NodeStatus, node?: string): Promise<No
   return last;
 }
 
-/** What is to be said of a node's network: why it is off although it should not be, or what is odd. */
+/** Returns the messages about a node's network: why it is unexpectedly off, and any warning. */
 export function networkNotes({ network: { problem, warning } }: Pick<NodeStatus, "network">): string[] {
   return [problem, warning].flatMap((note) => (note === null ? [] : [note]));
 }
 
-/** The same on stderr, each as a warning. */
+/** Prints the messages of `networkNotes` as warnings on stderr. */
 export function warnOfNetwork(status: Pick<NodeStatus, "network">): void {
   for (const note of networkNotes(status)) say(`${stderrStyle().yellow("warn:")} ${note}`);
 }

@@ -9,19 +9,19 @@ import { selfCommand } from "../cli/self_exec_argv.ts";
 import { AGENT_BINARY, AGENT_HOME, UNIT } from "../setup/layout.ts";
 import { say } from "../terminal/stderr.ts";
 
-/** An agent that adopts hundreds of workers on a slow board is given this long. */
+/** The timeout for the agent's start. It allows for adopting hundreds of workers on a slow board. */
 const START_MS_MAX = 30 * SECOND;
 
-/** An agent that runs. */
+/** The result of `startAgent`. */
 export interface Started {
   readonly status: NodeStatus;
-  /** Whether it was started just now, by us. */
+  /** Whether this call started the agent. */
   readonly isNew: boolean;
 }
 
 /**
- * Lays the home out, in `location` if nobody has said where it is, and starts its agent in the background, unless one
- * runs; returns when it answers.
+ * Initializes the home and starts its agent in the background, unless one runs. Returns when the agent answers.
+ * `location` applies only if the node has no location yet.
  */
 export async function startAgent(location: NodeLocation = {}): Promise<Started> {
   const result = initHome(location);
@@ -37,11 +37,11 @@ export async function startAgent(location: NodeLocation = {}): Promise<Started> 
   }
   const started = startDetached(selfCommand("nucleus", DETACHED));
   const status = await waitForAgent(START_MS_MAX, started);
-  // Of two that start one at the same instant, one finds the other's.
+  // If two commands start an agent at the same time, one of them finds the other's agent.
   return { status, isNew: status.pid === started.pid };
 }
 
-/** The same for a command that needs one and is about something else: says on stderr what it had to do. */
+/** Like `startAgent`, for other commands that need an agent. Prints a note on stderr if it had to start one. */
 export async function ensureAgent(location: NodeLocation = {}): Promise<void> {
   const { status: { node, pid, version }, isNew } = await startAgent(location);
   if (isNew) say(`nucleus is up: node ${node}, pid ${pid}, version ${version}`);

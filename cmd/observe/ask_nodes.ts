@@ -4,12 +4,12 @@ import { CellError, mapConcurrent, SECOND, toCellError } from "../../lib/base/mo
 import { Deadline } from "../options/deadline.ts";
 import { say } from "../terminal/stderr.ts";
 
-/** A node that takes longer for an answer is left out. */
+/** The default timeout for a node's answer. */
 export const ANSWER_MS_MAX = 5 * SECOND;
-/** Each has a connection of its own to the agent here. */
+/** The maximum number of nodes queried concurrently. Each query has its own connection to the local agent. */
 export const NODES_AT_ONCE_MAX = 16;
 
-/** What one node has answered, or why it has not. */
+/** A node's answer, or the error that prevented it. */
 export type NodeAnswer<T> =
   | { readonly member: Member; readonly value: T; readonly error?: undefined }
   | { readonly member: Member; readonly value?: undefined; readonly error: CellError };
@@ -20,8 +20,8 @@ export function answeringMembers(members: readonly Member[]): Member[] {
 }
 
 /**
- * Asks every one of `members` at once, up to a bound, through its own agent. In their order; one that fails or takes longer
- * than `timeoutMs` has an error for an answer, and nothing is thrown.
+ * Queries the agents of `members` with bounded concurrency, and returns the answers in the same order. Never throws:
+ * the answer of a node that fails or exceeds `timeoutMs` holds the error.
  */
 export function askNodes<T>(
   members: readonly Member[],
@@ -32,7 +32,7 @@ export function askNodes<T>(
   return mapConcurrent(members, NODES_AT_ONCE_MAX, (member) => askOne(member, ask, timeoutMs, connect));
 }
 
-/** Says on stderr which nodes have not answered and why; false when there is one. */
+/** Prints on stderr which nodes did not answer and why. Returns true if all answered. */
 export function sayUnanswered(answers: readonly NodeAnswer<unknown>[]): boolean {
   const failed = answers.filter(({ error }) => error !== undefined);
   for (const { member, error } of failed) {
@@ -56,7 +56,7 @@ async function askOne<T>(
   } catch (error) {
     return { member, error: toCellError(error) };
   } finally {
-    // One that comes late is closed as well; nobody waits for that.
+    // Close the connection in the background, even if it opens after the timeout.
     void connecting.then((agent) => agent.close()).catch(() => {});
   }
 }

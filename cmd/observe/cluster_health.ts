@@ -20,7 +20,10 @@ export interface ClusterHealth extends Health {
 /** A node's own health, and what is deployed on it. */
 type NodeReport = NodeStatus & { readonly health: Health };
 
-/** Asks every node, and adds what only the cluster knows. `roles` differ between versions, and are not compared. */
+/**
+ * Collects every node's health and adds the cluster-wide checks. `roles` differ between versions, so their code is not
+ * compared.
+ */
 export async function clusterHealth(agent: AgentClient, roles: readonly string[]): Promise<ClusterHealth> {
   const [fleet, members] = await Promise.all([askFleet(agent), agent.members()]);
   const answers = await askNodes(answeringMembers(members), async (remote) => {
@@ -66,7 +69,7 @@ function healthOf(
   return { healthy: problems.length === 0, problems, warnings };
 }
 
-/** A machine that has joined again without its keys has the name of the node that it was. */
+/** Describes a failed node. Adds its id if the name is ambiguous, as when a machine has rejoined without its keys. */
 function failedText({ id, name }: Member, members: readonly Member[]): string {
   if (!members.some((other) => other.name === name && other.id !== id)) return `node ${name} has failed`;
   const shortId = shortNodeId(id);
@@ -78,7 +81,7 @@ function warningsOf({ health, network }: NodeReport): string[] {
   return [...(health.healthy ? health.problems : []), network.warning].filter((warning) => warning !== null);
 }
 
-/** The `managers` of that node leave this one out: a choice, and no failure. */
+/** Whether the other node's `managers` list excludes this node. That is intended, and not a failure. */
 function isClosed({ code }: { code: string }): boolean {
   return code === "PERMISSION_DENIED";
 }

@@ -18,14 +18,14 @@ export interface PlacedProcess extends ServiceProcess {
   nodeId: string;
 }
 
-/** What runs in the cluster, as far as its nodes have answered. */
+/** The processes and services of all nodes that answered. */
 export interface ClusterProcesses {
-  /** By node, service and number. */
+  /** The processes, sorted by node, service and instance number. */
   processes: PlacedProcess[];
   answers: NodeAnswer<unknown>[];
-  /** What is deployed, by node: also what has no instance. */
+  /** The deployed services of each node, including those without instances. */
   services: (ServiceStatus & { node: string })[];
-  /** Names of nodes that have failed: nobody knows what runs on them. */
+  /** The names of the failed nodes, whose processes are unknown. */
   failed: string[];
 }
 
@@ -77,7 +77,7 @@ async function sorterNear(
   return (processes) => coordinates.nearest(processes, member).map(({ instance }) => instance);
 }
 
-/** What runs on one other node: what was deployed there, and from the catalog what `cell run` serves. */
+/** Returns the processes of another node: its deployed instances and, from the catalog, those started by `cell run`. */
 export async function nodeProcesses(node: string, isWide = false): Promise<ServiceProcess[]> {
   await using agent = await connectToAgent({ node });
   const [statuses, { nodeId }, catalog] = await Promise.all([
@@ -99,18 +99,18 @@ async function sandboxesOn(agent: AgentClient): Promise<InstanceSandbox[]> {
   }
 }
 
-/** Processes of another machine: what this one's kernel says of pids is not about them. */
+/** Builds the process list of another machine, without reading local kernel statistics for its pids. */
 export function remoteProcesses(
   statuses: readonly InstanceStatus[],
   catalog: readonly CatalogInstance[],
 ): ServiceProcess[] {
   const deployed = mergeProcesses([], statuses, () => ({ memoryBytes: undefined, cpuMs: undefined }));
-  // What was deployed the agent knows, and the catalog later than it; what was not only the catalog knows.
+  // The agent has fresher data on deployed instances than the catalog. Only the catalog lists the other instances.
   const others = catalog.filter(({ release, service }) => release === null && service !== NUCLEUS);
   return [...deployed, ...others.map(processOf)].sort(compareInstances);
 }
 
-/** What the catalog says of an instance; nobody is asked for more. */
+/** Converts a catalog entry to a process, without any further query. */
 function processOf({ service, instance, species, release, health, isSilent }: CatalogInstance): ServiceProcess {
   return {
     service,

@@ -2,12 +2,15 @@ import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
 import type { NodeAnswer } from "./ask_nodes.ts";
 import { nameList } from "../terminal/name_list.ts";
 
-/** A service that was deployed by hand and runs other code on some nodes, as after a roll-out that they slept through. */
+/**
+ * A service that was deployed by hand and runs different code on some nodes, such as nodes that were off during a
+ * roll-out.
+ */
 export interface MixedRelease {
   readonly service: string;
   /** Nodes that run the package which was deployed last. */
   readonly current: readonly string[];
-  /** Nodes that run an earlier one. */
+  /** The nodes that run an earlier package. */
   readonly behind: readonly string[];
 }
 
@@ -31,7 +34,7 @@ export function mixedReleases(
   });
 }
 
-/** One sentence about it. */
+/** Describes a mixed release in one sentence. */
 export function mixedText({ service, current, behind }: MixedRelease): string {
   return `${service} runs an older release on ${nameList(behind)} than on ${nameList(current)}`;
 }

@@ -6,7 +6,7 @@ import { SANDBOX_COLUMNS, sandboxCells, type WithSandbox } from "./sandbox_colum
 import { styleState } from "../terminal/state_color.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 
-/** Where a terminal is too narrow, what another column or `--json` says as well goes first. */
+/** In a narrow terminal, the columns that another column or `--json` duplicates are dropped first. */
 const COLUMNS: readonly Column[] = [
   { title: "SERVICE", align: "left", leftOut: 2 },
   { title: "INSTANCE", align: "left" },
@@ -24,15 +24,15 @@ const COLUMNS: readonly Column[] = [
 ];
 const ERRORS_COLUMN: Column = { title: "ERRORS", align: "right", leftOut: 10.5 };
 const UNKNOWN = "-";
-/** Where figures change every second, columns that are as wide as what mostly comes do not jump. */
+/** Minimum widths that fit typical values, so that columns do not jump when the figures change every second. */
 const STEADY_WIDTHS: { [title: string]: number } = { STATE: 8, UP: 9, "CALLS/S": 7, P50: 7, P99: 7, MEMORY: 9, CPU: 5 };
 const ERRORS_AT = COLUMNS.findIndex(({ title }) => title === "P50");
 const STEADY_COLUMNS = COLUMNS.toSpliced(ERRORS_AT, 0, { title: "ERR/S", align: "right", leftOut: 7.5 })
   .map((column) => ({ ...column, widthMin: STEADY_WIDTHS[column.title] ?? 0 }));
 
 /**
- * Processes as a table: its titles, then a line for each. `width` is that of the terminal; undefined leaves nothing out.
- * With `isSteady` columns stay as wide as they are when figures change, and errors per second have one.
+ * Formats processes as a table. `width` is the terminal's width; if it is undefined, no column is dropped. `isSteady`
+ * keeps column widths stable as figures change, and adds a column for errors per second.
  */
 export function processTable(
   processes: readonly (RecentProcess & WithSandbox)[],
@@ -55,7 +55,7 @@ export function processTable(
   return tableOf(processes, STEADY_COLUMNS, rows, style, width);
 }
 
-/** The same for processes of several nodes, with the node and the release of each. */
+/** Like `processTable`, for several nodes, with columns for the node and the release. */
 export function clusterTable(
   processes: readonly (ServiceProcess & WithSandbox & { readonly node: string })[],
   width: number | undefined,
@@ -66,12 +66,12 @@ export function clusterTable(
   return tableWithErrors(processes, columns, rows, style, width);
 }
 
-/** Bytes as MiB with one digit. */
+/** Formats bytes as MiB with one decimal place. */
 export function formatMemory(bytes: number): string {
   return `${(bytes / MIB).toFixed(1)} MiB`;
 }
 
-/** A rate with as many digits as it deserves: `0`, `0.3`, `12`, `1,234`. */
+/** Formats a rate, with a decimal place only below 10: `0`, `0.3`, `12`, `1,234`. */
 export function formatRate(perSecond: number): string {
   if (perSecond === 0) return "0";
   if (perSecond < 0.05) return "<0.1";
@@ -97,7 +97,7 @@ function tableWithErrors(
   return tableOf(processes, [...columns, ERRORS_COLUMN], counted, style, width);
 }
 
-/** Processes that were asked for their sandboxes get those columns, too, and then nothing is left out. */
+/** Formats the table. If the processes include their sandboxes, adds the sandbox columns and drops no column. */
 function tableOf(
   processes: readonly WithSandbox[],
   columns: readonly Column[],
@@ -128,7 +128,7 @@ function row(process: ServiceProcess, style: Style): string[] {
   ];
 }
 
-/** Services count whole microseconds: 0 of them is less than one. */
+/** Formats a latency. Services count whole microseconds, so 0 is shown as "<1 us". */
 function formatWholeMicros(micros: number): string {
   return micros < 1 ? "<1 us" : formatMicros(micros);
 }

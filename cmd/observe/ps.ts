@@ -67,7 +67,7 @@ function wanted<T extends ServiceProcess>(processes: readonly T[], service: stri
   );
 }
 
-/** What runs on every node; says who has not answered, and that its part is missing by the exit code. */
+/** Lists the processes of every node. Nodes that did not answer are named, and cause a non-zero exit code. */
 async function listCluster(
   service: string | undefined,
   nearNode: string | undefined,
@@ -127,7 +127,7 @@ async function assertKnown(service: string, { processes, node }: Snapshot): Prom
   throw new CellError("NOT_FOUND", `no service named ${service} runs or is deployed here.${advice}`);
 }
 
-/** Why instances do not run: the errors that they ended with, or else what they said last. */
+/** Returns lines that explain why instances are not running: their errors, or else their last log lines. */
 async function complaints(processes: readonly ServiceProcess[], style: Style): Promise<string[]> {
   const lines: string[] = [];
   const troubled = processes.filter(({ reason, state }) => reason !== null || state === "crash-looping");
@@ -148,7 +148,7 @@ async function complaints(processes: readonly ServiceProcess[], style: Style): P
   return lines;
 }
 
-/** The same for instances of a service that do not run for the same reason: one of them is shown for all. */
+/** Returns a key that groups a service's instances that are down for the same reason. */
 function troubleOf({ service, state, reason }: ServiceProcess): string {
   return `${service} ${state} ${maskInstanceNumbers(reason ?? "")}`;
 }
@@ -157,7 +157,7 @@ function idleAdvice(state: ServiceStatus["state"]): string {
   return state === "idle" ? ", a call starts it" : "";
 }
 
-/** What the table cannot show: services without instances, and an agent that is not there. */
+/** Returns the notes below the table, about services without instances and a missing agent. */
 function notes(
   shown: readonly ServiceProcess[],
   { agent, refusal, node }: Snapshot,

@@ -42,7 +42,7 @@ export function sandboxCells({ pid, sandbox }: WithSandbox): string[] {
   return [sandbox.level, sandbox.view, sandbox.network, limits.join(", ") || "-"];
 }
 
-/** A line for each thing that sandboxes lack, with the instances that lack it. */
+/** Returns a line for each missing sandbox protection, with the affected instances. */
 export function gapNotes(processes: readonly (WithSandbox & { readonly node?: string })[]): string[] {
   const gaps = processes.flatMap(({ node, instance, sandbox }) =>
     (sandbox?.gaps ?? []).map((gap) => ({ gap, name: node === undefined ? instance : `${node}/${instance}` }))

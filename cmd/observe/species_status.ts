@@ -10,10 +10,12 @@ import { type Column, titledTable } from "../terminal/table.ts";
 const COLUMNS: readonly Column[] = ["SERVICE", "SPECIES", "RELEASE", "UP", "CALLERS"]
   .map((title) => ({ title, align: "left" }));
 
-/** A kept service. One with old species has the use of each species. */
+/** A kept service, with the usage of each species if it still has old species. */
 export type ServiceWithSpecies = KeptService & { species?: SpeciesUse[] };
 
-/** Asks the nodes of each service that has old species. A service that was removed meanwhile stays as it is. */
+/**
+ * Adds species usage to each service that has old species. A service that was removed meanwhile is returned unchanged.
+ */
 export function withSpecies(agent: AgentClient, services: readonly KeptService[]): Promise<ServiceWithSpecies[]> {
   return Promise.all(services.map(async (kept) => {
     const species = kept.oldSpecies && await askForAdvice(`who calls ${kept.name}`, agent.speciesUse(kept.name));

@@ -71,7 +71,7 @@ function ofStage<Status extends { services: { name: string }[] }>(status: Status
   return { ...status, services: status.services.filter(({ name }) => isListed(name)) };
 }
 
-/** What `cell status` prints. */
+/** Formats the output of `cell status`. */
 export function statusLines(status: NodeStatus, width: number | undefined, style: Style): string[] {
   const { node, pid, version, uptimeMs, home, services } = status;
   const about = [

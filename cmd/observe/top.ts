@@ -113,7 +113,7 @@ async function watch(service: string | undefined): Promise<void> {
   }
 }
 
-/** Before the first snapshot there is nothing to sort, but there is something to leave. */
+/** Applies key presses to the state. Before the first snapshot, only the quit keys have an effect. */
 function pressed(state: TopState | undefined, text: string): TopState | undefined | "quit" {
   let next = state;
   for (const key of keysIn(text)) {

@@ -6,15 +6,17 @@ import { sorted, SORTS, type TopState } from "./top_state.ts";
 import { cutToWidth } from "../terminal/escape_controls.ts";
 
 const BARS = "▁▂▃▄▅▆▇█";
-/** A curve of fewer points says nothing. */
+/** The minimum width at which the sparkline is drawn. */
 const CURVE_WIDTH_MIN = 8;
 const GAP = "   ";
-/** What is not a row of the table: three lines above, a blank, the titles, a blank and the keys. */
+/**
+ * The number of screen lines that are not table rows: three header lines, the titles, the key help and two blank lines.
+ */
 const OTHER_LINES = 7;
 
 /**
- * What `cell top` shows on a screen of `width` by `height`: at most `height` lines of at most `width` columns. Without a
- * height every instance is shown and no keys; without a width nothing is cut.
+ * Renders a frame of `cell top` in at most `height` lines of `width` columns. Without a height, it shows every instance
+ * and no key help. Without a width, it truncates nothing.
  */
 export function topFrame(
   state: TopState,
@@ -45,7 +47,7 @@ export function topFrame(
     );
   }
   const fitting = width === undefined ? lines : lines.map((line) => cutToWidth(line, width));
-  // A screen that is too low for everything keeps the keys.
+  // If the screen is too short, the key help stays visible.
   return height === undefined
     ? fitting
     : [...fitting.slice(0, Math.max(0, height - 1)), fitting.at(-1)!].slice(-height);
@@ -98,7 +100,7 @@ function sum(
   return processes.reduce((total, process) => total + (process[key] ?? 0), 0);
 }
 
-/** The last values as bars, the highest as the highest bar. */
+/** Draws values as a sparkline, scaled to their maximum. */
 function curve(values: readonly number[]): string {
   const most = Math.max(...values);
   return values.map((value) => BARS[most === 0 ? 0 : Math.round((value / most) * (BARS.length - 1))]).join("");

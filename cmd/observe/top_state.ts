@@ -1,9 +1,9 @@
 import type { ServiceProcess, Snapshot } from "../../lib/service/inspect/mod.ts";
 
-/** What instances are sorted by. */
+/** The sort order of the instances. */
 export type Sort = "name" | "cpu" | "memory" | "calls";
 
-/** What `cell top` shows: changed by keys and by every new snapshot. */
+/** The state of `cell top`, which key presses and new snapshots update. */
 export interface TopState {
   readonly snapshot: Snapshot;
   /** Calls per second of everything that is shown, the newest last. */
@@ -13,7 +13,7 @@ export interface TopState {
   readonly offset: number;
 }
 
-/** The keys that sort. */
+/** The keyboard keys that select a sort order. */
 export const SORTS: readonly { key: string; title: string; sort: Sort }[] = [
   { key: "n", title: "name", sort: "name" },
   { key: "c", title: "CPU", sort: "cpu" },
@@ -21,11 +21,11 @@ export const SORTS: readonly { key: string; title: string; sort: Sort }[] = [
   { key: "s", title: "calls/s", sort: "calls" },
 ];
 
-/** Five minutes of seconds: more than any screen is wide. */
+/** The maximum length of `history`: five minutes of samples, more than any screen has columns. */
 const HISTORY_MAX = 300;
 const PAGE_ROWS = 10;
 
-/** What the keys of a terminal send that scroll. */
+/** The number of rows to scroll, by the key's character or escape sequence. */
 const SCROLLS: { [key: string]: number } = {
   "\x1b[A": -1,
   "\x1bOA": -1,
@@ -38,21 +38,21 @@ const SCROLLS: { [key: string]: number } = {
 };
 const CTRL_C = "\x03";
 const ESCAPE = "\x1b";
-/** An arrow or a key such as Page Up is several characters. */
+/** Matches one key press. Arrow keys and keys such as Page Up send several characters. */
 const KEY = new RegExp(`${ESCAPE}(?:\\[[0-9;]*[A-Za-z~]|O[A-Za-z])|[\\s\\S]`, "g");
 
-/** The state before any key. */
+/** Returns the initial state. */
 export function startState(snapshot: Snapshot): TopState {
   return withSnapshot({ snapshot, history: [], sort: "name", offset: 0 }, snapshot);
 }
 
-/** The state after a second has passed. */
+/** Returns the state updated with a new snapshot. */
 export function withSnapshot(state: TopState, snapshot: Snapshot): TopState {
   const rate = snapshot.processes.reduce((total, { callsPerSecond }) => total + (callsPerSecond ?? 0), 0);
   return { ...state, snapshot, history: [...state.history, rate].slice(-HISTORY_MAX) };
 }
 
-/** The state after a key; a key that means nothing changes nothing. */
+/** Returns the state after a key press. Unknown keys are ignored. */
 export function withKey(state: TopState, key: string): TopState | "quit" {
   if (key === "q" || key === "Q" || key === CTRL_C) return "quit";
   const sort = SORTS.find((candidate) => candidate.key === key.toLowerCase())?.sort;
@@ -62,14 +62,14 @@ export function withKey(state: TopState, key: string): TopState | "quit" {
   return rows === 0 ? state : { ...state, offset: Math.max(0, Math.min(last, state.offset + rows)) };
 }
 
-/** The most of it first; what is not known last, and by name where it is the same. */
+/** Sorts processes in descending order, with unknown values last. Ties stay in name order. */
 export function sorted(processes: readonly ServiceProcess[], sort: Sort): readonly ServiceProcess[] {
   if (sort === "name") return processes;
   const field = ({ cpu: "cpuShare", memory: "memoryBytes", calls: "callsPerSecond" } as const)[sort];
   return [...processes].sort((a, b) => (b[field] ?? -1) - (a[field] ?? -1));
 }
 
-/** The keys in what a terminal has sent at once: an escape sequence is one. */
+/** Splits terminal input into key presses. An escape sequence is one key press. */
 export function keysIn(text: string): string[] {
   return text.match(KEY) ?? [];
 }

@@ -4,15 +4,18 @@ import { answerWithin, CellError } from "../../lib/base/mod.ts";
 export class Deadline {
   readonly #startedAt = performance.now();
 
-  /** Without `timeoutMs` there is none. */
+  /** Without `timeoutMs`, the deadline never expires. */
   constructor(private readonly timeoutMs: number | undefined) {}
 
-  /** For what takes a timeout of its own: what is left, and at least a little, so that it says itself what took so long. */
+  /**
+   * The options for a step that has its own timeout. The remaining time is at least 1 ms, so that the step reports the
+   * timeout itself.
+   */
   get options(): { timeoutMs?: number } {
     return this.timeoutMs === undefined ? {} : { timeoutMs: Math.max(1, this.#remainingMs(this.timeoutMs)) };
   }
 
-  /** The result of a step that knows no timeout. Throws DEADLINE_EXCEEDED when it takes longer than what is left. */
+  /** Awaits a step that has no timeout of its own. Throws DEADLINE_EXCEEDED if the deadline passes first. */
   async within<T>(step: Promise<T>, what: string): Promise<T> {
     const { timeoutMs } = this;
     if (timeoutMs === undefined) return await step;

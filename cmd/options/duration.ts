@@ -3,10 +3,10 @@ import { durationReading } from "../../lib/host/toml/mod.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
 
-/** Milliseconds of a duration that a timer can wait for: `500ms`, `2s`, `1h30m`. */
+/** Parses a duration such as `500ms`, `2s` or `1h30m` into milliseconds, up to the longest timer delay. */
 export const parseDuration = durationWithin(0, TIMER_MS_MAX);
 
-/** What reads a duration between two bounds, and names the one that it breaks. */
+/** Returns a parser for durations between two bounds. Its error names the violated bound. */
 export function durationWithin(minMs: number, maxMs: number): (text: string) => number {
   return (text) => {
     const found = parseDurationMs(text);
@@ -19,7 +19,7 @@ export function durationWithin(minMs: number, maxMs: number): (text: string) => 
   };
 }
 
-/** A span of time as people say it: `850 ms`, `12 s`, `3 m 20 s`, `5 h 10 m`, `12 d 4 h`. */
+/** Formats a duration: `850 ms`, `12 s`, `3 m 20 s`, `5 h 10 m`, `12 d 4 h`. */
 export function formatDuration(durationMs: number): string {
   if (durationMs < SECOND) return `${Math.round(durationMs)} ms`;
   if (durationMs < MINUTE) return `${Math.floor(durationMs / SECOND)} s`;

@@ -2,7 +2,10 @@ import { CellError, decodeText, MIB } from "../../lib/base/mod.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { readBoundedFile } from "../terminal/read_bounded.ts";
 
-/** The variables of a service have 128 KiB and its secrets 256 KiB. A file also has comments, and may be in UTF-16. */
+/**
+ * The maximum size of an environment file. It allows for 128 KiB of variables or 256 KiB of secrets, plus comments, in
+ * UTF-16.
+ */
 export const ENV_FILE_BYTES_MAX = 1 * MIB;
 
 /** The text of the file that `--env-file` names, or of a `.env`. Throws a UsageError that begins with `prefix`. */

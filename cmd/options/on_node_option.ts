@@ -1,12 +1,12 @@
-/** What `--on NODE` says in a command's help. */
+/** The help text of `--on NODE`. */
 export const ON_NODE = "do it on another node of the cluster: its name or id";
 
-/** ` --on NODE` behind a command that is recommended, where what it is about is not here. */
+/** Returns ` --on NODE` to append to a suggested command, or "" for the local node. */
 export function onOption(node: string | undefined): string {
   return node === undefined ? "" : ` --on ${node}`;
 }
 
-/** ` on NODE` behind what was done, where it was not done here. */
+/** Returns ` on NODE` to append to a message, or "" for the local node. */
 export function onNode(node: string | undefined): string {
   return node === undefined ? "" : ` on ${node}`;
 }

@@ -1,7 +1,7 @@
 import { INSTANCES_MAX } from "../../lib/host/home/mod.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
-/** A whole number of a command line. Throws UsageError that names the bounds; `parse` says of which option. */
+/** Parses a whole number. Throws a UsageError that names the bounds; `parse` adds the option's name. */
 export function parseCount(text: string, min: number, max: number): number {
   const count = /^\d+$/.test(text) ? Number(text) : NaN;
   if (count >= min && count <= max) return count;
@@ -11,7 +11,7 @@ export function parseCount(text: string, min: number, max: number): number {
   );
 }
 
-/** How many instances of a service shall run: 0 is one answer. */
+/** Parses a number of instances, which may be 0. */
 export function parseInstances(text: string): number {
   return parseCount(text, 0, INSTANCES_MAX);
 }

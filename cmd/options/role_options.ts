@@ -37,7 +37,10 @@ export function roleVariables({ options = [] }: RoleEntry, given: object): Recor
   }));
 }
 
-/** The options of `cell deploy` with those of its role as `--env`. Throws UsageError for options of another role. */
+/**
+ * Returns the options of `cell deploy` with the role's own options converted to `--env`. Throws UsageError for options
+ * of another role.
+ */
 export function withRoleVariables(given: ReleaseOptions, source: string, roles: readonly RoleEntry[]): ReleaseOptions {
   const own = roles.find(({ name }) => name === source);
   for (const role of roles) {

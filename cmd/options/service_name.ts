@@ -3,7 +3,7 @@ import { assertServiceName, currentStage, NUCLEUS, ownStage, parseInstanceId } f
 import { parseForeignName } from "../../lib/service/federation/mod.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
-/** Gives a service's name back; throws UsageError, with the rule, when it cannot be one. */
+/** Validates and returns a service name. Throws a UsageError that states the naming rule. */
 export function parseServiceName(name: string): string {
   try {
     assertServiceName(name);
@@ -13,12 +13,17 @@ export function parseServiceName(name: string): string {
   }
 }
 
-/** The service that a command looks at: that of its stage, unless it is one of Cell's own. */
+/**
+ * Parses the name of a service that a command inspects. The name resolves within the command's stage, except for Cell's
+ * own services.
+ */
 export function parseObservedName(name: string): string {
   return parseServiceName(serviceInStage(parseServiceName(name), ownStage()));
 }
 
-/** Whether a list shows a service or an event: all do without a stage, else those of the stage. */
+/**
+ * Whether lists include this service or event: always without a stage, and otherwise only if it belongs to the stage.
+ */
 export function isListed(name: string): boolean {
   return stagedName(name, currentStage()) === name;
 }
@@ -33,7 +38,10 @@ export function isHandlerListed({ handler }: { readonly handler: string }): bool
   return stagedHandler(handler) === handler;
 }
 
-/** The deployed service that a command changes. It is never the agent, and in a stage never one of production. */
+/**
+ * Parses the name of a deployed service that a command changes. Rejects the agent. In a stage, the name never resolves
+ * to production.
+ */
 export function parseDeployedName(name: string): string {
   if (name !== NUCLEUS) return parseServiceName(stagedName(parseServiceName(name), currentStage()));
   throw new UsageError(
@@ -41,7 +49,7 @@ export function parseDeployedName(name: string): string {
   );
 }
 
-/** Like `parseServiceName`, for what is called: people add the method, as code does, or the node, as for `cell logs`. */
+/** Like `parseServiceName`, for a service to call. Recognizes the common mistakes SERVICE.METHOD and NODE/SERVICE. */
 export function parseCalledName(name: string): string {
   try {
     if (parseForeignName(name) !== undefined) return name;
@@ -56,7 +64,7 @@ export function parseCalledName(name: string): string {
   return parseObservedName(name);
 }
 
-/** What to write for one instance, as `cell ps` lists them; undefined when `name` is none. */
+/** Returns a hint if `name` is an instance id, as `cell ps` lists them, and not a service. Otherwise undefined. */
 function instanceAdvice(name: string): string | undefined {
   const id = parseInstanceId(name);
   if (id === undefined) return undefined;

@@ -11,7 +11,10 @@ const STAGED_COMMANDS: readonly string[] = [
   ...["ps", "status", "top", "logs", "discover", "describe", "check", "diff", "generate", "test"],
 ];
 
-/** Gives `--stage` to the command `name` and its actions. Any other command leaves the stage: an agent must not inherit it. */
+/**
+ * Adds `--stage` to the command `name` and its subcommands if they support stages. Otherwise clears CELL_STAGE, so that
+ * an agent cannot inherit it.
+ */
 export function withStageOption(name: string, command: AnyCommand): AnyCommand {
   if (STAGED_COMMANDS.includes(name)) return addStageOption(command);
   const action = command.commands.find((one) => STAGED_COMMANDS.includes(`${name} ${one.name()}`));

@@ -8,7 +8,7 @@ import {
 import { isAnswered } from "../cli/exit_code.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
-/** What `--help` says of the option `--transport`. */
+/** The help text of `--transport`. */
 export const TRANSPORT_OPTION_TEXT = "uds (Unix socket), shm, quic, tls or auto";
 
 const TEXTS: { readonly [transport in TransportInUse]: string } = {
@@ -21,12 +21,12 @@ const TEXTS: { readonly [transport in TransportInUse]: string } = {
   mixed: "several transports",
 };
 
-/** A transport after "over". */
+/** Returns a transport's name for messages, to follow the word "over". */
 export function transportText(transport: TransportInUse): string {
   return TEXTS[transport];
 }
 
-/** The choice that follows `--transport`. */
+/** Parses the value of `--transport`. Throws UsageError. */
 export function parseTransportOption(text: string): TransportChoice {
   try {
     return parseTransport(text, "--transport");
@@ -35,7 +35,10 @@ export function parseTransportOption(text: string): TransportChoice {
   }
 }
 
-/** A transport of the environment that cannot be is wrong usage, as one of the command line is, whoever met it. */
+/**
+ * Converts an error about an invalid CELL_TRANSPORT to a UsageError, as for `--transport`. Returns other errors
+ * unchanged.
+ */
 export function asTransportUsage(error: unknown): unknown {
   return error instanceof CellError && error.code === "INVALID_ARGUMENT" && !isAnswered(error) &&
       error.message.startsWith(`${TRANSPORT_VARIABLE}: `)

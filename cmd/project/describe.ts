@@ -35,7 +35,9 @@ export function command(): AnyCommand {
     });
 }
 
-/** Tags spell the built-in macros like a service. A real service of that name is described as any other. */
+/**
+ * Replaces NOT_FOUND for "codegen" with a list of the built-in macros, whose tags make that name look like a service.
+ */
 async function withBuiltInMacros(error: unknown): Promise<unknown> {
   if (!(error instanceof CellError) || error.code !== "NOT_FOUND") return error;
   const { builtInMacros } = await import("../../lib/project/codegen/mod.ts");

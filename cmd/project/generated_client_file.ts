@@ -7,7 +7,7 @@ import { replaceFile } from "../../lib/host/sys/mod.ts";
 /** The file that `cell generate --output` names. Its methods throw FAILED_PRECONDITION. */
 export class ClientFile {
   readonly #path: string;
-  /** Undefined if there is no file. */
+  /** The file's text, or undefined if it does not exist. */
   readonly #text: string | undefined;
   /** PowerShell's `>` writes UTF-16, which the compilers do not read. */
   readonly #isUtf16: boolean;
@@ -26,7 +26,7 @@ export class ClientFile {
     this.#text = bytes && new TextDecoder(encoding).decode(bytes).replaceAll("\r\n", "\n");
   }
 
-  /** The `--package` that it was generated with. */
+  /** The `--package` that the file was generated with. */
   get packageName(): string | undefined {
     return packageOf(this.#text ?? "");
   }
@@ -74,7 +74,10 @@ export class ClientFile {
   }
 }
 
-/** Where a path leads that names no file yet. Links in a circle do not get here: reading the file has failed. */
+/**
+ * Follows symbolic links to a file that does not exist yet. A link cycle cannot occur here, because reading the file
+ * would have failed.
+ */
 function behindLinks(path: string): string {
   if (!lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink()) return path;
   return behindLinks(resolve(realpathSync(dirname(path)), readlinkSync(path)));

@@ -13,7 +13,7 @@ import { signalExitCode, SignalRelay } from "../cli/signal_relay.ts";
 import { say } from "../terminal/stderr.ts";
 import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
 
-/** After this time, the macros of tests that still run are looked at. */
+/** If the tests still run after this time, the command checks whether a macro has failed. */
 const MACRO_CHECK_AFTER_MS = 3 * SECOND;
 
 /** `cell test` */
@@ -104,7 +104,7 @@ async function giveUp(
   throw error;
 }
 
-/** `[cell.env]` of the working directory, and over it that of the folder of the tests. */
+/** Returns `[cell.env]` of the working directory, overridden by that of the tests' folder. */
 function environmentBeside(path: string): Record<string, string> {
   const folder = statSync(path).isDirectory() ? resolve(path) : dirname(resolve(path));
   const variablesOf = (place: string) => isAppFolder(place) ? {} : configIn(place).env;

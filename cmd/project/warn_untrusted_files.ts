@@ -1,7 +1,9 @@
 import { passedOver } from "../../lib/host/file_trust/mod.ts";
 import { warn } from "../terminal/warn.ts";
 
-/** Says which files around the sources, files or folders, do not count: others can write them, or they are misnamed. */
+/**
+ * Warns of files near the sources that are ignored because other users can write them, or because they are misnamed.
+ */
 export function warnUntrustedFiles(sources: readonly string[]): void {
   warn(new Set(sources.flatMap(passedOver)));
 }

@@ -1,6 +1,6 @@
 import { publicMirrorText, type PublishedRelease } from "../../lib/registry/mod.ts";
 
-/** The digits of the key in the name that the line gives to the author. */
+/** The number of key digits in the suggested name for the author. */
 const NAME_DIGITS = 8;
 
 /** The shell line with which another user trusts the author of a release, and installs its service from one of `mirrors`. */
@@ -12,7 +12,7 @@ export function installCommandLine({ authority, service }: PublishedRelease, mir
   return `cell registry trust ${author} ${authority}${option} && cell registry install ${author}/${service}`;
 }
 
-/** The text as one word of a shell line. */
+/** Quotes text as a single shell word. */
 export function shellWord(text: string): string {
   return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }

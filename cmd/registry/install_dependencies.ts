@@ -26,11 +26,13 @@ type Options = Omit<DependencyOptions, "warn" | "deploy"> & {
   readonly dryRun?: true | undefined;
   /** Writes `cell.lock` and the types, and leaves the installation to a later call. */
   readonly isDeferred?: boolean | undefined;
-  /** Gets the agent's previews. */
+  /** An array that receives the agent's previews. */
   readonly previews?: DeployPreview[];
 };
 
-/** Provides the dependencies in the `cell.toml` beside a file, and says what was installed. Resolves to their schemas. */
+/**
+ * Installs the dependencies from the `cell.toml` beside a file, prints what was installed, and returns their schemas.
+ */
 export function dependenciesOfFile(
   path: string,
   name: string | undefined,
@@ -49,7 +51,10 @@ export function dependenciesOfFile(
   );
 }
 
-/** The same where the types are enough, so no agent has to run. A faulty `cell.toml` does not keep anybody from checking a file. */
+/**
+ * Like `dependenciesOfFile`, but needs only the types, so no agent has to run. An invalid `cell.toml` only causes a
+ * warning.
+ */
 export async function dependenciesToCheck(file: string, name?: string): Promise<ReadonlyMap<string, Schema>> {
   try {
     configOf(file);
@@ -61,7 +66,10 @@ export async function dependenciesToCheck(file: string, name?: string): Promise<
   return await dependenciesOfFile(file, name, { install: "if-up" });
 }
 
-/** The same for what `cell deploy` builds: a file or a folder. A dry run writes only the types, which its build needs. */
+/**
+ * Like `dependenciesOfFile`, for the file or folder that `cell deploy` builds. A dry run writes only the types, which
+ * its build needs.
+ */
 export async function dependenciesOfSource(
   path: string,
   name: string | undefined,

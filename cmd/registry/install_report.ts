@@ -1,7 +1,10 @@
 import { authorTitle, type InstallOutcome } from "../../lib/registry/mod.ts";
 import { onOption } from "../options/on_node_option.ts";
 
-/** The report of an installation: a line for each service that was asked for or was not simply added, and the others behind the roots. */
+/**
+ * Formats the result of an installation. Requested services and changed dependencies get a line each. Dependencies that
+ * were only added are appended to the line of the last requested service.
+ */
 export function installReport(installed: readonly InstallOutcome[], node: string | undefined): string[] {
   const lines = installed.filter(({ isRoot }) => isRoot).map(lineOf);
   const others = installed.filter(({ isRoot, action }) => !isRoot && action !== "unchanged");

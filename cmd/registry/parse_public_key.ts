@@ -2,7 +2,7 @@ import { toCellError } from "../../lib/base/mod.ts";
 import { authorityOf, isUsableKey, type PublicKey } from "../../lib/registry/mod.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
-/** A key from the command line as records have it. Throws `UsageError` unless it can verify signatures. */
+/** Parses a public key into the form that records use. Throws `UsageError` unless the key can verify signatures. */
 export function parsePublicKey(text: string): PublicKey {
   const key = asUsage(() => authorityOf(text));
   if (isUsableKey(key)) return key;

@@ -1,7 +1,7 @@
 import { parseServiceName } from "../options/service_name.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
-/** Gives NAME, AUTHOR/NAME or KEY/NAME back. Throws UsageError for a path, a version or an invalid name. */
+/** Validates and returns NAME, AUTHOR/NAME or KEY/NAME. Throws UsageError for a path, a version or an invalid name. */
 export function parsePublishedName(text: string): string {
   const shown = JSON.stringify(text);
   if (/^\s*[.~/]/.test(text)) {

@@ -18,7 +18,7 @@ const COLUMNS: readonly Column[] = [
 const LIMIT_DEFAULT = 20;
 const LIMIT_MAX = 1_000_000;
 const ABOUT_LENGTH_MAX = 60;
-/** One mirror that is gone can fail hundreds of authors. */
+/** The maximum number of problems to print. One unreachable mirror can affect hundreds of authors. */
 const PROBLEMS_SHOWN_MAX = 10;
 
 /** `cell registry search` */

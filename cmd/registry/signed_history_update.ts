@@ -16,13 +16,16 @@ import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 import { shellWord } from "./install_command_line.ts";
 
-/** The options of every command that changes the own history. */
+/** The options of every command that changes the author's own history. */
 export interface AmendOptions {
   readonly mirror?: readonly string[] | undefined;
   readonly json?: true | undefined;
 }
 
-/** Runs a change with this machine's keys, and reports where it went. `done` says what holds afterwards. */
+/**
+ * Signs a change with this machine's keys, and reports the mirrors that it was pushed to. `done` returns the success
+ * message.
+ */
 export async function amend(
   attempt: string,
   { mirror = [], json }: AmendOptions,

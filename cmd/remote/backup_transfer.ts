@@ -7,7 +7,9 @@ import { cacheDirectory } from "../../lib/host/home/mod.ts";
 import type { RpcClient } from "../../lib/rpc/mod.ts";
 import type { BackupPiece } from "./protocol.ts";
 
-/** Backs this node up, and gives the file in pieces. It is written in the home, because /tmp may be in memory. */
+/**
+ * Backs up this node, and yields the file in chunks. The file is written in the home, because /tmp may be in memory.
+ */
 export async function* sendBackup(keys: boolean, data: boolean): AsyncGenerator<BackupPiece> {
   const folder = mkdtempSync(join(cacheDirectory(), "backup-"));
   process.on("exit", () => rmSync(folder, { recursive: true, force: true }));

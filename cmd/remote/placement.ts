@@ -10,23 +10,29 @@
  */
 export type Place = "server" | "server-stdin" | "client" | "local" | "option" | { readonly refused: string };
 
-/** A command's place, or how it follows from the arguments. */
+/** Where a command runs under `--remote`, or a function that derives this from its arguments. */
 export type Placement = Place | ((args: readonly string[]) => Place);
 
-/** For a command that serves until it is stopped. */
+/** The placement of a command that serves until it is stopped. It refuses `--remote`. */
 export const FOREGROUND: Place = { refused: "it would end with the connection. Use cell up or cell deploy" };
 
-/** For a command that replaces a node's state by a file. */
+/** The placement of a command that replaces a node's state from a file. It refuses `--remote`. */
 export const REPLACES_STATE: Place = {
   refused: "it replaces the node's state from a file. Copy the file to that machine, and run the command there",
 };
 
-/** For a command that calls a method. An argument such as `data=@file` needs this machine. */
+/**
+ * Returns where a command that calls a method runs: on the server, unless an argument such as `data=@file` needs this
+ * machine.
+ */
 export function placeOfCall(args: readonly string[]): Place {
   return args.some((word) => /(^|=)@/.test(word)) ? "client" : "server";
 }
 
-/** For a command that measures calls. On this machine it would measure the ssh connection. */
+/**
+ * Returns where a command that measures calls runs. It never runs on this machine, where it would measure the ssh
+ * connection.
+ */
 export function placeOfMeasurement(args: readonly string[]): Place {
   if (placeOfCall(args) === "server") return "server";
   return {
@@ -34,7 +40,7 @@ export function placeOfMeasurement(args: readonly string[]): Place {
   };
 }
 
-/** For `cell ROLE` and the commands below it. */
+/** Returns where `cell ROLE` and its subcommands run. */
 export function placeOfRole(role: string, args: readonly string[]): Place {
   const [action] = args;
   if (action === undefined || action.startsWith("-")) return FOREGROUND;

@@ -11,7 +11,7 @@ export const GREETING = "\0cell ssh-server\0";
 /** The client calls the server this often, so that the server notices a client that has vanished. */
 export const HEARTBEAT_MS = 10_000;
 
-/** The variables that a command takes to the server. */
+/** The environment variables that are forwarded to the server. */
 export const FORWARDED_VARIABLES = [
   "TERM",
   "NO_COLOR",
@@ -67,7 +67,7 @@ const request = {
   },
 } as const;
 
-/** `server/serve.ts` describes the methods. */
+/** The schema of the ssh session's service. `server/serve.ts` describes the methods. */
 export const SESSION_SCHEMA: Schema = finishSchema({
   name: SERVER_COMMAND,
   types: {},

@@ -2,7 +2,7 @@ import { UsageError } from "../cli/usage_error.ts";
 
 /** A command line without its `--remote`. */
 export interface RemoteOption {
-  /** Undefined if the option is not given. */
+  /** The value of `--remote`, or undefined if it is not given. */
   readonly host: string | undefined;
   readonly words: string[];
 }

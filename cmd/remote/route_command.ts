@@ -19,7 +19,10 @@ import { THIS_MACHINE } from "./ssh.ts";
 import { withAppOfFolder } from "./stage_removal.ts";
 import { refuseNonUtf8Arguments } from "../cli/non_utf8_arguments.ts";
 
-/** Follows `--remote` and CELL_REMOTE. Returns the words that this process has to run; undefined if the server has run them. */
+/**
+ * Applies `--remote` and CELL_REMOTE. Returns the arguments that this process has to run, or undefined if the server
+ * has run the command.
+ */
 export async function routeCommand(program: Program, given: readonly string[]): Promise<string[] | undefined> {
   const variable = process.env["CELL_REMOTE"];
   delete process.env["CELL_REMOTE"];
@@ -60,7 +63,10 @@ export async function runInSession(
   return words;
 }
 
-/** Further behind, `-h` may be a value, and then the command would run on the wrong machine. */
+/**
+ * Whether the arguments only ask for help. A later `-h` may be a value, and mistaking it would run the command on the
+ * wrong machine.
+ */
 export function asksForHelp(args: readonly string[]): boolean {
   return /^(\w+\0)?(--help|-h)$/.test(args.join("\0"));
 }

@@ -41,7 +41,10 @@ export function useServerNode(session: RpcClient, host: string): void {
   });
 }
 
-/** A deploy connects to its agent a dozen times, so all share one link. Closing a share cancels only its own calls. */
+/**
+ * Returns a handle on a shared link, because a deploy connects to its agent a dozen times. Closing a handle cancels
+ * only its own calls.
+ */
 function shareOf(client: RpcClient): AgentConnection {
   const closed = new AbortController();
   const { signal } = closed;

@@ -10,7 +10,7 @@ const PLACES = ["$HOME/.local/bin", "$HOME/bin", "/usr/local/bin", "/opt/homebre
 const COMMAND = `exec /bin/sh -c 'PATH="$PATH:${PLACES.join(":")}"; exec cell ${SERVER_COMMAND}'`;
 /** Part of the error for a host from before `--remote`. */
 export const TOO_OLD = "its cell is too old for --remote";
-/** Login scripts may print so much. */
+/** The maximum amount of output from login scripts before the greeting. */
 const NOISE_BYTES_MAX = 1 * MIB;
 
 /**
@@ -39,7 +39,10 @@ async function send(chunks: AsyncIterable<Uint8Array>, sink: Bun.FileSink): Prom
   await sink.end();
 }
 
-/** Nothing follows the greeting until the client has spoken. */
+/**
+ * Discards the login's output up to the greeting. The server sends nothing after the greeting until the client has
+ * written.
+ */
 async function skipToGreeting(ssh: Ssh, incoming: AsyncIterator<Uint8Array>): Promise<void> {
   let printed = Buffer.alloc(0);
   while (!printed.includes(GREETING)) {

@@ -1,8 +1,10 @@
 import { answerWithin, CellError, KIB, SECOND } from "../../lib/base/mod.ts";
 
-/** So much of the end of ssh's stderr is kept. */
+/** The number of trailing characters of ssh's stderr that are kept. */
 const STDERR_CHARACTERS_MAX = 4 * KIB;
-/** A connection master or a ProxyCommand may keep stderr open after ssh has ended. */
+/**
+ * The maximum wait for stderr to close. A connection master or a ProxyCommand may keep it open after ssh has exited.
+ */
 const STDERR_MS_MAX = 3 * SECOND;
 /** The exit code of ssh for its own failures. */
 const SSH_FAILED = 255;
@@ -10,7 +12,7 @@ const SSH_FAILED = 255;
 /** These override settings of `~/.ssh/config` that are meant for logins, and notice a host that has vanished. */
 const OPTIONS = ["-T", "-a", "-x", "-oRemoteCommand=none", "-oClearAllForwardings=yes", "-oServerAliveInterval=15"];
 
-/** Stands for a host, and runs the command here without ssh. No real host has a space in its name. */
+/** A pseudo-host that runs the command locally, without ssh. No real host has a space in its name. */
 export const THIS_MACHINE = "this machine";
 
 /** The system's ssh, running one command on a host. It asks for passphrases at the terminal, and ends with this process. */

@@ -6,7 +6,7 @@ export function isStageRemoval([name, ...args]: readonly string[]): boolean {
   return name === "rm" && options.test(["", ...args].join("\0")) && args.some((word) => word.startsWith("--stage"));
 }
 
-/** The words of a command. The removal of a stage gets `--app`, if it is run in an application's folder. */
+/** Returns a command's arguments, with `--app` added if it removes a stage from within an application's folder. */
 export async function withAppOfFolder(words: string[]): Promise<string[]> {
   if (!isStageRemoval(words) || words.some((word) => word.startsWith("--app"))) return words;
   const { appFolderAround, readAppName } = await import("../../lib/project/app/mod.ts");

@@ -10,7 +10,7 @@ import { say } from "../terminal/stderr.ts";
 /** More methods than this are counted, not listed. */
 const METHODS_SHOWN_MAX = 10;
 
-/** Says what is served, as which role if it is one, and how to call it. `address` is where it answers HTTP or TCP. */
+/** Prints that a service or role is ready, and how to call it. `address` is where it answers HTTP or TCP. */
 export function announce({ name, schema: served }: RunningService, facts: ExampleFacts, address?: string): void {
   const style = stderrStyle();
   const schema = withoutProxyMethods(served);
@@ -30,7 +30,9 @@ export function announce({ name, schema: served }: RunningService, facts: Exampl
   if (example !== undefined) say(style.dim(`Try: ${example}`));
 }
 
-/** Ends this process when the service has stopped: as failed when nobody could find it any more. */
+/**
+ * Exits when the service has stopped. The exit code is a failure if it stopped because callers could no longer find it.
+ */
 export async function endWith(service: RunningService, log: (line: string) => void): Promise<void> {
   await service.stopped;
   if (service.lost !== undefined) process.exit(EXIT.failed);

@@ -3,7 +3,7 @@ import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { findKept, whereaboutsOf } from "../deploy/kept/fleet_queries.ts";
 import { nameList } from "../terminal/name_list.ts";
 
-/** `cell run` needs no agent, so it does not wait longer for one. */
+/** The timeout for asking the agent. It is short because `cell run` also works without an agent. */
 const ANSWER_MS_MAX = 2 * SECOND;
 
 /** Throws ALREADY_EXISTS if the cluster keeps a service of this name, or another node has one deployed. */

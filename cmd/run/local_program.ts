@@ -19,8 +19,8 @@ export interface LocalProgram {
 }
 
 /**
- * The program runs in its folder and prints to this terminal. Reads `$PORT` now, before the program gets its own. Throws like
- * `assertNotDeployed`.
+ * Prepares a program that runs in its folder and prints to this terminal. Reads `$PORT` now, before it is overwritten
+ * for the program. Throws like `assertNotDeployed`.
  */
 export async function localProgram(name: string, config: ServiceConfig, folder: string): Promise<LocalProgram> {
   await assertNotDeployed(name);
@@ -49,7 +49,7 @@ export async function localProgram(name: string, config: ServiceConfig, folder: 
   };
 }
 
-/** A deployed service of the same name has another folder. */
+/** Returns the data folder for `cell run`, which is separate from that of a deployed service of the same name. */
 function runFolderOf(service: string): string {
   return join(dataDirectory(), `${service}.run`);
 }

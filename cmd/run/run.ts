@@ -42,7 +42,7 @@ export function command(): AnyCommand {
       }
       if (HAS_DEBUGGER) warn(["BUN_INSPECT reaches only the process that watches. For the service, give --inspect"]);
       const { file, name, folder } = await watchedFile(path, givenName);
-      // Their types are needed before the file is read.
+      // The types of the dependencies are needed before the file is read.
       if (existsSync(file) && existsSync(findTomlFile(dirname(file), "cell.toml"))) {
         await (await import("../registry/install_dependencies.ts")).dependenciesToCheck(resolve(file), name);
       }
@@ -59,7 +59,7 @@ export function command(): AnyCommand {
         args,
         log: (line) => say(line),
         report: (error) => {
-          // What is served has said it itself.
+          // A served child prints these warnings itself, so they are needed only after an error.
           warnUntrustedFiles([file]);
           reportError(error);
         },
@@ -67,7 +67,7 @@ export function command(): AnyCommand {
     });
 }
 
-/** Of a folder, its entry is watched. */
+/** Returns the file to watch: the path itself, or a folder's entry. */
 async function watchedFile(
   path: string,
   name: string | undefined,

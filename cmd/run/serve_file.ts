@@ -17,30 +17,36 @@ import { say } from "../terminal/stderr.ts";
 import { warnUntrustedFiles } from "../project/warn_untrusted_files.ts";
 import { findTomlFile } from "../../lib/host/toml/mod.ts";
 
-/** The start is over by then. It leaves half a megabyte of garbage, which an idle service would keep for hours. */
+/**
+ * The delay of one garbage collection after start-up, which leaves half a megabyte that an idle service would keep for
+ * hours.
+ */
 const COLLECT_AFTER_MS = 2 * SECOND;
 
-/** How `serveFile` differs from serving under the file's own name. */
+/** The options of `serveFile`. */
 export interface ServeOptions {
   name?: string;
   /** The process that holds the name and decides when to stop. */
   parent?: Parent;
   /** The folder whose entry the file is, and whose `cell.toml` counts. @default the file's own */
   folder?: string | undefined;
-  /** What a script finds in `process.argv` behind its own path. */
+  /** The arguments that follow the script's path in `process.argv`. */
   args?: readonly string[];
   /** Whether a debugger may attach. @default false */
   inspect?: boolean | undefined;
 }
 
-/** What a process that was started by `cell run --watch` got from it. */
+/** The handles that a child process inherits from `cell run --watch`. */
 export interface Parent {
   claim: Claim;
-  /** A pipe that ends with the parent. */
+  /** A pipe that closes when the parent exits. */
   fd: number;
 }
 
-/** Runs a file or a folder: a service until it is told to stop, then the process ends; a script until nothing is left to do. */
+/**
+ * Runs a file or a folder. A service runs until it is stopped, and then the process exits. A script runs until its
+ * event loop is empty.
+ */
 export async function serveFile(path: string, options: ServeOptions): Promise<void> {
   if (options.folder !== undefined) {
     const { configIn } = await import("./lazy_config_reader.ts");
@@ -71,7 +77,7 @@ async function serveEntry(
   if (dependencies !== undefined) {
     await (await import("../registry/install_dependencies.ts")).dependenciesOfFile(file, name, { install: "yes" });
   }
-  // What the caller sets is as `--env` of a deploy, which wins as well.
+  // The caller's environment overrides cell.toml, as `--env` does in a deploy.
   for (const [name, value] of Object.entries(env)) process.env[name] ??= value;
   const program: LocalProgram | undefined = config.hasProgram
     ? await (await import("./local_program.ts")).localProgram(name ?? serviceNameOf(file), config, folder)
@@ -92,7 +98,7 @@ async function serveEntry(
     expand: async (path) => parent === undefined && (await import("./expand_in_child.ts")).expandInChild(path),
     log,
     onReady: async (service, port) => {
-      // Before anybody hears that it is ready: whoever does may stop it at once.
+      // Install the handlers before announcing readiness, since a stop signal may follow at once.
       if (parent === undefined) drainOnSignals(service, log);
       else drainWithParent(service, parent);
       announce(service, { allow }, program && await program.open(service.name, port));
@@ -105,7 +111,7 @@ async function serveEntry(
   await endWith(outcome.service, log);
 }
 
-/** What the cell.toml beside the file says; reading one is not loaded for the many files that have none. */
+/** Reads the cell.toml beside the file. The parser is not loaded for the many files that have none. */
 async function configBeside(
   file: string,
   given: ServiceConfig | undefined,
@@ -116,7 +122,10 @@ async function configBeside(
   return { ...config, ...releaseSettings(config), hasProgram: needsProgramFormat(config) };
 }
 
-/** The parent says when to stop, with SIGTERM or by its end. Ctrl-C reaches both, and the parent decides what it means. */
+/**
+ * Drains the service when the parent sends SIGTERM or exits. Ignores Ctrl-C, which the parent also receives and
+ * handles.
+ */
 function drainWithParent(service: RunningService, parent: Parent): void {
   callHandlersAfter(service.stopped);
   onEndingSignal("SIGINT", () => {});

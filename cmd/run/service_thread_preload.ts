@@ -1,4 +1,4 @@
-/** Where the runtime finds this module, also inside of the binary: a service's threads load it before their own code. */
+/** The URL of this module, also inside the binary. A service's threads load it before their own code. */
 export const url = import.meta.url;
 
 if (!Bun.isMainThread) {

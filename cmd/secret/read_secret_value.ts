@@ -28,8 +28,9 @@ export async function readSecret(name: string): Promise<string> {
 }
 
 /**
- * The text in UTF-8 or UTF-16. A single line loses its line ends, which `echo` and editors add. Several lines, such as a PEM
- * file, stay as they are. Throws INVALID_ARGUMENT for other bytes, and names none of them.
+ * Decodes a value from UTF-8 or UTF-16. Strips the trailing line ends that `echo` and editors add to a single line, and
+ * leaves multi-line text such as a PEM file unchanged. Throws INVALID_ARGUMENT for invalid bytes, without revealing
+ * them.
  */
 export function valueIn(bytes: Uint8Array): string {
   let text: string;
@@ -45,7 +46,7 @@ export function valueIn(bytes: Uint8Array): string {
   return line.includes("\n") ? text : line;
 }
 
-/** The secrets of files of variables; "-" is stdin, and a later file wins. Throws UsageError. */
+/** Reads secrets from environment files. "-" is stdin, and a later file wins. Throws UsageError. */
 export async function readSecretsFiles(paths: readonly string[]): Promise<{ name: string; value: string }[]> {
   const secrets = (await Promise.all(paths.map(readSecretsFile))).flat();
   return [...new Map(secrets.map((secret) => [secret.name, secret])).values()];
@@ -99,7 +100,7 @@ export async function askUnseen(question: string, cancelled = "no secret was set
   }
 }
 
-/** A key that was pasted must not be cut off after its first line. */
+/** Throws if more lines were pasted, so that a multi-line key is not silently truncated. */
 function assertOneLine(rest: string, line: string): string {
   if (rest.trim() === "") return line;
   throw new UsageError("the value has several lines. Give it as a file: cell secret set SERVICE NAME < FILE");

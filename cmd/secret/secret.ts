@@ -20,7 +20,7 @@ import { UsageError } from "../cli/usage_error.ts";
 import { readSecret, readSecretsFiles } from "./read_secret_value.ts";
 
 const COLUMNS: readonly Column[] = ["NAME", "SET", "BY", "READERS", "NOTE"].map((title) => ({ title, align: "left" }));
-/** A row names so many readers, and counts more. */
+/** The maximum number of readers that a row names. Beyond that, it shows a count. */
 const NAMED_MAX = 5;
 const DETACH = "return when the release is recorded";
 const SERVICE = "a deployed, installed or kept service";
@@ -128,7 +128,10 @@ function lsCommand(): AnyCommand {
     });
 }
 
-/** Throws as `meansCluster` and `requireReleases`, unless secrets wait for the service. */
+/**
+ * Returns where a service's secrets are stored. Throws like `meansCluster` and `requireReleases`, unless secrets are
+ * waiting for the service's first release.
+ */
 async function placeOf(agent: AgentClient, service: string, on: string | undefined): Promise<Place> {
   if (await meansCluster(agent, service, on)) return "cluster";
   return await requireReleases(agent, service, on).then(

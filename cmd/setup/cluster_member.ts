@@ -10,12 +10,12 @@ import { AS_AGENT } from "./host_facts.ts";
 import type { HostShell } from "./host_shell.ts";
 import { AGENT_BINARY } from "./layout.ts";
 
-/** A token is used at once, but ssh may ask for a password first. */
+/** The lifetime of the join token. It is used at once, but ssh may ask for a password first. */
 const TOKEN_MS = 10 * MINUTE;
 
 /** The node that `--join` names. */
 export interface ClusterMember {
-  /** Undefined in a dry run, if the member is still alone. */
+  /** The cluster's network preset. Undefined in a dry run if the member is still alone. */
   readonly preset: string | undefined;
   /** Whether the node that has printed this `ClusterStatus` is in the same cluster. The text is empty if no agent runs. */
   sharesClusterWith(statusJson: string): boolean;

@@ -4,7 +4,10 @@ import { CellError, KIB } from "../../lib/base/mod.ts";
 import { ownPlatform, platformsOf } from "../../lib/project/package/mod.ts";
 import { selfCommand } from "../cli/self_exec_argv.ts";
 
-/** The name of the dynamic loader stands within these first bytes. Further on, every Cell names both C libraries. */
+/**
+ * The number of leading bytes to search for the dynamic loader's name. Later in the file, every build mentions both C
+ * libraries.
+ */
 const HEADER_BYTES = 4 * KIB;
 
 /** A binary of Cell. */

@@ -2,13 +2,16 @@ import { PLATFORM_SCRIPT } from "./find_binary.ts";
 import type { HostShell } from "./host_shell.ts";
 import { AGENT_BINARY, AGENT_HOME, AGENT_USER, COMMAND_BINARY, PENDING_FOLDER, UNIT, UNIT_FILE } from "./layout.ts";
 
-/** Runs the command behind it as the agent's user. Root touches no file of that user itself, because any may be a link. */
+/**
+ * A prefix that runs a command as the agent's user. Root never opens that user's files itself, because any may be a
+ * symbolic link.
+ */
 export const AS_AGENT = `runuser -u ${AGENT_USER} -- env -i PATH="$PATH" HOME=${AGENT_HOME} CELL_HOME=${AGENT_HOME}`;
 
 /** The path of `node.toml` as a shell word: its name may have any letter case. */
 export const NODE_FILE = `"${AGENT_HOME}/$(ls ${AGENT_HOME} | grep -ixF -m 1 node.toml || echo node.toml)"`;
 
-/** Each prints one fact, and changes nothing. */
+/** The shell commands that inspect a machine. Each prints one fact and changes nothing. */
 const PROBES = {
   platform: PLATFORM_SCRIPT,
   hostname: "uname -n",
@@ -24,7 +27,7 @@ const PROBES = {
   group: `getent group ${AGENT_USER}`,
   sudoPath: "sudo -n printenv PATH </dev/null",
   homeOwner: `stat -L -c %U ${AGENT_HOME}`,
-  /** None on a fresh disk that is mounted as the home. */
+  /** The files in the home, ignoring the lost+found of a freshly mounted disk. */
   homeFiles: `ls -A ${AGENT_HOME} | grep -vxF lost+found`,
   commandHash: `sha256sum ${COMMAND_BINARY} | cut -c 1-64`,
   agentHash: `${AS_AGENT} sha256sum ${AGENT_BINARY} | cut -c 1-64`,
@@ -41,10 +44,10 @@ const PROBES = {
   pending: `ls ${PENDING_FOLDER}`,
 };
 
-/** What a machine has. A fact is empty if the machine lacks the thing. */
+/** The output of each probe on a machine. A fact is empty if the machine lacks what was probed. */
 export type HostFacts = { readonly [name in keyof typeof PROBES]: string };
 
-/** Looks at a machine, in one login. */
+/** Runs all probes on a machine in one login. */
 export async function readHostFacts(shell: HostShell): Promise<HostFacts> {
   const probes = Object.values(PROBES).map((probe) => `(${probe}) 2>/dev/null | tr -d '\\0'; printf '\\0'`);
   const outputs = (await shell.runAsRoot(probes.join("\n"))).split("\0");

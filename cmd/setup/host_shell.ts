@@ -9,7 +9,7 @@ const MARKER = "--- cell script ---";
 const PREAMBLE = "set -eu; umask 022; cd /; export PATH=$PATH:/usr/local/bin:/usr/sbin:/sbin";
 const NEEDS_PASSWORD = "sudo needs a password";
 
-/** `text` as one word of a shell script. */
+/** Quotes `text` as a single shell word. */
 export function quote(text: string): string {
   return `'${text.replaceAll("'", "'\\''")}'`;
 }
@@ -36,7 +36,10 @@ export class HostShell {
     throw output === undefined ? failure : new CellError(failure.code, failure.message.replace(/^reaching/, "on"));
   }
 
-  /** The same as root: by sudo, unless root has logged in. Asks once at the terminal if sudo needs a password. */
+  /**
+   * Like `run`, but as root: through sudo, unless root has logged in. Asks once at the terminal if sudo needs a
+   * password.
+   */
   async runAsRoot(script: string, input: Uint8Array = new Uint8Array()): Promise<string> {
     const assignment = `script=${quote(`${PREAMBLE}\n${script}`)}`;
     if (this.#password !== undefined) {

@@ -8,7 +8,10 @@ export const AGENT_HOME = "/var/lib/cell";
 export const AGENT_BINARY = "/usr/local/libexec/cell/cell";
 /** The `cell` in everybody's PATH, which belongs to root. */
 export const COMMAND_BINARY = "/usr/local/bin/cell";
-/** Has an empty file for each change that waits for a restart. A reboot clears it, and is such a restart. */
+/**
+ * A folder with an empty marker file for each change that awaits a restart. A reboot, which is also a restart, clears
+ * it.
+ */
 export const PENDING_FOLDER = "/run/cell-setup";
 /** The name of the systemd unit. */
 export const UNIT = "cell-nucleus";

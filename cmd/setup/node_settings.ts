@@ -4,7 +4,7 @@ import { parseToml, type TomlTable, valueAt } from "../../lib/host/toml/mod.ts";
 import { AGENT_HOME } from "./layout.ts";
 
 const PATH = `${AGENT_HOME}/node.toml`;
-/** A firewall needs a range. This one lies below the ports that Linux hands out by itself. */
+/** The port range for instances, which a firewall has to open. It lies below Linux's ephemeral ports. */
 const INSTANCE_PORTS = "20000-20999";
 
 /** The part that a node plays in its cluster. */
@@ -14,7 +14,7 @@ export interface NodeRole {
   readonly preset?: string | undefined;
   /** Whether the node is in a cluster already, whose preset it has to keep. */
   readonly hasPeers?: boolean;
-  /** The address that other nodes are told. */
+  /** The address to advertise to other nodes. */
   readonly address?: string | undefined;
 }
 
@@ -22,9 +22,9 @@ export interface NodeRole {
 export interface NodeConfig {
   readonly text: string;
   readonly settings: NodeSettings;
-  /** The new lines. */
+  /** The lines that were added to the file. */
   readonly added: string[];
-  /** A sentence for each key that keeps another value than a new node would get. */
+  /** A message for each existing key whose value differs from what a new node would get. */
   readonly conflicts: string[];
 }
 

@@ -15,8 +15,8 @@ export async function reachedAddress(host: string): Promise<string | undefined> 
 }
 
 /**
- * Whether other nodes should be told `address` instead of the machine's own addresses. That holds for a VPS. A board's address
- * changes, and so does that of a router which forwards ssh to it.
+ * Whether to advertise `address` instead of the machine's own addresses. That suits a VPS, but not a board or the
+ * router that forwards ssh to it, whose addresses change.
  */
 export function isAdvertised(
   address: string,

@@ -28,7 +28,7 @@ import {
 } from "./plan.ts";
 import { addressNotes, isAdvertised, reachedAddress } from "./reached_address.ts";
 
-/** On a slow board, checks time out while the new agent starts its services. */
+/** How often to try `cell doctor`. On a slow board, checks time out while the new agent starts its services. */
 const DOCTOR_ATTEMPTS = 3;
 
 interface SetupOptions {
@@ -131,7 +131,7 @@ async function carryOut(
   const intent = titles.length === 0 ? "has nothing to change" : dryRun ? "would:" : "will:";
   say(escapeControls(`on ${shell.host} (${platform}), setup ${intent}`));
   for (const title of titles) say(`  ${title}`);
-  // Before the join, which a firewall may stop.
+  // Print the notes before the join, which a firewall may block.
   warn(notes);
   if (!dryRun && steps.length > 0) {
     await shell.runAsRoot(steps.map(({ script }) => script).join("\n"), steps.find(({ input }) => input)?.input);
@@ -142,7 +142,7 @@ async function carryOut(
   await printJson({ host: shell.host, platform, steps: titles, notes, doctor: JSON.parse(doctor.join("") || "[]") });
 }
 
-/** Returns the lines of `cell doctor`, and takes over its verdict. */
+/** Runs `cell doctor` on the host and returns its lines. If it fails, so does this command. */
 async function runDoctor(shell: HostShell, json: true | undefined): Promise<string[]> {
   const script = `for attempt in $(seq ${DOCTOR_ATTEMPTS}); do
   code=0; found=$(${AS_AGENT} ${AGENT_BINARY} doctor ${json ? "--json" : ""}) && break || code=$?

@@ -18,7 +18,10 @@ import { HostShell } from "./host_shell.ts";
 import { AGENT_BINARY, AGENT_HOME, COMMAND_BINARY, UNIT } from "./layout.ts";
 import { AWAIT_AGENT } from "./plan.ts";
 
-/** Returns the words that this process has to run; undefined if the node has run them. */
+/**
+ * Routes a command to the system's node. Returns the arguments that this process has to run, or undefined if the node
+ * has run the command.
+ */
 export async function routeToSystemNode(program: Program, words: string[]): Promise<string[] | undefined> {
   const owner = statSync(dirname(AGENT_BINARY)).uid;
   if (process.env["CELL_HOME"] && home() !== AGENT_HOME) return words;

@@ -6,25 +6,25 @@ import { ProcessTree } from "../cli/process_tree.ts";
 import { signalExitCode, type SignalRelay } from "../cli/signal_relay.ts";
 import { remoteSession } from "../remote/current_session.ts";
 
-/** A terminal sends these to every process in front of it: the command has got them already. */
+/** The signals that a terminal sends to the whole foreground process group. The command has already received them. */
 const FROM_TERMINAL: ReadonlySet<string> = new Set(["SIGINT", "SIGQUIT"]);
-/** These ask a command to end. */
+/** The signals that ask a command to exit. */
 const ENDING: ReadonlySet<string> = new Set(["SIGHUP", "SIGINT", "SIGQUIT", "SIGTERM"]);
-/** What a command leaves behind when it was asked to end is killed after so long. */
+/** The grace period after which the remaining descendants of a terminated command are killed. */
 const REST_MS_MAX = 10 * SECOND;
 /** How often the process tree is checked for processes that still run. */
 const POLL_MS = 20 * MS;
 
-/** Tells that a lock cannot be relied on any more, and how long its holder has to stop. */
+/** A signal that aborts when the lock is lost, and the time that its owner then has to stop. */
 export interface Hold {
   readonly lost: AbortSignal;
   readonly graceMs: number;
 }
 
 /**
- * Runs a command until it ends, and gives its exit code. A signal that asks it to end reaches its descendants, too, and they
- * are waited for: the lock is for them as well. If the lock is lost before, all of them are ended. Throws OutcomeError then, and
- * if the command cannot be started.
+ * Runs a command under a lock and returns its exit code. Terminating signals also reach its descendants, and the lock
+ * is held until they exit. If the lock is lost, all of them are terminated. Throws OutcomeError in that case, and if
+ * the command cannot be started.
  */
 export async function runLocked(
   command: readonly string[],
@@ -45,7 +45,7 @@ export async function runLocked(
     clearTimeout(killing);
     killing = setTimeout(() => {
       tree.signal("SIGKILL");
-      // One of them may have started another one just before.
+      // A killed process may have just started another.
       killAfter(POLL_MS);
     }, graceMs);
   };

@@ -4,12 +4,12 @@ import { onOneLine, withStyles } from "./escape_controls.ts";
 
 const ENTER = "\x1b[?1049h\x1b[?25l\x1b[H\x1b[2J";
 const LEAVE = "\x1b[?25h\x1b[?1049l";
-/** What a terminal has that tells nothing about itself. */
+/** The size to assume if the terminal reports none. */
 const SIZE_DEFAULT = { width: 80, height: 24 };
 
 /**
- * The terminal's other screen, without a cursor, and its keys as they are pressed. `close` gives everything back; so does
- * the end of the process, whatever ends it short of SIGKILL.
+ * The terminal's alternate screen, with a hidden cursor and raw keyboard input. `close` restores the terminal, and so
+ * does any exit of the process except by SIGKILL.
  */
 export class Screen implements Disposable {
   #shown: readonly string[] = [];
@@ -26,7 +26,7 @@ export class Screen implements Disposable {
     this.#write(ENTER);
   }
 
-  /** In columns and rows. */
+  /** The terminal's size in columns and rows. */
   get size(): { width: number; height: number } {
     return {
       width: process.stdout.columns || SIZE_DEFAULT.width,
@@ -34,7 +34,7 @@ export class Screen implements Disposable {
     };
   }
 
-  /** Shows lines that fit; only those that changed are sent. */
+  /** Draws lines, which must fit the screen. Only changed lines are written. */
   draw(lines: readonly string[]): void {
     let text = "";
     for (let row = 0; row < Math.max(lines.length, this.#shown.length); row++) {
@@ -44,13 +44,13 @@ export class Screen implements Disposable {
     this.#write(text);
   }
 
-  /** Forgets what is shown: a terminal that was resized, or shown something else, is drawn anew. */
+  /** Clears the screen, so that the next `draw` repaints everything, as is needed after a resize. */
   clear(): void {
     this.#shown = [];
     this.#write("\x1b[2J");
   }
 
-  /** Leaves the terminal as it was. */
+  /** Restores the terminal. */
   close(): void {
     if (!this.#isOpen) return;
     this.#isOpen = false;
@@ -66,7 +66,7 @@ export class Screen implements Disposable {
     this.close();
   }
 
-  /** A terminal that has gone is noticed by the signal that comes with it. */
+  /** Writes to the terminal and ignores errors. A closed terminal is detected by its signal. */
   #write(text: string): void {
     for (let rest = Buffer.from(text); rest.length > 0;) {
       try {

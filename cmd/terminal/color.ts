@@ -1,7 +1,7 @@
 import { isTerminal, STDERR, STDOUT } from "./tty.ts";
 import { styleMark } from "./escape_controls.ts";
 
-/** Wraps text in the marks of a style, or gives it back as it is where colours are unwanted. */
+/** Functions that style text. They return it unchanged if colours are off. */
 export interface Style {
   bold(text: string): string;
   dim(text: string): string;

@@ -1,13 +1,15 @@
 import { CONTROLS, escapeControl } from "../../lib/base/mod.ts";
 
 /**
- * Text for people, which may come from a service, another node or a file of somebody else. Control characters would steer
- * the terminal, and bidirectional ones reorder what it shows, so both are shown as `\u001b` instead of sent. The writers
- * (`stdout.ts`, `stderr.ts`, `alternate_screen.ts`, `progress_line.ts`) do this to all text: no command has to remember it.
+ * Escapes text for display, since it may come from a service, another node or another user's file. Control characters
+ * could drive the terminal, and bidirectional characters could reorder its text, so both are shown as escapes such as
+ * `\u001b`. The writers (`stdout.ts`, `stderr.ts`, `alternate_screen.ts`, `progress_line.ts`) escape all text, so
+ * commands need not.
  *
- * The styles of `color.ts` have to pass, and foreign text must not be able to imitate them. A style is therefore a mark: its
- * escape sequence with a number in it that is random for each process. The writers know marks by that number and turn them
- * into sequences at last. Letting every colour pass was turned down: it can hide text, and forge a green "up".
+ * The styles of `color.ts` must survive escaping, and untrusted text must not be able to imitate them. So a style is
+ * written as a mark: its escape sequence with a random per-process number in it. The writers recognize marks by that
+ * number, and convert them to real sequences as the last step. Allowing all colour sequences was rejected, because they
+ * can hide text or forge a green "up".
  */
 const SECRET = crypto.getRandomValues(new Uint32Array(2)).join("");
 const MARK = `\\x1b\\[${SECRET};\\d+m`;
@@ -15,22 +17,22 @@ const IN_TEXT = new RegExp(`${MARK}|\\r\\n|(?![\\n\\t])[${CONTROLS}]`, "gu");
 const IN_LINE = new RegExp(`${MARK}|[${CONTROLS}]`, "gu");
 const MARKS = new RegExp(`(${MARK})`);
 
-/** Begins or ends a style. No wider than the escape sequence that it becomes: a terminal shows neither. */
+/** Returns the mark that begins or ends a style. Like the escape sequence that it becomes, it has no width. */
 export function styleMark(code: number): string {
   return `\x1b[${SECRET};${code}m`;
 }
 
-/** Shows control characters instead of sending them. New lines, tabs and marks stay. */
+/** Replaces control characters with visible escapes. Keeps newlines, tabs and style marks. */
 export function escapeControls(text: string): string {
   return text.replace(IN_TEXT, (found) => (found === "\r\n" ? "\n" : shown(found)));
 }
 
-/** The same for one line: new lines and tabs are shown as well. */
+/** Like `escapeControls`, but also escapes newlines and tabs. */
 export function onOneLine(text: string): string {
   return text.replace(IN_LINE, shown);
 }
 
-/** One line in at most `width` columns; its styles end where they would. */
+/** Truncates text to one line of at most `width` columns. Keeps all style marks, so that every style still ends. */
 export function cutToWidth(text: string, width: number): string {
   const line = onOneLine(text);
   if (Bun.stringWidth(line) <= width) return line;
@@ -45,7 +47,7 @@ export function cutToWidth(text: string, width: number): string {
   }).join("");
 }
 
-/** As much of a text as fits: a wide character does not fit into one column. */
+/** Returns the longest prefix that fits into `width` columns, without splitting a wide character. */
 function beginning(text: string, width: number): string {
   const cut = Bun.sliceAnsi(text, 0, width);
   return Bun.stringWidth(cut) <= width ? cut : Bun.sliceAnsi(text, 0, width - 1);

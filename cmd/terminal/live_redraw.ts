@@ -10,23 +10,25 @@ import { cutToWidth } from "./escape_controls.ts";
 
 const CTRL_C = "\x03";
 
-/** Something that is shown as it changes. */
+/** A changing value and how `watchFrames` displays it. */
 export interface WatchedFrames<T> {
-  /** Each replaces the one before. */
+  /** The successive values. Each replaces the previous one. */
   readonly values: AsyncGenerator<T, void, void>;
   /** The lines for a value. Nothing is left out where `width` is undefined. */
   lines(value: T, width: number | undefined, style: Style): string[];
-  /** Where nothing can be written over, a value is printed only if its key differs from the last one's. */
+  /**
+   * Returns a key for detecting changes. If the output cannot be redrawn, a value is printed only when its key changes.
+   */
   changeKey(value: T): string;
-  /** One line of JSON for each change. */
+  /** Whether to print one line of JSON for each change. */
   readonly asJson: boolean;
 }
 
 type Event<T> = TerminalEvent | { kind: "value"; value: T } | { kind: "end" };
 
 /**
- * Shows values as they come until somebody has seen enough: on a terminal in its place, elsewhere anew whenever something
- * has changed. Throws what the values throw.
+ * Displays values until the user quits. It redraws in place on a terminal, and otherwise prints each change. Rethrows
+ * the errors of `values`.
  */
 export async function watchFrames<T>(frames: WatchedFrames<T>): Promise<void> {
   if (frames.asJson || !isTerminal(STDOUT) || !process.stdout.isTTY || !hasCursor()) await print(frames);
@@ -84,7 +86,7 @@ async function draw<T>(frames: WatchedFrames<T>): Promise<void> {
   }
 }
 
-/** As many of the lines as fit, and how to leave. */
+/** Returns the lines that fit the screen, followed by a hint on how to quit. */
 function frame(lines: readonly string[], { width, height }: { width: number; height: number }): string[] {
   const rowsMax = Math.max(1, height - 1);
   const hidden = lines.length - rowsMax;

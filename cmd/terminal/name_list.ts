@@ -1,4 +1,4 @@
-/** More names than this help nobody; `--json` has them all. */
+/** The maximum number of names in a list. `--json` has them all. */
 const LISTED_MAX = 6;
 const NUMBER_WORDS = ["three", "four", "five", "six", "seven", "eight", "nine"];
 

@@ -5,7 +5,10 @@ import { STDOUT } from "./tty.ts";
 /** How often a command that follows and prints nothing checks whether there is still a reader. */
 const READER_CHECK_MS = 250 * MS;
 
-/** Aborted by Ctrl-C, and when nobody reads any more: a service that prints nothing must not keep `| head -1` waiting. */
+/**
+ * Returns a signal that aborts on Ctrl-C or when stdout's reader exits, so that a silent service does not keep `| head
+ * -1` waiting.
+ */
 export function outputAbortSignal(): AbortSignal {
   const controller = new AbortController();
   process.once("SIGINT", () => controller.abort());

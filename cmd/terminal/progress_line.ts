@@ -6,15 +6,15 @@ import { cutToWidth, withStyles } from "./escape_controls.ts";
 const shownLines = new Map<ProgressLine, string>();
 
 /**
- * What is going on, on stderr: one line that is written over on a terminal, a line for everything new elsewhere, so that
- * the log of a script tells what happened. Several at once stand below each other.
+ * A progress indicator on stderr. On a terminal it is one line that is overwritten, and several indicators are stacked.
+ * Otherwise each new message gets its own line, so that a script's log shows what happened.
  */
 export class ProgressLine implements Disposable {
   readonly #rewrites = isTerminal(STDERR) && process.stderr.isTTY && hasCursor();
   readonly #said = new Set<string>();
   #shown = "";
 
-  /** Shows what is going on now, in the place of what was shown before. A log gets one line for the same `key`. */
+  /** Replaces the progress text. Without a terminal, only the first text of each `key` is printed. */
   update(text: string, key = text): void {
     if (text === this.#shown) return;
     this.#shown = text;
@@ -27,7 +27,7 @@ export class ProgressLine implements Disposable {
     draw();
   }
 
-  /** Leaves the terminal as if there had been no progress, for what is said next. */
+  /** Erases the progress line from the terminal. */
   clear(): void {
     if (shownLines.delete(this)) draw();
     this.#shown = "";
@@ -38,7 +38,7 @@ export class ProgressLine implements Disposable {
   }
 }
 
-/** A line that wraps, or has scrolled away, could not be written over. */
+/** Draws the progress lines, cut to the terminal's size. A line that wraps or scrolls away could not be overwritten. */
 function draw(): void {
   const { columns, rows } = process.stderr;
   const texts = [...shownLines.values()].slice(0, rows || 24);

@@ -1,7 +1,10 @@
 import { closeSync, openSync, readSync } from "node:fs";
 import { CellError } from "../../lib/base/mod.ts";
 
-/** All bytes of stdin. Stops reading beyond `bytesMax`, and throws INVALID_ARGUMENT with `tooLong`; or when `check` throws. */
+/**
+ * Reads all of stdin. Throws INVALID_ARGUMENT with the message `tooLong` beyond `bytesMax`. `check` sees each chunk,
+ * and may throw to stop reading.
+ */
 export async function readStdin(
   bytesMax: number,
   tooLong: string,
@@ -18,7 +21,7 @@ export async function readStdin(
   return Buffer.concat(chunks);
 }
 
-/** The same for a file, which may be a pipe or a device without an end. Also throws the errors of the file system. */
+/** Like `readStdin`, for a file, which may be an endless pipe or device. Also throws file system errors. */
 export function readBoundedFile(path: string, bytesMax: number, tooLong: string): Uint8Array {
   const buffer = new Uint8Array(bytesMax + 1);
   const fd = openSync(path, "r");

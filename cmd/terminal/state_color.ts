@@ -1,6 +1,6 @@
 import type { Style } from "./color.ts";
 
-/** The states of services, processes and nodes, by how much they want attention. */
+/** The colour of each state of services, processes and nodes. */
 const COLORS = {
   up: "green",
   alive: "green",

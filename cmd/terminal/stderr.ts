@@ -10,8 +10,9 @@ const CLEAR_LINE_ABOVE = "\x1b[A\x1b[K";
 let footer: readonly string[] = [];
 
 /**
- * Writes a line for people; control characters in it are shown. The console would do, but on a terminal the runtime paints its errors red, all of them, and
- * `process.stderr` takes milliseconds to make. A reader that has gone, or does not keep up, misses the line.
+ * Writes a line to stderr, with control characters escaped. The line is dropped if the reader is gone or too slow. It
+ * avoids `console.error`, which colours everything red on a terminal, and `process.stderr`, which takes milliseconds to
+ * create.
  */
 export function say(line: string): void {
   writeStderr(
@@ -19,7 +20,10 @@ export function say(line: string): void {
   );
 }
 
-/** Replaces the lines that a terminal shows below all that is said. They are written as they are, and must not wrap. */
+/**
+ * Replaces the footer: the lines that stay below all other output on a terminal. They are not escaped, and must not
+ * wrap.
+ */
 export function setFooter(lines: readonly string[]): void {
   writeStderr(footerEraser() + lines.join("\n"));
   footer = lines;
@@ -39,11 +43,13 @@ export function writeStderr(text: string): void {
   try {
     writeSync(STDERR_FD, text);
   } catch {
-    // There is nobody left to tell.
+    // There is nowhere to report a failure of stderr.
   }
 }
 
-/** Many hints come from the agent, which does not know the command's stage. */
+/**
+ * Adds `--stage` to the commands in a hint. Many hints come from the agent, which does not know the command's stage.
+ */
 function withStage(line: string): string {
   const stage = process.env["CELL_STAGE"];
   return stage ? line.replace(STAGELESS_HINT, (hint) => `${hint} --stage ${stage}`) : line;

@@ -2,12 +2,12 @@ import { CellError, MIB } from "../../lib/base/mod.ts";
 import { parseJson } from "../../lib/schema/json/mod.ts";
 import { type InputLine, stdinLines } from "./stdin_lines.ts";
 
-/** No message is longer, so no value has to be. */
+/** The maximum length of a value, which matches the limit for RPC messages. */
 const VALUE_LENGTH_MAX = 64 * MIB;
 
-/** A value that stands on stdin. */
+/** A JSON value read from stdin. */
 export interface InputValue {
-  /** The line on which it begins. */
+  /** The number of the line on which the value begins. */
   readonly line: number;
   readonly value: unknown;
 }
@@ -27,17 +27,20 @@ export async function* stdinJson(
   open?.refuse();
 }
 
-/** A value of which some lines have come. */
+/** A JSON value that has been read in part. */
 class OpenValue {
   readonly #texts: string[] = [];
   #length = 0;
   #depth = 0;
-  /** The last character that was no blank. */
+  /** The last non-whitespace character. */
   #last = "";
 
   constructor(readonly line: number) {}
 
-  /** The value, if the line completes it. Throws INVALID_ARGUMENT as soon as no further line could. */
+  /**
+   * Adds a line, and returns the value if it is now complete. Throws INVALID_ARGUMENT as soon as the text cannot become
+   * valid.
+   */
   add(text: string): { json: unknown } | undefined {
     const goesOn = this.#texts.length > 0;
     if (goesOn && !"[{,:".includes(this.#last) && !"]},:".includes(text[0]!)) this.refuse();
@@ -50,7 +53,7 @@ class OpenValue {
       );
     }
     if (!goesOn) {
-      // Most values stand on one line, and need not be looked at twice.
+      // Most values fit on one line, so try to parse before counting brackets.
       try {
         return { json: this.#parse() };
       } catch (error) {
@@ -61,7 +64,7 @@ class OpenValue {
     return this.#follow(text) ? undefined : { json: this.#parse() };
   }
 
-  /** Throws what is wrong with the lines that have come. */
+  /** Throws the parse error of the lines read so far. */
   refuse(): never {
     this.#parse();
     throw new Error("a value was refused that is whole");
@@ -71,10 +74,10 @@ class OpenValue {
     return parseJson(this.#texts.join("\n"), `stdin, line ${this.line}`);
   }
 
-  /** Counts the brackets of a line; whether some are open after it. A string ends on its line. */
+  /** Counts a line's brackets, and returns whether any remain open. Strings cannot span lines. */
   #follow(text: string): boolean {
     let isString = false;
-    // By hand: regular expressions give up on long strings, and say nothing.
+    // Scan manually, because regular expressions fail silently on long strings.
     for (let at = 0; at < text.length; at++) {
       const letter = text[at]!;
       if (letter === '"') isString = !isString;

@@ -1,17 +1,17 @@
 import { CellError, MIB, textEncodingOf, wrongByte } from "../../lib/base/mod.ts";
 
-/** No message is longer, so no line has to be. */
+/** The maximum size of a line, which matches the limit for RPC messages. */
 const LINE_BYTES_MAX = 64 * MIB;
 const LINE_FEED = 10;
 
 /** One line of stdin that is not blank. */
 export interface InputLine {
-  /** From 1, blank lines counted. */
+  /** The line number, starting at 1 and counting blank lines. */
   number: number;
   text: string;
 }
 
-/** The lines of stdin as they arrive, from UTF-8 or UTF-16. Whoever stops early stops the reading. */
+/** Yields the lines of stdin as they arrive, decoded from UTF-8 or UTF-16. Ending the iteration stops the reading. */
 export async function* stdinLines(
   input: AsyncIterable<Uint8Array> = Bun.stdin.stream(),
 ): AsyncGenerator<InputLine, void, void> {
@@ -55,7 +55,7 @@ function decode(decoder: TextDecoder, bytes: Uint8Array, number: number): string
   }
 }
 
-/** Converts a chunk; without one it says whether the text was whole. */
+/** Converts a chunk to UTF-8. A final call without a chunk checks that the text was not truncated. */
 type Convert = (chunk?: Uint8Array) => Uint8Array;
 
 async function* asUtf8(input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {

@@ -4,25 +4,22 @@ import { EXIT } from "../cli/exit_code.ts";
 import { isTerminal, STDOUT } from "./tty.ts";
 import { escapeControls, withStyles } from "./escape_controls.ts";
 
-/**
- * Writes text for people to stdout, whole. Control characters in it are shown, also in a pipe: it may end in a pager.
- */
+/** Writes human-readable text to stdout. Control characters are escaped even in a pipe, which may lead to a pager. */
 export async function print(text: string): Promise<void> {
   await writeAll(withStyles(escapeControls(text)));
 }
 
 /**
- * Writes what somebody else made, such as a method's answer, to stdout, whole. A pipe or a file gets it as it is, a
- * terminal is shown its control characters: the rule of `ls` for the names of files.
+ * Writes data, such as a method's result, to stdout. A pipe or a file gets it unchanged. On a terminal, control
+ * characters are escaped, as `ls` does for file names.
  */
 export async function printData(data: string | Uint8Array): Promise<void> {
   await writeAll(dataForStdout(data));
 }
 
 /**
- * Writes to stdout. A reader that has gone (`| head -1`) has what it wanted: the process ends quietly.
- * One write of Bun costs nothing at start, unlike process.stdout (9 ms), and blocks while a pipe is full: use it for
- * answers, and `StreamOutput` for what goes on for long.
+ * Writes all data to stdout. If the reader has exited (`| head -1`), the process exits quietly. Unlike process.stdout
+ * (9 ms), this has no start-up cost, but it blocks while a pipe is full. Use `StreamOutput` for long-running output.
  */
 async function writeAll(data: string | Uint8Array): Promise<void> {
   let rest = typeof data === "string" ? new TextEncoder().encode(data) : data;
@@ -63,8 +60,8 @@ export async function printJson(value: unknown): Promise<void> {
 }
 
 /**
- * Writes to stdout at the pace of its reader without blocking the process: a stream that `less` shows for an hour must go
- * on answering its server's pings.
+ * Writes to stdout with backpressure, without blocking the event loop. A stream that is paused in `less` for an hour
+ * must keep answering its server's pings.
  */
 export class StreamOutput {
   #failure: Error | undefined;
@@ -96,7 +93,7 @@ export class StreamOutput {
     if (!canWriteMore) await this.#last;
   }
 
-  /** Resolves when everything has left the process. */
+  /** Resolves when all output has been flushed. */
   async end(): Promise<void> {
     await this.#last;
     this.#throwFailure();

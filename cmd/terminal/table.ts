@@ -1,13 +1,13 @@
 import type { Style } from "./color.ts";
 import { onOneLine } from "./escape_controls.ts";
 
-/** One column: its title and which side its cells lean to. */
+/** A table column's title, alignment and sizing. */
 export interface Column {
   title: string;
   align: "left" | "right";
-  /** For rows that are printed one by one. @default as wide as the widest cell */
+  /** The minimum width, for rows that are printed one by one. @default as wide as the widest cell */
   widthMin?: number;
-  /** Which is left out first where there is no room: that with the lowest number. @default never */
+  /** The order in which columns are dropped if the table is too wide, lowest number first. @default never */
   leftOut?: number;
 }
 
@@ -22,7 +22,7 @@ export function table(columns: readonly Column[], rows: readonly (readonly strin
   );
 }
 
-/** The same without the least important columns where all of them are wider than `widthMax`. */
+/** Like `table`, but drops the least important columns if the table is wider than `widthMax`. */
 export function tableWithin(
   widthMax: number,
   columns: readonly Column[],

@@ -3,14 +3,14 @@ import { Screen } from "./alternate_screen.ts";
 /** A shell's exit code for a process that signal n ended is 128 + n. */
 export const SIGNAL_EXIT_CODES = { SIGHUP: 129, SIGINT: 130, SIGTERM: 143 };
 
-/** What a terminal says to a command that draws on it. */
+/** An event for a full-screen command. */
 export type TerminalEvent =
   | { kind: "keys"; text: string }
   | { kind: "redraw" }
   | { kind: "signal"; name: keyof typeof SIGNAL_EXIT_CODES }
   | { kind: "failure"; error: unknown };
 
-/** Opens the terminal's other screen; `queue` gets its events from then on, and errors that nobody caught. */
+/** Opens the terminal's alternate screen, and pushes its events and any uncaught errors to `queue`. */
 export function openScreen(queue: { push(event: TerminalEvent): void }): Screen {
   process.stdout.on("resize", () => queue.push({ kind: "redraw" }));
   // Back from Ctrl-Z: the shell has written over the screen.

@@ -6,8 +6,8 @@ export const STDOUT = 1;
 export const STDERR = 2;
 
 /**
- * A character device counts as a terminal: the one that is none, /dev/null, minds neither colours nor a line that is
- * rewritten, and node:tty's answer would cost 4 ms of every start.
+ * Whether `fd` is a character device. That includes /dev/null, where colours and redraws do no harm. The exact check of
+ * node:tty would add 4 ms to every start.
  */
 export function isTerminal(fd: number): boolean {
   return orElse(() => fstatSync(fd).isCharacterDevice(), false);
@@ -18,7 +18,7 @@ export function hasCursor(): boolean {
   return ![undefined, "", "dumb"].includes(process.env["TERM"]);
 }
 
-/** How many columns stdout shows; undefined when it is no terminal: then nothing has to be left out. */
+/** Returns the width of stdout in columns, or undefined if it is not a terminal. */
 export function stdoutWidth(): number | undefined {
   return isTerminal(STDOUT) && process.stdout.isTTY ? process.stdout.columns : undefined;
 }

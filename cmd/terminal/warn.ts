@@ -1,7 +1,7 @@
 import { stderrStyle } from "./color.ts";
 import { say } from "./stderr.ts";
 
-/** Says what is worth knowing and stops nothing, a line for each. */
+/** Prints each line as a warning on stderr. */
 export function warn(lines: Iterable<string>): void {
   for (const line of lines) say(`${stderrStyle().yellow("warning:")} ${line}`);
 }

@@ -4,7 +4,7 @@ import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { askNodes } from "../observe/ask_nodes.ts";
 import type { Binary } from "../setup/find_binary.ts";
 
-/** An agent hashes its binary for its first answer. */
+/** The timeout for an agent's upgrade status. The agent hashes its binary before its first answer. */
 export const STATUS_MS_MAX: number = 30 * SECOND;
 /** A node may be silent for this long: its guard waits for the new agent, and then for the old one. */
 const SILENCE_MS_MAX = 4 * MINUTE;

@@ -25,8 +25,9 @@ export interface RemovalOptions {
 }
 
 /**
- * `cell rm --stage`, for the command's own stage. Each step finds its work anew, so a removal can be run again. The keys, delayed
- * events and waiting secrets belong to all applications of the stage, and go with its last service.
+ * Implements `cell rm --stage`. Each step looks up what is left to remove, so the command can be repeated. Store keys,
+ * delayed events and pending secrets are shared by all applications of the stage, and are deleted with its last
+ * service.
  */
 export async function removeStage(program: Program, stage: string, options: RemovalOptions): Promise<void> {
   const asked = askedApp(options.app);
@@ -128,7 +129,10 @@ async function removedHandlers(agent: AgentClient): Promise<string[]> {
   return [...new Set(names)].filter((name) => !parties.some(({ service }) => service === name));
 }
 
-/** The store's client sees only the keys of the stage. Returns their number; if the store may be off, it adds to `missed` instead. */
+/**
+ * Deletes the stage's keys, which are all that the store's client sees, and returns their number. If the store may be
+ * down, adds a message to `missed` instead.
+ */
 async function deleteKeys(program: Program, missed: string[]): Promise<number | undefined> {
   try {
     await using store = await openStore(program);

@@ -10,9 +10,11 @@ export interface AskedApp {
 }
 
 /**
- * Tells which services of a stage a removal is about. Several applications may use one stage. A service that was deployed singly
- * counts for the application that has it in production, or in its folder. Without `asked`, all services count; that throws
- * UsageError if several applications would lose services, or with `deletesData` the data of services that they removed earlier.
+ * Returns a predicate that selects the services to remove from a stage, which several applications may share. A service
+ * that was deployed on its own belongs to the application that has it in production or in its folder.
+ *
+ * Without `asked`, all services are selected. In that case it throws UsageError if several applications would lose
+ * services or, with `deletesData`, the data of services that they removed earlier.
  */
 export function stageSelection(
   stage: string,

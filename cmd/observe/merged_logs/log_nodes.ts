@@ -9,12 +9,12 @@ import { Deadline } from "../../options/deadline.ts";
 import { ANSWER_MS_MAX } from "../ask_nodes.ts";
 import type { LogNode } from "./node_logs.ts";
 
-/** Where `cell logs` reads. */
+/** The nodes that `cell logs` reads from. */
 export interface LogNodes {
   readonly nodes: readonly LogNode[];
-  /** Whether these are all nodes of the cluster, so that later ones count too. */
+  /** Whether these are all nodes of the cluster, in which case nodes that join later are read too. */
   readonly isCluster: boolean;
-  /** Says that other nodes may have more. */
+  /** A note for the user that other nodes may have more lines. */
   readonly note?: string;
 }
 

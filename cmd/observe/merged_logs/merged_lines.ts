@@ -7,7 +7,7 @@ import { type LogNode, NodeLogs } from "./node_logs.ts";
 /** How often a follower looks for nodes and services that are new or have returned. */
 const POLL_MS = 1 * SECOND;
 const PRINT_MS = 50 * MS;
-/** With so many unprinted lines, the streams wait. */
+/** The number of buffered lines at which the streams are paused. */
 const HELD_LINES_MAX = 10_000;
 
 /**

@@ -29,7 +29,7 @@ export class NodeLogs {
   #isOlder = false;
   #isPolling = false;
 
-  /** A log that `history` has not read is followed from `sinceMs` on. */
+  /** `sinceMs` is the time from which to follow a log that `history` has not read. */
   constructor(private readonly node: LogNode, private readonly query: LogQuery, private sinceMs: number) {}
 
   /** The last lines of each log. */

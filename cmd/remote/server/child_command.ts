@@ -8,7 +8,7 @@ import { FORWARDED_VARIABLES, type RunOutput, type RunRequest } from "../protoco
 
 /** A command has this long to end after SIGHUP. */
 const HANG_UP_MS_MAX = 5 * SECOND;
-/** The command waits while so many pieces of its output wait for the client. */
+/** The number of output chunks queued for the client at which the command is paused. */
 const QUEUED_PIECES_MAX = 64;
 
 /** A command that the server runs for its client. Each standard stream is a terminal or a pipe, as it is on the client. */
@@ -33,7 +33,7 @@ export class ChildCommand {
     this.#child = Bun.spawn(["/bin/sh", "-c", `exec "$@" ${moves}`, "sh", ...selfCommand(...words)], {
       env: { ...process.env, ...Object.fromEntries(forwarded) },
       stdio: ["ignore", "ignore", "ignore", ...childEnds],
-      // Either way it leads a process group.
+      // In both cases the child leads a process group.
       ...terminals.length > 0 ? { terminal } : { detached: true },
     });
     for (const fd of childEnds) closeSync(fd);

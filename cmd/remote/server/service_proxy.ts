@@ -9,7 +9,7 @@ import { type AgentClient, connectToAgent } from "../../../lib/service/agent_cli
 import { liveSchema, openService } from "../../../lib/service/mod.ts";
 import type { DeployOnly } from "./deploy_only.ts";
 
-/** The client's own deadline ends a call earlier. */
+/** The proxy's call timeout. It is long because the client's own deadline applies first. */
 const CALL_MS_MAX = 24 * HOUR;
 
 /**

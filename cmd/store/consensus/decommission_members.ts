@@ -6,12 +6,12 @@ import { withStore } from "../kv/open_store.ts";
 import { removeMember } from "./remove_member.ts";
 import { isOnNode } from "./resolve_member.ts";
 
-/** Members that have a store say so in less. */
+/** The timeout for asking other members whether a store exists. */
 const OTHERS_MS = 1 * SECOND;
 
 /**
- * Sees to it that the store can do without the members that a node has, before their processes end for good, all but
- * `remaining`. Throws if the store needs them.
+ * Prepares the store for the permanent removal of all but `remaining` of a node's members. Throws if the store needs
+ * them.
  */
 export async function decommissionMembers(
   program: Pick<Program, "roles">,
@@ -26,15 +26,15 @@ export async function decommissionMembers(
     const members = await membersOf(store, status);
     const here = members.filter(({ member }) => isOnNode(member, { id: nodeId }));
     if (remaining > 0) return await decommissionSome(store, here, here.length - remaining);
-    // The store ends with them, and its data stays.
+    // These are all the members, so the store stops with them. Its data stays.
     if (here.length === members.length) return;
     for (const { member } of here) await removeMember(store, member);
   });
 }
 
 /**
- * The agent ends instances that do not answer first. They cannot leave the store, so they are removed. The others leave by
- * themselves when they end: the agent chooses them only then.
+ * Prepares the removal of `count` members. The agent stops unreachable instances first; they cannot leave the store, so
+ * they are removed here. The others leave by themselves when the agent picks and stops them.
  */
 async function decommissionSome(store: StoreClient, here: readonly MemberStatus[], count: number): Promise<void> {
   if (count <= 0) return;
@@ -43,7 +43,10 @@ async function decommissionSome(store: StoreClient, here: readonly MemberStatus[
   for (const { member, is_reachable } of leaving) if (!is_reachable) await removeMember(store, member);
 }
 
-/** None if the nearest member waits for a store, and nobody else answers at once that there is one. */
+/**
+ * Returns the store's members, or none if the nearest member is still waiting for a store and no other member reports
+ * one promptly.
+ */
 async function membersOf(store: StoreClient, { state }: StoreStatus): Promise<MemberStatus[]> {
   return state === "waiting"
     ? await store.ask("members", undefined, OTHERS_MS).catch(() => [])

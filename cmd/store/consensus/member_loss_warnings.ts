@@ -4,7 +4,7 @@ import type { Program } from "../../cli/command.ts";
 import { withStore } from "../kv/open_store.ts";
 import { isOnNode } from "./resolve_member.ts";
 
-/** The removal of a stolen node waits no longer for the store. */
+/** The timeout for asking the store, which must not delay the removal of a stolen node. */
 const ASK_MS_MAX = 2 * SECOND;
 
 /** Asks the store for its members now, while all nodes can answer. The result gives the warnings for a node's removal. */

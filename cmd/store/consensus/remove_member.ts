@@ -7,7 +7,7 @@ export async function removeMember(store: StoreClient, member: string): Promise<
   try {
     await store.ask("remove_member", { member });
   } catch (error) {
-    // The request was repeated, and the first one has done it.
+    // The request was retried, and the first attempt had already removed the member.
     if (!isKnown || toCellError(error).code !== "NOT_FOUND") throw error;
   }
 }

@@ -5,13 +5,13 @@ import type { MemberStatus, StoreClient } from "../../../lib/store/client/mod.ts
 import { isAbsent } from "../../node/agent_status_probe.ts";
 
 /**
- * The member that an operator means: by its own name, or by that of its node where that has one member. Throws FAILED_PRECONDITION
- * if it has several. A name that is neither is given back: the store says who there is.
+ * Resolves a member's name, or the name of a node with one member. Throws FAILED_PRECONDITION if the node has several.
+ * Returns an unknown name unchanged, so that the store's error lists the members.
  */
 export async function resolveMember(store: StoreClient, name: string): Promise<string> {
   const members = (await store.ask("members")).map(({ member }) => member);
   if (members.includes(name)) return name;
-  // A new machine may have the name of one that is gone: then both are meant.
+  // A new machine may have the name of a lost one. Then the name matches both.
   const nodes = (await knownNodes()).filter((node) => node.name === name);
   const meant = members.filter((member) => nodes.some((node) => isOnNode(member, node)));
   if (meant.length <= 1) return meant[0] ?? name;

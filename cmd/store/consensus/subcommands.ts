@@ -6,7 +6,7 @@ import { snapshotCommand } from "./snapshot.ts";
 import { statusCommand } from "./status.ts";
 import { transferCommand } from "./transfer.ts";
 
-/** What `cell consensus` does beside playing the role: looking after the store. */
+/** Returns the subcommands of `cell consensus`, which administer the store. */
 export function subcommands(program: Program): AnyCommand[] {
   return [statusCommand, membersCommand, transferCommand, removeCommand, recoverCommand, snapshotCommand]
     .map((create) => create(program));

@@ -13,7 +13,10 @@ export function valueText(value: Value): string {
   return onOneLine(typeof value === "string" ? value : new TextDecoder().decode(value));
 }
 
-/** Bytes that are text are kept as text, so that listings can show them. Either way they come back as they are. */
+/**
+ * Converts valid UTF-8 to text, so that listings can show it, and leaves other bytes as they are. Both forms read back
+ * unchanged.
+ */
 export function valueOf(bytes: Uint8Array): Value {
   return orElse(() => new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes), bytes);
 }

@@ -1,6 +1,8 @@
 import { UsageError } from "../../cli/usage_error.ts";
 
-/** What a command is about: one key, or all with a prefix. Throws UsageError unless it is one of them. */
+/**
+ * Returns the keys that a command selects: one key or a prefix. Throws UsageError unless exactly one of them is given.
+ */
 export function selectedKeys(
   key: string | undefined,
   prefix: string | undefined,

@@ -14,11 +14,11 @@ import { warn } from "../../terminal/warn.ts";
 import { valueText } from "./item_format.ts";
 import type { WrittenTxn } from "./txn_parser.ts";
 
-/** Commands that were in each other's way try again after a random part of this. */
+/** The maximum random back-off before a transaction is retried after a conflict. */
 const PAUSE_MS_MAX = 50 * MS;
 /**
- * Blanks count as for `add`: `echo 5 | cell kv put stock -` stores a line end. There is no exponent, because `00001e10` may be a
- * hash or a hexadecimal counter, whose order is that of text.
+ * Matches a decimal number. Surrounding whitespace is allowed, as for `add`, because `echo 5 | cell kv put stock -`
+ * stores a line end. Exponents are not, because `00001e10` may be a hash or a hexadecimal counter, which sorts as text.
  */
 const DECIMAL = /^\s*([+-]?(?=\.?\d)\d*)(?:\.(\d*))?\s*$/;
 const SIGNS = { equal: [0], different: [-1, 1], less: [-1], greater: [1] };
@@ -42,7 +42,10 @@ export async function warnOfTextOrder(store: StoreClient, txn: WrittenTxn): Prom
   for (const condition of orders) warn(textOrderWarning(condition, await store.read({ key: condition.key })));
 }
 
-/** Does a transaction of the line notation in one revision, like `runCounterTransaction`. */
+/**
+ * Runs a transaction in the line notation, evaluating its conditions in this process. It commits in one revision, like
+ * `runCounterTransaction`.
+ */
 export async function decideInCommand(store: StoreClient, txn: WrittenTxn): ReturnType<typeof runCounterTransaction> {
   const keys = [...new Set(txn.if.map(({ key }) => key))];
   for (;;) {
@@ -86,7 +89,7 @@ function textOrderWarning(condition: Condition, item: Item | null): string[] {
   ];
 }
 
-/** Exact for any number of digits. Undefined unless both are numbers. */
+/** Compares two decimals exactly, with any number of digits. Returns undefined unless both are numbers. */
 function compareDecimals(left: Value, right: Value): number | undefined {
   const [one, other] = [decimalOf(left), decimalOf(right)];
   if (one === undefined || other === undefined) return undefined;

@@ -6,14 +6,15 @@ import { markAnswered } from "../../cli/exit_code.ts";
 import { runningAgent } from "../../node/agent_status_probe.ts";
 import { knownNodes } from "../consensus/resolve_member.ts";
 
-/** The store's service. */
+/** The service name of the store. */
 export const STORE = "consensus";
-/** How often it is looked whether a member is there. */
+/** The polling interval while waiting for a member of the store. */
 const POLL_MS = 200 * MS;
 
 /**
- * A client of the cluster's store. Throws NOT_FOUND, with the command that makes a store, if there is none, and UNAVAILABLE
- * if its nodes are away. One that is deployed here is waited for: all of its members may be starting.
+ * Connects to the cluster's store. Throws NOT_FOUND, with the command that creates a store, if there is none, and
+ * UNAVAILABLE if its nodes are unreachable. Waits if the store is deployed on this node, since all its members may be
+ * starting.
  */
 export async function openStore({ roles }: Pick<Program, "roles">, timeoutMs = STORE_TIMEOUT_MS): Promise<StoreClient> {
   const schema = await roleSchema(findRole(roles, STORE), STORE);
@@ -43,7 +44,7 @@ async function isDeployedHere(): Promise<boolean> {
   return (await runningAgent())?.services.some(({ name }) => name === STORE) === true;
 }
 
-/** Does something with the cluster's store. What the store refuses has the exit code of an answer. */
+/** Runs `act` with a client of the cluster's store. The store's errors get the exit code of a method's own errors. */
 export async function withStore<T>(
   program: Pick<Program, "roles">,
   act: (store: StoreClient) => Promise<T>,

@@ -25,7 +25,7 @@ const TOO_LONG = `stdin: the transaction is longer than ${INPUT_BYTES_MAX / MIB}
 
 type Txn = Omit<Parameters<typeof txnMethod>[0], "request">;
 
-/** What became of a transaction, with an operation for each result. */
+/** The outcome of a transaction, with each operation and its result. */
 interface Outcome {
   succeeded: boolean;
   revision: number;
@@ -73,7 +73,10 @@ counts as 0 for add, and get prints an empty line for it. Text that begins with
     });
 }
 
-/** Throws INVALID_ARGUMENT, also for fields that there are not: a condition with a wrong name must not be left out. */
+/**
+ * Parses a JSON transaction. Throws INVALID_ARGUMENT, also for unknown fields, so that a misspelled condition is not
+ * ignored.
+ */
 async function readTxnJson(text: string, { roles }: Program): Promise<Txn> {
   const { methods, types } = await roleSchema(findRole(roles, "consensus"), "consensus");
   return fromJson(
@@ -114,7 +117,7 @@ function resultJson({ operation, result, sum }: Outcome["results"][number]): obj
   return items === undefined ? rest : { ...rest, items: items.map(itemJson) };
 }
 
-/** What was read: a value, or a line for each key. */
+/** Formats an operation's result: a value, or a line for each key. */
 function resultText({ operation, result, sum }: Outcome["results"][number]): string {
   if (operation.op === "add") return `${sum}\n`;
   if (operation.op !== "range") return "";

@@ -4,14 +4,14 @@ import type { Condition, CountingOperation, Operation } from "../../../lib/store
 import { OPERATIONS_MAX } from "../../../lib/store/kv/mod.ts";
 import { UsageError } from "../../cli/usage_error.ts";
 
-/** A transaction as it was written. */
+/** A transaction parsed from the user's input. */
 export interface WrittenTxn {
   if: Condition[];
   then: CountingOperation[];
   else: Operation[];
 }
 
-/** What can be said of a key after `if KEY`. */
+/** The comparison operators that may follow `if KEY`. */
 const COMPARISONS: { readonly [sign: string]: NonNullable<Condition["is"]> } = {
   "=": "equal",
   "!=": "different",
@@ -19,7 +19,7 @@ const COMPARISONS: { readonly [sign: string]: NonNullable<Condition["is"]> } = {
   ">": "greater",
 };
 const CONDITION = "if KEY exists, if KEY missing, if KEY = VALUE, or if KEY revision = NUMBER; also !=, < and >";
-/** No line has as many, so the rest of a longer one is not read. */
+/** The maximum number of words to read from a line. No valid line has that many. */
 const WORDS_MAX = 32;
 /** How each operation is written. */
 const OPERATIONS = {
@@ -54,7 +54,10 @@ export function readTxnText(text: string): WrittenTxn {
   return txn;
 }
 
-/** Refuses deep JSON in UTF-8 while its chunks arrive. Its parser checks the depth of other JSON. */
+/**
+ * Returns a check that rejects deeply nested UTF-8 JSON while its chunks arrive. For other encodings, the parser checks
+ * the depth.
+ */
 export function depthCheck(): (chunk: Uint8Array) => void {
   const gauge = new NestingGauge("the transaction");
   let isJson: boolean | undefined;
@@ -73,7 +76,7 @@ export function assertLength(txn: WrittenTxn): void {
   );
 }
 
-/** Words between blanks; one in double quotes is a string of JSON. */
+/** Splits a line at whitespace. A word in double quotes is parsed as a JSON string. */
 function wordsOf(line: string, where: string): string[] {
   return [...line.matchAll(/"(?:[^"\\]|\\.)*"(?=\s|$)|\S+/g).take(WORDS_MAX)].map(([word]) => {
     if (!word.startsWith('"')) return word;
@@ -119,7 +122,7 @@ function operationOf(words: readonly string[], where: string): CountingOperation
   throw new UsageError(`${where}: expected ${form}; found "${words.join(" ")}"${quoted}`);
 }
 
-/** Undefined where a number is none. */
+/** Builds an operation. Returns undefined if the amount of `add` is not an integer. */
 function plainOperation(name: string, key: string, value: string): CountingOperation | undefined {
   switch (name) {
     case "put":
@@ -135,7 +138,7 @@ function plainOperation(name: string, key: string, value: string): CountingOpera
   }
 }
 
-/** An addition begins with the number from before the transaction. */
+/** Throws if another operation also writes the key of an `add`, which starts from the value before the transaction. */
 function assertWrittenOnce(operations: readonly CountingOperation[]): void {
   for (const operation of operations) {
     if (operation.op !== "add") continue;
