@@ -10,13 +10,13 @@ import { InstanceFiles, readSavedTable, restoreQueryRate, saveQueryRate, saveTab
 import type { PortMapper } from "./port_mapping/mod.ts";
 import type * as Api from "./role_api.ts";
 
-/** So often the table is saved, and what ended instances have published is taken over. */
+/** The interval for saving the routing table, and for adopting the publications of instances that have exited. */
 const SAVE_MS = 5 * MINUTE;
 
 /** The role `dht`: this machine as a node of the DHT. */
 export class DhtRole implements Role, Pick<typeof Api, "expose"> {
   readonly #stopped = new AbortController();
-  /** What `stop` does, in order. */
+  /** The cleanup steps that `stop` runs, in order. */
   readonly #endings: (() => unknown)[] = [];
   #mapper: PortMapper | undefined;
   #publicServices: PublicServices | undefined;
@@ -105,7 +105,7 @@ export class DhtRole implements Role, Pick<typeof Api, "expose"> {
   }
 }
 
-/** The router is asked only with `--public`. */
+/** Asks the router to forward a port, but only with `--public`. */
 async function mapPort(
   { isPublic }: DhtSettings,
   transport: "udp" | "tcp",
@@ -118,8 +118,8 @@ async function mapPort(
 }
 
 /**
- * A node for one command: it asks and never answers, and republishes nothing. The caller closes it. Throws UNAVAILABLE if no
- * bootstrap node answers.
+ * Opens a read-only DHT node for a single command. It answers no queries and republishes nothing. The caller must close
+ * it. Throws UNAVAILABLE if no bootstrap node answers.
  */
 export async function openTemporaryNode(env: RoleHost["env"], log: RoleHost["log"]): Promise<DhtService> {
   const settings = { ...settingsOf(env), port: 0, isReadOnly: true };

@@ -5,22 +5,25 @@ import { FULL_TIMEOUT_MS, isLimited, type Limited, senderOf, SHORT_TIMEOUT_MS } 
 import type { Refusal, Reply } from "./krpc.ts";
 import type { QueryRateLimiter } from "./rate_limits.ts";
 
-/** Queries in flight. Further ones fail at once. */
+/** The maximum number of queries in flight. Further queries fail at once. */
 export const PENDING_QUERIES_MAX = 8_192;
-/** An address that has let a query time out counts as silent for so long, or until it is heard. */
+/** How long an address counts as silent after a query to it times out, unless it answers sooner. */
 const SILENCE_MS = 1 * MINUTE;
-/** On a slow link the short time-out is so many usual round trips. */
+/** On a slow link, the short timeout is this multiple of the average round trip. */
 const TIMEOUT_TRIPS = 3;
-/** A query is late after so many short time-outs. */
+/** A query counts as late after this many short timeouts. */
 const LATE_TIMEOUTS = 5;
-/** The weight of the newest round trip in the usual one. */
+/** The weight of the newest sample in the moving average of round trips. */
 const SMOOTHING = 0.1;
 
-/** Hears how a query goes. */
+/** Callbacks for the progress of one query. */
 export interface QueryListener {
   /** The short time-out has passed. An answer may still come. */
   onSlow?(): void;
-  /** Five short time-outs have passed. An answer may still come, but not even a caller without any other waits for it. */
+  /**
+   * Called after five short timeouts. An answer may still arrive, but callers stop waiting even if they have no other
+   * answer.
+   */
   onLate?(): void;
   /** Called once. `answer` is undefined after the full time-out. */
   onEnd(answer: Reply | Refusal | undefined): void;
@@ -30,13 +33,13 @@ interface PendingQuery {
   readonly to: Address;
   readonly packet: Binary;
   readonly listener: QueryListener;
-  /** What happens at `dueAtMs`. */
+  /** The step to take at `dueAtMs`. */
   next: "send" | "slow" | "resend" | "late" | "fail";
   dueAtMs: number;
   sentAtMs: number;
 }
 
-/** What the queries need of their node. */
+/** The parts of a `DhtNode` that `PendingQueries` uses. */
 export interface QueriesHost {
   readonly limited: Limited;
   readonly rateLimiter: QueryRateLimiter;
@@ -48,19 +51,22 @@ export interface QueriesHost {
 /** The queries of a node that have no answer yet. An answer counts only from the address that was asked. */
 export class PendingQueries {
   nextAtMs = Infinity;
-  /** By address and transaction id. */
+  /** The pending queries, by address and transaction id. */
   readonly #open = new Map<Binary, PendingQuery>();
   readonly #silentUntil = new Map<Address, number>();
   #usualTripMs = 0;
 
   constructor(private readonly host: QueriesHost) {}
 
-  /** Whether an address has lately let a query wait. Lookups ask it again, but do not wait for it. */
+  /** Reports whether a query to this address recently timed out. Lookups still query it, but do not wait for it. */
   isSilent(address: Address, nowMs: number): boolean {
     return (this.#silentUntil.get(address) ?? 0) > nowMs;
   }
 
-  /** Sends the packet that `encode` makes for a transaction id. Returns false, and tells nobody, if too many are open. */
+  /**
+   * Sends the packet that `encode` builds for a new transaction id. Returns false, without calling the listener, if too
+   * many queries are pending.
+   */
   ask(to: Address, encode: (transaction: Binary) => Binary, listener: QueryListener, nowMs: number): boolean {
     if (this.#open.size >= PENDING_QUERIES_MAX) return false;
     let transaction: Binary;
@@ -93,7 +99,7 @@ export class PendingQueries {
     }
   }
 
-  /** Frees what is known of addresses and counts no longer. */
+  /** Deletes expired per-address state. */
   sweep(nowMs: number): void {
     this.host.rateLimiter.sweep(nowMs);
     for (const [address, untilMs] of this.#silentUntil) if (untilMs <= nowMs) this.#silentUntil.delete(address);

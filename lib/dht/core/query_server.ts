@@ -11,14 +11,17 @@ import type { PeerStore } from "./peer_store.ts";
 import type { RoutingTable } from "./routing_table.ts";
 import { WriteTokens } from "./write_tokens.ts";
 
-/** Peers in one answer: with both lists of nodes it stays below the 1,232 bytes that any path carries whole. */
+/**
+ * The maximum number of peers in one answer, by IP family. With both node lists, the answer stays below 1,232 bytes and
+ * is not fragmented.
+ */
 const ANSWER_PEERS = { 4: 64, 6: 25 } as const;
-/** Info-hashes in one answer to `sample_infohashes`. */
+/** The maximum number of info-hashes in one answer to `sample_infohashes`. */
 const SAMPLES_MAX = 20;
-/** A crawler is told to come back after so many seconds (BEP 51). */
+/** The interval in seconds that a crawler is asked to wait between samples (BEP 51). */
 const SAMPLE_INTERVAL_SECS = 3_600;
 
-/** What a node answers from. */
+/** The parts of a `DhtNode` that `QueryServer` uses. */
 export interface ServerHost {
   readonly id: Id;
   readonly limited: Limited;
@@ -57,7 +60,8 @@ export class QueryServer {
       case "announce_peer":
         return infoHash === undefined ? 203 : this.#announce(infoHash, args, from, nowMs);
       default: {
-        // Lookups of later extensions pass through nodes that do not know them.
+        // Treat an unknown method with a target as `find_node`, so that lookups of future extensions can pass through
+        // this node.
         const near = target ?? infoHash;
         return near === undefined ? 204 : this.#nodes(near, args, from);
       }

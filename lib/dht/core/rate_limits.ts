@@ -1,23 +1,23 @@
 import { MINUTE, SECOND } from "../../base/mod.ts";
 import type { Binary } from "./binary_string.ts";
 
-/** A sender may send so many packets in a window; answers to this node's own queries do not count. */
+/** The maximum number of packets per sender in `WINDOW_MS`. Answers to this node's own queries do not count. */
 export const WINDOW_PACKETS_MAX = 50;
-/** The length of that window. */
+/** The length of the rate-limit window. */
 export const WINDOW_MS = 10 * SECOND;
-/** A sender that sends more is not heard for so long. */
+/** How long a sender that exceeds the limit is ignored. */
 export const BAN_MS = 5 * MINUTE;
-/** Senders that are counted, and as many that are banned. Forged addresses cannot take more memory. */
+/** The maximum number of senders counted, and of senders banned. It bounds the memory that forged addresses can use. */
 export const SENDERS_MAX = 16_384;
 
 /** The rate limit by IP address. It also bounds what a forged query can reflect at one victim. */
 export class SenderLimit {
   readonly #counts = new Map<Binary, number>();
-  /** The ban that ends first comes first. */
+  /** When each sender's ban ends, earliest first. */
   readonly #bannedUntil = new Map<Binary, number>();
   #windowEndMs = -Infinity;
 
-  /** Senders that are banned, or were until the last packet. */
+  /** The number of banned senders, as of the last packet received. */
   get banned(): number {
     return this.#bannedUntil.size;
   }
@@ -51,7 +51,7 @@ const PACKET_SPACING_MS = 400;
 
 /** Keeps this node's own queries below the limit of their receiver. In a small network they all go to the same few nodes. */
 export class QueryRateLimiter {
-  /** When the receiver's allowance is whole again. */
+  /** When each receiver's burst allowance is fully restored. */
   readonly #restedAt = new Map<Binary, number>();
 
   /** Reserves a packet and returns when it may leave. */
@@ -61,13 +61,13 @@ export class QueryRateLimiter {
     return Math.max(nowMs, restedAtMs - BURST_PACKETS * PACKET_SPACING_MS);
   }
 
-  /** For each receiver, how long it takes until its allowance is whole again. */
+  /** Returns, for each receiver, the time until its burst allowance is fully restored. */
   debts(nowMs: number): [receiver: Binary, ms: number][] {
     this.sweep(nowMs);
     return [...this.#restedAt].map(([receiver, atMs]) => [receiver, atMs - nowMs]);
   }
 
-  /** Takes over one of the `debts` of an earlier node at this address. */
+  /** Restores one entry of the `debts` that an earlier node at this address saved. */
   owe(receiver: Binary, ms: number, nowMs: number): void {
     this.#restedAt.set(receiver, nowMs + Math.min(ms, BURST_PACKETS * PACKET_SPACING_MS));
   }

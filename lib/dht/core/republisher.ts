@@ -8,18 +8,18 @@ import type { Id } from "./xor_distance.ts";
 import { findItem, findPeers, isNewer, type ItemResult } from "./item_and_peer_search.ts";
 import { announcePeer, putItem, storingNodesOf } from "./send_put_and_announce.ts";
 
-/** An item is put again after this (BEP 44). */
+/** The interval at which an item is put again (BEP 44). */
 export const REPUBLISH_MS = 60 * MINUTE;
-/** A peer is announced again after this. */
+/** The interval at which a peer is announced again. */
 export const REANNOUNCE_MS = 15 * MINUTE;
-/** After a round that was skipped, the item is put so long before its copies expire. */
+/** After a skipped round, the item is put again this long before its copies expire. */
 const EXPIRY_MARGIN_MS = 10 * MINUTE;
 /** The first wait after a round that made too few copies. Each further one is twice as long. */
 const RETRY_MS = 1 * MINUTE;
-/** Rounds that run at once. */
+/** The maximum number of concurrent republishing rounds. */
 const ROUNDS_MAX = 8;
 
-/** What a node keeps in the network: an item, or its own address under an info-hash. */
+/** An entry that a node republishes: an item, or the node's own address under an info-hash. */
 export type PublishedEntry = { readonly item: Item } | { readonly infoHash: Id; readonly port: number };
 
 interface RepublishJob {
@@ -30,15 +30,16 @@ interface RepublishJob {
   /** The copies after the last round, and the size of the table then. */
   copies: number;
   tableSize: number;
-  /** Where others saw this node then. */
+  /** This node's public IP address at the last round. */
   ip?: Binary | undefined;
 }
 
 /**
- * Writes again what its node has published. Storing nodes never do: an item ends two hours after its last publisher has.
+ * Periodically rewrites the entries that this node has published. Storing nodes never republish, so an item expires two
+ * hours after its last publisher stops.
  *
- * The back-off rule (BEP 44): a round is skipped if all 20 nearest nodes have the item. Their copies may be as old as this
- * node's last write, so the round before those expire is never skipped.
+ * The back-off rule (BEP 44): a round is skipped if all 20 nearest nodes have the item. Their copies may be as old as
+ * this node's last write, so the last round before those expire is never skipped.
  */
 export class Republisher {
   readonly #jobs = new Map<string, RepublishJob[]>();
@@ -46,7 +47,10 @@ export class Republisher {
 
   constructor(private readonly node: DhtNode) {}
 
-  /** Keeps these under a name, in place of what had the name. `copies` were made just now; with 0 they are due at once. */
+  /**
+   * Sets the entries to republish under `name`, replacing earlier entries. `copies` is the number of copies just
+   * written; with 0, the entries are due at once.
+   */
   keep(name: string, all: readonly PublishedEntry[], copies: number, nowMs: number): void {
     const jobs = all.map((kept) => ({ kept, dueAtMs: 0, writtenAtMs: -Infinity, retryMs: 0, copies, tableSize: 0 }));
     if (copies > 0) { for (const job of jobs) this.#written(job, copies, nowMs); }

@@ -5,12 +5,12 @@ import { compareDistance, headOf, type Id, ID_BITS, sharedBits } from "./xor_dis
 import type { Contact } from "./krpc.ts";
 import { isSecureId } from "./secure_node_id.ts";
 
-/** Nodes that wait for a place in a full bucket. */
+/** The maximum number of replacement candidates per bucket. */
 export const REPLACEMENTS_MAX = 8;
-/** A node leaves after so many queries in a row that it has not answered. */
+/** A node is removed from the table after this many consecutive unanswered queries. */
 export const FAILURES_MAX = 2;
 
-/** A node that has answered. */
+/** A node in the routing table. It has answered at least one query. */
 export interface TableEntry extends Contact {
   readonly head: number;
   /** Whether its id fits its address (BEP 42). */
@@ -21,7 +21,7 @@ export interface TableEntry extends Contact {
 
 interface Bucket {
   entries: TableEntry[];
-  /** The newest comes last. They may never have answered. */
+  /** The candidates for a free slot, newest last. They may never have answered. */
   replacements: Contact[];
 }
 
@@ -53,7 +53,7 @@ export class RoutingTable {
     return this.#byAddressGroup.values();
   }
 
-  /** A node has answered: it gets a place, keeps it, or waits for one. */
+  /** Records an answer from a node: inserts the node, refreshes its entry, or queues it as a replacement. */
   answered({ id, address }: Contact, nowMs: number): void {
     if (id === this.id) return;
     const sameGroup = this.#byAddressGroup.get(addressGroupOf(this.limited, address));
@@ -62,7 +62,7 @@ export class RoutingTable {
       sameGroup.failures = 0;
       return;
     }
-    // The node at this address has started again with another id, or its neighbour replaces a silent one.
+    // Replace the group's entry only if the same address has a new id, or if the entry has stopped answering.
     if (sameGroup !== undefined && sameGroup.address !== address && sameGroup.failures === 0) return;
     if (sameGroup !== undefined) this.#remove(sameGroup);
     const sameId = this.#bucketOf(id).entries.find((entry) => entry.id === id);
@@ -71,7 +71,10 @@ export class RoutingTable {
     this.#insert({ id, address, head: headOf(id), isVerified: isSecureId(id, address), heardAtMs: nowMs, failures: 0 });
   }
 
-  /** A query came, whose source may be forged. Returns whether the sender would get a place if it answered a ping. */
+  /**
+   * Records an incoming query, whose source may be forged. Returns whether the sender would be inserted if it answered
+   * a ping.
+   */
   asked(contact: Contact, nowMs: number): boolean {
     const sameGroup = this.#byAddressGroup.get(addressGroupOf(this.limited, contact.address));
     if (sameGroup !== undefined) {
@@ -88,7 +91,7 @@ export class RoutingTable {
     return false;
   }
 
-  /** A query to this address got no answer. Returns the node's entry if it has left the table now. */
+  /** Records an unanswered query. Returns the node's entry if that removed it from the table. */
   failed(address: Address): TableEntry | undefined {
     const entry = this.#byAddressGroup.get(addressGroupOf(this.limited, address));
     if (entry?.address !== address || ++entry.failures < FAILURES_MAX) return undefined;
@@ -96,7 +99,7 @@ export class RoutingTable {
     return entry;
   }
 
-  /** Takes the newest node that waits for a place, from each bucket that is not full. */
+  /** Removes and returns the newest replacement candidate of each bucket that has room. */
   takeReplacements(): Contact[] {
     const isOpen = (bucket: Bucket): boolean => bucket.entries.length < K || victimIn(bucket, false) !== undefined;
     return this.#buckets.filter(isOpen).flatMap(({ replacements }) => replacements.pop() ?? []);
@@ -151,7 +154,7 @@ export class RoutingTable {
   }
 }
 
-/** The entry that makes room for a newcomer, if any does. */
+/** Returns the entry to evict for a new node, if there is one. */
 function victimIn({ entries }: Bucket, isNewcomerVerified: boolean): TableEntry | undefined {
   return entries.find(({ failures }) => failures > 0) ??
     (isNewcomerVerified ? entries.findLast(({ isVerified }) => !isVerified) : undefined);
@@ -163,7 +166,10 @@ function wait({ replacements }: Bucket, { id, address }: Contact): void {
   replacements.push({ id, address });
 }
 
-/** Sorts `entries` into `found`, which keeps the `count` nearest. Every answer of a node passes through here. */
+/**
+ * Merges `entries` into the sorted list `found`, keeping the `count` nearest. This runs for every answer that the node
+ * sends.
+ */
 function select(found: TableEntry[], entries: readonly TableEntry[], target: Id, count: number): void {
   const head = headOf(target);
   for (const entry of entries) {

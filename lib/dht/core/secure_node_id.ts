@@ -2,7 +2,7 @@ import { randomBinary } from "./binary_string.ts";
 import { type Address, familyOf, scopeOf } from "./compact_address.ts";
 import { headOf, type Id, ID_BYTES, withHead } from "./xor_distance.ts";
 
-/** The bits of an address that count (BEP 42): a larger block of addresses buys only few more places. */
+/** The address bits that determine a node id (BEP 42). Owning a larger address block yields only a few more ids. */
 const MASKS = { 4: [0x03, 0x0f, 0x3f, 0xff], 6: [0x01, 0x03, 0x07, 0x0f, 0x1f, 0x3f, 0x7f, 0xff] } as const;
 /** The address decides the first 21 bits of an id. */
 const BOUND_BITS = 0xffff_f800;

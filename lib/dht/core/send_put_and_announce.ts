@@ -7,9 +7,9 @@ import type { ItemResult } from "./item_and_peer_search.ts";
 import type { LookupResult, Responder } from "./iterative_lookup.ts";
 import { type Fields, stringAt } from "./krpc.ts";
 
-/** How a write has ended. Nodes that stay silent are in neither number. */
+/** The result of a put or an announcement. Nodes that did not answer are not counted. */
 export interface WriteResult {
-  /** Nodes that hold it now, this one included. */
+  /** The number of nodes that now store the entry, including this node. */
   readonly copies: number;
   /** The codes of the nodes that have refused. */
   readonly refusals: readonly number[];
@@ -17,7 +17,10 @@ export interface WriteResult {
 
 type OnWritten = (written: WriteResult) => void;
 
-/** Puts an item at the nodes that a search for writing has found. `cas` is the sequence number that they must have. */
+/**
+ * Puts an item on the nodes that a "write" search has found. `cas` is the sequence number that they must currently
+ * have.
+ */
 export function putItem(
   node: DhtNode,
   found: ItemResult,
@@ -53,7 +56,7 @@ export function announcePeer(node: DhtNode, found: LookupResult, port: number, n
   write(node, others, { method: "announce_peer", args, isHeld: () => false }, own, onDone);
 }
 
-/** The nodes that shall hold a target. This one takes the place of the last one if it is nearer. */
+/** Returns the nodes that should store a target. This node replaces the farthest of them if it is nearer. */
 export function storingNodesOf(
   node: DhtNode,
   { target, closest }: LookupResult,
@@ -69,7 +72,7 @@ interface Write {
   isHeld(responder: Responder, code: number): boolean;
 }
 
-/** Waits for slow nodes only while no node has answered. */
+/** Sends a write to the nodes `to`. Waits for slow nodes only while no node has answered. */
 function write(node: DhtNode, to: readonly Responder[], what: Write, own: WriteResult, onDone: OnWritten): void {
   const result = { copies: own.copies, refusals: [...own.refusals] };
   const open = new Set(to);

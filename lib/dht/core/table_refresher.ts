@@ -8,24 +8,30 @@ import { type Contact, contactsIn, type Reply } from "./krpc.ts";
 
 /** How often the table is checked. */
 export const TABLE_CHECK_MS = 15 * SECOND;
-/** A node that was not heard for so long is pinged (BEP 5). */
+/** A node that has been silent for this long is pinged (BEP 5). */
 const STALE_MS = 15 * MINUTE;
-/** The same in the two nearest buckets: lookups of others end among these nodes, and nobody else knows them as well. */
+/**
+ * `STALE_MS` for the two nearest buckets. Other nodes' lookups end among these neighbours, and rely on this node to
+ * know them.
+ */
 const NEIGHBOUR_STALE_MS = 5 * MINUTE;
-/** Pings in one check of the table. */
+/** The maximum number of pings to stale nodes in one check of the table. */
 const PINGS_MAX = 8;
-/** Pings a second to unknown nodes that have sent a query. Their addresses may be forged. */
+/** The rate limit for pings to unknown nodes that have sent a query. Their addresses may be forged. */
 const PING_BACKS_PER_SECOND = 20;
 const PING_BACKS_BURST = 100;
-/** The node looks itself up and fills its buckets so often. The first waits are shorter, while the network learns of it. */
+/**
+ * The interval at which the node looks up its own id and fills its buckets. The first intervals are shorter, while the
+ * network learns of it.
+ */
 const REFRESH_MS = 15 * MINUTE;
-/** Nodes that have left the table and are remembered. */
+/** The maximum number of nodes remembered after their removal from the table. */
 const LOST_MAX = 64;
-/** So many of them are tried at each refresh. That joins the halves of a network after a partition. */
+/** The number of removed nodes retried at each refresh, which rejoins the halves of a network after a partition. */
 const LOST_TRIED = 3;
-/** Bootstrap nodes that are kept. */
+/** The maximum number of bootstrap nodes remembered. */
 export const BOOTSTRAP_NODES_MAX = 128;
-/** A node with a table tries so many bootstrap nodes at each refresh; one without tries all. */
+/** The number of bootstrap nodes tried at each refresh. A node with an empty table tries all of them. */
 const BOOTSTRAP_NODES_TRIED = 3;
 
 /** Fills a routing table and keeps it alive. */
@@ -43,8 +49,8 @@ export class TableRefresher {
   }
 
   /**
-   * Enters the network through these addresses, and remembers them for bad times. `onDone` hears how many of them have
-   * answered, once the node knows its neighbours.
+   * Joins the network through these bootstrap addresses, and remembers them for rejoining. Once the node knows its
+   * neighbours, calls `onDone` with the number of addresses that answered.
    */
   join(addresses: readonly Address[], nowMs: number, onDone: (answered: number) => void): void {
     this.#bootstrapNodes = [...new Set([...addresses, ...this.#bootstrapNodes])].slice(0, BOOTSTRAP_NODES_MAX);
@@ -65,13 +71,13 @@ export class TableRefresher {
     }
   }
 
-  /** A node has left the table. */
+  /** Remembers a node that was removed from the table, to retry it later. */
   onLost({ address }: Contact): void {
     const at = this.#lost.length < LOST_MAX ? this.#lost.length : Math.floor(this.node.random() * LOST_MAX);
     this.#lost[at] = address;
   }
 
-  /** Called every `TABLE_CHECK_MS`. */
+  /** Pings stale nodes and runs any refresh that is due. Called every `TABLE_CHECK_MS`. */
   check(nowMs: number): void {
     const { table } = this.node;
     let pings = 0;
@@ -90,7 +96,7 @@ export class TableRefresher {
     this.#enter([...bootstrapNodes, ...this.#some(this.#lost, table.size === 0 ? K : LOST_TRIED)], () => {});
   }
 
-  /** Asks a node whether it is there. Its answer gives it a place in the table. */
+  /** Pings a node. If it answers, it is added to the table. */
   #ping(address: Address): void {
     if (this.#pinged.has(address)) return;
     if (this.node.ask(address, "ping", {}, { onEnd: () => this.#pinged.delete(address) })) this.#pinged.add(address);

@@ -4,12 +4,15 @@ import { type Address, ipOf } from "./compact_address.ts";
 import type { Cryptography } from "./dht_item.ts";
 import type { Id } from "./xor_distance.ts";
 
-/** The secret changes so often. A token of the secret before is still good (BEP 5). */
+/** The interval at which the token secret changes. A token from the previous secret is still valid (BEP 5). */
 export const ROTATION_MS = 5 * MINUTE;
 const SECRET_BYTES = 16;
 const TOKEN_BYTES = 8;
 
-/** A writer shows a token to prove that it receives at the address that it sends from. Each is good for one key. */
+/**
+ * Issues and checks write tokens, which prove that a writer can receive at its source address. Each token is valid for
+ * one key.
+ */
 export class WriteTokens {
   #period = -Infinity;
   #current: Binary = "";

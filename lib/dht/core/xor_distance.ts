@@ -5,7 +5,7 @@ export type Id = Binary;
 
 /** The length of an id. */
 export const ID_BYTES = 20;
-/** The same in bits. */
+/** The length of an id in bits. */
 export const ID_BITS = 8 * ID_BYTES;
 
 /** Negative if `one` is nearer to `target` than `other`, positive if it is farther, 0 if they are the same. */
@@ -27,12 +27,12 @@ export function sharedBits(one: Id, other: Id): number {
   return ID_BITS;
 }
 
-/** The first 32 bits. They tell the nodes of any real network apart. */
+/** Returns the first 32 bits of an id, which suffice to distinguish the nodes of any real network. */
 export function headOf(id: Id): number {
   return (id.charCodeAt(0) << 24 | id.charCodeAt(1) << 16 | id.charCodeAt(2) << 8 | id.charCodeAt(3)) >>> 0;
 }
 
-/** The id with other first 32 bits. */
+/** Returns `id` with its first 32 bits replaced by `head`. */
 export function withHead(id: Id, head: number): Id {
   return String.fromCharCode(head >>> 24, head >>> 16 & 0xff, head >>> 8 & 0xff, head & 0xff) + id.slice(4);
 }

@@ -7,15 +7,15 @@ import { createClient, createServer, currentCall, type Handler, type RpcServer }
 import { loadRelay, loadTransports, localAgent, type ProcessCredentials } from "../../service/network/mod.ts";
 import { agentRoutes } from "./instance_routes.ts";
 
-/** Connections that are relayed at once, and how many of them for one cluster. */
+/** The maximum number of concurrent relayed connections, in total and for one cluster. */
 const RELAYED_MAX = 256;
 const CLUSTER_RELAYED_MAX = 64;
 const DRAIN_MS_MAX = 1 * SECOND;
 
-/** Whom a relay lets through. */
+/** The port, credentials and access check of a `ForeignCallerRelay`. */
 export interface ForeignCallerRelayOptions {
   readonly credentials: ProcessCredentials;
-  /** TCP. Another one is taken if it is not free. */
+  /** The preferred TCP port. Another port is used if it is taken. */
   readonly port: number;
   /** Whether a cluster may call a public service; without `service`, any of them. */
   admits(clusterKey: string, service?: string): boolean;
@@ -29,7 +29,7 @@ export interface ForeignCallerRelayOptions {
 export class ForeignCallerRelay {
   private constructor(private readonly listener: TlsListener, private readonly server: RpcServer) {}
 
-  /** Throws as `listenTls`, and while this node has no network. */
+  /** Starts the relay. Throws like `listenTls`, or if this node's network is off. */
   static async open(options: ForeignCallerRelayOptions): Promise<ForeignCallerRelay> {
     const { credentials: own, admits, log } = options;
     const { trust, certification: { host } } = await own.ready();

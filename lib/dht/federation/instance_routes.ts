@@ -1,4 +1,7 @@
-/** The agent describes the instances of its own node for callers on this machine: on loopback, and without a relay. */
+/**
+ * Converts instance endpoints for use from outside. The agent lists its own node's instances on loopback, and without a
+ * relay.
+ */
 import type { CatalogInstance, Member } from "../../service/agent_api/mod.ts";
 import { routesOf } from "../../service/network/mod.ts";
 
@@ -11,7 +14,7 @@ export function directEndpoints({ nodeId, endpoints }: CatalogInstance, self: Me
   return routesOf(direct, "tls").map(({ port }) => `tls:${self.address.replace(/\d+$/, String(port))}`);
 }
 
-/** The ways from this machine to the agent that relays to an instance. `self` is this node. */
+/** Returns the routes from this machine to the agent that relays to an instance. `self` is this node. */
 export function agentRoutes({ nodeId, endpoints }: CatalogInstance, self: Member | undefined): Routes {
   const routes = routesOf(endpoints, "tls");
   if (nodeId !== self?.id) return routes.filter(({ transport }) => transport === "relay");

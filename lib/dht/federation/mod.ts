@@ -1,5 +1,6 @@
 /**
- * The role's part in federation (`lib/service/federation` has the whole): it writes the records of the cluster's public services,
- * and relays other clusters to their instances. It is loaded when the first service says that it is public.
+ * The DHT role's part of federation (see `lib/service/federation` for an overview). It publishes records for the
+ * cluster's public services, and relays other clusters' connections to their instances. It is loaded when the first
+ * service declares itself public.
  */
 export { PublicServices } from "./public_services.ts";

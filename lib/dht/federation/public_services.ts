@@ -17,14 +17,17 @@ import type { PortMapper } from "../port_mapping/mod.ts";
 import { ForeignCallerRelay } from "./foreign_caller_relay.ts";
 import { directEndpoints } from "./instance_routes.ts";
 
-/** After a change the records are checked after this, then after twice as long each time: the catalog hears of it later. */
+/**
+ * The delay before the records are checked after a change. The check repeats with doubling delays, because the catalog
+ * lags.
+ */
 const FIRST_CHECK_MS = 100 * MS;
 const CHECK_MS_MAX = 15 * SECOND;
-/** A record that its role has forgotten over a restart ends after this. */
+/** The lifetime of a service's record, so that it expires if the role forgets it in a restart. */
 const RECORD_TTL_SECS = 3_600;
 const REWRITE_MS = 20 * MINUTE;
 
-/** What public services need of their role. */
+/** The dependencies of `PublicServices`. */
 export interface PublicServicesOptions {
   readonly dht: DhtService;
   readonly who: CertificateSubject;
@@ -41,7 +44,7 @@ interface Exposed {
 /** The public services of the cluster. It relays to them, and writes their records if this node has the authority's key. */
 export class PublicServices {
   readonly #exposed = new Set<Exposed>();
-  /** By service: the record that was written last. */
+  /** The record that was written last, by service. */
   readonly #written = new Map<string, { readonly text: string; readonly atMs: number }>();
   readonly #changes = new Notifier();
   readonly #closed = new AbortController();
@@ -55,14 +58,17 @@ export class PublicServices {
 
   constructor(private readonly options: PublicServicesOptions) {}
 
-  /** "relay:HOST:PORT" of this role's relay, the addresses of the internet first. */
+  /** The "relay:HOST:PORT" endpoints of this role's relay, public addresses first. */
   get relays(): readonly string[] {
     return this.#ownRelays;
   }
 
-  /** A service is public until the result is disposed. Throws PERMISSION_DENIED if the current call is not from it. */
+  /**
+   * Makes a service public until the result is disposed. Throws PERMISSION_DENIED unless that service makes the current
+   * call.
+   */
   expose(service: string, clusters: readonly string[]): Disposable {
-    // A caller of another node has proved its name. One of this machine has only said it.
+    // A remote caller's certificate proves its service name. A local caller only claims it, so check its process.
     const pid = currentCall()!.caller.pid;
     if (pid !== undefined && serviceOfProcess(pid) !== service) {
       throw new CellError(
@@ -81,7 +87,7 @@ export class PublicServices {
     };
   }
 
-  /** The records stay: the instances can be reached without this role. */
+  /** Stops the relay. The records stay published, since the instances can be reached without this role. */
   async close(): Promise<void> {
     this.#closed.abort();
     await this.#running;
@@ -107,7 +113,7 @@ export class PublicServices {
     }
   }
 
-  /** The relay listens only while a service is public, and anew when the node is of another cluster. */
+  /** Runs the relay only while a service is public, and restarts it when the node changes clusters. */
   async #keepRelay(): Promise<void> {
     const { dht: { network }, who, mapPort, log } = this.options;
     const [agent, [first]] = [localAgent(), this.#exposed];
@@ -170,7 +176,7 @@ export class PublicServices {
   }
 }
 
-/** Throws FAILED_PRECONDITION unless a role runs where records can be signed. */
+/** Throws FAILED_PRECONDITION unless the DHT role runs on the founding node, which signs the records. */
 async function assertAuthorityHasRole({ service }: CertificateSubject): Promise<void> {
   const [members, roles] = await Promise.all([localAgent().members(), localAgent().discover(service)]);
   const authority = members.filter(({ isAuthority, isPromoted }) => isAuthority && !isPromoted);

@@ -5,18 +5,20 @@ import { parseHostPort } from "../../host/home/mod.ts";
 import { type Address, packAddress } from "../core/mod.ts";
 import type { MultihomedDht } from "./multihomed_dht.ts";
 
-/** A node that is alone tries again after this, then after twice as long each time. */
+/** The first retry delay while the node knows no other node. It doubles with each attempt. */
 const FIRST_RETRY_MS = 1 * SECOND;
 const RETRY_MS_MAX = 1 * MINUTE;
-/** Names and the cluster are asked again so often: their nodes move, and two networks become one. */
+/**
+ * The interval at which the bootstrap sources are queried again, to follow moved nodes and to merge separate networks.
+ */
 const REFRESH_MS = 15 * MINUTE;
-/** A resolver or an instance that hangs keeps the node from the other bootstrap nodes no longer. */
+/** The timeout for one source, so that a hanging resolver or instance does not delay the other bootstrap nodes. */
 const SOURCE_MS_MAX = 3 * SECOND;
 
-/** Gives HOST:PORT of nodes to enter by. */
+/** Returns the HOST:PORT addresses of bootstrap nodes. */
 export type BootstrapSource = () => Promise<readonly string[]>;
 
-/** Gets a machine into the network, and back into it. */
+/** Joins this machine to the DHT through its bootstrap nodes, and rejoins if it loses contact. */
 export class Bootstrapper {
   #entering: Promise<unknown> | undefined;
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -25,7 +27,7 @@ export class Bootstrapper {
 
   constructor(private readonly network: MultihomedDht, private readonly sources: readonly BootstrapSource[]) {}
 
-  /** Resolves when a lookup is as good as it can be now. A node that is alone tries its bootstrap nodes first. */
+  /** Resolves when any running bootstrap has finished. If the node knows no other node, starts a bootstrap first. */
   async ready(): Promise<void> {
     await (this.network.nodes === 0 ? this.enter() : this.#entering);
   }
@@ -61,7 +63,7 @@ export class Bootstrapper {
   }
 }
 
-/** The addresses of each HOST:PORT. A name without any is left out. */
+/** Resolves each HOST:PORT to its addresses, skipping names that do not resolve. */
 export async function resolveAll(bootstrapNodes: readonly string[]): Promise<Address[]> {
   const resolved = await Promise.all(
     bootstrapNodes.flatMap((text) => parseHostPort(text) ?? []).map(async ({ host, port }) => {

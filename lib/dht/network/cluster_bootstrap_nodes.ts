@@ -6,7 +6,7 @@ import { chooseDirectory } from "../../service/mod.ts";
 import type { CertificateSubject } from "../../service/network/mod.ts";
 import type { Stats } from "../role_api.ts";
 
-/** Instances that are asked, the farthest first. */
+/** The maximum number of instances asked. The farthest are preferred. */
 const ASKED_MAX = 8;
 const ANSWER_MS_MAX = 2 * SECOND;
 const EVERYWHERE: ReadonlySet<string> = new Set(["0.0.0.0", "::"]);

@@ -3,7 +3,7 @@ import { optionError, parseBoolean, PORT_MAX } from "../../base/mod.ts";
 import { meaningsOf } from "../../host/home/mod.ts";
 import type { Limited } from "../core/mod.ts";
 
-/** Where a node listens unless it is told otherwise, if the port is free. */
+/** The default UDP port, used if it is free. */
 export const DHT_PORT = 9045;
 const LIMITED: readonly Limited[] = ["all", "remote", "none"];
 
@@ -15,13 +15,13 @@ export const PUBLIC_ROUTERS: readonly string[] = [
   "dht.libtorrent.org:25401",
 ];
 
-/** How a DHT role is started. */
+/** The settings of the DHT role. */
 export interface DhtSettings {
   /** IP addresses to listen at, a socket for each. */
   readonly hosts: readonly string[];
-  /** 0 is any; undefined is the usual one, or any if that is taken. */
+  /** The UDP port. 0 means any; undefined means `DHT_PORT`, or any port if that is taken. */
   readonly port: number | undefined;
-  /** HOST:PORT of nodes to enter by; with `isPublic` the public routers too. */
+  /** The HOST:PORT of bootstrap nodes. With `isPublic`, this includes the public routers. */
   readonly bootstrapNodes: readonly string[];
   readonly isPublic: boolean;
   readonly isReadOnly: boolean;
@@ -57,10 +57,13 @@ export function readDhtSettings(env: Environment, nodeHost: string): DhtSettings
   };
 }
 
-/** HOST:PORT of an address that may lack its port. Throws INVALID_ARGUMENT, which calls it `what`. */
+/**
+ * Normalizes an address to HOST:PORT, adding the default port. Throws INVALID_ARGUMENT, with `what` as the setting's
+ * name.
+ */
 export function parseBootstrapNode(text: string, what: string): string {
   const [meaning] = meaningsOf(text.trim(), DHT_PORT);
-  // A resolver would take a port that stands alone for an IP address.
+  // Reject a bare port number, which a resolver would read as an IP address.
   if (meaning !== undefined && !/^\d+:\d+$/.test(meaning)) return meaning;
   throw optionError(what, `HOST:PORT, such as 192.0.2.7:${DHT_PORT}`, JSON.stringify(text.slice(0, 80)));
 }

@@ -13,7 +13,10 @@ import {
 } from "../core/mod.ts";
 import { CRYPTOGRAPHY } from "./item_signing.ts";
 
-/** So many signed puts take a tenth of a second. The answers to eight lookups side by side are far fewer. */
+/**
+ * The burst of packets that counts as a flood. This many signed puts take a tenth of a second; eight concurrent lookups
+ * get far fewer answers.
+ */
 const FLOOD_MIN = 1_024;
 
 const GRACE_MS_MAX = 1 * SECOND;
@@ -21,17 +24,17 @@ const GRACE_MS_MAX = 1 * SECOND;
 const pool = new Uint32Array(256);
 let pooled = 0;
 
-/** Nobody can predict it: it makes transaction ids and the secrets of tokens. */
+/** Returns a cryptographically secure random number in [0, 1), for transaction ids and token secrets. */
 function secureRandom(): number {
   if (pooled === 0) pooled = crypto.getRandomValues(pool).length;
   return pool[--pooled]! / 2 ** 32;
 }
 
-/** Where a node listens, and who it is. */
+/** The address, node id and options of a `DhtSocket`. */
 export interface DhtSocketOptions extends Partial<DhtOptions> {
   readonly host: string;
   readonly port: number;
-  /** @default a random one */
+  /** The node's id. @default a random id */
   readonly id?: Id | undefined;
 }
 
@@ -80,13 +83,13 @@ export class DhtSocket {
     return addressText(packAddress(this.host, this.udp.port));
   }
 
-  /** Tells the node something. */
+  /** Calls `tell` with the node and the current time, then reschedules the timer. */
   act(tell: (node: DhtNode, nowMs: number) => void): void {
     tell(this.node, performance.now());
     this.#timer.setFor(this.#armedForMs = this.node.nextAtMs);
   }
 
-  /** Begins something that calls back. Throws UNAVAILABLE if the socket is closed before. */
+  /** Runs a callback-style operation of the node as a promise. Throws UNAVAILABLE if the socket closes first. */
   run<T>(begin: (node: DhtNode, nowMs: number, onDone: (result: T) => void) => void): Promise<T> {
     if (this.#isClosed) return Promise.reject(stopped());
     const { promise, resolve, reject } = Promise.withResolvers<T>();
@@ -102,7 +105,10 @@ export class DhtSocket {
     for (const reject of this.#waiting) reject(stopped());
   }
 
-  /** A timer that is late shows that this process has stalled. Answers get that time again, so their senders do not look slow. */
+  /**
+   * Ticks the node. A late timer means that this process stalled, so the tick is delayed by as much again, lest unread
+   * answers count as slow.
+   */
   #onTimer(): void {
     const lateMs = Math.min(Math.max(performance.now() - this.#armedForMs, 0), GRACE_MS_MAX);
     setTimeout(() => this.#isClosed || this.act((node, nowMs) => node.tick(nowMs)), lateMs).unref();

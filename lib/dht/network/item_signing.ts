@@ -14,12 +14,18 @@ import { createFile } from "../../host/sys/mod.ts";
 import { type Binary, type Cryptography, type MutableItem, signedBytes, toBinary, toBytes } from "../core/mod.ts";
 
 const KEY_FILE_BYTES_MAX = 4 * KIB;
-/** Importing a key costs a tenth of a verification, and an author mostly writes several items. */
+/**
+ * The size of the cache of imported keys. An import costs a tenth of a verification, and an author usually writes
+ * several items.
+ */
 const IMPORTED_KEYS_MAX = 64;
 
 const imported = new Map<Binary, KeyObject>();
 
-/** Items are verified by node:crypto alone: the owner of a key can make two verifiers disagree. */
+/**
+ * The production `Cryptography`. It verifies only with node:crypto, because a key's owner can craft a signature on
+ * which two implementations disagree.
+ */
 export const CRYPTOGRAPHY: Cryptography = {
   sha1: (bytes) => toBinary(Bun.SHA1.hash(toBytes(bytes)) as Uint8Array),
   verify(publicKey, bytes, signature) {
@@ -42,13 +48,13 @@ function importKey(publicKey: Binary): KeyObject {
   return key;
 }
 
-/** A mutable item with a bencoded value. */
+/** Signs a mutable item. `value` must already be bencoded. */
 export function signItem(author: KeyPair, salt: Binary, seq: number | bigint, value: Binary): MutableItem {
   const signature = toBinary(signRaw(author, toBytes(signedBytes({ salt, seq, value }))));
   return { key: toBinary(author.publicKey), salt, seq, value, signature };
 }
 
-/** The key in a file, which is made if there is none. Throws as `readKeyFile` and `createFile`. */
+/** Loads a key pair from a file, creating the file if needed. Throws like `readKeyFile` and `createFile`. */
 export function openKeyFile(path: string = ownKeyFile()): KeyPair {
   if (readKeyFile(path, KEY_FILE_BYTES_MAX) === undefined) createFile(path, privateKeyPem(createKeyPair()));
   const bytes = readKeyFile(path, KEY_FILE_BYTES_MAX);

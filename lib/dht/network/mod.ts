@@ -1,10 +1,11 @@
 /**
  * Connects the protocol core to the network. `DhtSocket` drives one node with a UDP socket and a timer, and
- * `MultihomedDht` has all nodes of a machine. `Bootstrapper` joins them to the other nodes. `dht_settings.ts` reads the
- * variables `DHT_*`, and `item_signing.ts` signs and verifies items.
+ * `MultihomedDht` combines all DHT nodes of a machine. `Bootstrapper` joins them to the network. `dht_settings.ts`
+ * reads the variables `DHT_*`, and `item_signing.ts` signs and verifies items.
  *
- * **Nothing dials the internet unasked.** Bootstrap nodes are the addresses that were given, the nodes of the last run, and the
- * other instances of the role in the cluster (`cluster_bootstrap_nodes.ts`). Only `--public` adds BitTorrent's routers.
+ * **No public host is contacted by default.** The bootstrap nodes are the configured addresses, the nodes saved by the
+ * last run, and the role's other instances in the cluster (`cluster_bootstrap_nodes.ts`). Only `--public` adds
+ * BitTorrent's routers.
  */
 export { Bootstrapper, type BootstrapSource, resolveAll } from "./bootstrapper.ts";
 export { clusterBootstrapNodes, otherRoles } from "./cluster_bootstrap_nodes.ts";

@@ -19,30 +19,33 @@ import {
 import { DHT_PORT, type DhtSettings } from "./dht_settings.ts";
 import { DhtSocket } from "./dht_socket.ts";
 
-/** What a machine without IPv6 says to a socket at "::". */
+/** The error codes for binding "::" on a machine without IPv6. */
 const NO_IPV6: ReadonlySet<string | undefined> = new Set(["EAFNOSUPPORT", "EADDRNOTAVAIL"]);
 
-/** The sockets that an earlier run had. */
+/** The port and node ids that an earlier run used. */
 export interface FormerSockets {
   readonly port: number;
-  /** By host. */
+  /** The node id of each socket, by host. */
   readonly ids: ReadonlyMap<string, Id>;
 }
 
-/** What a search has found in all families. */
+/** The combined result of an item search over all IP families. */
 export interface Search {
   /** The newest valid item. */
   readonly item: Item | undefined;
   readonly results: readonly ItemResult[];
   /** Nothing was found, and none of the other nodes has answered: the item may well exist. */
   readonly isInconclusive: boolean;
-  /** Puts an item at the nodes that a search for writing has found. `copies` is that of the best family. */
+  /**
+   * Puts an item on the nodes that this search found; it must be a "write" search. `copies` is the highest count among
+   * the IP families.
+   */
   put(item: Item, cas?: number | bigint): Promise<WriteResult>;
 }
 
-/** This machine in the DHT: a node at each of its addresses. Reads and writes go through all that know other nodes. */
+/** This machine's DHT nodes, one per listening address. Reads and writes use every node that knows other nodes. */
 export class MultihomedDht {
-  /** It was given nodes to enter by, so it is not meant to be alone. */
+  /** Whether bootstrap nodes were configured, so that other nodes are expected to exist. */
   hasBootstrapNodes = false;
 
   private constructor(readonly sockets: readonly DhtSocket[]) {
@@ -54,8 +57,8 @@ export class MultihomedDht {
     settings: Pick<DhtSettings, "hosts" | "port" | "isReadOnly" | "limited">,
     former?: FormerSockets,
   ): Promise<MultihomedDht> {
-    // A port that is free in one family may be taken in the other, so "any" has several tries.
-    // The former one comes first: others know the node's id at that port.
+    // Try the former port first, since other nodes know this node's id at that port. Try ephemeral ports several times,
+    // since a port that is free in one IP family may be taken in the other.
     const ports = settings.port ? [settings.port] : [former?.port ?? settings.port ?? DHT_PORT, 0, 0, 0];
     for (;;) {
       try {
@@ -70,7 +73,7 @@ export class MultihomedDht {
     return this.sockets[0]!.udp.port;
   }
 
-  /** Nodes in the routing tables. */
+  /** The total number of nodes in the routing tables. */
   get nodes(): number {
     return this.sockets.reduce((sum, { node }) => sum + node.table.size, 0);
   }
@@ -100,7 +103,9 @@ export class MultihomedDht {
     return { item: newest, results, isInconclusive: newest === undefined && this.#isCutOff(results), put };
   }
 
-  /** Throws UNAVAILABLE if it knows of none and no other node answers. */
+  /**
+   * Returns the peers that have announced an info-hash. Throws UNAVAILABLE if none is known and no other node answers.
+   */
   async peers(infoHash: Id): Promise<Address[]> {
     const results = await Promise.all(
       this.#active().map((socket) =>
@@ -112,7 +117,7 @@ export class MultihomedDht {
     return peers;
   }
 
-  /** Port 0 stands for the DHT's own. */
+  /** Announces this machine as a peer for an info-hash. Port 0 means the DHT's own port. */
   announce(infoHash: Id, port: number): Promise<WriteResult> {
     return written(
       this.#active().map((socket) =>
@@ -146,19 +151,25 @@ export class MultihomedDht {
     for (const socket of this.sockets) socket.close();
   }
 
-  /** A node that has never had another one is the whole network. */
+  /**
+   * Reports whether no node answered although other nodes should exist. A node that has always been alone is the whole
+   * network.
+   */
   #isCutOff(results: readonly LookupResult[]): boolean {
     const expectsOthers = this.hasBootstrapNodes || this.sockets.some(({ node }) => node.hasMetOthers);
     return expectsOthers && results.every(({ closest }) => closest.length === 0);
   }
 
-  /** A node that is alone holds everything itself, for whoever joins in either family. */
+  /**
+   * Returns the sockets whose nodes know other nodes. If none does, returns all, so that data is stored for later
+   * joiners of either family.
+   */
   #active(): readonly DhtSocket[] {
     return this.nodes === 0 ? this.sockets : this.sockets.filter(({ node }) => node.table.size > 0);
   }
 }
 
-/** The error of a read that cannot tell whether there is something. */
+/** Returns the error for a read that is inconclusive because no other node answered. */
 export function cutOff(): CellError {
   const advice = "cell dht stats shows how many are known, and cell dht join HOST:PORT enters a network.";
   return new CellError("UNAVAILABLE", `this node has no copy, and no other node of the DHT answers. ${advice}`);

@@ -7,8 +7,8 @@ const PUBLISHED_SUFFIX = ".published.json";
 const OWNER_READS_AND_WRITES = 0o600;
 
 /**
- * The files of one instance of the role. They go by a number that the instance locks, and not by its name: that changes with
- * every restart.
+ * The state files of one instance of the role. They are named by a number that the instance locks, because the
+ * instance's name changes with every restart.
  */
 export class InstanceFiles implements Disposable {
   readonly tableFile: string;
@@ -19,7 +19,7 @@ export class InstanceFiles implements Disposable {
     this.publicationsFile = join(folder, name + PUBLISHED_SUFFIX);
   }
 
-  /** The lowest one that is free. */
+  /** Locks and returns the files with the lowest free number. */
   static take(folder: string): InstanceFiles {
     for (let number = 0;; number++) {
       const files = InstanceFiles.#tryTake(folder, `${number}`);
@@ -34,7 +34,9 @@ export class InstanceFiles implements Disposable {
     return undefined;
   }
 
-  /** The files of publications that no instance has. Each is locked until the next one is asked for. */
+  /**
+   * Yields the publication files that no running instance has locked. Each stays locked until the iteration continues.
+   */
   *orphans(): Generator<string, void, void> {
     for (const file of readdirSync(this.folder).filter((name) => name.endsWith(PUBLISHED_SUFFIX))) {
       using files = InstanceFiles.#tryTake(this.folder, file.slice(0, -PUBLISHED_SUFFIX.length));

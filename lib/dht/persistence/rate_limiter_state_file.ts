@@ -2,7 +2,10 @@ import { readJson, writeJson } from "../../host/home/mod.ts";
 import type { Binary } from "../core/mod.ts";
 import type { MultihomedDht } from "../network/mod.ts";
 
-/** By host: the receivers, each with the time of the wall clock at which its allowance is whole again. */
+/**
+ * The saved rate limiters by host: each receiver, with the wall-clock time at which its burst allowance is fully
+ * restored.
+ */
 type Document = Record<string, [receiver: Binary, restedAtMs: number][]>;
 
 /**
@@ -10,7 +13,7 @@ type Document = Record<string, [receiver: Binary, restedAtMs: number][]>;
  * full burst would get the machine banned.
  */
 export function restoreQueryRate(path: string, { sockets }: MultihomedDht): void {
-  // The first command has no file, and a damaged one would count for seconds only.
+  // Ignore a missing or damaged file: its content matters for only a few seconds.
   readJson(path, (saved: Document) => {
     for (const { host, node } of sockets) {
       for (const [receiver, atMs] of saved[host] ?? []) {
@@ -20,7 +23,7 @@ export function restoreQueryRate(path: string, { sockets }: MultihomedDht): void
   });
 }
 
-/** For `restoreQueryRate`. Never throws. */
+/** Saves the rate limiters for `restoreQueryRate`. Never throws. */
 export function saveQueryRate(path: string, { sockets }: MultihomedDht): void {
   const saved: Document = {};
   for (const { host, node } of sockets) {
@@ -30,6 +33,6 @@ export function saveQueryRate(path: string, { sockets }: MultihomedDht): void {
   try {
     if (Object.keys(saved).length > 0) writeJson(path, saved);
   } catch {
-    // The command has done its work.
+    // Ignore the failure: the command itself has succeeded.
   }
 }

@@ -3,11 +3,11 @@ import { addressText, toHex } from "../core/mod.ts";
 import type { FormerSockets, MultihomedDht } from "../network/mod.ts";
 import { hashIn } from "../values/mod.ts";
 
-/** Nodes of each socket that are saved: the nearest ones. */
+/** The maximum number of nodes saved per socket. The nearest are chosen. */
 const SAVED_NODES_MAX = 64;
 const FORMAT = 1;
 
-/** What a node knows from its last run. */
+/** The routing state that the last run saved. */
 export interface SavedTable extends FormerSockets {
   /** HOST:PORT of nodes that it knew. */
   readonly nodes: readonly string[];
@@ -24,8 +24,8 @@ interface Document {
 }
 
 /**
- * Undefined if the file is missing or damaged. A node that has left the public network keeps nothing: its former neighbours go
- * on asking at its port, and the first one to be heard would draw it back in.
+ * Reads the saved table; undefined if the file is missing or damaged. A node that has left the public network discards
+ * everything, even its port, because queries from its former neighbours would draw it back in.
  */
 export function readSavedTable(path: string, isPublic: boolean): SavedTable | undefined {
   return readJson(path, (saved: Document) => {
@@ -36,7 +36,10 @@ export function readSavedTable(path: string, isPublic: boolean): SavedTable | un
   });
 }
 
-/** A node that knows nobody keeps the nodes of `before`. Returns those that it has saved. Throws as `replaceFile`. */
+/**
+ * Saves the routing table and returns the saved nodes. If the table is empty, saves the nodes of `before` again. Throws
+ * like `replaceFile`.
+ */
 export function saveTable(
   path: string,
   network: MultihomedDht,

@@ -1,16 +1,16 @@
 import { answerWithin, MS } from "../../base/mod.ts";
 import { openDatagramSocket } from "../../net/udp/mod.ts";
 
-/** The waits of RFC 6886, but three of them and not nine: the next protocol is waiting. */
+/** The retry delays of RFC 6886, but only three of the nine, so that the next protocol is tried sooner. */
 const WAITS_MS = [250 * MS, 500 * MS, 1_000 * MS];
 
 /** A datagram to a router, and what counts as its answer. */
 export interface Question<Answer> {
   readonly to: { readonly host: string; readonly port: number };
   readonly datagram: Uint8Array;
-  /** Datagrams of other hosts are ignored. */
+  /** The host that must answer. Datagrams from other hosts are ignored. */
   readonly from: string;
-  /** Undefined if the datagram is not the answer. */
+  /** Parses a datagram. Returns undefined if it is not the answer. */
   read(datagram: Buffer): Answer | undefined;
 }
 

@@ -5,7 +5,10 @@ import type { Gateway } from "./port_lease_types.ts";
 const PCP_PORT = 5351;
 const SSDP = { host: "239.255.255.250", port: 1900 };
 
-/** The router of this machine's default route. Undefined without one, and if it is public: then nothing is translated. */
+/**
+ * Returns the gateway of this machine's default route. Undefined if there is none, or if its address is public, which
+ * means no NAT.
+ */
 export function defaultGateway(): Gateway | undefined {
   try {
     return gatewayIn(
@@ -18,7 +21,7 @@ export function defaultGateway(): Gateway | undefined {
   }
 }
 
-/** Reads Linux's table of routes, or what route(8) says on macOS. */
+/** Parses the default gateway from Linux's routing table, or from the output of route(8) on macOS. */
 export function gatewayIn(routes: string): Gateway | undefined {
   const hex = /^\S+\s+00000000\s+(?!00000000)([0-9A-F]{8})\s(?:\s*\S+){4}\s+00000000\s/m.exec(routes)?.[1];
   const host = hex === undefined

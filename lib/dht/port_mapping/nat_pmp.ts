@@ -20,7 +20,7 @@ export const leaseByNatPmp: LeaseProtocol = async (gateway, { transport, port, o
     { host: address.subarray(8, 12).join("."), port: answer.readUInt16BE(10), lifetimeSecs: answer.readUInt32BE(12) };
 };
 
-/** The answer, if it says success and is whole. */
+/** Sends a request. Returns the answer if it is complete and reports success. */
 async function exchange(gateway: Gateway, datagram: Buffer, answerBytes: number): Promise<Buffer | undefined> {
   const read = (bytes: Buffer) => bytes.length >= 4 && bytes[1] === (IS_ANSWER | datagram[1]!) ? bytes : undefined;
   const answer = await askGateway({ to: gateway, from: gateway.host, datagram, read });

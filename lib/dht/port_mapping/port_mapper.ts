@@ -9,12 +9,15 @@ const PROTOCOLS: ReadonlyMap<string, LeaseProtocol> = new Map([
   ["NAT-PMP", leaseByNatPmp],
   ["UPnP", leaseByUpnp],
 ]);
-/** What RFC 6886 recommends. */
+/** The mapping lifetime that RFC 6886 recommends. */
 const LIFETIME_SECS = 7_200;
-/** A router that grants nothing is asked again after this. It is also the longest pause: routers forget when they restart. */
+/**
+ * The retry delay after a refusal. It is also the longest renewal interval, since routers lose their mappings when they
+ * restart.
+ */
 const PAUSE_MS_MAX = 15 * MINUTE;
 const PAUSE_MS_MIN = 1 * SECOND;
-/** A node that stops waits no longer for its router. */
+/** How long a stopping node waits for the router to release the mapping. */
 const RELEASE_MS_MAX = 2 * SECOND;
 
 /** A forwarded port. */
@@ -24,7 +27,7 @@ export interface PortMapping extends Lease {
 
 /** Which port to keep forwarded. */
 export interface PortMapperOptions extends Pick<LeaseRequest, "transport" | "port"> {
-  /** Asked before each attempt: the machine may have moved. */
+  /** Returns the current gateway. Called before each attempt, since the machine may have changed networks. */
   gateway(): Gateway | undefined;
   log(line: string): void;
 }
@@ -42,12 +45,12 @@ export class PortMapper {
     this.#attempt = this.#renew();
   }
 
-  /** Undefined while no router forwards the port. */
+  /** The current mapping; undefined while no router forwards the port. */
   get mapping(): PortMapping | undefined {
     return this.#held?.mapping;
   }
 
-  /** Gives the port back. */
+  /** Stops renewing and releases the mapping. */
   async close(): Promise<void> {
     this.#isClosed = true;
     clearTimeout(this.#timer);
@@ -75,7 +78,7 @@ export class PortMapper {
     this.#timer = setTimeout(() => this.#attempt = this.#renew(), pauseMs).unref();
   }
 
-  /** The protocol that worked last is tried first. */
+  /** Requests a mapping with each protocol in turn, starting with the protocol that worked last. */
   async #lease(gateway: Gateway): Promise<PortMapping | undefined> {
     for (const protocol of new Set([this.mapping?.protocol ?? [], ...PROTOCOLS.keys()].flat())) {
       if (this.#isClosed) break;

@@ -11,7 +11,7 @@ const ANSWER_MS_MAX = 3 * SECOND;
 /** Error codes of AddPortMapping. */
 const PORT_TAKEN = "718";
 const ONLY_PERMANENT = "725";
-/** Outside ports that are tried, one after the other. */
+/** The maximum number of external ports tried. */
 const ATTEMPTS_MAX = 4;
 
 /** A service of a router that forwards ports. */
@@ -24,7 +24,7 @@ interface Connection {
 export const leaseByUpnp: LeaseProtocol = async (gateway, { transport, port, outsidePort, lifetimeSecs }) => {
   for (const connection of await connectionsOf(gateway)) {
     const host = textOf(await invoke(connection, "GetExternalIPAddress", {}), "NewExternalIPAddress") ?? "";
-    // Routers list connections that are down.
+    // Skip connections that are down, which routers also list.
     if (isIP(host) !== 4 || host === "0.0.0.0") continue;
     const mapping = { NewRemoteHost: "", NewExternalPort: outsidePort, NewProtocol: transport.toUpperCase() };
     if (lifetimeSecs === 0) {
@@ -79,7 +79,7 @@ async function connectionsOf({ host, search }: Gateway): Promise<Connection[]> {
   });
 }
 
-/** The body of the answer to a SOAP action, a fault too. */
+/** Invokes a SOAP action and returns the response body, even for a fault. */
 function invoke(
   { type, control }: Connection,
   action: string,
@@ -97,7 +97,10 @@ function invoke(
   return exchange(control, headers, body);
 }
 
-/** The body of an answer; empty if there is none in time or it is too long. Unlike `fetch` it heeds no proxy and no redirect. */
+/**
+ * Sends an HTTP request and returns the response body; empty on a timeout or if it is too long. Unlike `fetch`, it uses
+ * no proxy and follows no redirect.
+ */
 function exchange(url: URL, headers: Record<string, string>, body?: string): Promise<string> {
   return new Promise((resolve) => {
     const options = {

@@ -17,27 +17,27 @@ import type * as Api from "../role_api.ts";
 import { tracedLookup } from "./traced_lookup.ts";
 
 const WATCH_INTERVAL_MS = 5 * SECOND;
-/** More often would use up what the storing nodes of the value allow one address. */
+/** The minimum poll interval of `watch`. Faster polling would exceed the storing nodes' rate limit per address. */
 const WATCH_INTERVAL_MS_MIN = 1 * SECOND;
 const WATCH_INTERVAL_MS_MAX = 60 * MINUTE;
 
-/** The role itself answers `expose`. */
+/** The methods that `DhtService` implements: all except `expose`, which the role implements. */
 type DhtApi = Omit<typeof Api, "expose">;
 type Request<Method extends keyof DhtApi> = Parameters<DhtApi[Method]>[0];
 
-/** What a service is made of beside its sockets. */
+/** The dependencies of `DhtService`, other than its sockets. */
 export interface DhtServiceOptions {
   readonly key: KeyPair;
   readonly sources: readonly BootstrapSource[];
   /** Where publications are saved. @default nowhere */
   readonly publicationsFile?: string;
-  /** What only a role has. */
+  /** Returns the statistics that only the role has, unlike a command's temporary node. */
   roleStats?(): Pick<Api.Stats, "mapping" | "relays">;
   log(line: string): void;
   onClose?(): void;
 }
 
-/** The methods of the service `dht`. It enters the network when it is made, and owns the sockets. */
+/** Implements the methods of the service `dht`. It joins the network when constructed, and owns the sockets. */
 export class DhtService implements DhtApi {
   readonly publications: RepublishList;
   /** Writes without waiting for the disk: for values that their owner writes again after a restart. */
@@ -81,7 +81,7 @@ export class DhtService implements DhtApi {
       await this.ready();
       try {
         const root = await this.#reader.root(wanted);
-        // A lookup may meet only storing nodes that have missed the last write.
+        // Ignore older versions: a lookup may reach only nodes that missed the last write.
         const hasChanged = root === undefined || shown === undefined
           ? root !== shown
           : root.key !== shown.key || isNewer(root, shown);
@@ -90,7 +90,7 @@ export class DhtService implements DhtApi {
           shown = root;
         }
       } catch (error) {
-        // While nobody answers, the last value stands.
+        // While no node answers, keep the last value.
         if (isFirst) throw error;
         unlessUnavailable(error);
       }
@@ -138,7 +138,7 @@ export class DhtService implements DhtApi {
   async *lookup(wanted: Api.Wanted): AsyncGenerator<Api.Step, void, void> {
     const location = locationOf(wanted, toBinary(this.options.key.publicKey));
     await this.ready();
-    // The author is the one whose value `get` would give.
+    // If no author is given, trace the lookup of the value that `get` would return.
     const isAuthorOpen = wanted.key !== undefined && wanted.author === undefined;
     const root = isAuthorOpen ? await this.#reader.root(wanted).catch(unlessUnavailable) : undefined;
     yield* tracedLookup(
@@ -163,7 +163,7 @@ export class DhtService implements DhtApi {
     });
   }
 
-  /** Calls in flight fail with UNAVAILABLE. */
+  /** Closes the service and its sockets. Calls in flight fail with UNAVAILABLE. */
   close(): void {
     this.#closed.abort();
     this.#bootstrapper.close();
@@ -172,14 +172,14 @@ export class DhtService implements DhtApi {
     this.options.onClose?.();
   }
 
-  /** What a caller was told outlives a crash. */
+  /** Returns `answer` once the publications are on disk, so that an acknowledged change survives a crash. */
   async #saved<T>(answer: T): Promise<T> {
     await this.publications.saved();
     return answer;
   }
 }
 
-/** The error for bootstrap nodes of which none answers. */
+/** Returns the error for when no bootstrap node answers. */
 export function noAnswer(bootstrapNodes: readonly string[]): CellError {
   const advice =
     "cell dht stats shows there where it listens (UDP), and whether it has banned a sender for too many packets.";

@@ -2,7 +2,7 @@ import { addressText, type DhtNode, LOOKUP_BOUNDS_MS, toHex } from "../core/mod.
 import type { MultihomedDht } from "../network/mod.ts";
 import type { Bar, Stats } from "../role_api.ts";
 
-/** What the nodes of a machine say of themselves, added up. */
+/** Returns the statistics of all DHT nodes of this machine, summed. */
 export function networkStats({ sockets, nodes }: MultihomedDht): Omit<Stats, "key" | "published" | "relays"> {
   const sum = (of: (node: DhtNode) => number): number => sockets.reduce((total, { node }) => total + of(node), 0);
   const bars = (name: "hops" | "times", boundOf: (at: number) => number): Bar[] =>

@@ -3,14 +3,18 @@ import { type Binary, decodeBencode, encodeBencode, type Item, nextSeq, toBinary
 import { CRYPTOGRAPHY, type MultihomedDht, type Search, signItem } from "../network/mod.ts";
 import { pieces } from "./value_encoding.ts";
 
-/** So many keys fill an item. The author that was listed first makes room. */
+/**
+ * The maximum number of authors in a list: as many public keys as fit into an item. Beyond it, the oldest author is
+ * dropped.
+ */
 export const AUTHORS_MAX = 31;
-/** Writers that add themselves at the same moment try so often. */
+/** The maximum number of attempts to add an author when writers conflict. */
 const ATTEMPTS_MAX = 3;
 
 /**
- * Who has written a key, for readers that name no author. The list is an item whose private key is derived from the key's
- * name, so anybody can write it. It is a hint: the values that it leads to are signed by their authors.
+ * The list of authors that have written a key, for readers that specify no author. It is a DHT item whose private key
+ * is derived from the key's name, so anybody can write it. It is only a hint: the values themselves are signed by their
+ * authors.
  */
 export class KeyAuthorList {
   readonly #owner: KeyPair;
@@ -38,7 +42,10 @@ export class KeyAuthorList {
     }
   }
 
-  /** Storing nodes may have different lists after two writers have met, so the authors of all lists count. */
+  /**
+   * Returns the union of all versions of the list, since concurrent writers can leave different versions on the storing
+   * nodes.
+   */
   async #search(purpose: "read" | "write"): Promise<{ search: Search; authors: Binary[] }> {
     const authors = new Set<Binary>();
     const onItem = (item: Item): void => authorsIn(item).forEach((author) => authors.add(author));

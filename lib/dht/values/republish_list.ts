@@ -4,7 +4,7 @@ import { readJson, writeJson } from "../../host/home/mod.ts";
 import { isNewer, type Item, type MutableItem, type PublishedEntry, targetOf } from "../core/mod.ts";
 import { CRYPTOGRAPHY, type MultihomedDht } from "../network/mod.ts";
 
-/** Items and announcements that one node republishes: three lookups a second. */
+/** The maximum number of items and announcements that one node republishes. That many cost three lookups a second. */
 export const REPUBLISHED_MAX = 10_000;
 /** A tombstone is kept until the last copy of its value has expired. */
 export const TOMBSTONE_MS = 120 * MINUTE;
@@ -12,28 +12,30 @@ export const TOMBSTONE_MS = 120 * MINUTE;
 const SAVE_AGAIN_MS = 1 * SECOND;
 const FORMAT = 1;
 
-/** Something that this node keeps in the network. */
+/** A value or announcement that this node republishes. */
 export interface Publication {
-  /** Of a value: its root comes first. */
+  /** The entries to republish. For a value, its root item comes first. */
   readonly kept: readonly PublishedEntry[];
-  /** When it ends, by the wall clock. @default never */
+  /** When the publication expires, by the wall clock. @default never */
   readonly untilMs?: number | undefined;
-  /** Takes the value's place then. It is signed beforehand, since the author's key is not kept. */
+  /**
+   * The item that replaces the value when it expires. It is signed in advance, since the author's key is not stored.
+   */
   readonly tombstone?: MutableItem | undefined;
 }
 
-/** What a node has published, by name. It outlives a restart, and ends on time. */
+/** This node's publications, by name. Persists them across restarts, and removes each when it expires. */
 export class RepublishList {
   readonly #all = new Map<string, Publication>();
   readonly #timer = new DeadlineTimer(Date.now, () => this.#expire());
   readonly #saves = new Notifier();
   #saving: ReturnType<typeof setTimeout> | undefined;
-  /** The reason for which the file lacks changes, and the next try. */
+  /** The error of the last failed save, and the timer of the retry. */
   #unsaved: { readonly error: CellError; readonly again: ReturnType<typeof setTimeout> } | undefined;
   /** How long the last save took. Changes are collected for as long, so saving takes half of the time at most. */
   #saveMs = 0;
 
-  /** Without a `path` nothing is saved. What is read from it is due at once. */
+  /** Without a `path`, nothing is saved. Publications loaded from the file are due for republishing at once. */
   constructor(
     private readonly network: MultihomedDht,
     private readonly path: string | undefined,
@@ -46,19 +48,22 @@ export class RepublishList {
     return this.#all.size;
   }
 
-  /** Republishes what was saved, and ends what is overdue. For when the node has found its network. */
+  /** Republishes the saved publications and removes expired ones. Call it once the node has joined the network. */
   resume(): void {
     this.#expire();
     this.network.republish();
   }
 
-  /** Takes over the file of an instance that runs no more. It stays if this one's cannot be written. */
+  /** Merges the file of an instance that has exited, and deletes it unless this instance's own file cannot be saved. */
   adopt(path: string): void {
     this.#load(path);
     if (this.#save()) rmSync(path, { force: true });
   }
 
-  /** Resolves when the changes so far are in the file. Throws if it cannot be written: the changes stand, and the node tries on. */
+  /**
+   * Resolves when all changes so far are saved. Throws if saving fails; the changes stay in effect and the save is
+   * retried.
+   */
   async saved(): Promise<void> {
     if (this.#saving !== undefined) await this.#saves.after(this.#saves.count);
     if (this.#unsaved !== undefined) throw this.#unsaved.error;
@@ -78,7 +83,7 @@ export class RepublishList {
     throw new CellError("RESOURCE_EXHAUSTED", `this node republishes at most ${REPUBLISHED_MAX} items. ${advice}`);
   }
 
-  /** `copies` were made just now. */
+  /** Adds or replaces a publication. `copies` is the number of copies just written. */
   set(name: string, publication: Publication, copies: number): void {
     this.#all.set(name, publication);
     this.network.keep(name, publication.kept, copies);
@@ -86,7 +91,7 @@ export class RepublishList {
     this.#saveSoon();
   }
 
-  /** Returns whether there was one. */
+  /** Removes a publication. Returns whether it existed. */
   delete(name: string): boolean {
     this.network.drop(name);
     this.#saveSoon();
@@ -110,7 +115,7 @@ export class RepublishList {
     }
   }
 
-  /** Another node with the same key may have written since: then the value is that node's. */
+  /** Replaces an expired value with its tombstone, unless another node with the same key has written a newer value. */
   async #putTombstone(name: string, tombstone: MutableItem): Promise<void> {
     const publication = { kept: [{ item: tombstone }], untilMs: Date.now() + TOMBSTONE_MS };
     this.delete(name);
@@ -125,7 +130,7 @@ export class RepublishList {
     if (this.path !== undefined) this.#saving ??= setTimeout(() => this.#save(), this.#saveMs);
   }
 
-  /** Returns whether it could. */
+  /** Writes the file. Returns whether that succeeded. */
   #save(): boolean {
     const startMs = performance.now();
     clearTimeout(this.#saving);
@@ -147,7 +152,7 @@ export class RepublishList {
     }
   }
 
-  /** Of two values under one name the newer one stays. */
+  /** Merges the publications of a file. If a name exists already, the newer value wins. */
   #load(path: string): void {
     for (const [name, publication] of this.#read(path)) {
       const root = rootIn(publication);
@@ -157,7 +162,7 @@ export class RepublishList {
     }
   }
 
-  /** A damaged file is put aside. */
+  /** Reads the publications of a file. A damaged file is moved aside. */
   #read(path: string): [string, Publication][] {
     const withSeq = (key: string, value: unknown): unknown =>
       key !== "seq" ? value : Number.isSafeInteger(Number(value)) ? Number(value) : BigInt(value as string);

@@ -14,30 +14,31 @@ import {
 import { CRYPTOGRAPHY, utf8Of } from "../network/mod.ts";
 import type { Value } from "../role_api.ts";
 
-/** A value is no longer. Each chunk costs a lookup and 20 puts, every hour. */
+/** The maximum size of a value. Each chunk costs a lookup and 20 puts every hour. */
 export const LARGE_VALUE_BYTES_MAX = 256 * KIB;
-/** "996:" and 996 bytes fill an item. */
+/** The size of a chunk. With the bencoding prefix "996:", it fills an item. */
 export const CHUNK_BYTES = 996;
-/** Hashes that fit an index beside its other fields. */
+/** The maximum number of chunk hashes in an index item, beside its other fields. */
 const INDEX_HASHES_MAX = 44;
-/** The hashes of the largest value fill 6 chunks, so one more level is enough. */
+/** The maximum depth of the chunk tree. The hashes of the largest value fill 6 chunks, so two levels are enough. */
 const LEVELS_MAX = 2;
 const CHUNKS_MAX = Math.ceil(LARGE_VALUE_BYTES_MAX / CHUNK_BYTES);
 
-/** What takes the place of a value that was removed. Nothing can be deleted from other people's nodes. */
+/** The value that replaces a removed value, since nothing can be deleted from other people's nodes. */
 export const TOMBSTONE: Binary = encodeBencode(new Map([["cell", "gone"]]));
 
 /** A value as bencoded items. */
 export interface ValueItems {
-  /** What readers find first. */
+  /** The item that readers look up: the value itself, or an index of its chunks. */
   readonly root: Binary;
   /** Immutable items that the root leads to. */
   readonly chunks: readonly Binary[];
 }
 
 /**
- * Text is a plain string, as other programs expect. So are bytes that could be no text. Bytes that could are marked, and so is
- * an index of chunks. Throws INVALID_ARGUMENT for a value that is too long.
+ * Encodes a value as items. Text, and bytes that are not valid UTF-8, become a plain bencoded string, as other programs
+ * expect. Other bytes, and an index of chunks, become a tagged dictionary. Throws INVALID_ARGUMENT if the value is too
+ * long.
  */
 export function encodeValue(value: Value, isSingle: boolean): ValueItems {
   const isText = typeof value === "string";
@@ -77,7 +78,7 @@ export async function decodeValue(root: Binary, fetch: FetchChunks): Promise<Val
   if (cell !== "chunks" || typeof hashes !== "string" || typeof levels !== "number") return toBytes(root);
   let joined = hashes;
   for (let level = 0; level < Math.min(levels, LEVELS_MAX); level++) joined = await fetchLevel(joined, fetch);
-  // The author of two chunks with one SHA-1 could show different readers different values.
+  // Verify with SHA-256 too: with a SHA-1 collision, an author could show different readers different values.
   if (sha256(joined) !== digest) throw damaged("its chunks do not make up what its index says");
   return text === 1 ? textOrBytes(toBytes(joined)) : toBytes(joined);
 }
@@ -93,7 +94,7 @@ async function fetchLevel(hashes: Binary, fetch: FetchChunks): Promise<Binary> {
   return chunks.join("");
 }
 
-/** The parts of `bytes`, each of this length but the last. */
+/** Splits `bytes` into pieces of `byteCount` bytes. The last piece may be shorter. */
 export function pieces(bytes: Binary, byteCount: number): Binary[] {
   const count = Math.ceil(bytes.length / byteCount);
   return Array.from({ length: count }, (_, at) => bytes.slice(at * byteCount, (at + 1) * byteCount));

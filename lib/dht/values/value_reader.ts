@@ -5,15 +5,15 @@ import { CRYPTOGRAPHY, cutOff, type MultihomedDht, type Search, utf8Of } from ".
 import type { Found, Wanted } from "../role_api.ts";
 import { decodeValue, TOMBSTONE } from "./value_encoding.ts";
 
-/** Lookups for the chunks or authors of one value that run at once. */
+/** The maximum number of concurrent lookups for the chunks or authors of one value. */
 export const LOOKUPS_AT_ONCE = 8;
-/** Authors that an error names. */
+/** The maximum number of authors listed in an error. */
 const AUTHORS_SHOWN_MAX = 5;
 
-/** Where a value lies. */
+/** The DHT key and salt under which a value is stored. */
 export interface ItemLocation {
   readonly target: Id;
-  /** Undefined for an immutable value. */
+  /** The salt of a mutable value; undefined for an immutable value. */
   readonly salt: Binary | undefined;
 }
 
@@ -41,13 +41,13 @@ export class ValueReader {
   /** `self` is the node's own public key. */
   constructor(private readonly network: MultihomedDht, private readonly self: Binary) {}
 
-  /** The root of a value; undefined if there is none or it was removed. Throws as `get` of the service. */
+  /** Returns a value's root item; undefined if there is none or it was removed. Throws like the service's `get`. */
   async root(wanted: Wanted): Promise<Item | undefined> {
     const { key, author, plain_salt } = wanted;
     const location = locationOf(wanted, this.self);
     if (key === undefined || author !== undefined || plain_salt) return rootsIn([await this.#read(location)])[0];
     const ofOthers = this.#readListed(key, location.salt!);
-    // It is of no interest if this node has the key.
+    // A failure of this lookup is irrelevant if this node has written the key itself.
     ofOthers.catch(() => {});
     const own = await this.#read(location);
     if (isRoot(own.item)) return own.item;
@@ -60,7 +60,10 @@ export class ValueReader {
     throw new CellError("FAILED_PRECONDITION", message, { data: { authors } });
   }
 
-  /** The value that a root stands for. Throws DATA_LOSS if chunks are missing, UNAVAILABLE if nobody answers. */
+  /**
+   * Reads the value of a root item, fetching its chunks. Throws DATA_LOSS if chunks are missing, and UNAVAILABLE if no
+   * node answers.
+   */
   async resolve(root: Item | undefined): Promise<Found | null> {
     const chunkAt = async (target: Id) => {
       const { item, isInconclusive } = await this.#read({ target, salt: undefined });
@@ -86,14 +89,16 @@ function isRoot(item: Item | undefined): item is Item {
   return item !== undefined && item.value !== TOMBSTONE;
 }
 
-/** Throws UNAVAILABLE if there are none, but might be. */
+/**
+ * Returns the root items that the searches found. Throws UNAVAILABLE if there are none and a search was inconclusive.
+ */
 function rootsIn(searches: readonly Search[]): Item[] {
   const roots = searches.map(({ item }) => item).filter(isRoot);
   if (roots.length === 0 && searches.some(({ isInconclusive }) => isInconclusive)) throw cutOff();
   return roots;
 }
 
-/** The fields that say whose an item is; none of an immutable one. */
+/** Returns the author and sequence number of a mutable item; an empty object for an immutable item. */
 export function authorOf(item: Item): { author?: string; seq?: number } {
   return item.key === undefined ? {} : { author: formatPublicKey(toBytes(item.key)), seq: Number(item.seq) };
 }

@@ -8,9 +8,9 @@ import type { Stored, StoreRequest, Wanted } from "../role_api.ts";
 import { encodeValue, TOMBSTONE } from "./value_encoding.ts";
 import { authorOf, type ItemLocation, locationOf, LOOKUPS_AT_ONCE } from "./value_reader.ts";
 
-/** A write that meets another one of the same key tries so often. */
+/** The maximum number of attempts when a write conflicts with another write of the same key. */
 const ATTEMPTS_MAX = 3;
-/** The codes of BEP 44 for a write that came too late. */
+/** The BEP 44 error codes for a write that lost to a newer write. */
 const CONFLICTS: ReadonlySet<number> = new Set([301, 302]);
 
 interface Written<Root> {
@@ -22,7 +22,7 @@ interface Written<Root> {
 export class ValueWriter {
   /** Notified after each write. */
   readonly changes = new Notifier();
-  /** Writes of one value take turns. */
+  /** Serializes the writes of each value. */
   readonly #writes = new KeyedMutex();
 
   constructor(
@@ -104,7 +104,8 @@ export class ValueWriter {
       const found = search.item?.key === undefined ? undefined : search.item;
       const current = found === undefined || found.value === TOMBSTONE ? 0 : found.seq;
       if (cas !== undefined && cas !== current) throw conflict(`expected sequence number ${cas}, found ${current}`);
-      // The network may have lost this node's last write, and a copy of it may come back.
+      // Also exceed this node's own last sequence number: the network may have lost that write, and a copy may
+      // reappear.
       const own = this.publications.rootOf(toHex(location.target));
       const last = own?.key !== undefined && own.seq > (found?.seq ?? 0) ? own.seq : found?.seq ?? 0;
       const seq = nextSeq(last);
@@ -131,14 +132,14 @@ export class ValueWriter {
   }
 }
 
-/** Milliseconds of a `ttl_secs`. Throws INVALID_ARGUMENT. */
+/** Converts `ttl_secs` to milliseconds. Throws INVALID_ARGUMENT unless it is positive and finite. */
 export function ttlMsOf(ttlSecs: number | undefined): number | undefined {
   if (ttlSecs === undefined) return undefined;
   if (ttlSecs > 0 && ttlSecs < Infinity) return ttlSecs * SECOND;
   throw invalid(`ttl_secs: expected more than 0, found ${ttlSecs}`);
 }
 
-/** Throws UNAVAILABLE if no node has taken a write. */
+/** Returns the number of copies written. Throws UNAVAILABLE if no node accepted the write. */
 export function copiesOf({ copies, refusals }: WriteResult): number {
   if (copies > 0) return copies;
   const why = refusals.length === 0
@@ -150,7 +151,7 @@ export function copiesOf({ copies, refusals }: WriteResult): number {
   );
 }
 
-/** Undefined for an item that nothing can take the place of. */
+/** Returns the signed tombstone for an item; undefined if the item is immutable or has the last sequence number. */
 function tombstoneOf(root: Item, author: KeyPair): MutableItem | undefined {
   if (root.key === undefined) return undefined;
   const seq = nextSeq(root.seq);

@@ -4,8 +4,8 @@ import type { MemberState } from "./member_state.ts";
 import type { Append } from "./raft_message.ts";
 
 /**
- * Takes the entries of the leader into the log (section 3.5 of the thesis). They are acknowledged when they are
- * durable; if the logs differ before them, the leader hears at once from where on.
+ * Appends the leader's entries to the log (section 3.5 of the Raft thesis), and acknowledges them once they are
+ * durable. If the logs differ before those entries, refuses at once, with a hint of where they diverge.
  */
 export function acceptAppend(state: MemberState, message: Append): void {
   const { previous, entries, commitIndex } = message;
@@ -17,14 +17,17 @@ export function acceptAppend(state: MemberState, message: Append): void {
   outbox.sendWhenDurable({ kind: "appended", from, to: message.from, term, matchIndex });
 }
 
-/** Committed entries are those of every later leader, so they match even where this log does not hold them any more. */
+/**
+ * Reports whether this log matches the leader's at a position. Committed entries always match, even if they have been
+ * compacted.
+ */
 function isSharedPosition(state: MemberState, { index, term }: Append["previous"]): boolean {
   return index <= state.commitIndex || state.log.termAt(index) === term;
 }
 
 /**
- * Appends what is missing. An entry of another term at the same index was never committed: it goes, and all after it.
- * Entries that are there already stay, and so does what follows them: the message may be an old one.
+ * Appends the entries that are missing. A conflicting entry of another term was never committed, so it and all later
+ * entries are removed. Matching entries and their successors are kept, since the message may be stale.
  */
 function storeNew(state: MemberState, entries: readonly Entry[]): void {
   const { log } = state;

@@ -9,8 +9,8 @@ export interface PartialSnapshot {
 }
 
 /**
- * Takes a piece of a snapshot. The answer says where to go on: after this piece, or where the member stands if it has
- * had more or less of this snapshot before. The last piece replaces state machine and log.
+ * Accepts a chunk of a snapshot. The answer gives the offset to continue from: after this chunk, or the member's own
+ * offset if that differs. The last chunk replaces the state machine and the log.
  */
 export function acceptSnapshot(state: MemberState, { from: leader, chunk }: SnapshotSent): void {
   const { id: from, term, outbox } = state;
@@ -35,7 +35,7 @@ export function acceptSnapshot(state: MemberState, { from: leader, chunk }: Snap
   outbox.sendWhenDurable({ kind: "snapshot_received", from, to: leader, term, id: snapshot.id, offset: next });
 }
 
-/** Up to where the log has what the snapshot has; undefined if the snapshot is needed. */
+/** Returns the match index if the log already covers the snapshot; undefined if the snapshot is needed. */
 function matchWithout({ commitIndex, log }: MemberState, { index, term }: Snapshot): number | undefined {
   if (index <= commitIndex) return commitIndex;
   return log.termAt(index) === term ? index : undefined;

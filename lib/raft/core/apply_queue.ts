@@ -2,9 +2,9 @@ import type { Entry } from "./log_entry.ts";
 import { APPLY_BYTES_MAX } from "./raft_limits.ts";
 import type { Log } from "./log.ts";
 
-/** The entries that the state machine was given and has done, and the reads that wait for it. */
+/** Tracks which committed entries the state machine has received and applied, and the reads that wait for them. */
 export class ApplyQueue {
-  /** The state machine has done everything up to here. */
+  /** The index of the last entry that the state machine has applied. */
   appliedIndex: number;
   #givenIndex: number;
   #isBusy = false;
@@ -29,22 +29,22 @@ export class ApplyQueue {
     this.#isBusy = false;
   }
 
-  /** A snapshot will take the state machine to `index`. */
+  /** Skips the entries up to `index`, because a snapshot will replace them. */
   skipTo(index: number): void {
     this.#givenIndex = Math.max(this.#givenIndex, index);
   }
 
-  /** A snapshot has taken the state machine to `index`. */
+  /** Records that a snapshot up to `index` has been installed. */
   onInstalled(index: number): void {
     this.appliedIndex = Math.max(this.appliedIndex, index);
   }
 
-  /** Reads that wait for the state machine. */
+  /** The number of reads that wait for the state machine. */
   get readCount(): number {
     return this.#reads.length;
   }
 
-  /** A read may be answered once the state machine has done `index`. */
+  /** Queues a read that may be answered once the state machine has applied `index`. */
   addRead(index: number, id: number): void {
     this.#reads.push({ index, id });
   }

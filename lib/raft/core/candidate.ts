@@ -4,17 +4,17 @@ import type { MemberState } from "./member_state.ts";
 import type { VoteAnswer } from "./raft_message.ts";
 
 /**
- * The question of a candidate. "pre_vote": whether it would win, so that a member which cannot win disturbs nobody
- * (section 9.6 of the thesis). "vote": votes, in a new term. "transfer": the same, but the leader has asked for it, so
- * nobody needs to miss it first.
+ * The kind of an election. "pre_vote": asks whether the candidate would win, so that a member that cannot win disrupts
+ * nothing (section 9.6 of the Raft thesis). "vote": a real election in a new term. "transfer": an election that the
+ * leader requested, so voters need not wait for their election timeout.
  */
 export type CampaignKind = "pre_vote" | "vote" | "transfer";
 
-/** A member that wants to lead. */
+/** The Raft role of a member that is running for leader. */
 export class Candidate {
   readonly kind = "candidate";
   readonly leaderId = undefined;
-  /** When it asks those again that have not answered, or begins anew. */
+  /** When to repeat the vote requests that are unanswered, or to start a new election. */
   nextAtMs: number;
   readonly #endsAtMs: number;
   readonly #votes = new Map<MemberId, boolean>();
@@ -24,7 +24,7 @@ export class Candidate {
     this.nextAtMs = nowMs;
   }
 
-  /** Asks for votes. False if this took too long: two candidates may have split them. */
+  /** Sends the vote requests that are due. Returns false if the election has timed out, as after a split vote. */
   tick(nowMs: number): boolean {
     if (nowMs >= this.#endsAtMs) return false;
     if (nowMs < this.nextAtMs) return true;
@@ -43,7 +43,7 @@ export class Candidate {
     if (isPreVote === (this.campaign === "pre_vote")) this.#votes.set(from, isGranted);
   }
 
-  /** How the election stands. Its own vote counts like any other, once it is durable. */
+  /** Returns the election's result so far. The candidate's own vote counts only once it is durable. */
   result(): VoteResult {
     const { id, configurations, writes } = this.state;
     const hasOwnVote = this.campaign === "pre_vote" || writes.isDurable(writes.ballotSequence);

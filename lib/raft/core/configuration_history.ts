@@ -3,11 +3,12 @@ import type { Entry } from "./log_entry.ts";
 import type { Base } from "./snapshot.ts";
 
 /**
- * The members at every position of the log that is held. A member goes by the last configuration in its log, committed
- * or not (section 4.1 of the thesis); when that entry is replaced, the one before it holds again.
+ * Tracks the group's configuration at every position of the in-memory log. A member uses the last configuration in its
+ * log, committed or not (section 4.1 of the Raft thesis). If that entry is truncated, the previous configuration
+ * applies again.
  */
 export class ConfigurationHistory {
-  /** In order; the first is that of the log's base. */
+  /** The configurations in log order, starting with the configuration at the log's base. */
   #known: { readonly index: number; readonly configuration: Configuration }[];
 
   constructor({ index, configuration }: Base, entries: readonly Entry[]) {
@@ -19,7 +20,7 @@ export class ConfigurationHistory {
     return this.#known.at(-1)!.configuration;
   }
 
-  /** Where the current configuration stands in the log. */
+  /** The log index of the current configuration. */
   get currentIndex(): number {
     return this.#known.at(-1)!.index;
   }
@@ -29,8 +30,9 @@ export class ConfigurationHistory {
   }
 
   /**
-   * Whether a member is a voter now or was one before a change that may not be committed yet. If it has the new
-   * configuration and those that are to decide alone do not, nobody else can be elected (section 4.2.2 of the thesis).
+   * Reports whether a member is a voter now, or was one before a change that may be uncommitted. Such a member must
+   * still campaign: if only it has the new configuration, no other member can be elected (section 4.2.2 of the Raft
+   * thesis).
    */
   mayNeed(id: MemberId, commitIndex: number): boolean {
     const committed = this.#known.findLastIndex(({ index }) => index <= commitIndex);
@@ -42,12 +44,12 @@ export class ConfigurationHistory {
     if (kind === "configuration") this.#known.push({ index, configuration: decodeConfiguration(data) });
   }
 
-  /** Forgets those from `index` on. */
+  /** Drops the configurations from `index` on. */
   truncate(index: number): void {
     while (this.#known.length > 1 && this.currentIndex >= index) this.#known.pop();
   }
 
-  /** Forgets those that were replaced up to `index`. */
+  /** Drops the configurations that were superseded at or before `index`. */
   compact(index: number): void {
     while (this.#known.length > 1 && this.#known[1]!.index <= index) this.#known.shift();
   }

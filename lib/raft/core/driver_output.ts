@@ -3,13 +3,16 @@ import type { Message } from "./raft_message.ts";
 import type { SnapshotPieceRequest } from "./snapshot.ts";
 import type { Write } from "./pending_disk_writes.ts";
 
-/** The driver's work. The parts do not wait for each other. */
+/** The work that the Raft core hands to its driver. The parts are independent and may run concurrently. */
 export interface Output {
   /** Make this durable, after all earlier writes, and call `onDurable`. */
   readonly write: Write | undefined;
   /** Send these now. Losing one is allowed. */
   readonly messages: readonly Message[];
-  /** Give these to the state machine, in order, and call `onApplied`. None are given before that. */
+  /**
+   * Committed entries. Apply them to the state machine in order, then call `onApplied`; no more are returned until
+   * then.
+   */
   readonly committed: readonly Entry[];
   /** These reads may be answered from the state machine as it is now. */
   readonly reads: readonly number[];

@@ -5,11 +5,14 @@ import { ForwardedReads } from "./forwarded_reads.ts";
 import type { MemberState } from "./member_state.ts";
 import type { Append, Heartbeat, Message, SnapshotSent } from "./raft_message.ts";
 
-/** A member that takes its log from a leader, or waits for one. A new leader makes a new follower. */
+/**
+ * The Raft role of a member that replicates a leader's log, or waits for a leader. Each new leader gets a new
+ * `Follower` object.
+ */
 export class Follower {
   readonly kind = "follower";
   readonly reads: ForwardedReads;
-  /** When this member has waited long enough for a leader. */
+  /** When the election timeout expires. */
   nextAtMs: number;
   #answeredRound = 0;
 
@@ -18,12 +21,12 @@ export class Follower {
     this.nextAtMs = nowMs + state.drawTimeoutMs();
   }
 
-  /** Waits anew: the leader was heard, or a vote was given. */
+  /** Restarts the election timeout, after a message from the leader or a granted vote. */
   wait(nowMs: number): void {
     this.nextAtMs = nowMs + this.state.drawTimeoutMs();
   }
 
-  /** The leader has said something. */
+  /** Handles an append, heartbeat or snapshot from the leader. */
   hear(message: Append | Heartbeat | SnapshotSent, nowMs: number): void {
     this.wait(nowMs);
     if (message.kind === "append") return acceptAppend(this.state, message);
@@ -33,7 +36,10 @@ export class Follower {
     this.reads.onHeartbeat(message.from, nowMs);
   }
 
-  /** Once for each round: a leader repeats the last one to say what is committed, after every write. */
+  /**
+   * Answers a heartbeat once per round. The leader repeats its last round after every write, to announce the commit
+   * index.
+   */
   #answer({ from: to, round }: Heartbeat): void {
     if (round <= this.#answeredRound) return;
     this.#answeredRound = round;
@@ -41,12 +47,12 @@ export class Follower {
     outbox.send({ kind: "heartbeat_answer", from, to, term, round });
   }
 
-  /** Hears what is no message of a leader to all. */
+  /** Handles the messages that `hear` does not: answers to forwarded reads. */
   step(message: Message): void {
     if (message.kind === "read_answer") this.reads.onAnswer(message.sequence, message.index);
   }
 
-  /** Acts on what has come since the last time. A follower can always go on. */
+  /** Forwards waiting reads to the leader. Always returns true, since a follower never has to resign. */
   flush(nowMs: number): boolean {
     if (this.leaderId !== undefined) this.reads.flush(this.leaderId, nowMs);
     return true;

@@ -3,15 +3,15 @@ import { READS_WAITING_MAX } from "./raft_limits.ts";
 import type { MemberState } from "./member_state.ts";
 
 /**
- * A follower's reads. It asks the leader for an index that covers them, all that wait together, and answers them from
- * its own state machine once that is there.
+ * Linearizable reads on a follower. The follower asks the leader for one read index for all waiting reads, and answers
+ * them from its own state machine once it has applied that index.
  */
 export class ForwardedReads {
   #waiting: number[] = [];
   #asked: { readonly sequence: number; readonly ids: readonly number[]; atMs: number } | undefined;
   /**
-   * Begins anywhere: an answer that was meant for a former incarnation of this member must not fit a question of this one,
-   * since its index would be too old.
+   * The next request number. It starts at random, so that an answer to a request from before a restart, whose index
+   * would be stale, matches no new request.
    */
   #sequence: number;
 
@@ -19,14 +19,14 @@ export class ForwardedReads {
     this.#sequence = Math.floor(state.random() * 2 ** 32) * 2 ** 20;
   }
 
-  /** False if too many wait. */
+  /** Queues a read. Returns false if too many reads are waiting. */
   add(id: number): boolean {
     if (this.#waiting.length === READS_WAITING_MAX) return false;
     this.#waiting.push(id);
     return true;
   }
 
-  /** Asks the leader, if something waits and nothing is asked. */
+  /** Requests a read index from the leader, if reads are waiting and no request is pending. */
   flush(leaderId: MemberId, nowMs: number): void {
     if (this.#asked !== undefined || this.#waiting.length === 0) return;
     this.#asked = { sequence: this.#sequence++, ids: this.#waiting, atMs: nowMs };
@@ -34,7 +34,7 @@ export class ForwardedReads {
     this.#ask(leaderId);
   }
 
-  /** The leader is there: if it has not answered for some time, question or answer were lost. */
+  /** Repeats an overdue request. The leader is reachable, so the request or its answer was lost. */
   onHeartbeat(leaderId: MemberId, nowMs: number): void {
     if (this.#asked === undefined || nowMs - this.#asked.atMs < this.state.options.heartbeatMs) return;
     this.#asked.atMs = nowMs;
@@ -47,7 +47,7 @@ export class ForwardedReads {
     this.#asked = undefined;
   }
 
-  /** Gives the reads that were not answered: the leader is gone. */
+  /** Returns the ids of all unanswered reads, when the leader is gone. */
   abandon(): number[] {
     return [...this.#asked?.ids ?? [], ...this.#waiting];
   }

@@ -3,7 +3,10 @@ interface Batch {
   readonly bytes: number;
 }
 
-/** Entries that were handed on and not confirmed yet, in batches; full when there are too many batches or bytes. */
+/**
+ * A flow-control window of entry batches that were sent but not yet acknowledged. It is limited in batches and in
+ * bytes.
+ */
 export class InflightWindow {
   #batches: Batch[] = [];
   #bytes = 0;
@@ -19,7 +22,7 @@ export class InflightWindow {
     this.#bytes += bytes;
   }
 
-  /** Everything up to `index` is confirmed. */
+  /** Releases the batches up to `index`, which have been acknowledged. */
   free(index: number): void {
     let count = 0;
     while (count < this.#batches.length && this.#batches[count]!.lastIndex <= index) {

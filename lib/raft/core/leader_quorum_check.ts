@@ -5,8 +5,9 @@ import type { RaftPeers } from "./raft_peers.ts";
 import type { PeerProgress } from "./peer_progress.ts";
 
 /**
- * Whether a leader is still followed. It counts its heartbeats in rounds; a member that answers one has followed it
- * after the round began. A round that a quorum has answered proves that no other leader had been elected when it began.
+ * Checks that a leader still has a quorum. Heartbeats are numbered in rounds, and an answer shows that the member still
+ * followed this leader after the round began. So a round answered by a quorum proves that no other leader existed when
+ * it began.
  */
 export class LeaderQuorumCheck {
   /** The last round that a quorum has answered. */
@@ -17,9 +18,9 @@ export class LeaderQuorumCheck {
   constructor(private readonly state: MemberState, private readonly peers: RaftPeers) {}
 
   /**
-   * Whether no quorum has said anything for an election time-out. Any message counts: a heartbeat waits behind the
-   * entries that are on their way, and a leader that resigned over it would leave a busy group without one. Only the
-   * second check counts: after a pause of the whole process, the messages may be there and not read yet.
+   * Reports whether no quorum has been heard for an election timeout. Any message counts, because heartbeats queue
+   * behind entries, and a busy group would otherwise lose its leader. Two consecutive checks must agree, because after
+   * a process pause the messages may just be unread.
    */
   isLost(nowMs: number): boolean {
     const wasAlone = this.#wasAlone;
@@ -29,7 +30,7 @@ export class LeaderQuorumCheck {
     return wasAlone && this.#wasAlone;
   }
 
-  /** Begins a round: tells all members that this leader is there. */
+  /** Starts a new round by sending a heartbeat to every member. */
   beginRound(): void {
     this.round++;
     for (const [id, progress] of this.peers.all()) this.sendHeartbeat(id, progress);
@@ -38,13 +39,13 @@ export class LeaderQuorumCheck {
 
   sendHeartbeat(to: MemberId, progress: PeerProgress): void {
     const { id: from, term, outbox } = this.state;
-    // Never more than the member has: it would commit entries of its own that this leader does not know.
+    // Cap the commit index at the member's match index, or it could commit conflicting entries of its own.
     const commitIndex = Math.min(progress.matchIndex, this.state.commitIndex);
     outbox.send({ kind: "heartbeat", from, to, term, round: this.round, commitIndex });
     progress.commitIndexSent = commitIndex;
   }
 
-  /** Counts the answers. */
+  /** Updates `confirmedRound` from the members' answers. */
   confirm(): void {
     const roundOf = (id: MemberId) => id === this.state.id ? this.round : this.peers.get(id)?.confirmedRound ?? 0;
     const reached = quorumReached(this.state.configurations.current, roundOf);

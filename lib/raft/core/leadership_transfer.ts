@@ -3,21 +3,21 @@ import { isVoter, type MemberId } from "../membership/mod.ts";
 import type { MemberState } from "./member_state.ts";
 import type { RaftPeers } from "./raft_peers.ts";
 
-/** Gives leadership to another member: one that was chosen, or any when this one is no voter any more. */
+/** Transfers leadership to a chosen voter, or to the most up-to-date voter when this member is no longer a voter. */
 export class LeadershipTransfer {
   #to: MemberId | undefined;
   #untilMs = Infinity;
-  /** When the member is asked, again and again in case that the question is lost. */
+  /** When to send the next take-over request. It is repeated in case it is lost. */
   #askAtMs = 0;
 
   constructor(private readonly state: MemberState, private readonly peers: RaftPeers) {}
 
-  /** Whether a member was chosen: nothing new is taken into the log until it has all of it. */
+  /** Whether a transfer is in progress. Proposals are refused meanwhile, so that the target can catch up. */
   get isUnderWay(): boolean {
     return this.#to !== undefined;
   }
 
-  /** Chooses a voter. Throws FAILED_PRECONDITION if it is none. */
+  /** Starts a transfer to `to`. Throws FAILED_PRECONDITION if it is not a voter. */
   start(to: MemberId, nowMs: number): void {
     if (!this.state.configurations.current.voters.includes(to)) {
       throw new CellError("FAILED_PRECONDITION", `handing over leadership: ${to} is no voter; expected one`);
@@ -28,7 +28,7 @@ export class LeadershipTransfer {
     this.#untilMs = nowMs + this.state.options.electionTimeoutMs;
   }
 
-  /** Asks the member that was chosen as soon as it has the whole log; gives up after an election time-out. */
+  /** Asks the target to take over as soon as it has the whole log. Gives up after an election timeout. */
   continue(nowMs: number): void {
     if (this.#to === undefined) return;
     if (nowMs >= this.#untilMs) this.#to = undefined;
@@ -38,13 +38,13 @@ export class LeadershipTransfer {
     }
   }
 
-  /** Whether this member is no voter in a configuration that is committed: its leadership is over. */
+  /** Whether a committed configuration excludes this member from the voters, so that it must stop leading. */
   get isRemoved(): boolean {
     const { configurations, commitIndex, id } = this.state;
     return configurations.currentIndex <= commitIndex && !isVoter(configurations.current, id);
   }
 
-  /** Asks the voter that has most of the log, so that the group need not miss its leader first. */
+  /** Asks the voter with the longest log to take over, so that the group need not wait for an election timeout. */
   retire(): void {
     const { voters } = this.state.configurations.current;
     const matchOf = (id: MemberId) => this.peers.get(id)?.matchIndex ?? 0;

@@ -1,7 +1,7 @@
 /**
- * Whether a new member keeps pace (section 4.2.1 of the thesis). Each round it is sent what the log has at the
- * beginning of the round; it has caught up when a round was shorter than an election time-out. As a voter, it then
- * holds up a commit no longer than an election would.
+ * Decides when a learner has caught up (section 4.2.1 of the Raft thesis). Each round replicates the log as it was at
+ * the round's start. The learner has caught up when a round takes less than an election timeout: as a voter, it would
+ * then delay a commit no longer than an election does.
  */
 export class LearnerCatchUp {
   constructor(private targetIndex: number, private sinceMs: number) {}

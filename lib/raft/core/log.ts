@@ -15,7 +15,7 @@ export class Log {
     for (const entry of entries) this.append(entry);
   }
 
-  /** The last position that is not held any more; index 0 and term 0 for a log that begins at its beginning. */
+  /** The position just before the first entry in memory; index 0 and term 0 if the log was never compacted. */
   get base(): Position {
     return this.#base;
   }
@@ -51,12 +51,15 @@ export class Log {
     return this.#entries.slice(start, end);
   }
 
-  /** The size of the entries behind `index`. */
+  /** Returns the total size of the entries after `index`. */
   bytesAfter(index: number): number {
     return this.slice(index + 1, this.lastIndex, Infinity).reduce((sum, entry) => sum + sizeOf(entry), 0);
   }
 
-  /** Whether a log that ends at `other` has all that this one could have committed (section 3.6.1 of the thesis). */
+  /**
+   * Reports whether a log that ends at `other` is at least as up-to-date as this log (section 3.6.1 of the Raft
+   * thesis).
+   */
   isCoveredBy(other: Position): boolean {
     const { last } = this;
     return other.term > last.term || (other.term === last.term && other.index >= last.index);
@@ -77,7 +80,10 @@ export class Log {
     return low;
   }
 
-  /** The first of a leader's entries that is not here: missing, or of another term. */
+  /**
+   * Returns the array index of the first of `entries` that is missing here or has a different term; -1 if there is
+   * none.
+   */
   firstDifference(entries: readonly Entry[]): number {
     return entries.findIndex(({ index, term }) => index > this.#base.index && this.termAt(index) !== term);
   }
@@ -112,7 +118,7 @@ export class Log {
     this.#base = base;
   }
 
-  /** The highest index that leaves entries of `bytesKept` behind it, `max` at most. */
+  /** Returns the index to compact to so that about `bytesKept` of entries remain, but at most `max`. */
   indexToKeep(bytesKept: number, max: number): number {
     let bytes = this.#bytes;
     let index = this.#base.index;

@@ -5,10 +5,10 @@
 export type EntryKind = "command" | "noop" | "configuration";
 
 /**
- * One entry of the log. Nobody changes its bytes once it was proposed: they are shared by all that send and store it.
+ * One entry of the log. Its bytes must not be modified after it is proposed, because sending and storing share them.
  */
 export interface Entry {
-  /** Counts from 1. */
+  /** The entry's position in the log, starting at 1. */
   readonly index: number;
   /** The term of the leader that made it. */
   readonly term: number;
@@ -22,10 +22,10 @@ export interface Position {
   readonly term: number;
 }
 
-/** An entry costs about this beside its data: in memory, in a message and on disk. */
+/** The approximate size of an entry apart from its data, in memory, in a message and on disk. */
 const ENTRY_OVERHEAD_BYTES = 32;
 
-/** The size of an entry in every limit that is given in bytes. */
+/** Returns the size with which an entry counts against all byte limits. */
 export function sizeOf(entry: Entry): number {
   return entry.data.length + ENTRY_OVERHEAD_BYTES;
 }

@@ -11,13 +11,13 @@ import {
 import type { MemberState } from "./member_state.ts";
 import type { RaftPeers } from "./raft_peers.ts";
 
-/** Leads the group from one configuration to the next, one at a time. */
+/** Runs a leader's membership changes, one at a time. */
 export class MemberChanges {
   constructor(private readonly state: MemberState, private readonly peers: RaftPeers) {}
 
   /**
-   * Whether the last change is over. A new leader has to commit something of its own first: a change that an earlier
-   * leader has begun may have a majority that it knows nothing of ("bug in single-server membership changes", Ongaro
+   * Whether the previous change is committed. A new leader must first commit an entry of its own term, because a change
+   * begun by an earlier leader may have a majority unknown to it ("bug in single-server membership changes", Ongaro
    * 2015).
    */
   get isSettled(): boolean {
@@ -37,7 +37,10 @@ export class MemberChanges {
     this.#propose(planChange(current, changes));
   }
 
-  /** Takes the next step that a committed configuration asks for: its old half is left, a learner becomes a voter. */
+  /**
+   * Proposes the next automatic step once a configuration is committed: leaving a joint configuration, or promoting a
+   * learner.
+   */
   continue(nowMs: number): void {
     const { current } = this.state.configurations;
     if (!this.isSettled) return;

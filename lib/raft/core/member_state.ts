@@ -12,18 +12,21 @@ import type { Base, Snapshot } from "./snapshot.ts";
 import type { StoredState } from "./stored_state.ts";
 import { type Ballot, PendingDiskWrites } from "./pending_disk_writes.ts";
 
-/** The part of a member that outlives its roles. They change it by these methods only. */
+/** The state of a Raft member that persists across its roles. The roles change it only through these methods. */
 export class MemberState {
   readonly log: Log;
   readonly configurations: ConfigurationHistory;
   readonly writes: PendingDiskWrites;
   readonly outbox: RaftOutbox;
   readonly applyQueue: ApplyQueue;
-  /** Everything up to here is decided for ever. */
+  /** The index of the last entry known to be committed. */
   commitIndex: number;
-  /** When a leader was heard last; promises to it outlive the role and the term. */
+  /**
+   * When a leader was last heard. The member ignores candidates for an election timeout after that, even in a new role
+   * or term.
+   */
   leaderHeardAtMs: number;
-  /** The snapshot that a leader is sending. */
+  /** The snapshot that is being received from a leader. */
   partialSnapshot: PartialSnapshot | undefined;
   #ballot: Ballot;
 
@@ -42,7 +45,7 @@ export class MemberState {
     this.commitIndex = stored.appliedIndex;
     this.partialSnapshot = stored.partialSnapshot;
     this.#ballot = stored.ballot;
-    // A former incarnation of this member may have promised a leader to wait: so it waits once more.
+    // Before a restart, this member may have just heard a leader, so it ignores candidates for one more timeout.
     this.leaderHeardAtMs = nowMs;
   }
 
@@ -54,13 +57,13 @@ export class MemberState {
     return this.#ballot.votedFor;
   }
 
-  /** Whether this member decides alone. */
+  /** Whether this member is the only voter. */
   get isSoleVoter(): boolean {
     const { voters, outgoing } = this.configurations.current;
     return outgoing.length === 0 && voters.length === 1 && voters[0] === this.id;
   }
 
-  /** Whether the entry that was committed last is of the current term: only then is known what is committed. */
+  /** Whether an entry of the current term is committed. Only then does a leader know the true commit index. */
   get hasCommittedInTerm(): boolean {
     return this.log.termAt(this.commitIndex) === this.term;
   }
@@ -71,7 +74,7 @@ export class MemberState {
     this.writes.addBallot(this.#ballot);
   }
 
-  /** A random time to wait for a leader. */
+  /** Returns a randomized election timeout. */
   drawTimeoutMs(): number {
     return this.options.electionTimeoutMs * (1 + this.random());
   }
@@ -82,7 +85,7 @@ export class MemberState {
     return !this.isSoleVoter && waitedMs > STALLED_DISK_ELECTIONS * this.options.electionTimeoutMs;
   }
 
-  /** A leader's new entry. */
+  /** Appends a new entry in the current term. Only a leader calls this. */
   propose(kind: EntryKind, data: Uint8Array): Entry {
     const entry = { index: this.log.lastIndex + 1, term: this.term, kind, data };
     this.append(entry);
@@ -95,7 +98,7 @@ export class MemberState {
     this.writes.addEntriesFrom(entry.index);
   }
 
-  /** Forgets the entries from `index` on: another leader has decided otherwise. */
+  /** Removes the entries from `index` on, because they conflict with the leader's log. */
   truncate(index: number): void {
     this.log.truncate(index);
     this.configurations.truncate(index);
@@ -116,7 +119,7 @@ export class MemberState {
     this.commitIndex = index;
   }
 
-  /** A write and all before it are on the disk. */
+  /** Records that write `sequence` and all earlier writes are durable. */
   onDurable(sequence: number): void {
     this.writes.onDurable(sequence);
     this.outbox.release();
@@ -124,7 +127,7 @@ export class MemberState {
     if (this.writes.durableIndex >= index) this.applyQueue.onInstalled(index);
   }
 
-  /** Everything up to the snapshot's position is replaced by it, and nothing of the old log stays. */
+  /** Installs a snapshot, which replaces the whole log. */
   install({ index, term, configuration }: Snapshot): void {
     const base = { index, term, configuration };
     this.writes.invalidateFrom(this.commitIndex + 1);
@@ -136,8 +139,8 @@ export class MemberState {
   }
 
   /**
-   * Forgets entries that the state machine has saved, but keeps `logBytesKept` of them for members that are behind.
-   * Entries after `neededAfter` are kept longer: somebody is being sent a snapshot of that index.
+   * Drops entries that the state machine has saved, but keeps `logBytesKept` of them for lagging members. Entries after
+   * `neededAfter` are kept longer, because a snapshot of that index is being sent.
    */
   compact(savedIndex: number, neededAfter: number): void {
     const { log, options: { logBytesKept } } = this;

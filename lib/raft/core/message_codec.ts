@@ -47,7 +47,7 @@ const CONFIGURATION_BYTES_MAX = 8_192;
 const USUAL_BYTES = 256;
 const ENTRY_HEADER_BYTES = 13;
 
-/** A message as bytes. */
+/** Encodes a Raft message. */
 export function encodeMessage(message: Message): Uint8Array {
   const writer = new ByteWriter(USUAL_BYTES + payloadBytesOf(message));
   writer.uint8(VERSION).uint8(KINDS.indexOf(message.kind) + 1).ascii(message.from).ascii(message.to).uint53(
@@ -173,7 +173,7 @@ function readBody(reader: ByteReader, kind: Message["kind"], envelope: Envelope)
   }
 }
 
-/** Terms never fall along a log, and none is above the leader's. */
+/** Reads an append's entries, and checks that their terms never decrease or exceed `termMax`. */
 function readEntries(reader: ByteReader, previous: Position, termMax: number): Entry[] {
   const count = reader.uint32("the number of entries");
   const entries: Entry[] = [];

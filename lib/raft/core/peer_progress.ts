@@ -6,36 +6,36 @@ import { RetransmitTimer } from "./retransmit_timer.ts";
 import { SnapshotSender } from "./snapshot_sender.ts";
 import { InflightWindow } from "./inflight_window.ts";
 
-/** An answer that a leader misses for so many heartbeats may be lost. */
+/** The number of heartbeat intervals after which an unanswered message may be considered lost. */
 const RETRANSMIT_HEARTBEATS = 2;
 
 /** A leader's knowledge of another member's log, and of the entries that are on their way there. */
 export class PeerProgress {
-  /** The member has the leader's log up to here, on its disk. */
+  /** The highest index up to which the member has the leader's log on disk. */
   matchIndex = 0;
-  /** The entry that is sent next. */
+  /** The index of the next entry to send. */
   nextIndex: number;
   /**
-   * "probe": the leader looks for the place where the logs part, one message at a time. "replicate": it sends what
-   * there is without waiting. "snapshot": the member needs what the leader's log does not hold any more.
+   * The replication mode. "probe": the leader searches for the point where the logs diverge, one message at a time.
+   * "replicate": it pipelines entries. "snapshot": the member needs entries that the leader has compacted.
    */
   mode: "probe" | "replicate" | "snapshot" = "probe";
-  /** When the member has last said something. */
+  /** When the last message from the member arrived. */
   heardAtMs: number;
   /** The last heartbeat that the member has answered. */
   confirmedRound = 0;
   /** The commit index that the member was told. */
   commitIndexSent = 0;
-  /** Whether the member is to be asked if it got everything that was sent. */
+  /** Whether to send an empty append, to check that the member has received all entries sent. */
   isInDoubt = false;
-  /** Defined in mode "snapshot". */
+  /** The snapshot transfer; set only in mode "snapshot". */
   snapshot: SnapshotSender | undefined;
-  /** When a member that was removed is no longer told anything; Infinity for members. */
+  /** When the leader stops sending to a removed member; Infinity for a current member. */
   dropAtMs = Infinity;
   readonly catchUp: LearnerCatchUp;
   readonly #window: InflightWindow;
   readonly #retransmitTimer: RetransmitTimer;
-  /** In mode "probe": whether an answer is due. */
+  /** Whether a probe is awaiting its answer, in mode "probe". */
   #isAwaited = false;
 
   constructor(lastIndex: number, options: RaftOptions, nowMs: number) {
@@ -46,7 +46,7 @@ export class PeerProgress {
     this.#retransmitTimer = new RetransmitTimer(RETRANSMIT_HEARTBEATS * options.heartbeatMs);
   }
 
-  /** Whether something may be sent now, if there is something. */
+  /** Whether flow control allows sending entries now. */
   get isReady(): boolean {
     return this.mode === "probe" ? !this.#isAwaited : this.mode === "replicate" && !this.#window.isFull;
   }
@@ -62,12 +62,12 @@ export class PeerProgress {
     this.#window.add(lastIndex, bytes);
   }
 
-  /** The member has everything up to `matchIndex`. `baseIndex` is where the leader's log begins. */
+  /** Handles the member's acknowledgement up to `matchIndex`. `baseIndex` is where the leader's log begins. */
   onAppended(matchIndex: number, baseIndex: number, nowMs: number): void {
     if (matchIndex < this.matchIndex) return;
     this.matchIndex = matchIndex;
     if (this.mode === "snapshot" && matchIndex < baseIndex) {
-      // The log has moved on past what the member has now: only a newer snapshot helps.
+      // The log was compacted beyond the member's new match index, so it needs a newer snapshot.
       if (this.snapshot!.isCoveredBy(matchIndex)) this.sendSnapshot();
       return;
     }
@@ -78,7 +78,7 @@ export class PeerProgress {
     if (matchIndex < this.nextIndex - 1) this.#retransmitTimer.begin(nowMs);
   }
 
-  /** The member has something else at `previousIndex`, and perhaps the same at `hint`. */
+  /** Handles a refused append: the member's log differs at `previousIndex`, and may match at `hint`. */
   onRefused(previousIndex: number, hint: Position, log: Log): void {
     const isOld = this.mode === "replicate" ? previousIndex <= this.matchIndex : previousIndex !== this.nextIndex - 1;
     if (isOld || this.mode === "snapshot") return;
@@ -87,7 +87,7 @@ export class PeerProgress {
     this.nextIndex = Math.max(common, this.matchIndex) + 1;
   }
 
-  /** The member has answered a heartbeat: what it should have answered long before is lost. */
+  /** Handles a heartbeat answer. An append or snapshot piece that is long overdue by now counts as lost. */
   onHeartbeatAnswer(round: number, nowMs: number): void {
     this.confirmedRound = Math.max(this.confirmedRound, round);
     if (!this.#retransmitTimer.isOver(nowMs)) return;
@@ -96,7 +96,7 @@ export class PeerProgress {
     this.snapshot?.repeat();
   }
 
-  /** The member needs a snapshot. */
+  /** Switches to sending the member a snapshot. */
   sendSnapshot(): void {
     this.#enter("snapshot");
     this.snapshot = new SnapshotSender(this.#retransmitTimer);

@@ -4,18 +4,18 @@ import { WRITES_IN_FLIGHT_MAX } from "./raft_limits.ts";
 import type { Log } from "./log.ts";
 import type { Base, SnapshotChunk } from "./snapshot.ts";
 
-/** A member must never forget this, or it could vote twice. */
+/** A member's current term and vote. They must be durable, or the member could vote twice. */
 export interface Ballot {
   readonly term: number;
-  /** Undefined if the member has not voted in this term. */
+  /** The candidate that the member voted for in this term; undefined if it has not voted. */
   readonly votedFor: MemberId | undefined;
 }
 
 /**
- * The driver makes this durable, in the order of the parts. Parts that are undefined or empty stay as they are.
+ * A batch of state for the driver to persist, in the order of the fields. An undefined or empty field means no change.
  */
 export interface Write {
-  /** Counts from 1. Writes are made in this order; one fsync may cover many. */
+  /** The write's number, starting at 1. Writes must be made in this order; one fsync may cover many. */
   readonly sequence: number;
   readonly ballot: Ballot | undefined;
   /**
@@ -25,20 +25,20 @@ export interface Write {
   readonly chunks: readonly SnapshotChunk[];
   /** The log's new base: entries up to there may be deleted. */
   readonly base: Base | undefined;
-  /** They replace everything in the log from the first of them on. */
+  /** Entries that replace the stored log from the first entry's index on. */
   readonly entries: readonly Entry[];
 }
 
 interface InFlight {
   readonly sequence: number;
   readonly sinceMs: number;
-  /** The end of the log in this write, as far as it is still the same log. */
+  /** The last log index that this write covers, lowered if the log is truncated meanwhile. */
   lastIndex: number;
 }
 
-/** Everything that has to reach the disk, is on its way there, or has arrived. */
+/** Tracks which state is waiting to be written, is being written, or is durable. */
 export class PendingDiskWrites {
-  /** The log up to here is on this member's disk. */
+  /** The highest log index that is on this member's disk. */
   durableIndex: number;
   #ballot: Ballot | undefined;
   #base: Base | undefined;
@@ -54,12 +54,12 @@ export class PendingDiskWrites {
     this.durableIndex = durableIndex;
   }
 
-  /** The write after which everything up to now is durable. */
+  /** The sequence number of the write that makes all changes so far durable. */
   get latestSequence(): number {
     return this.#hasUnwritten ? this.#takenSequence + 1 : this.#takenSequence;
   }
 
-  /** The write after which the term and the vote are durable. */
+  /** The sequence number of the write that makes the current term and vote durable. */
   get ballotSequence(): number {
     return this.#ballotSequence;
   }
@@ -91,15 +91,18 @@ export class PendingDiskWrites {
   }
 
   /**
-   * The log has changed from `index` on. Writes that are on their way carry entries that are no longer meant, perhaps
-   * with the same index and term as new ones: they say nothing about the log from there on.
+   * Records that the log was replaced from `index` on. Writes in flight carry the old entries, possibly with the same
+   * index and term as new entries, so they no longer count as making that part durable.
    */
   invalidateFrom(index: number): void {
     this.durableIndex = Math.min(this.durableIndex, index - 1);
     for (const write of this.#inFlight) write.lastIndex = Math.min(write.lastIndex, index - 1);
   }
 
-  /** Everything that was added since the last time; undefined if that is nothing, or enough is on its way. */
+  /**
+   * Returns a write with all changes since the last call; undefined if there are none, or too many writes are in
+   * flight.
+   */
   take(log: Log, nowMs: number): Write | undefined {
     if (!this.#hasUnwritten || this.#inFlight.length >= WRITES_IN_FLIGHT_MAX) return undefined;
     const { lastIndex } = log;
@@ -119,7 +122,7 @@ export class PendingDiskWrites {
     return write;
   }
 
-  /** This write and all before it are done. */
+  /** Records that write `sequence` and all earlier writes are durable. */
   onDurable(sequence: number): void {
     while (this.#inFlight.length > 0 && this.#inFlight[0]!.sequence <= sequence) {
       const write = this.#inFlight.shift()!;

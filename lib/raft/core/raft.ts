@@ -13,8 +13,8 @@ import { type RaftStatus, statusOf } from "./status.ts";
 import { checkStoredState, type StoredState } from "./stored_state.ts";
 
 /**
- * One member of a group that agrees on a log. Inputs change it, and `take` gives what is to be done: call it after each
- * batch of inputs, until it gives undefined. Times are of a clock that never goes back, read anew for each call.
+ * One member of a Raft group, as a state machine without I/O. After each batch of inputs, call `take` until it returns
+ * undefined, and carry out each output. All times are from a monotonic clock, read afresh for each call.
  */
 export class Raft {
   readonly #state: MemberState;
@@ -31,7 +31,7 @@ export class Raft {
     this.#roles = new RoleTransitions(this.#state, nowMs);
   }
 
-  /** When `tick` wants to be called. */
+  /** When `tick` should next be called. */
   get nextAtMs(): number {
     return this.#hasFailed ? Infinity : this.#roles.current.nextAtMs;
   }
@@ -40,7 +40,7 @@ export class Raft {
     return !this.#hasFailed && this.#roles.current.kind === "leader";
   }
 
-  /** Undefined while there is none, or none is known. */
+  /** The current leader's id; undefined if there is none or it is unknown. */
   get leaderId(): MemberId | undefined {
     return this.#hasFailed ? undefined : this.#roles.current.leaderId;
   }
@@ -49,7 +49,7 @@ export class Raft {
     return this.#state.term;
   }
 
-  /** Everything up to here is decided for ever. */
+  /** The index of the last entry known to be committed. */
   get commitIndex(): number {
     return this.#state.commitIndex;
   }
@@ -58,38 +58,41 @@ export class Raft {
     return statusOf(this.#state, this.#roles.current);
   }
 
-  /** The entries behind `index`, decided or not. They have to be held: those behind the last saved state are. */
+  /**
+   * Returns the entries after `index`, committed or not. They must still be in memory, as all entries after the last
+   * saved state are.
+   */
   entriesAfter(index: number): Entry[] {
     const { log } = this.#state;
     return log.slice(index + 1, log.lastIndex, Infinity);
   }
 
-  /** Does what is due. */
+  /** Runs the heartbeats and timeouts that are due. */
   tick(nowMs: number): void {
     if (!this.#hasFailed) this.#roles.tick(nowMs);
   }
 
   /**
-   * A message came. Throws DATA_LOSS if it shows that this member's log and the leader's cannot be of one group: the
-   * message has changed nothing that is stored, and somebody should be told.
+   * Processes a message from another member. Throws DATA_LOSS if this member's log and the leader's cannot belong to
+   * the same group. The stored state is then unchanged, and the error should be reported to an operator.
    */
   step(message: Message, nowMs: number): void {
     if (!this.#hasFailed && message.to === this.#state.id) this.#roles.step(message, nowMs);
   }
 
   /**
-   * Takes commands into the log, if this member leads, and gives the index of the first. A command is done when its
-   * entry comes out of `take` as committed; if an entry of another term has that index, the command is lost and may be
-   * proposed again. Throws UNAVAILABLE without leadership, and RESOURCE_EXHAUSTED while too much waits to be committed.
+   * Appends commands to the log and returns the index of the first. A command has succeeded when `take` returns its
+   * entry as committed. If an entry of another term is committed at that index, the command was lost and may be
+   * proposed again. Throws UNAVAILABLE unless this member leads, and RESOURCE_EXHAUSTED while too much is uncommitted.
    */
   propose(commands: readonly Uint8Array[]): number {
     return this.#leading("proposing").propose(commands);
   }
 
   /**
-   * Asks when the state machine has everything that was acknowledged anywhere before now. `take` gives `id` back as a
-   * read that may be answered, or as refused. Works on every member. One id may stand for many reads. Throws
-   * UNAVAILABLE without a leader.
+   * Starts a linearizable read, on any member. `take` returns `id` in `reads` once the state machine has every write
+   * acknowledged before this call, or in `refusedReads`. One id may stand for many reads. Throws UNAVAILABLE without a
+   * leader.
    */
   read(id: number): void {
     const role = this.#roles.current;
@@ -113,7 +116,7 @@ export class Raft {
     this.#leading("handing over leadership").handover.start(to, nowMs);
   }
 
-  /** This write and all before it are durable. */
+  /** Reports that write `sequence` and all earlier writes are durable. */
   onDurable(sequence: number, nowMs: number): void {
     if (this.#hasFailed) return;
     this.#state.onDurable(sequence);
@@ -121,25 +124,25 @@ export class Raft {
   }
 
   /**
-   * A write failed. Nobody knows what is on the disk now, and a later fsync that succeeds would not prove it: this
-   * member says and does nothing any more. It may start again from what its disk has then.
+   * Reports a failed write, and stops this member for good. The disk's content is now unknown, even if a later fsync
+   * succeeds. The member may be restarted from the state on its disk.
    */
   onWriteFailed(): void {
     this.#hasFailed = true;
   }
 
-  /** The state machine has done the entries that it was given last, up to `index`. */
+  /** Reports that the state machine has applied the last batch of entries, up to `index`. */
   onApplied(index: number): void {
     this.#state.applyQueue.onApplied(index);
   }
 
-  /** The state machine has everything up to `index` on its disk: the log need not keep it. */
+  /** Reports that the state machine is durable up to `index`, so the log can be compacted. */
   onSaved(index: number, nowMs: number): void {
     const role = this.#roles.current;
     this.#state.compact(index, role.kind === "leader" ? role.peers.snapshotIndexMin(nowMs) : Infinity);
   }
 
-  /** A piece of a snapshot that `take` has asked for; undefined if it cannot be had now. */
+  /** Supplies a snapshot piece that `take` requested. `piece` is undefined if it is not available now. */
   onSnapshotPiece(to: MemberId, piece: SnapshotPiece | undefined, nowMs: number): void {
     const byteCount = piece?.data.length ?? 0;
     assert(byteCount <= CHUNK_BYTES_MAX, `a piece of a snapshot has ${byteCount} bytes, at most ${CHUNK_BYTES_MAX}`);
@@ -147,7 +150,7 @@ export class Raft {
     if (role.kind === "leader") role.onSnapshotPiece(to, piece, nowMs);
   }
 
-  /** Everything that is to be done now; undefined if that is nothing. */
+  /** Returns the work for the driver, or undefined if there is none. */
   take(nowMs: number): Output | undefined {
     if (this.#hasFailed) return undefined;
     const role = this.#roles.current;
@@ -156,7 +159,7 @@ export class Raft {
     const output = {
       write: writes.take(log, nowMs),
       messages: outbox.take(),
-      // After a crash, the state machine must not know entries that the log on the same disk has lost.
+      // Apply only durable entries, so that after a crash the state machine is never ahead of the log.
       committed: applyQueue.take(log, Math.min(commitIndex, writes.durableIndex)),
       reads: applyQueue.takeReads(),
       refusedReads: this.#roles.takeRefusedReads(),

@@ -6,16 +6,16 @@ import type { SnapshotChunk } from "./snapshot.ts";
 export interface Envelope {
   readonly from: MemberId;
   readonly to: MemberId;
-  /** The term that the sender is in. It is on its disk before anybody hears of it. */
+  /** The sender's current term, which is durable before the message is sent. */
   readonly term: number;
 }
 
 /** A candidate asks for a vote. */
 export interface VoteRequest extends Envelope {
   readonly kind: "vote_request";
-  /** Whether it only asks if it would get the vote in the next term. Nobody promises anything. */
+  /** Whether the candidate only asks if it would get the vote in the next term. The answer is not binding. */
   readonly isPreVote: boolean;
-  /** Whether the leader itself wants to be replaced: voters need not wait until they miss it. */
+  /** Whether the leader requested this election, so that voters need not wait for their election timeout. */
   readonly isTransfer: boolean;
   /** Where the candidate's log ends. */
   readonly last: Position;
@@ -28,7 +28,7 @@ export interface VoteAnswer extends Envelope {
 }
 
 /**
- * The leader sends what follows `previous`; without entries it asks whether the follower has everything up to there.
+ * The leader's entries after `previous`. Without entries, it checks that the follower's log matches up to `previous`.
  */
 export interface Append extends Envelope {
   readonly kind: "append";
@@ -37,13 +37,13 @@ export interface Append extends Envelope {
   readonly entries: readonly Entry[];
 }
 
-/** The follower has the leader's log up to here on its disk. */
+/** A follower's acknowledgement that it has the leader's log on disk up to `matchIndex`. */
 export interface Appended extends Envelope {
   readonly kind: "appended";
   readonly matchIndex: number;
 }
 
-/** The follower has something else at `previous`, or nothing. */
+/** A follower's rejection of an append, because its entry at `previousIndex` differs or is missing. */
 export interface AppendRefused extends Envelope {
   readonly kind: "append_refused";
   readonly previousIndex: number;
@@ -51,15 +51,15 @@ export interface AppendRefused extends Envelope {
   readonly hint: Position;
 }
 
-/** The leader is there. */
+/** A leader's periodic message that asserts its leadership and carries the commit index. */
 export interface Heartbeat extends Envelope {
   readonly kind: "heartbeat";
-  /** Counts heartbeats: the answer says which of them was heard. */
+  /** The heartbeat's round number, which the answer echoes. */
   readonly round: number;
   readonly commitIndex: number;
 }
 
-/** The sender follows the leader; it did so after `round` had begun. */
+/** A follower's confirmation that it still followed the leader after `round` began. */
 export interface HeartbeatAnswer extends Envelope {
   readonly kind: "heartbeat_answer";
   readonly round: number;
@@ -83,7 +83,7 @@ export interface TakeOver extends Envelope {
   readonly kind: "take_over";
 }
 
-/** A follower asks from which index on its state machine answers reads that came before this. */
+/** A follower's request for the read index: the index that it must apply before it answers its waiting reads. */
 export interface ReadRequest extends Envelope {
   readonly kind: "read_request";
   readonly sequence: number;
@@ -95,12 +95,12 @@ export interface ReadAnswer extends Envelope {
   readonly index: number;
 }
 
-/** The receiver has said something in a term that is over. */
+/** The reply to a message from an earlier term. It carries the current term. */
 export interface Outdated extends Envelope {
   readonly kind: "outdated";
 }
 
-/** A message between members. It may be lost, late, doubled and overtaken. */
+/** A message between Raft members. It may be lost, delayed, duplicated or reordered. */
 export type Message =
   | VoteRequest
   | VoteAnswer

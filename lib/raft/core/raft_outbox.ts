@@ -8,7 +8,7 @@ interface Held {
   readonly message: Message;
 }
 
-/** Messages on their way out. None leaves before what it promises is on the disk. */
+/** Queues outgoing messages, and holds each back until the state that it depends on is durable. */
 export class RaftOutbox {
   #ready: Message[] = [];
   #held: Held[] = [];
@@ -24,12 +24,12 @@ export class RaftOutbox {
   sendWhenDurable(message: Message): void {
     const sequence = this.writes.latestSequence;
     const before = this.#held.at(-1);
-    // The same write proves both to the same leader: the longer match says it all.
+    // Two acknowledgements to the same leader wait for the same write, so keep only the higher match index.
     if (before?.sequence === sequence && isExceeded(before.message, message)) this.#held.pop();
     this.#sendAfter(sequence, message);
   }
 
-  /** A write is done. */
+  /** Releases the messages whose write has become durable. */
   release(): void {
     if (this.#held.length === 0) return;
     const isHeld = ({ sequence }: Held) => !this.writes.isDurable(sequence);

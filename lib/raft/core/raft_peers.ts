@@ -17,7 +17,7 @@ export class RaftPeers {
     return this.#known.entries();
   }
 
-  /** Takes over the members of a new configuration. */
+  /** Updates the set of peers if the configuration has changed. */
   follow(nowMs: number): void {
     const { id: selfId, configurations, log, options } = this.state;
     if (configurations.currentIndex === this.#configurationIndex) return;
@@ -31,7 +31,10 @@ export class RaftPeers {
     }
   }
 
-  /** Forgets removed members: those that know of it, so that they ask for no votes, and those that took too long. */
+  /**
+   * Stops replicating to a removed member once it has been sent its committed removal, so that it will not campaign, or
+   * after a timeout.
+   */
   dropRemoved(nowMs: number): void {
     for (const [id, { dropAtMs, commitIndexSent }] of this.#known) {
       const isTold = dropAtMs !== Infinity && commitIndexSent >= this.#configurationIndex;
@@ -40,8 +43,8 @@ export class RaftPeers {
   }
 
   /**
-   * After this index the log is needed by snapshots that are under way to members which answer; Infinity without any.
-   * For one that is off nothing is kept: it gets a newer snapshot when it is back.
+   * Returns the lowest index of the snapshots being sent to responsive members; Infinity if there is none. The log must
+   * keep the entries after it. A member that is down gets a newer snapshot when it returns.
    */
   snapshotIndexMin(nowMs: number): number {
     const { electionTimeoutMs } = this.state.options;

@@ -1,7 +1,7 @@
 import type { MemberId } from "../membership/mod.ts";
 import { READS_WAITING_MAX } from "./raft_limits.ts";
 
-/** A read that a leader has to confirm: its own, or those that a follower asks for together. */
+/** A read that the leader has to confirm: a local read, or a follower's batch of reads. */
 export interface PendingRead {
   /** The follower that asked; undefined for this member. */
   readonly from: MemberId | undefined;
@@ -23,14 +23,14 @@ export class ReadIndexQueue {
     return this.#waiting.length > 0 && this.#asked === undefined;
   }
 
-  /** False if too many wait. */
+  /** Queues a read. Returns false if too many reads are waiting. */
   add(read: PendingRead): boolean {
     if (this.#waiting.length === READS_WAITING_MAX) return false;
     this.#waiting.push(read);
     return true;
   }
 
-  /** A round begins, with this commit index. */
+  /** Attaches the waiting reads to a new heartbeat round. `index` is the current commit index. */
   onRound(round: number, index: number): void {
     if (!this.needsRound) return;
     this.#asked = { round, index, reads: this.#waiting };
@@ -47,7 +47,7 @@ export class ReadIndexQueue {
     return asked;
   }
 
-  /** Gives this member's own reads that are not confirmed: it leads no longer. */
+  /** Returns the ids of this member's own unconfirmed reads, when it stops leading. */
   abandon(): number[] {
     const reads = [...this.#asked?.reads ?? [], ...this.#waiting];
     return reads.filter(({ from }) => from === undefined).map(({ id }) => id);

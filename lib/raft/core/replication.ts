@@ -12,7 +12,7 @@ export function replicate(state: MemberState, to: MemberId, progress: PeerProgre
   while (progress.isReady && (progress.nextIndex <= log.lastIndex || progress.mode === "probe")) {
     sendEntries(state, to, progress, nowMs);
   }
-  // Without entries it is a question: a member that has missed something refuses.
+  // An empty append acts as a probe: a member that has missed entries refuses it.
   if (progress.isInDoubt) {
     progress.isInDoubt = false;
     sendAppend(state, to, progress, []);

@@ -1,11 +1,11 @@
 import { SECOND } from "../../base/mod.ts";
 
-/** After so long a question is asked again in any case. */
+/** The maximum wait before a message is retransmitted. */
 const WAIT_MS_MAX = 30 * SECOND;
 
 /**
- * How long a leader waits for an answer before it takes the message for lost. It waits twice as long each
- * time it has asked again: over a slow link, large messages that are repeated early only make the link slower.
+ * Decides when a leader considers an unanswered message lost. The wait doubles with each retransmission, because
+ * repeating large messages early only makes a slow link slower.
  */
 export class RetransmitTimer {
   #waitMs: number;
@@ -15,19 +15,19 @@ export class RetransmitTimer {
     this.#waitMs = waitMsMin;
   }
 
-  /** Something was asked; if an earlier question is open, that one counts. */
+  /** Starts the timer for a sent message, unless it is already running for an earlier message. */
   begin(nowMs: number): void {
     this.#sinceMs = Math.min(this.#sinceMs, nowMs);
   }
 
-  /** The answer came. */
+  /** Stops the timer because the answer has arrived, and halves the wait. */
   end(): void {
     if (this.#sinceMs === Infinity) return;
     this.#sinceMs = Infinity;
     this.#waitMs = Math.max(this.waitMsMin, this.#waitMs / 2);
   }
 
-  /** Whether it is time to ask again; begins to wait anew if so. */
+  /** Reports whether to retransmit now. If so, restarts the timer with twice the wait. */
   isOver(nowMs: number): boolean {
     if (nowMs - this.#sinceMs < this.#waitMs) return false;
     this.#sinceMs = nowMs;

@@ -6,18 +6,18 @@ import { Leader } from "./leader.ts";
 import type { MemberState } from "./member_state.ts";
 import type { Append, Heartbeat, Message, SnapshotSent, VoteRequest } from "./raft_message.ts";
 
-/** The role that a member has, and all that changes it. */
+/** Holds a member's current role, and switches between follower, candidate and leader. */
 export class RoleTransitions {
   current: Follower | Candidate | Leader;
   #refusedReads: number[] = [];
 
   constructor(private readonly state: MemberState, nowMs: number) {
     this.current = new Follower(state, undefined, nowMs);
-    // There is nobody to wait for.
+    // A sole voter campaigns at once, since there is no other leader to wait for.
     if (state.isSoleVoter) this.current.nextAtMs = nowMs;
   }
 
-  /** The reads of roles that are over. */
+  /** Returns and clears the reads that were abandoned by a change of role. */
   takeRefusedReads(): number[] {
     const refused = this.#refusedReads;
     this.#refusedReads = [];
@@ -61,12 +61,12 @@ export class RoleTransitions {
     }
   }
 
-  /** Leads no longer, or waits longer for a leader, in the same term. */
+  /** Becomes a follower without a known leader, in the same term. */
   resign(nowMs: number): void {
     this.#become(new Follower(this.state, undefined, nowMs));
   }
 
-  /** An answer came, or the own vote is durable: the election may be over. */
+  /** Checks whether the election is decided. Call it when a vote arrives or this member's own vote becomes durable. */
   concludeElection(nowMs: number): void {
     if (this.current.kind !== "candidate") return;
     const result = this.current.result();
@@ -84,7 +84,7 @@ export class RoleTransitions {
     return this.current.kind === "leader" || nowMs - leaderHeardAtMs < options.electionTimeoutMs;
   }
 
-  /** A leader or candidate of an old term hears that it is over; others hear it from their leader. */
+  /** Tells a leader or candidate of an old term about the current term. Followers learn it from their leader. */
   #answerOutdated({ kind, from: to }: Message): void {
     if (kind !== "vote_request" && kind !== "append" && kind !== "heartbeat" && kind !== "snapshot") return;
     const { id: from, term, outbox } = this.state;
@@ -129,7 +129,7 @@ export class RoleTransitions {
   }
 }
 
-/** The error for what only a leader can do, or can have done. */
+/** Returns the UNAVAILABLE error for an operation that needs the leader, naming the leader if it is known. */
 export function noLeader(attempt: string, leaderId: MemberId | undefined): CellError {
   const found = leaderId === undefined ? "no leader is known; try again in a moment" : `${leaderId} leads; ask it`;
   return new CellError("UNAVAILABLE", `${attempt}: ${found}`, { data: { leaderId } });

@@ -1,13 +1,13 @@
 import type { Configuration, MemberId } from "../membership/mod.ts";
 import type { Position } from "./log_entry.ts";
 
-/** Everything that the log said up to a position, in another form. */
+/** The position up to which the log has been compacted into the state machine, with the configuration at that point. */
 export interface Base extends Position {
   /** The members at that position. */
   readonly configuration: Configuration;
 }
 
-/** A snapshot that is sent. Two with one id have the same bytes, whoever sends them. */
+/** Identifies a snapshot in transfer. Snapshots with the same id have the same bytes, whichever member sends them. */
 export interface Snapshot extends Base {
   readonly id: string;
 }
@@ -21,9 +21,8 @@ export interface SnapshotChunk {
 }
 
 /**
- * The core asks for a piece of a snapshot for a member, CHUNK_BYTES_MAX at most. `id` is undefined at the beginning:
- * any snapshot of this member's state machine at `indexMin` or later will do, one that is there or one that is made
- * now.
+ * A request to the driver to read a snapshot piece of up to CHUNK_BYTES_MAX for a member. `id` is undefined for the
+ * first piece: the driver may then use or create any snapshot at `indexMin` or later.
  */
 export interface SnapshotPieceRequest {
   readonly for: MemberId;

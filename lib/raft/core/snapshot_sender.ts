@@ -3,8 +3,8 @@ import type { RetransmitTimer } from "./retransmit_timer.ts";
 import type { Base, Snapshot, SnapshotChunk, SnapshotPiece, SnapshotPieceRequest } from "./snapshot.ts";
 
 /**
- * Sends one member a snapshot, piece by piece: asks the driver for one, sends it, and goes on where the member says. So
- * a member that has had the beginning from another leader, or before a restart, gets the rest.
+ * Sends a snapshot to one member, a piece at a time. It continues at the offset that the member reports, so a transfer
+ * resumes after a restart or a change of leader.
  */
 export class SnapshotSender {
   #snapshot: Snapshot | undefined;
@@ -13,7 +13,7 @@ export class SnapshotSender {
   #piece: "due" | "reading" | "sent" = "due";
   #indexMin = 0;
 
-  /** `retransmitTimer` is told when an answer is due, and says when it is overdue (`repeat`). */
+  /** This class starts and stops `retransmitTimer`. The timer's owner calls `repeat` when it expires. */
   constructor(private readonly retransmitTimer: RetransmitTimer) {}
 
   /** The log has to keep what comes after this index until the snapshot has arrived. */
@@ -35,8 +35,8 @@ export class SnapshotSender {
   }
 
   /**
-   * The driver has read a piece, or could not. Gives what is to be sent; `describe` gives undefined for an index that
-   * the log does not hold.
+   * Accepts a piece from the driver, or undefined if reading failed. Returns the chunk to send, if any. `describe`
+   * returns undefined for an index that the log no longer has.
    */
   onPiece(
     piece: SnapshotPiece | undefined,
@@ -50,7 +50,7 @@ export class SnapshotSender {
     const isRequested = piece !== undefined && piece.offset === this.#offset &&
       (this.#snapshot === undefined || this.#snapshot.id === piece.id);
     if (base === undefined || !isRequested) {
-      // It begins anew when the answer is overdue: a driver that has no snapshot now is not asked without a pause.
+      // Start over when the retransmit timer expires, so that a driver without a snapshot is not polled in a loop.
       this.#snapshot = undefined;
       this.#offset = 0;
       return undefined;
@@ -59,7 +59,7 @@ export class SnapshotSender {
     return { snapshot: this.#snapshot, offset: piece.offset, data: piece.data, isLast: piece.isLast };
   }
 
-  /** The member wants the snapshot from `offset` on. */
+  /** Handles the member's request to continue the snapshot at `offset`. */
   onReceived(id: string, offset: number): void {
     if (this.#snapshot?.id !== id || this.#piece !== "sent" || offset === this.#offset) return;
     this.#offset = offset;
@@ -67,7 +67,7 @@ export class SnapshotSender {
     this.retransmitTimer.end();
   }
 
-  /** The piece or its answer was lost. */
+  /** Schedules the current piece to be sent again, because it or its answer was lost. */
   repeat(): void {
     if (this.#piece === "sent") this.#piece = "due";
   }

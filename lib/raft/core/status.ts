@@ -5,9 +5,12 @@ import type { RoleTransitions } from "./role_transitions.ts";
 /** How a leader sees another member. */
 export interface PeerStatus {
   readonly id: MemberId;
-  /** It has the log up to here on its disk. */
+  /** The highest index up to which the member has the leader's log on disk. */
   readonly matchIndex: number;
-  /** "probe": the leader looks for where the logs part. "snapshot": the member is too far behind for the log. */
+  /**
+   * The replication mode. "probe": the leader searches for where the logs diverge. "snapshot": the member is too far
+   * behind for the log.
+   */
   readonly mode: "probe" | "replicate" | "snapshot";
 }
 
@@ -15,7 +18,7 @@ export interface PeerStatus {
 export interface RaftStatus {
   readonly role: "follower" | "candidate" | "leader";
   readonly term: number;
-  /** Undefined while there is none, or none is known. */
+  /** The current leader's id; undefined if there is none or it is unknown. */
   readonly leaderId: MemberId | undefined;
   readonly commitIndex: number;
   readonly appliedIndex: number;
@@ -27,7 +30,7 @@ export interface RaftStatus {
   /** The last configuration in the log; committed if `configurationIndex` is at most `commitIndex`. */
   readonly configuration: Configuration;
   readonly configurationIndex: number;
-  /** All others, if this member leads; else empty. */
+  /** The status of every other member if this member leads; otherwise empty. */
   readonly peers: readonly PeerStatus[];
 }
 

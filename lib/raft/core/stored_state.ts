@@ -5,19 +5,19 @@ import type { Entry } from "./log_entry.ts";
 import type { Base } from "./snapshot.ts";
 import type { Ballot } from "./pending_disk_writes.ts";
 
-/** A member finds this on its disk when it starts: all writes that are durable, put together. */
+/** The state that a member loads from disk at startup: the sum of all its durable writes. */
 export interface StoredState {
   readonly ballot: Ballot;
   readonly base: Base;
-  /** Everything after the base, without a gap. */
+  /** All entries after the base, without a gap. */
   readonly entries: readonly Entry[];
-  /** How far the state machine is; at least the base's index. */
+  /** The index of the last entry applied to the state machine; at least the base's index. */
   readonly appliedIndex: number;
   /** How much there is of a snapshot that is being received. */
   readonly partialSnapshot: PartialSnapshot | undefined;
 }
 
-/** A member that knows nothing yet: it waits until a leader finds it. */
+/** The stored state of a new, empty member, which waits until a leader contacts it. */
 export const NOTHING_STORED: StoredState = {
   ballot: { term: 0, votedFor: undefined },
   base: { index: 0, term: 0, configuration: EMPTY_CONFIGURATION },
@@ -41,7 +41,7 @@ export function foundingState(voters: readonly MemberId[]): StoredState {
 
 const FOUNDING_TERM = 1;
 
-/** Throws DATA_LOSS if no member can have written this. */
+/** Validates a stored state. Throws DATA_LOSS if it is inconsistent. */
 export function checkStoredState({ ballot, base, entries, appliedIndex }: StoredState): void {
   let { index, term } = base;
   for (const entry of entries) {

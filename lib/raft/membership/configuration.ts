@@ -5,11 +5,11 @@ import { checkMemberId, type MemberId } from "./member_id.ts";
 
 /** The members of a group. Lists are sorted and have no id twice. */
 export interface Configuration extends Voters<MemberId> {
-  /** They decide. */
+  /** The members whose votes count in elections and commits. */
   readonly voters: readonly MemberId[];
   /** The voters before the change that is under way; empty unless the configuration is joint. */
   readonly outgoing: readonly MemberId[];
-  /** They hold the log and have no vote. */
+  /** The members that replicate the log but do not vote. */
   readonly learners: readonly MemberId[];
   /** Voters of the old half that become learners when the joint configuration is left. */
   readonly learnersNext: readonly MemberId[];
@@ -19,7 +19,7 @@ export interface Configuration extends Voters<MemberId> {
   readonly autoLeave: boolean;
 }
 
-/** Nobody is a member. */
+/** The configuration with no members. */
 export const EMPTY_CONFIGURATION: Configuration = {
   voters: [],
   outgoing: [],
@@ -29,9 +29,7 @@ export const EMPTY_CONFIGURATION: Configuration = {
   autoLeave: false,
 };
 
-/**
- * A configuration of these voters alone. Throws INVALID_ARGUMENT if one cannot have its name, or there are too many.
- */
+/** Returns a configuration with only these voters. Throws INVALID_ARGUMENT for an invalid id or too many voters. */
 export function configurationOf(voters: readonly MemberId[]): Configuration {
   voters.forEach(checkMemberId);
   if (voters.length > MEMBERS_MAX) {
@@ -41,7 +39,7 @@ export function configurationOf(voters: readonly MemberId[]): Configuration {
   return { ...EMPTY_CONFIGURATION, voters: [...new Set(voters)].sort() };
 }
 
-/** Whether two sets of voters decide together. */
+/** Reports whether the configuration is joint, so that decisions need a majority of both the old and the new voters. */
 export function isJoint({ outgoing }: Configuration): boolean {
   return outgoing.length > 0;
 }
@@ -51,7 +49,7 @@ export function isVoter({ voters, outgoing }: Configuration, id: MemberId): bool
   return voters.includes(id) || outgoing.includes(id);
 }
 
-/** Everybody that is sent the log, sorted. */
+/** Returns all members that replicate the log, sorted. */
 export function membersOf({ voters, outgoing, learners }: Configuration): MemberId[] {
   return [...new Set([...voters, ...outgoing, ...learners])].sort();
 }
