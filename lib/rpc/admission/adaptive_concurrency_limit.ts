@@ -1,39 +1,44 @@
 import { MINUTE, MS, SECOND } from "../../base/mod.ts";
 
-/** Latency is judged over windows of at least this time, so many calls, and one latency. */
+/**
+ * The minimum duration and number of calls of a measurement window. A window also lasts at least one call's latency.
+ */
 export const WINDOW = { ms: 100 * MS, calls: 10 };
-/** Latency up to `times` that at rest, plus `plusMs`, is no overload. */
+/** Latency up to `times` the idle latency, plus `plusMs`, does not count as overload. */
 const TOLERANCE = { times: 2, plusMs: 5 * MS };
 /** A window halves the limit at most. */
 const GRADIENT_MIN = 0.5;
-/** Fewer calls at once are never limited at first. */
+/** No limit is set while fewer calls than this run at once. */
 export const ENGAGED_FROM = 32;
-/** A limit is set after so many slow windows in a row... */
+/** A limit is set after this many slow windows in a row. */
 const SLOW_WINDOWS = 3;
-/** ...and lifted after so many in which it was not reached. */
+/** A limit is lifted after this many windows in a row in which it was not reached. */
 const ROOMY_WINDOWS = 20;
-/** A limit is futile when, in so many windows in a row, less than this share of the calls of before get done. */
+/** A limit is futile if throughput stays below `share` of its earlier value for `windows` windows in a row. */
 const FUTILE = { windows: 2, share: 0.7 };
-/** After a futile limit there is none for a while, and for twice as long after each further one. */
+/** How long no limit is set after a futile one. The pause doubles each time, up to `max`. */
 const PAUSE_MS = { first: 10 * SECOND, max: 5 * MINUTE };
 
 /**
- * How many calls of a method may run at once, found from their latency (the "gradient" of Netflix's concurrency-limits).
- * When latency rises above that at rest, calls queue somewhere behind the handler. The limit then shrinks by the ratio of the
- * two, and grows by its square root in every window.
+ * An adaptive limit on a method's concurrent calls, derived from their latency (the "gradient" of Netflix's
+ * concurrency-limits). Latency above the idle latency means that calls queue somewhere downstream of the handler. The
+ * limit then shrinks by the ratio of the two, and grows by its square root in every window.
  *
- * Latency also rises for other reasons: long polls, other arguments. So there is no limit until latency has risen, and a
- * limit that costs throughput is lifted. Knows no clock.
+ * Latency also rises for other reasons, such as long polls or different arguments. So there is no limit until latency
+ * has risen, and a limit that reduces throughput is lifted. The caller supplies the time.
  */
 export class ConcurrencyLimit {
   limit = Infinity;
   private restMs = Infinity;
-  /** Calls a millisecond when the limit was set. */
+  /** The throughput in calls per millisecond when the limit was set. */
   private rateBefore = 0;
   private pausedUntil = -Infinity;
   private pauseMs = PAUSE_MS.first;
   private lastMeanMs = 0;
-  /** Windows in a row that speak for a change: slow or roomy ones, and futile ones. */
+  /**
+   * Counts of consecutive windows: `strikes` for slow ones or ones below the limit, and `futileWindows` for futile
+   * ones.
+   */
   private strikes = 0;
   private futileWindows = 0;
   private beganAt = NaN;
@@ -41,7 +46,7 @@ export class ConcurrencyLimit {
   private totalMs = 0;
   private peak = 0;
 
-  /** A call has ended after `tookMs`; `running` includes it. */
+  /** Records a call that has ended after `tookMs`. `running` still includes it. */
   measure(tookMs: number, running: number, now: number): void {
     if (this.calls++ === 0 && !(now - this.beganAt < SECOND)) this.beganAt = now - tookMs;
     this.totalMs += tookMs;
@@ -57,12 +62,15 @@ export class ConcurrencyLimit {
     this.calls = this.totalMs = this.peak = 0;
   }
 
-  /** Calls have waited for the limit all the while that `calls` others ended in `elapsedMs`. Lifts a limit that is futile. */
+  /**
+   * Lifts the limit if it is futile. `calls` have ended in the last `elapsedMs`, while other calls were waiting for the
+   * limit.
+   */
   review(calls: number, elapsedMs: number, now: number): void {
     if (this.limit !== Infinity && calls / elapsedMs < FUTILE.share * this.rateBefore) this.giveUp(now);
   }
 
-  /** The latency was no queue's doing: it is the method's own from now on. */
+  /** Lifts a futile limit. Queueing did not cause the latency, so it becomes the new idle latency. */
   private giveUp(now: number): void {
     this.restMs = this.lastMeanMs;
     this.pausedUntil = now + this.pauseMs;

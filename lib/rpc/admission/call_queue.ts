@@ -1,15 +1,15 @@
 import { CellError, MS, SECOND } from "../../base/mod.ts";
 import { PRIORITIES, type Priority } from "../../net/wire/mod.ts";
 
-/** A queue in which a call has waited this long stands: it does not only absorb a burst. */
+/** A queue counts as a standing queue, and not as a burst, once a call has waited this long. */
 export const STANDING_MS = 1 * SECOND;
 /** A queue is overloaded when it has grown in two periods of this length in a row, and stays so for two more. */
 export const GROWTH_PERIOD_MS = 250 * MS;
-/** Growth in a period is at least so many calls. */
+/** The minimum increase in a period, in calls, that counts as growth. */
 const GROWTH_MIN = 4;
-/** A call that is withdrawn with less than this share of its time left was given up for its deadline. */
+/** A call that is cancelled with less than this fraction of its time left counts as lost to its deadline. */
 const LATE_SHARE = 0.1;
-/** The bounds of the rest that a refusal asks for: a quarter of what the refused call has waited. */
+/** The bounds of the retry delay in a refusal, which is a quarter of the time that the refused call has waited. */
 const RETRY_AFTER_MS = { min: 10 * MS, max: 1 * SECOND };
 
 /** A call that has to wait for its turn. Times are milliseconds of `performance.now`. */
@@ -17,27 +17,27 @@ export interface Waiting {
   readonly priority: Priority | undefined;
   readonly arrivedAt: number;
   readonly deadlineAt: number;
-  /** Ends the call, as not started. */
+  /** Refuses the call with an error that marks it as not started. */
   shed(error: CellError): void;
-  /** Ends the call for its deadline. */
+  /** Fails the call because its deadline has passed. */
   onDeadline(): void;
 }
 
-/** What a queue is for. */
+/** The options of a `CallQueue`. */
 export interface CallQueueOptions {
-  /** What the calls wait for, in errors: "calling hello: 4 calls run". */
+  /** Describes for errors why calls are waiting: "calling hello: 4 calls run". */
   describe(): string;
   readonly callsMax: number;
-  /** Calls of one priority keep their order, and the queue never holds more than `callsMax`. */
+  /** If set, calls of one priority keep their order, and the queue never holds more than `callsMax`. */
   readonly isStrict: boolean;
 }
 
 /**
- * Calls that wait, the highest priority first.
+ * A priority queue of waiting calls, with load shedding.
  *
- * Within a priority the oldest call goes first, so a batch that the server can finish in time loses nothing. Under
- * overload the newest goes first: then some calls are lost anyway, and the others should be fast. A queue is overloaded
- * while it keeps growing or loses calls. When it stands and is full, the oldest call of the lowest priority is shed.
+ * Within a priority the queue is FIFO, so a batch that the server can finish in time loses nothing. Under overload it
+ * is LIFO: some calls are lost anyway, and the others should be fast. A queue is overloaded while it keeps growing or
+ * loses calls. When it is full and a call has waited for `STANDING_MS`, the oldest call of the lowest priority is shed.
  */
 export class CallQueue<W extends Waiting> {
   size = 0;
@@ -73,7 +73,10 @@ export class CallQueue<W extends Waiting> {
     }
   }
 
-  /** The call whose turn it is; undefined when none is left. Calls whose time is over end without having run. */
+  /**
+   * Removes and returns the next call to run; undefined if none is left. Calls past their deadline fail without
+   * running.
+   */
   take(now: number): W | undefined {
     while (this.size > 0) {
       const lane = this.lanes.findLast(({ length }) => length > 0)!;
@@ -86,7 +89,7 @@ export class CallQueue<W extends Waiting> {
     return undefined;
   }
 
-  /** Takes back a call that waits; false when it does not. */
+  /** Removes a waiting call. Returns false if it is not in the queue. */
   withdraw(call: W, now: number): boolean {
     const lane = this.laneOf(call);
     const index = lane.indexOf(call);

@@ -5,7 +5,7 @@ export const EVENTS_AHEAD_MAX = 64;
 
 /** A call that delivers an event. */
 export interface Delivery {
-  /** No earlier event of its key runs any more. */
+  /** Called when no earlier event with the same key is running any more. */
   onKeyFree(): void;
 }
 
@@ -16,7 +16,7 @@ export interface Delivery {
 export class EventSequencer {
   /** The key of each event that runs or waits. */
   readonly #keys = new Map<Delivery, string | undefined>();
-  /** By key; the first one may run. */
+  /** The deliveries of each key in order. Only the first may run. */
   readonly #queues = new Map<string, Delivery[]>();
   /** The handlers that still run after the end of their call, with the time of that end. Oldest first. */
   readonly #abandoned = new Map<Delivery, number>();
@@ -46,7 +46,7 @@ export class EventSequencer {
     delivery.onKeyFree();
   }
 
-  /** The delivery's call has ended, and its handler runs on. */
+  /** Records that a delivery's call has ended while its handler is still running. */
   abandon(delivery: Delivery, now: number): void {
     this.#abandoned.set(delivery, now);
   }
@@ -57,7 +57,10 @@ export class EventSequencer {
     return key !== undefined && this.#queues.get(key)![0] !== delivery;
   }
 
-  /** For how long abandoned handlers have held the key of a waiting delivery, or all `places`. Undefined if they do not. */
+  /**
+   * Returns how long abandoned handlers have blocked a waiting delivery, by holding its key or all `places` slots.
+   * Undefined if they do not block it.
+   */
   stuckMs(delivery: Delivery, places: number, now: number): number | undefined {
     const since = this.isBehind(delivery)
       ? this.#abandoned.get(this.#queues.get(this.#keys.get(delivery)!)![0]!)
@@ -65,7 +68,7 @@ export class EventSequencer {
     return since === undefined ? undefined : Math.round(now - since);
   }
 
-  /** The delivery's handler has returned, or will never run. A second call does nothing. */
+  /** Releases a delivery's key when its handler has returned or will never run. Idempotent. */
   leave(delivery: Delivery): void {
     const key = this.#keys.get(delivery);
     this.#keys.delete(delivery);

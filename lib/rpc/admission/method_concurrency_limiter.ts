@@ -2,14 +2,17 @@ import { MS } from "../../base/mod.ts";
 import { CallQueue, type Waiting } from "./call_queue.ts";
 import { ConcurrencyLimit } from "./adaptive_concurrency_limit.ts";
 
-/** While calls wait, an adaptive limit is reviewed so often: the running calls may be long polls, or wait for the waiting. */
+/**
+ * The interval at which an adaptive limit is reviewed while calls wait. The running calls may be long polls, or may
+ * depend on the waiting calls.
+ */
 export const REVIEW_MS = 500 * MS;
 
-/** A call that waits at a gate. */
+/** A call that passes through a `MethodLimiter`. */
 export interface Gated extends Waiting {
-  /** It has to wait. */
+  /** Called when the call is queued. */
   hold(): void;
-  /** Its turn has come. */
+  /** Called when the call may run. */
   run(): void;
 }
 
@@ -23,12 +26,12 @@ export class MethodLimiter {
   /** How many calls may run now; Infinity without a limit. */
   limit: number;
 
-  /** `maxConcurrency` is the method's own, or "adaptive" for one that follows its latency. */
+  /** `maxConcurrency` is the method's fixed limit, or "adaptive" for a limit that follows its latency. */
   constructor(
     private readonly method: string,
     maxConcurrency: number | "adaptive",
     private readonly queuedCallsMax: number,
-    /** Calls that run already. */
+    /** The number of calls that are already running. */
     private running = 0,
   ) {
     this.adaptive = maxConcurrency === "adaptive" ? new ConcurrencyLimit() : undefined;
@@ -62,7 +65,7 @@ export class MethodLimiter {
     this.admit();
   }
 
-  /** A running call that has waited for something is about to leave, after `tookMs`. */
+  /** Records the latency of an asynchronous call. Call it just before `leave`. */
   measure(tookMs: number, now: number): void {
     if (this.adaptive === undefined) return;
     this.endedCalls++;
@@ -70,18 +73,18 @@ export class MethodLimiter {
     this.limit = this.adaptive.limit;
   }
 
-  /** A call that ran has ended. */
+  /** Releases the slot of a call that has ended. */
   leave(): void {
     this.running--;
     if (this.queue !== undefined) this.admit();
   }
 
-  /** Takes back a call that still waits; false when it does not. */
+  /** Removes a waiting call. Returns false if it is not in the queue. */
   withdraw(call: Gated): boolean {
     return this.queue?.withdraw(call, performance.now()) ?? false;
   }
 
-  /** The next call may end at once, and so may all behind it: they are let in by a loop, not by each other. */
+  /** Starts waiting calls. It uses a loop and not recursion, because each call may end synchronously. */
   private admit(): void {
     if (this.admitting) return;
     this.admitting = true;

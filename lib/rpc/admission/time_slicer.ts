@@ -5,25 +5,28 @@ import { CallQueue, type Waiting } from "./call_queue.ts";
 export const SLICE_MS = 2 * MS;
 /** Shorter handlers are not counted: a turn of the event loop would cost them more than it gains. */
 const COUNTED_FROM_MS = 0.05 * MS;
-/** A larger request is not queued. It waits in the connection instead, which costs the server no memory. */
+/**
+ * The maximum size of a queued request. A larger one makes the server run its queue at once, so that further requests
+ * wait in their connections and use none of its memory.
+ */
 export const QUEUED_BYTES_MAX = 64 * KIB;
 
 /** A call that waits for the processor. */
 export interface Sliced extends Waiting {
-  /** It has to wait. */
+  /** Called when the call is queued. */
   hold(): void;
-  /** Its turn has come. */
+  /** Called when the call may run. */
   proceed(): void;
 }
 
 /**
- * Makes the queue in front of a busy processor visible. Handlers that compute would run one after the other as their
- * requests are read, while later requests wait unseen in the connections: uncounted, past their deadlines, and behind the
- * cancellations that are meant for them. So after each slice of computing, new calls go into a `CallQueue`, and the server
- * reads what has arrived before it runs the next slice.
+ * Queues calls while handlers keep the CPU busy. Without it, CPU-bound handlers would run as their requests are read,
+ * while later requests wait unseen in the connections: uncounted, past their deadlines, and with their cancellations
+ * unread. So after each time slice, new calls go into a `CallQueue`, and the server reads its connections before it
+ * runs the next slice.
  */
 export class TimeSlicer {
-  /** New calls have to wait. */
+  /** Whether new calls must be queued. */
   isBusy = false;
   readonly queue: CallQueue<Sliced>;
   private spentMs = 0;
@@ -32,14 +35,14 @@ export class TimeSlicer {
     this.queue = new CallQueue({ describe: () => `calling ${service}: it is busy`, callsMax, isStrict: false });
   }
 
-  /** A handler has computed for this long. */
+  /** Records the time that a handler has computed. */
   spend(tookMs: number): void {
     if (tookMs < COUNTED_FROM_MS || this.isBusy || (this.spentMs += tookMs) < SLICE_MS) return;
     this.isBusy = true;
     setImmediate(() => this.runSlice());
   }
 
-  /** Takes a call whose request had `bytes`, while the server is busy. */
+  /** Queues a call while the server is busy. `bytes` is the size of its request. */
   add(call: Sliced, bytes: number): void {
     call.hold();
     this.queue.add(call, performance.now());
@@ -52,7 +55,7 @@ export class TimeSlicer {
     this.spentMs = 0;
   }
 
-  /** Returns whether the queue was empty before the time was over. */
+  /** Runs queued calls until the given time. Returns whether it emptied the queue. */
   private runUntil(until: number): boolean {
     for (let now = performance.now(); now < until; now = performance.now()) {
       const call = this.queue.take(now);

@@ -1,6 +1,6 @@
 import { type Bounds, KIB, MIB, MINUTE, SECOND, validateOptions } from "../../base/mod.ts";
 
-/** What a server will carry at once. */
+/** The capacity limits and timeouts of a server. */
 export interface ServerLimits {
   /**
    * Longest payload of one frame, in bytes. A longer request is skipped and answered with RESOURCE_EXHAUSTED. Larger
@@ -8,33 +8,36 @@ export interface ServerLimits {
    * @default 16 MiB
    */
   messageBytesMax: number;
-  /** Calls in flight on one connection. Clients learn it from `hello` and queue what is beyond it. @default 1_024 */
+  /**
+   * The maximum number of calls in flight on one connection. Clients learn it from `hello` and queue further calls.
+   * @default 1_024
+   */
   connectionCallsMax: number;
   /**
-   * Calls in flight on all connections together. Other instances of the service and the node agent may have
-   * `connectionCallsMax` beyond it.
+   * The maximum number of calls in flight on all connections. Other instances of the service and the node agent may
+   * exceed it by `connectionCallsMax`.
    * @default 16_384
    */
   callsMax: number;
   /**
-   * Connections. When one more comes, the oldest one without a call in flight makes room. Other instances of the service and the
-   * node agent may have `connectionCallsMax` beyond it.
+   * The maximum number of connections. One more evicts the oldest idle connection. Other instances of the service and
+   * the node agent may exceed it by `connectionCallsMax`.
    * @default 1_024
    */
   connectionsMax: number;
-  /** Calls that wait for a place in one method's `maxConcurrency`. @default 1_024 */
+  /** The maximum number of calls that wait because of one method's `maxConcurrency`. @default 1_024 */
   queuedCallsMax: number;
   /**
-   * Calls of one method whose caller was told that they failed (cancelled, deadline) while the handler still runs. At
-   * this many, further calls of the method are refused: a handler that never returns must not fill the memory.
+   * The maximum number of a method's handlers that still run after their calls were cancelled or timed out. At this
+   * limit the method refuses calls, so that handlers that never return cannot fill the memory.
    * @default 1_024
    */
   abandonedCallsMax: number;
-  /** How long a new connection may say nothing. @default 10_000 */
+  /** How long a new connection may stay silent before it is closed. @default 10_000 */
   handshakeMs: number;
-  /** @default 30_000 */
+  /** How long a peer with calls in flight may be silent before it is pinged. @default 30_000 */
   keepAliveIntervalMs: number;
-  /** @default 60_000 */
+  /** How long after such a ping a silent peer is disconnected. @default 60_000 */
   keepAliveTimeoutMs: number;
 }
 
@@ -52,11 +55,11 @@ export const DEFAULT_LIMITS: ServerLimits = {
 
 /** Deadline of a call without streams whose caller and method set none. */
 export const DEFAULT_TIMEOUT_MS = 30 * SECOND;
-/** Bytes that one direction of a stream may have sent beyond what was consumed. */
+/** The flow control window of a stream: the maximum number of bytes sent but not yet consumed, in each direction. */
 export const STREAM_WINDOW_BYTES = 256 * KIB;
 /** Longest time that a deadline in milliseconds may be away; timers of the runtime hold 31 bits. */
 export const TIMEOUT_MS_MAX = 2 ** 31 - 1;
-/** A control frame must fit whatever the limit for messages is. */
+/** The lowest allowed message limit, so that control frames always fit. */
 const MESSAGE_BYTES_MIN = 4 * KIB;
 const DURATION_MS_MAX = 60 * MINUTE;
 const COUNT_MAX = 2 ** 20;
@@ -72,7 +75,7 @@ const BOUNDS: Bounds<ServerLimits> = {
   keepAliveTimeoutMs: [1, DURATION_MS_MAX],
 };
 
-/** The defaults with `given` in their place. Throws INVALID_ARGUMENT naming the limit and its bounds. */
+/** Merges `given` over the default limits. Throws INVALID_ARGUMENT naming a limit that is out of bounds. */
 export function validateLimits(given: Partial<ServerLimits> = {}): ServerLimits {
   return validateOptions("server", DEFAULT_LIMITS, given, BOUNDS);
 }

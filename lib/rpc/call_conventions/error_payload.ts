@@ -2,9 +2,9 @@ import { CellError, type Code, CODES, type GrowableBuffer } from "../../base/mod
 import { type Codec, unknownCodec } from "../../schema/mod.ts";
 import { isTransientByDefault, markTransient, transientMark } from "./transient_error.ts";
 
-/** Longest message of an error that travels, in UTF-16 code units. */
+/** The maximum length of an error's message on the wire, in UTF-16 code units. */
 const MESSAGE_LENGTH_MAX = 16 * 1024;
-/** Longest data of an error that travels, in bytes: more belongs into a result. */
+/** The maximum size of an error's `data` on the wire. Larger values belong in a result. */
 const DATA_BYTES_MAX = 256 * 1024;
 
 let codec: Codec | undefined;
@@ -37,7 +37,7 @@ export function writeError(writer: GrowableBuffer, error: CellError): void {
   codec.encode(fields, writer);
 }
 
-/** The error that a payload describes. Throws INVALID_ARGUMENT for a payload that is none. */
+/** Decodes the payload of an error frame. Throws INVALID_ARGUMENT if it is malformed. */
 export function readError(bytes: Uint8Array, start: number, end: number): CellError {
   codec ??= unknownCodec("error");
   const fields = codec.decode(bytes, start, end);
@@ -46,7 +46,7 @@ export function readError(bytes: Uint8Array, start: number, end: number): CellEr
   }
   const { code, message, retryable, transient, data } = fields as { [name: string]: unknown };
   const known = CODES.find((candidate): candidate is Code => candidate === code) ?? "UNKNOWN";
-  // What other libraries send may be any value, and some objects have no string form.
+  // Other implementations may send any value as the message, and some objects have no string form.
   const error = new CellError(known, typeof message === "object" ? "an error without a text" : String(message), {
     ...(typeof retryable === "boolean" && { retryable }),
     ...(data !== undefined && { data }),

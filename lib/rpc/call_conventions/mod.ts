@@ -1,11 +1,13 @@
 /**
- * What client and server agree on above the frames of `lib/net/wire`: the limits, the reserved methods of every server
- * (`reflection_messages.ts`), the payload of an error, the reasons of a cancellation, and the W3C trace context.
+ * The conventions that client and server share above the frames of `lib/net/wire`: the limits, the reserved methods of
+ * every server (`reflection_messages.ts`), the payload of an error, the reasons for a cancellation, and the W3C trace
+ * context.
  *
- * **Errors say whether anything happened.** `data.started === false` promises that the call was not executed: it was
- * refused, it never left, or the server's goaway excludes it. Only Cell's own code may promise that. A handler that
- * passes on such an error of a nested call does not (`../server/active_call.ts`). So every layer above may retry on it without
- * knowing the method. A role that refuses a call in its handler makes the promise with `ownRefusal`.
+ * **An error says whether the call may have run.** `data.started === false` guarantees that the call was not executed:
+ * it was refused, it was never sent, or the server's goaway excludes it. Only Cell's own code may set that mark; it is
+ * removed when a handler rethrows the error of a nested call (`../server/active_call.ts`). So every layer above may
+ * retry such a call without knowing the method. A built-in role that refuses a call in its handler sets the mark with
+ * `ownRefusal`.
  */
 export {
   DEFAULT_LIMITS,

@@ -1,6 +1,6 @@
 import { CellError } from "../../base/mod.ts";
 
-/** By error of a call that this process has made: whether that call has used its retries. */
+/** For each error of an outgoing call: whether that call was already retried. */
 const nested = new WeakMap<CellError, boolean>();
 
 /** Marks the error of a call that this process has made, in case a handler passes it on. */
@@ -10,8 +10,8 @@ export function markNested(error: CellError, wasRetried: boolean): CellError {
 }
 
 /**
- * A handler's error without what another service has said about itself. Its push-back is not this instance's. And what was
- * retried here is not retryable further up, or each tier would multiply the attempts of the next.
+ * Cleans a nested call's error that a handler rethrows. It drops `retryAfterMs`, which concerns the other service. It
+ * also makes an already retried error non-retryable, or each tier would multiply the attempts of the next.
  */
 export function passedOn(error: CellError): CellError {
   const wasRetried = nested.get(error);

@@ -1,6 +1,6 @@
 import { CellError } from "../../base/mod.ts";
 
-/** The same error, with the certainty that nothing was executed. */
+/** Returns a copy of the error with `data.started === false`, which guarantees that the call was not executed. */
 export function notStarted(error: CellError): CellError {
   const { code, message, retryable, data, cause } = error;
   const fields = typeof data === "object" && data !== null ? data : {};
@@ -16,12 +16,12 @@ export function ownRefusal(error: CellError): CellError {
   return refusal;
 }
 
-/** Whether this very error came from `ownRefusal`. One that a nested call has brought back is another object. */
+/** Whether this error object came from `ownRefusal` in this process, and not from a nested call. */
 export function isOwnRefusal(error: CellError): boolean {
   return refusals.has(error);
 }
 
-/** The same error without a claim that nothing was executed: it is about something else than the call that it ends. */
+/** Returns the error without `data.started`, for an error that comes from another call than the one that it ends. */
 export function maybeStarted(error: CellError): CellError {
   const { code, message, retryable, data } = error;
   if (typeof data !== "object" || data === null || !("started" in data)) return error;

@@ -3,7 +3,10 @@ import type { CallTotals } from "../../net/wire/mod.ts";
 /** Version of the protocol that this code speaks; `docs/internals/protocol.md` says what may change within one. */
 export const PROTOCOL_VERSION = 1;
 
-/** Method indexes that every server answers, whatever its schema and whatever gene the request carries. */
+/**
+ * The indexes of the reserved methods, which every server answers regardless of its schema and the request's method
+ * fingerprint.
+ */
 export const Reflection = {
   hello: 0xffff,
   schema: 0xfffe,
@@ -16,7 +19,7 @@ export const Reflection = {
 /** Indexes from here on are reserved for reflection. */
 export const REFLECTION_FIRST = 0xfff0;
 
-/** What a server says of itself: the answer to the reserved method 0xFFFF. */
+/** A server's identity and limits: the reply to the reserved method 0xFFFF. */
 export interface Hello {
   protocol: number;
   service: string;
@@ -24,18 +27,21 @@ export interface Hello {
   species: string;
   pid: number;
   uid: number;
-  /** Epoch milliseconds. */
+  /** The server's start time, in epoch milliseconds. */
   startedAt: number;
   /** Longest payload that this server reads. */
   messageBytesMax: number;
   /** Calls that one connection may have in flight. */
   connectionCallsMax: number;
   /**
-   * For callers that choose between instances; `lib/rpc/routing` checks it. Older servers have none, unauthenticated
-   * peers get none.
+   * Load-balancing hints, which `lib/rpc/routing` validates. Older servers omit them, and unauthenticated peers do not
+   * get them.
    */
   routing?: unknown;
-  /** The access list lacks this caller, a process of the same machine: it is told the schema, and its calls are refused. */
+  /**
+   * Set if the caller is a local process that is not on the access list. It may read the schema, but its calls are
+   * refused.
+   */
   isRefused?: true;
 }
 
@@ -54,11 +60,11 @@ export interface MethodStats {
   abandoned: number;
   /** How many calls may run at once, if there is a limit at the moment. */
   limit?: number;
-  /** There for a method with streams: its times are how long they lived. Older servers do not say. */
+  /** Set for a streaming method, whose latencies are the lifetimes of its streams. Older servers omit it. */
   hasStreams?: boolean;
   /**
-   * Percentiles of the time from the request's arrival to its last answer. Calls that wait for something are all timed, and
-   * so are those of a method that takes long without waiting; of fast ones some are, in place of all.
+   * Percentiles of the time from a request's arrival to its last reply. All asynchronous or slow calls are timed; fast
+   * synchronous calls are sampled.
    */
   p50Micros: number;
   p90Micros: number;
@@ -78,17 +84,20 @@ export interface ServerStats {
   /** Calls that wait for their turn, and calls that were refused because too many waited. Older servers say neither. */
   queued?: number;
   shed?: number;
-  /** HTTP requests whose client left after seconds without an answer. They are no `errors`. Only of a site. */
+  /**
+   * For an HTTP service: the number of requests whose client gave up after waiting for seconds. They do not count as
+   * `errors`.
+   */
   unanswered?: number;
   /** The services that have a call in flight; "" for commands and scripts. Only with `totals`, and left out while empty. */
   waitingCallers?: string[];
   draining: boolean;
   methods: { [name: string]: MethodStats };
-  /** Only for a request with an argument. Older servers have none. */
+  /** The detailed totals, if the request has asked for them. Older servers omit them. */
   totals?: CallTotals;
 }
 
-/** What each answer of a server says about its load. */
+/** The load figures that a server attaches to each reply. */
 export interface LoadReport {
   /** Calls in flight. */
   inFlight: number;

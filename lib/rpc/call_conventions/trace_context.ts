@@ -4,7 +4,7 @@ import type { Code } from "../../base/mod.ts";
 const TRACEPARENT = /^(?!ff)[0-9a-f]{2}-(?!0{32})([0-9a-f]{32})-(?!0{16})([0-9a-f]{16})-([0-9a-f]{2})(?:$|(?<!^00.*)-)/;
 const SAMPLED_FLAG = 1;
 
-/** The share of new traces that are sampled, unless a tracer is told another one. */
+/** The default fraction of new traces that are sampled. */
 export const SAMPLED_SHARE = 0.01;
 
 /** The content of a `traceparent`. Ids are hex digits. */
@@ -16,11 +16,11 @@ export interface TraceContext {
 
 /** A sampled piece of work, from its start to its end. */
 export interface Span {
-  /** The `traceparent` for the calls that belong to it. */
+  /** The `traceparent` for calls made within this span. */
   readonly traceparent: string;
-  /** Starts the span of a call that it makes. */
+  /** Starts a child span for an outgoing call. */
   call(service: string, method: string): Span;
-  /** `code` is undefined for a success. */
+  /** Ends the span. `code` is undefined for a success. */
   end(code: Code | undefined): void;
 }
 
@@ -30,7 +30,9 @@ export interface Tracer {
   serve(service: string, method: string, received: string | undefined): Span | undefined;
 }
 
-/** Undefined for text that is no traceparent, which the specification says to drop (section 3.2.2). */
+/**
+ * Parses a `traceparent`. Returns undefined for invalid text, which the specification says to ignore (section 3.2.2).
+ */
 export function readTraceparent(text: string | undefined): TraceContext | undefined {
   if (text === undefined) return undefined;
   const [, traceId, spanId = "", flags = ""] = TRACEPARENT.exec(text) ?? [];
@@ -49,14 +51,14 @@ export function childContext(parent: TraceContext | undefined, sampled: boolean)
   return { traceId: parent?.traceId ?? random.slice(0, 32), spanId: random.slice(32), flags };
 }
 
-/** The text of version 00. */
+/** Formats a `traceparent` of version 00. */
 export function writeTraceparent({ traceId, spanId, flags }: TraceContext): string {
   return `00-${traceId}-${spanId}-${flags.toString(16).padStart(2, "0")}`;
 }
 
 /**
- * The `traceparent` of a call: it continues its caller's trace under a span of its own, or begins a trace. Unless `sampled`
- * says otherwise, it is sampled if its caller's is, and one new trace in a hundred.
+ * Returns the `traceparent` for a call: a new span in the caller's trace, or a new trace. Unless `sampled` is given, it
+ * keeps the caller's sampling decision, and samples one new trace in a hundred.
  */
 export function continueTrace(received: string | undefined, sampled?: boolean): string {
   const parent = readTraceparent(received);

@@ -5,7 +5,7 @@
  */
 import { CellError, type Code } from "../../base/mod.ts";
 
-/** Refusals that waiting does not cure. */
+/** The codes of errors that a later retry does not fix. */
 const LASTING: ReadonlySet<Code> = new Set(["INVALID_ARGUMENT", "PERMISSION_DENIED", "UNAUTHENTICATED"]);
 
 const marks = new WeakMap<CellError, boolean>();
@@ -16,23 +16,29 @@ export function markTransient(error: CellError, isTransient: boolean): CellError
   return error;
 }
 
-/** Marks the error of a call that no instance has started: its service is stopped, away, starting or of another release. */
+/**
+ * Marks the error of a call that no instance has started as transient, unless its cause is permanent. The service may
+ * be stopped, unreachable, starting or of another release.
+ */
 export function markUnserved(error: CellError): CellError {
   const isTooLarge = error.code === "RESOURCE_EXHAUSTED" && !error.retryable;
   return LASTING.has(error.code) || isTooLarge ? error : markTransient(error, true);
 }
 
-/** Undefined for an error that was not marked. */
+/** Returns the value set by `markTransient`; undefined if the error was not marked. */
 export function transientMark(error: CellError): boolean | undefined {
   return marks.get(error);
 }
 
-/** A `CellError` that user code has made is transient if it is retryable. Anything else that it throws is. */
+/**
+ * Whether a later retry may succeed. An unmarked `CellError` is transient if it is retryable; any other thrown value is
+ * always transient.
+ */
 export function isTransient(thrown: unknown): boolean {
   return !(thrown instanceof CellError) || (marks.get(thrown) ?? thrown.retryable === true);
 }
 
-/** The meaning of an error frame without the key `transient`. */
+/** Whether a received error counts as transient if its frame lacks the key `transient`. */
 export function isTransientByDefault({ code, retryable }: CellError): boolean {
   return retryable || code === "UNKNOWN";
 }

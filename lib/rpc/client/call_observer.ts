@@ -1,31 +1,34 @@
 import type { CellError } from "../../base/mod.ts";
 import type { FailedCall } from "./pending_call.ts";
 
-/** Stands for the time of a call that no observer has seen begin. */
+/** The `timedAt` of a call whose start no observer has seen. */
 export const UNOBSERVED = -1;
 
-/** A call of one of the service's own methods, while it waits for its answer. */
+/** A call in flight to one of the service's own methods, as opposed to a reserved one. */
 export interface RunningCall extends FailedCall {
-  /** What `CallObserver.onBegin` returned. */
+  /** The time that `CallObserver.onBegin` returned. */
   readonly timedAt: number;
-  /** Its request has left, so its end may say something of the server. */
+  /** Whether the request was sent. Only then does the outcome reflect on the server. */
   readonly isSent: boolean;
   readonly hasStreams: boolean;
   /** When the first item of a timed call arrived. */
   readonly answeredAt?: number | undefined;
-  /** When it ends for its deadline, in milliseconds of `performance.now`. */
+  /** The call's deadline, in milliseconds of `performance.now`. */
   readonly deadlineAt: number;
-  /** The deadline without that of the call that it is part of. */
+  /** The call's own deadline, ignoring the deadline inherited from its parent call. */
   readonly ownDeadlineAt: number;
-  /** Whether it is a first attempt, has single values and is not over. */
+  /** Whether the call is an unfinished first attempt without streams. */
   readonly canBeHedged: boolean;
-  /** Begins another attempt beside it, as its caller would. `onOver` hears how this call ends. */
+  /** Starts a second attempt in the caller's context. `onOver` is called when this call ends. */
   beginHedge<T>(attempt: () => T, onOver: (error: CellError | undefined) => void): T;
-  /** Cancels the call and gives its caller `answer` instead. `isError`: its server is to count it as one. */
+  /** Cancels this call and gives its caller `answer` instead. With `isError`, the server counts the call as failed. */
   yieldToHedge(answer: Promise<unknown>, isError: boolean): void;
 }
 
-/** Sees every call of one client begin and end. It is told while frames are read, so it must not make calls. */
+/**
+ * Observes the start and end of every call of a client. It is called while frames are being read, so it must not make
+ * calls.
+ */
 export interface CallObserver {
   /** Returns the time, in milliseconds of `performance.now`, or 0 for a call that it does not time. */
   onBegin(): number;

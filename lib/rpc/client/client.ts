@@ -22,22 +22,22 @@ import { RemoteStream } from "./remote_stream.ts";
 import { currentActiveCall } from "../server/mod.ts";
 import { waitSync, whyNotSync } from "./sync_call.ts";
 
-/** How long the server may take to say who it is. */
+/** The timeout of reserved methods such as `hello`. */
 const REFLECTION_TIMEOUT_MS = 10 * SECOND;
-/** Calls of one client that wait until there is capacity on the connection. */
+/** The maximum number of calls that a client queues while its connection has no capacity. */
 export const WAITING_CALLS_MAX = 65_536;
 
-/** How a client calls. */
+/** The options of `createClient`. */
 export interface ClientOptions {
-  /** What the caller was compiled against. Without it the server's own schema is fetched. */
+  /** The schema that the caller was compiled against. Without it, the server's schema is fetched. */
   schema?: Schema;
-  /** What errors call the server until it has said its name. @default "the server" */
+  /** The server's name in errors, until `hello` has returned its real name. @default "the server" */
   service?: string;
   /** The calling service's name. */
   callerService?: string;
   /** The deadline of every call. @default 30_000 for calls without streams, none for streams */
   timeoutMs?: number;
-  /** Hears once why no further call can be made: the server says goodbye, or the link is lost. */
+  /** Called once when no further call can be made, because the server has sent a goaway or the link is lost. */
   onDraining?: (error: CellError) => void;
 }
 
@@ -48,25 +48,28 @@ export interface RpcClient {
   schema(): Promise<Schema>;
   /** The schema that the server has now, whether or not one is pinned. */
   servedSchema(): Promise<Schema>;
-  /** With "totals" the answer has the bucket counts, too. */
+  /** Fetches the server's counters. With "totals", they include the histogram buckets. */
   stats(detail?: "totals"): Promise<ServerStats>;
   /** The recorded spans of the server's process that have ended after the span `lastId`; unchecked. */
   spans(lastId: string | undefined): Promise<unknown>;
   /**
-   * Says hello anew, and asks for CPU and memory too. It has no deadline, and does not keep the process alive. One at a
-   * time.
+   * Sends a fresh `hello`, which also requests the CPU and memory use. It has no deadline, and does not keep the
+   * process alive. Only one may be in flight.
    */
   ping(): Promise<Hello>;
-  /** Where the time of the last call with `isTimed` went; undefined of a server that does not say. */
+  /**
+   * Fetches the queue time and handler time of the last call with `isTimed`; undefined if the server does not report
+   * them.
+   */
   timing(): Promise<CallTiming | undefined>;
   /** Has `observer` see the calls that are made from now on. */
   observe(observer: CallObserver): void;
   /** The calls that were sent and have no answer. */
   running(): readonly RunningCall[];
   /**
-   * Calls a method with a single result. A stream parameter's argument is an AsyncIterable. An error carries
-   * `data.started === false` when the call certainly was not executed. A call that fails is given to `fallback`: the one
-   * promise of the call has the outcome, which saves the 80 ns of a `catch`.
+   * Calls a method with a single result. Pass an AsyncIterable for a stream parameter. An error has `data.started ===
+   * false` if the call was certainly not executed. A failed call is passed to `fallback`, whose outcome settles the
+   * same promise; that saves the 80 ns of a `catch`.
    */
   call(
     method: string,
@@ -75,36 +78,38 @@ export interface RpcClient {
     fallback?: Fallback,
   ): Promise<unknown>;
   /**
-   * Calls a method that takes and returns single values and waits for the answer without giving the event loop a turn: no
-   * timer fires and no promise goes on meanwhile, the deadline and the loss of the server are noticed. Throws what `call`
-   * rejects with, and FAILED_PRECONDITION, as not started, when the connection is not in shared memory, when the method is
-   * not known yet, and when it is called by user code that runs while a frame of the same connection is read or written.
+   * Calls a method without streams and blocks until the answer arrives. No timers or promises run meanwhile, but the
+   * deadline and a lost server are detected. Throws like `call`. Also throws FAILED_PRECONDITION, as not started, if
+   * the connection is not in shared memory, if the method is not known yet, or if it is called while a frame of this
+   * connection is being read or written.
    */
   callSync(method: string, args: readonly unknown[], options?: CallOptions): unknown;
   /** Calls a method whose result is a stream. The call begins with the first `next()`. */
   stream(method: string, args: readonly unknown[], options?: CallOptions): AsyncGenerator<unknown, void, void>;
-  /** Whether `method` is called with `stream`. Throws NOT_FOUND, with near names. */
+  /**
+   * Whether `method` returns a stream, and so must be called with `stream`. Throws NOT_FOUND, suggesting similar names.
+   */
   isStream(method: string): Promise<boolean>;
-  /** Calls that wait for an answer. */
+  /** The number of calls that wait for an answer. */
   readonly inFlight: number;
-  /** What the server's last answer said of its load. */
+  /** The load that the server reported in its last answer. */
   readonly load: LoadReport;
-  /** How many answers have brought a `load`. */
+  /** The number of load reports received so far. */
   readonly reports: number;
   /** The server said goaway, or the link is closed: calls made now fail, with `data.started === false`. */
   readonly draining: boolean;
-  /** What moves the bytes now: a connection may become a faster one while it is used. */
+  /** The current transport. A connection can switch to a faster one while it is in use. */
   readonly transport: LinkTransport;
   /**
-   * Takes a hint that the server is gone: from the next call on, or now with calls in flight, it has `timeoutMs` to show a
-   * sign of life, else the link is lost. What a hint is worth shows itself, so a wrong one costs a ping.
+   * Hints that the server may be dead. The client pings it, now if calls are in flight or else with the next call, and
+   * closes the link if nothing arrives within `timeoutMs`. A wrong hint costs only a ping.
    */
   doubt(timeoutMs: number): void;
-  /** Takes a hint that the server is back. */
+  /** Hints that the server is alive again, which cancels a pending `doubt`. */
   believe(): void;
   /** Cancels what is in flight and closes the link. */
   close(): Promise<void>;
-  /** Resolves when the link is gone: to the error that ended it, or undefined when it was closed in order. */
+  /** Resolves when the link has closed: to its error, or to undefined after a graceful close. */
   readonly closed: Promise<CellError | undefined>;
 }
 
@@ -113,10 +118,13 @@ export function createClient(link: Link, options: ClientOptions = {}): RpcClient
   return new Client(link, options);
 }
 
-/** True for a request that has left before its call was made; the error of one that could not; undefined if none was tried. */
+/**
+ * The result of sending a request before its `PendingCall` exists: true if sent, the error if that failed, or undefined
+ * if not attempted.
+ */
 type Ahead = true | CellError | undefined;
 
-/** Calls, and what they wait for before they can be sent. */
+/** Implements `RpcClient`. It holds calls until their method is known and the connection has capacity. */
 class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
   readonly timeoutMs: number | undefined;
   readonly metadata: MetadataWriter;
@@ -125,7 +133,7 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
   private readonly givenService: string;
   private readonly toldDraining: ClientOptions["onDraining"];
   private readonly setup: ClientSetup;
-  /** Ready to be sent as soon as there is capacity, in order; a set, so that a call that is cancelled leaves at once. */
+  /** The calls that wait for capacity, in order. It is a set, so that a cancelled call can be removed quickly. */
   private readonly waiting = new Set<PendingCall>();
 
   constructor(link: Link, options: ClientOptions) {
@@ -256,7 +264,7 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
     const fail = (error: CellError) => void (failure = error);
     const call = new PendingCall(this, name, args, options, parent, succeed, fail, undefined);
     this.submit(call, DEFAULT_TIMEOUT_MS, ahead);
-    // Calls in front of it may wait for a microtask only, which does not come while this waits.
+    // Earlier calls may be waiting only for a microtask, which cannot run while this call blocks.
     if (!call.isSent) this.onCapacity();
     waitSync(call, link);
     if (failure !== undefined) throw failure;
@@ -274,7 +282,7 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
 
   async close(): Promise<void> {
     const { connection } = this;
-    // User code may say so while its arguments are being written; closing would take the buffer away from under them.
+    // User code may call `close` while its arguments are being encoded, which would free the buffer in use.
     if (connection.isEncoding) await Promise.resolve();
     connection.cancelAll(new CellError("CANCELLED", `the client of ${this.service} was closed`));
     connection.link.close();
@@ -308,7 +316,9 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
     return this.connection.hasCapacity(this.setup.server?.connectionCallsMax ?? DEFAULT_LIMITS.connectionCallsMax);
   }
 
-  /** Sends the request of a call without options and parent at once, where it needs nothing but its arguments. */
+  /**
+   * The fast path: immediately sends the request of a call without options or parent, if it needs only its arguments.
+   */
   private sendAhead(name: string, args: readonly unknown[]): Ahead {
     const { connection } = this;
     const method = this.setup.remembered(name);
@@ -378,8 +388,8 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
   }
 
   /**
-   * Asks a method that every server has. The answer is shared by all calls that wait for it, so it is not part of the one
-   * that happened to ask first and must not end with it.
+   * Calls a reserved method. Several calls may wait for the answer, so it has no parent call and is not cancelled with
+   * the first of them.
    */
   private reflect(name: string, index: number, args: unknown[], isBackground = false): Promise<unknown> {
     return new Promise((resolve, reject) => {

@@ -27,7 +27,7 @@ import type { ClientMethod } from "./method_descriptor.ts";
 import { DEFAULT_LIMITS, type LoadReport, notStarted, readError } from "../call_conventions/mod.ts";
 import type { PendingCall } from "./pending_call.ts";
 
-/** What a goaway means for the calls that it leaves without an answer. */
+/** The error code for calls left unanswered by a goaway, by the goaway's reason. */
 const GOAWAY_CODES: { [reason in GoawayReason]: Code } = {
   draining: "UNAVAILABLE",
   idle: "UNAVAILABLE",
@@ -37,7 +37,7 @@ const GOAWAY_CODES: { [reason in GoawayReason]: Code } = {
   protocol: "INTERNAL",
 };
 
-/** Whom a connection tells what concerns more than one call. */
+/** The callbacks of a `ClientConnection` for events that concern more than one call. */
 export interface ClientConnectionOwner extends ClientFramesOwner {
   /** There may be capacity for a call that waits. */
   onCapacity(): void;
@@ -90,7 +90,10 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     return this.calls.size;
   }
 
-  /** The window that the streams of proxy methods share. Undefined within one machine, where no network has a queue. */
+  /**
+   * The send window that the streams of proxy methods share. Undefined for a local peer, where there is no network
+   * queue.
+   */
   get sendWindow(): SendWindow | undefined {
     if (this.link.peer.kind === "process") return undefined;
     return this.window ??= new SendWindow(() => this.sendPing(WINDOW_PING_ID), () => performance.now());
@@ -114,12 +117,12 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     return this.calls.values();
   }
 
-  /** Whether a value is being written: what is asked for by user code meanwhile has to wait. */
+  /** Whether a value is being encoded. Frames that user code triggers meanwhile must wait. */
   get isEncoding(): boolean {
     return this.frames.isEncoding;
   }
 
-  /** Whether a frame is being read or written: user code that runs within cannot wait for another one. */
+  /** Whether a frame is being read or written. User code that runs meanwhile cannot make a synchronous call. */
   get isBusyWithFrame(): boolean {
     return this.isReading || this.frames.isEncoding;
   }
@@ -129,7 +132,7 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     return this.link.writable && this.calls.size < callsMax && !this.frames.isEncoding;
   }
 
-  /** Sends a call's request. What does not fit its types or limits fails the call and leaves no trace on the link. */
+  /** Sends a call's request. Invalid or oversized arguments fail the call, and nothing is sent. */
   send(call: PendingCall): void {
     const id = this.calls.freeId(this.lastCallId);
     let source: StreamSource | undefined;
@@ -146,8 +149,8 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
   }
 
   /**
-   * Sends a plain request whose call does not exist yet. The caller makes the call while the server works, and gives it to
-   * `follow` before any other code runs. Returns the error of arguments that do not fit; nothing was sent then.
+   * Sends a plain request before its `PendingCall` exists. The caller creates the call while the server works, and must
+   * pass it to `follow` before any other code runs. For invalid arguments, returns the error and sends nothing.
    */
   sendAhead(method: ClientMethod, args: readonly unknown[]): CellError | undefined {
     const id = this.calls.freeId(this.lastCallId);
@@ -161,7 +164,7 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     return undefined;
   }
 
-  /** Takes the call of the request that `sendAhead` has just sent. */
+  /** Registers the call for the request that `sendAhead` has just sent. */
   follow(call: PendingCall): void {
     call.endOffset = this.link.committedBytes;
     this.enter(call);
@@ -169,7 +172,7 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     if (this.lost !== undefined) this.failLost(call, this.lost);
   }
 
-  /** The newest request is that of `call`. */
+  /** Registers `call` as the owner of the request that was written last. */
   private enter(call: PendingCall): void {
     call.id = this.lastCallId;
     call.isSent = true;
@@ -180,7 +183,10 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     if (call.fixedAt === UNFIXED) this.sweep.onCall();
   }
 
-  /** Sends one item of the caller's stream; returns what it takes from the credit. Throws when it does not fit. */
+  /**
+   * Sends one item of the caller's stream, and returns the credit that it uses. Throws if the item is invalid or too
+   * large.
+   */
   sendItem(call: PendingCall, value: unknown): number {
     let cost: number;
     try {
@@ -193,7 +199,7 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     return cost;
   }
 
-  /** The caller's stream has ended. */
+  /** Sends the end of the caller's stream. */
   sendEnd(call: PendingCall): void {
     if (call.isOver) return;
     this.frames.end(call);
@@ -224,19 +230,20 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     for (const call of this.calls.values()) call.abort(error);
   }
 
-  /** Calls back when the server has taken enough of what is queued for it; never when the link is lost before. */
+  /** Calls `callback` when the link is writable again; never if the link is lost first. */
   whenWritable(callback: () => void): void {
     if (!this.isClosed) this.waitingForLink.push(callback);
   }
 
-  /** The call is over. */
+  /** Removes a call that has ended. */
   forget(call: PendingCall): void {
     if (call.queueEntry !== undefined) this.deadlines.remove(call);
     if (call === this.background) this.background = undefined;
     if (!call.isSent) return;
     this.calls.delete(call.id);
     if (!this.isAwaited) this.link.unref();
-    // User code may have ended it that runs while a frame is being written: what follows from it comes after that frame.
+    // User code may have ended the call while a frame is being encoded. Defer the follow-up until that frame is
+    // complete.
     if (this.frames.isEncoding) queueMicrotask(() => this.afterCall());
     else this.afterCall();
   }
@@ -413,7 +420,7 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     this.owner.onDraining(this.drainingError);
   }
 
-  /** The call that a frame is about; undefined when it is over already, which crossing frames make common. */
+  /** Returns the call that a frame belongs to; undefined if it has already ended, which is common when frames cross. */
   private callOf({ callId }: Frame): PendingCall | undefined {
     const call = this.calls.get(callId);
     if (call === undefined && isNewerCall(callId, this.lastCallId)) {

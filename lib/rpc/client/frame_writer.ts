@@ -15,16 +15,16 @@ import type { ClientMethod } from "./method_descriptor.ts";
 import { itemCost } from "../connection/mod.ts";
 import type { PendingCall } from "./pending_call.ts";
 
-/** What a client's frames need to know beside the call. */
+/** The client state that `ClientFrames` needs besides the call. */
 export interface ClientFramesOwner {
   readonly metadata: MetadataWriter;
   /** The server's name, as far as it is known. */
   readonly service: string;
-  /** What the server reads at most. */
+  /** The largest payload that the server accepts. */
   readonly messageBytesMax: number;
 }
 
-/** Writes a client's frames into its link. Nothing is committed here: whoever decides that a frame is sent does it. */
+/** Encodes a client's frames into its link's buffer. The caller must commit them. */
 export class ClientFrames {
   /** A value is being written: user code that runs meanwhile must not write another frame into this one. */
   isEncoding = false;
@@ -32,8 +32,8 @@ export class ClientFrames {
   constructor(private readonly link: Link, private readonly owner: ClientFramesOwner) {}
 
   /**
-   * A call's request; returns how many bytes it has. Throws when the arguments do not fit or user code among them ended the
-   * call; nothing is written then.
+   * Writes a call's request and returns its size. Throws, and writes nothing, if the arguments are invalid or user code
+   * ends the call during encoding.
    */
   request(call: PendingCall, callId: number): number {
     const method = call.method!;
@@ -85,7 +85,10 @@ export class ClientFrames {
     endFrame(writer, start);
   }
 
-  /** One item of the caller's stream; returns what it takes from the credit. Throws when it does not fit. */
+  /**
+   * Writes one item of the caller's stream, and returns the credit that it uses. Throws if the item is invalid or too
+   * large.
+   */
   item(call: PendingCall, value: unknown): number {
     const { writer } = this.link;
     const start = beginFrame(writer, Kind.item, 0, call.method!.index, call.id, 0, 0);
@@ -103,7 +106,7 @@ export class ClientFrames {
     return itemCost(writer.length - start - HEADER_BYTES);
   }
 
-  /** The caller's stream has ended. */
+  /** Writes the end of the caller's stream. */
   end(call: PendingCall): void {
     this.empty(Kind.end, call);
   }
@@ -127,7 +130,7 @@ export class ClientFrames {
     endFrame(this.link.writer, beginFrame(this.link.writer, Kind.pong, 0, 0, callId, low, high));
   }
 
-  /** The server broke the protocol. */
+  /** Writes a goaway that reports a protocol violation by the server. */
   goaway(message: string): void {
     writeGoaway(this.link.writer, 0, "protocol", message);
   }

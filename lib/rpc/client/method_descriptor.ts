@@ -2,26 +2,26 @@ import { compileMethod, type MethodCodec, type Schema, unknownCodec } from "../.
 import { type Gene, geneOf } from "../../net/wire/mod.ts";
 import { DEFAULT_TIMEOUT_MS, proxyKindOf } from "../call_conventions/mod.ts";
 
-/** What a client knows of a method in order to call it. */
+/** The information that a client needs to call a method. */
 export interface ClientMethod {
   readonly name: string;
-  /** Place in the server's schema. */
+  /** The method's index in the server's schema. */
   readonly index: number;
   readonly gene: Gene;
   readonly codec: MethodCodec;
-  /** Place of the stream parameter among the arguments; -1 without one. */
+  /** The index of the stream parameter; -1 if there is none. */
   readonly streamParam: number;
   readonly resultStream: boolean;
-  /** What the method's own options say. */
+  /** The timeout in the method's own options, if any. */
   readonly timeoutMs: number | undefined;
-  /** How long a call waits when its caller does not say. */
+  /** The timeout of a call whose caller sets none. */
   readonly defaultTimeoutMs: number;
-  /** It has neither streams nor a time limit of its own: a request needs nothing but the arguments. */
+  /** Whether the method has neither streams nor its own timeout, so that a request needs only the arguments. */
   readonly isPlain: boolean;
   readonly isProxy: boolean;
 }
 
-/** A method of the schema that the client calls with, at `index` of the server's. */
+/** Builds the descriptor of a method in the client's `schema`. `index` is its index in the server's schema. */
 export function clientMethod(schema: Schema, name: string, index: number): ClientMethod {
   const method = schema.methods[name]!;
   const streamParam = method.params.findIndex(({ stream }) => stream === true);
@@ -41,7 +41,7 @@ export function clientMethod(schema: Schema, name: string, index: number): Clien
   };
 }
 
-/** A method that every server has. */
+/** Builds the descriptor of a reserved method, which every server has. */
 export function reservedMethod(name: string, index: number): ClientMethod {
   return {
     name,

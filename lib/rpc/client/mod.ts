@@ -1,11 +1,11 @@
 /**
- * The client's end of calls, over one link. `createClient` makes the client, and `schema_negotiation.ts` learns the
- * server's schema for it. Each call is a `PendingCall`, which `ClientConnection` sends and completes. A call that is made
- * inside a handler inherits from the call that is being answered, so this part imports `server/`.
+ * The client side of calls, over one link. `createClient` creates the client, and `schema_negotiation.ts` fetches the
+ * server's schema for it. Each call is a `PendingCall`, which `ClientConnection` sends and completes. A call made
+ * inside a handler inherits the deadline, priority and trace of the call being handled, so this part imports `server/`.
  *
- * **Without the event loop.** `callSync` polls the link until its call is over (`sync_call.ts`). Only a link
- * in shared memory can do that, and only between frames: user code that runs while a frame is read or written is
- * refused.
+ * **Synchronous calls.** `callSync` polls the link until its call has ended, without running the event loop
+ * (`sync_call.ts`). That works only on a link in shared memory, and only between frames: a call from user code that
+ * runs while a frame is being read or written is refused.
  */
 export type { CallObserver, RunningCall } from "./call_observer.ts";
 export { type ClientOptions, createClient, type RpcClient } from "./client.ts";

@@ -29,19 +29,19 @@ export interface PendingCallOwner {
   /** The deadline of every call that sets none. */
   readonly timeoutMs: number | undefined;
   readonly observer: CallObserver | undefined;
-  /** The call is over. */
+  /** Removes a call that has ended. */
   forget(call: PendingCall): void;
   /** Tells the server that a sent call has this much more time; Infinity for no limit. */
   extend(call: PendingCall, extraMs: number): void;
 }
 
-/** How one call differs from the client's options. */
+/** The options of one call, which override the client's. */
 export interface CallOptions {
   timeoutMs?: number;
   signal?: AbortSignal;
-  /** @default that of the call that this one is part of, else "medium" */
+  /** The call's priority on an overloaded server. @default that of the parent call, else "medium" */
   priority?: Priority;
-  /** The W3C `traceparent` that the call continues. @default that of the call that this one is part of */
+  /** The W3C `traceparent` that the call continues. @default that of the parent call */
   trace?: string;
   /** Lets `RpcClient.timing` tell where this call's time went. */
   isTimed?: boolean;
@@ -53,20 +53,25 @@ export interface CallOptions {
   span?: string;
 }
 
-/** A call that failed, for whoever may make it again. */
+/** A failed call, with the data needed to retry it. */
 export interface FailedCall {
   readonly name: string;
   readonly args: readonly unknown[];
   readonly options: CallOptions | undefined;
-  /** Nothing of the caller's stream was read. */
+  /** Whether no item of the caller's stream has been read yet. */
   readonly isUnread: boolean;
-  /** When the call was made, in milliseconds of `performance.now`, as far as it is known: never too early. */
+  /**
+   * The time of the call, in milliseconds of `performance.now`. It may be later than the true time, but never earlier.
+   */
   readonly madeAt: number;
 }
 
-/** Takes over calls that fail, before their callers hear of it. One object serves any number of them. */
+/**
+ * Handles failed calls, for example by retrying, before their callers see the error. One object serves any number of
+ * calls.
+ */
 export interface Fallback {
-  /** What becomes of the call instead. Runs as part of the call that its caller answers, if any. */
+  /** Returns the outcome that replaces the error. It runs in the context of the parent call, if any. */
   takeOver(error: CellError, call: FailedCall): Promise<unknown>;
 }
 
@@ -81,38 +86,41 @@ export interface Fallback {
  * It is one class without a base: constructing it and its base took 50 ns more.
  */
 export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwner, OutgoingStreamOwner {
-  // What few calls have is not set before they do: with these five fields a call took 50 ns more.
+  // Rarely used fields are only declared, not initialized: initializing five of them made each call 50 ns slower.
   /** Items that the server streams. */
   declare incoming: IncomingStream | undefined;
   /** Items that the caller streams. */
   declare outgoing: OutgoingStream | undefined;
-  /** Where the caller's stream runs when something else than the caller's own code sends the request. */
+  /** The caller's async context, in which its stream runs if the request is sent later by other code. */
   declare context: Context | undefined;
   declare answeredAt: number | undefined;
   declare queueEntry: QueueEntry | undefined;
-  /** Tells the attempt that runs beside this one. */
+  /** Notifies the hedged attempt when this call ends. */
   declare private onOver: ((error: CellError | undefined) => void) | undefined;
-  /** Of a call that is part of a sampled one. */
+  /** The call's trace span, if its parent call is sampled. */
   declare private span: Span | undefined;
-  /** Of a call that is part of one that is recorded for the dashboard. */
+  /** The call's dashboard span, if its parent call is recorded. */
   declare recorded: OpenSpan | undefined;
   declare private signal: AbortSignal | undefined;
-  /** What the caller or the client said about the call's time. */
+  /** The timeout from the call's or the client's options, if any. */
   declare private givenMs: number | undefined;
 
   id = 0;
   timedAt = UNOBSERVED;
-  /** The link's `committedBytes` behind the request: when that many have left, the server may have started the call. */
+  /**
+   * The link's `committedBytes` at the end of the request. Once that many bytes are sent, the server may have started
+   * the call.
+   */
   endOffset = 0;
   method: ClientMethod | undefined = undefined;
   isSent = false;
   isOver = false;
   fixedAt = UNFIXED;
-  /** The call's time; Infinity without a limit. */
+  /** The call's timeout; Infinity if it has none. */
   private limitMs = Infinity;
   /** When the deadline was fixed, which for calls that are not swept is when they were made. */
   private startedAt = 0;
-  /** Time has passed between the call and its request. */
+  /** Whether the call had to wait before its request was sent. */
   private hasWaited = false;
 
   constructor(
@@ -120,7 +128,7 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
     readonly name: string,
     readonly args: readonly unknown[],
     readonly options: CallOptions | undefined,
-    /** The call that this one is part of. */
+    /** The parent: the incoming call whose handler makes this call. */
     private readonly parent: ActiveCall | undefined,
     private readonly resolve: (value: unknown) => void,
     private readonly reject: (error: CellError) => void,
@@ -131,7 +139,7 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
     return this.client.connection.link;
   }
 
-  /** `traceparent` of its own span, else of the call that this one is part of. */
+  /** The `traceparent` to send: that of the call's own span, or else from its options or its parent call. */
   get trace(): string | undefined {
     return this.span?.traceparent ?? this.options?.trace ?? this.parent?.trace;
   }
@@ -158,8 +166,8 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
   }
 
   /**
-   * Puts an end to waiting: by the caller's signal, by the deadline, by the end of the call that this one is part of.
-   * `defaultMs` is how long it waits when nobody said.
+   * Sets up everything that can cancel the call: the caller's signal, the deadline, and the end of the parent call.
+   * `defaultMs` is the timeout if no option sets one.
    */
   begin(defaultMs: number): void {
     const { parent, options } = this;
@@ -186,13 +194,13 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
     if (isNested || (this.limitMs < SWEPT_FROM_MS && !this.isOver)) this.enqueue();
   }
 
-  /** The request cannot leave at once. */
+  /** Records that the request must wait, and starts watching its deadline. */
   hold(): void {
     this.hasWaited = true;
     if (this.queueEntry === undefined && !this.isOver) this.enqueue();
   }
 
-  /** The method became known while the call waited. */
+  /** Sets the method of a call that has waited for the schema, and applies the method's timeout. */
   prepare(method: ClientMethod): void {
     this.method = method;
     if (this.givenMs !== undefined) return;
@@ -229,8 +237,8 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
   }
 
   /**
-   * The deadline as the request says it: whole milliseconds from its arrival on, at least one. Undefined without one, and
-   * for the time that every server allows by itself: that saves 60 ns for writing and reading it.
+   * Returns the timeout to send in the request, in whole milliseconds and at least 1. Undefined if there is none or if
+   * it is the servers' default; omitting that saves 60 ns.
    */
   sentDeadlineMs(): number | undefined {
     const { fixedAt, limitMs } = this;
@@ -270,7 +278,8 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
   abort(error: CellError): void {
     if (this.isOver) return;
     const { isSent } = this;
-    // Before the call frees its slot: a call that waits for the slot must not reach the server while that is still taken.
+    // Send the cancel before freeing the slot, or a waiting call could reach the server while the slot is still taken
+    // there.
     if (isSent) this.client.connection.sendCancel(this, cancelReasonOf(error));
     this.fail(isSent ? error : notStarted(error));
   }
@@ -309,13 +318,13 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
     return this.client.connection.sendItem(this, value);
   }
 
-  /** The arguments as they are encoded: the stream's place is empty. Begins to send the stream after `sent`. */
+  /** Returns the arguments to encode, with undefined in place of the stream, which is sent after the request. */
   encodableArgs(): readonly unknown[] {
     const { streamParam } = this.method!;
     return streamParam === -1 ? this.args : this.args.with(streamParam, undefined);
   }
 
-  /** The caller's stream. Throws INVALID_ARGUMENT when the argument is none. */
+  /** Returns the stream argument, if the method has one. Throws INVALID_ARGUMENT if it is not iterable. */
   source(): StreamSource | undefined {
     const { streamParam, name } = this.method!;
     if (streamParam === -1) return undefined;
@@ -351,7 +360,7 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
     }
   }
 
-  /** Leaves every table; false when it had left before. */
+  /** Marks the call as ended and unregisters it everywhere. Returns false if it had already ended. */
   private close(error: CellError | undefined): boolean {
     if (this.isOver) return false;
     this.isOver = true;
@@ -378,13 +387,13 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
     this.client.connection.deadlines.add(this, now);
   }
 
-  /** The failure was noticed wherever a frame or a timer was; what is done about it is the caller's doing. */
+  /** Runs the fallback in the caller's context, and not in that of the frame or timer that detected the failure. */
   private async takenOver(fallback: Fallback, error: CellError): Promise<unknown> {
     await Promise.resolve();
     return this.inContext(() => fallback.takeOver(error, this));
   }
 
-  /** Runs a function as the caller's own code would. */
+  /** Runs a function in the caller's async context. */
   private inContext<T>(run: () => T): T {
     const { context, parent } = this;
     if (context !== undefined) return context(run);

@@ -3,24 +3,24 @@ import { parseSchema, READER_FORMS, type Schema } from "../../schema/mod.ts";
 import { type ClientMethod, clientMethod } from "./method_descriptor.ts";
 import { type Hello, PROTOCOL_VERSION, Reflection } from "../call_conventions/mod.ts";
 
-/** What calls are made with. */
+/** The schema with which a client makes calls. */
 export interface ClientSchema extends Schema {
-  /** The schema that this one has some methods of. A server that has it is not asked whether they fit. */
+  /** The full schema of which this one is a subset. A server with that schema needs no negotiation. */
   readonly partOf?: { readonly species: string; readonly methods: readonly string[] };
 }
 
-/** Asks the server one of the methods that every server has. */
+/** Calls one of the server's reserved methods. */
 export type Reflect = (name: string, index: number, args: unknown[]) => Promise<unknown>;
 
 /**
- * What a client has to know before it can call: who the server is, which schema to call with, and where in the server's
- * schema each method stands. It is asked for by the first call, in one round trip, and for a pinned schema that is not the
- * server's, nor a part of it, once more per method.
+ * Fetches and caches what a client needs before it can call: the server's hello, the schema, and each method's index on
+ * the server. The first call fetches them in one round trip. A pinned schema that is neither the server's nor a subset
+ * of it needs one more round trip per method.
  */
 export class ClientSetup {
   /** Methods that can be called right away, by name. */
   readonly methods = new Map<string, ClientMethod>();
-  /** Who the server is, once it is known. */
+  /** The server's hello, once it has arrived. */
   server: Hello | undefined;
   private greeting: Promise<Hello> | undefined;
   private document: Promise<Schema> | undefined;
@@ -46,7 +46,7 @@ export class ClientSetup {
     return this.pinned === undefined ? this.servedSchema() : Promise.resolve(this.pinned);
   }
 
-  /** The schema that the server has, whichever calls are made with. */
+  /** Fetches the server's schema, even if the client has pinned another. */
   servedSchema(): Promise<Schema> {
     if (this.document === undefined) {
       this.document = this.reflect("schema", Reflection.schema, [READER_FORMS]).then((answer) => {
@@ -59,7 +59,9 @@ export class ClientSetup {
     return this.document;
   }
 
-  /** A method that can be called. Throws NOT_FOUND with near names, or FAILED_PRECONDITION with the difference. */
+  /**
+   * Resolves a method by name. Throws NOT_FOUND with similar names, or FAILED_PRECONDITION with the incompatibility.
+   */
   async method(name: string): Promise<ClientMethod> {
     const ready = this.methods.get(name);
     if (ready !== undefined) return ready;
@@ -69,14 +71,14 @@ export class ClientSetup {
     return index === undefined ? this.negotiated(schema, name) : this.remember(clientMethod(schema, name, index));
   }
 
-  /** A method that can be called, as far as that is known without asking. */
+  /** Returns a method if it can be resolved without a request to the server. */
   known(name: string): ClientMethod | undefined {
     return this.remembered(name) ?? this.unasked(name);
   }
 
-  /** A method that was known before. Never throws. */
+  /** Returns a method from the cache. Never throws. */
   remembered(name: string): ClientMethod | undefined {
-    // The same one as before needs no look-up, which takes 20 ns.
+    // A repeated call of the same method skips the map lookup, which takes 20 ns.
     return this.last?.name === name ? this.last : this.last = this.methods.get(name);
   }
 
@@ -93,7 +95,7 @@ export class ClientSetup {
     return index === undefined ? undefined : this.remember(clientMethod(current, name, index));
   }
 
-  /** The server has another schema: it says whether ours fits, and where the method stands in its own. */
+  /** Asks a server with a different schema whether a method is compatible, and for its index. */
   private negotiated(schema: Schema, name: string): Promise<ClientMethod> {
     let negotiation = this.negotiations.get(name);
     if (negotiation === undefined) {
@@ -116,7 +118,9 @@ export class ClientSetup {
   }
 }
 
-/** Where a method of `schema` stands in the schema `species`; undefined if only a server that has it can say so. */
+/**
+ * Returns the index of a method of `schema` in the server's schema `species`; undefined if that needs a negotiation.
+ */
 function indexIn(species: string, schema: ClientSchema, name: string): number | undefined {
   const { partOf } = schema;
   if (schema.species === species) return Object.keys(schema.methods).sort().indexOf(name);
@@ -131,7 +135,7 @@ function noMethod(schema: Schema, name: string): CellError {
   );
 }
 
-/** What each field of a hello looks like. */
+/** A sample hello, which gives the expected type of each field. */
 const HELLO_SAMPLE: Hello = {
   protocol: PROTOCOL_VERSION,
   service: "",

@@ -3,7 +3,7 @@ import type { Link } from "../../net/mod.ts";
 import type { ClientMethod } from "./method_descriptor.ts";
 import type { PendingCall } from "./pending_call.ts";
 
-/** A call that waits without the event loop reads the clock every so many polls: a poll that finds nothing takes some 20 ns. */
+/** The number of polls between two clock reads in a synchronous call. An empty poll takes about 20 ns. */
 const POLLS_PER_CLOCK_READ = 64;
 
 /** Why a method cannot be called without the event loop now, and what to do; undefined when it can. */
@@ -33,8 +33,8 @@ export function whyNotSync(
 }
 
 /**
- * Takes in what the link brings until `call` is over. Nothing else of this process runs meanwhile: no promise, no timer; so
- * the deadline is looked at here. Answers to other calls are taken in as well; their callers go on afterwards.
+ * Polls the link until `call` has ended. No promise or timer runs meanwhile, so this function checks the deadline
+ * itself. It also receives the answers to other calls, whose callers resume afterwards.
  */
 export function waitSync(call: PendingCall, link: Link): void {
   try {

@@ -1,16 +1,16 @@
-/** Places of a table without calls. */
+/** The initial number of slots in a table. */
 const PLACES_MIN = 16;
 
-/** What a table holds. */
+/** An entry of a `CallTable`. */
 export interface Identified {
-  /** An unsigned integer of 32 bits. */
+  /** The call's id, an unsigned 32-bit integer. */
   readonly id: number;
 }
 
 /**
- * The calls in flight on one connection, by id. Ids count upwards, so the low bits of an id are a place in a list of twice
- * as many places as there are calls: entering, finding and leaving take 2 ns together, with a Map 60. Ids that a peer
- * chose otherwise may meet in one place; those that come second are kept in a Map.
+ * The calls in flight on one connection, by id. Ids count upwards, so their low bits index an array with twice as many
+ * slots as calls. Adding, finding and deleting take 2 ns together, compared with 60 ns in a Map. If a peer chooses ids
+ * that collide, the later calls go into a Map.
  */
 export class CallTable<C extends Identified> {
   size = 0;
@@ -22,7 +22,7 @@ export class CallTable<C extends Identified> {
     return call !== undefined && call.id === id ? call : this.displaced?.get(id);
   }
 
-  /** The first id after `lastId` that is not 0 and whose place is free. Whoever takes all ids from here displaces none. */
+  /** Returns the first nonzero id after `lastId` whose slot is free. Ids from this method never collide. */
   freeId(lastId: number): number {
     const { places } = this;
     let id = lastId;
@@ -39,7 +39,7 @@ export class CallTable<C extends Identified> {
     this.size++;
   }
 
-  /** Forgets a call; one that is not in the table is no matter. */
+  /** Removes a call. Does nothing if it is not in the table. */
   delete(id: number): void {
     const place = id & (this.places.length - 1);
     if (this.places[place]?.id === id) {
@@ -54,7 +54,7 @@ export class CallTable<C extends Identified> {
     return [...calls, ...this.displaced?.values() ?? []].sort((a, b) => (a.id - b.id) | 0);
   }
 
-  /** Ids that differ in their low bits go on doing so with one bit more: nothing is displaced by growing. */
+  /** Doubles the array. Ids in different slots stay in different slots, so this causes no collisions. */
   private grow(): void {
     const { places } = this;
     const { length } = places;

@@ -3,7 +3,10 @@ import { type Link, lost } from "../../net/mod.ts";
 import type { KeepAliveOwner } from "./keep_alive.ts";
 
 const CHECK_MS = 1 * SECOND;
-/** A silent peer is pinged after so many checks, and given up after so many. QUIC has the same two times. */
+/**
+ * A silent peer is pinged after `PING_CHECKS` checks, and disconnected after `SILENT_CHECKS_MAX`. QUIC uses the same
+ * two times.
+ */
 const PING_CHECKS = 5;
 const SILENT_CHECKS_MAX = 15;
 
@@ -11,22 +14,22 @@ const SILENT_CHECKS_MAX = 15;
 export type WatchedLink = Pick<Link, "committedBytes" | "destroy" | "readTcpState">;
 
 /**
- * Gives up a dead connection over TCP as soon as QUIC would. TCP's own keep-alive rests while data is unacknowledged, and the
- * kernel answers it for a frozen process.
+ * Detects a dead TCP connection as fast as QUIC would. TCP's own keep-alive is inactive while data is unacknowledged,
+ * and the kernel answers it even for a frozen process.
  *
- * A ping waits behind all earlier bytes, so a missing pong alone proves nothing. The peer also counts as alive while those bytes
- * reach its machine, and while it has no buffer space for them. `StallWatch` and `KeepAlive` bound how long it may have
- * no buffer space.
+ * A ping queues behind all earlier bytes, so a missing pong alone proves nothing. The peer also counts as alive while
+ * those bytes reach its machine, and while its receive buffer is full. `StallWatch` and `KeepAlive` limit how long that
+ * buffer may stay full.
  *
- * The watch runs from a call until the peer is heard with no call in flight, so calls that time out do not end it. It
- * counts checks instead of time, so a pause of this process is not held against the peer.
+ * The detector runs from the start of a call until the peer sends something while no call is in flight, so calls that
+ * time out do not stop it. It counts checks and not time, so a pause of this process does not count against the peer.
  */
 export class DeadPeerDetector {
   private timer: ReturnType<typeof setInterval> | undefined;
   private silentChecks = 0;
   private receivedBytes = 0;
   private deliveredBytes = 0;
-  /** Where the unanswered ping ends in the link's bytes. */
+  /** The link's byte offset at the end of the unanswered ping. */
   private pingEnd: number | undefined;
 
   constructor(private readonly owner: KeepAliveOwner, private readonly link: WatchedLink) {}

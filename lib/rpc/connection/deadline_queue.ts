@@ -1,15 +1,18 @@
 import { TIMEOUT_MS_MAX } from "../call_conventions/mod.ts";
 
-/** How late a deadline may be noticed, by how far it is away: at most a sixteenth, and never less than 8 ms. */
+/**
+ * Returns the timer resolution for a deadline that is `leftMs` away: about a sixteenth of that time at most, but no
+ * less than 8 ms.
+ */
 function bucketWidthMs(leftMs: number): number {
   return leftMs < 1000 ? 8 : leftMs < 10_000 ? 64 : 512;
 }
 
 /** Something with a deadline. */
 export interface Timed {
-  /** In milliseconds of `performance.now`; Infinity for none. */
+  /** The deadline in milliseconds of `performance.now`; Infinity for none. */
   readonly deadlineAt: number;
-  /** Owned by the queue. */
+  /** The item's entry in the queue. Only `DeadlineQueue` may set it. */
   queueEntry: QueueEntry | undefined;
   /** The deadline is reached; the item has left the queue. */
   onDeadline(): void;
@@ -29,12 +32,12 @@ interface Bucket {
 }
 
 /**
- * Deadlines of many calls with one timer. Almost every call is answered long before its deadline, so entering and
- * leaving must cost little: calls are linked into coarse buckets, leaving unlinks, and the timer is set for the earliest
- * bucket only. A hierarchical wheel was turned down: it ticks while calls wait; this one sleeps until something may be due.
- * What has seconds to go does not enter before it has lived a while: `deadline_sweep.ts`.
+ * Tracks the deadlines of many calls with one timer. Almost every call is answered long before its deadline, so adding
+ * and removing must be cheap: calls are linked into coarse buckets, and the timer is set only for the earliest bucket.
+ * Turned down: a hierarchical timer wheel, which ticks while calls wait. Calls with long timeouts are added only after
+ * they have run for a while (`deadline_sweep.ts`).
  *
- * The timer does not keep the process alive: what a call waits for does.
+ * The timer does not keep the process alive; the call's link does.
  */
 export class DeadlineQueue {
   private readonly buckets = new Map<number, Bucket>();
@@ -58,7 +61,7 @@ export class DeadlineQueue {
     if (at < this.timerAt) this.setTimer(at, now);
   }
 
-  /** Forgets an item; one that is not queued is no matter. */
+  /** Removes an item. Does nothing if it is not queued. */
   remove(item: Timed): void {
     const { queueEntry: entry } = item;
     if (entry === undefined) return;
@@ -72,7 +75,7 @@ export class DeadlineQueue {
   private setTimer(at: number, now: number): void {
     clearTimeout(this.timer);
     this.timerAt = at;
-    // One that is further away than a timer holds is looked for again when that has fired.
+    // If the deadline exceeds a timer's range, the timer fires early and is set again.
     const waitMs = Math.min(Math.max(0, Math.ceil(at - now)), TIMEOUT_MS_MAX);
     this.timer = setTimeout(() => this.onTimer(), waitMs);
     this.timer.unref();

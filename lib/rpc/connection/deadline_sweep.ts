@@ -1,35 +1,38 @@
 import { MS, SECOND } from "../../base/mod.ts";
 import type { DeadlineQueue, Timed } from "./deadline_queue.ts";
 
-/** From this on, a call's time is looked after by a sweep. */
+/** Calls with at least this timeout get their deadline lazily, from a `DeadlineSweep`. */
 export const SWEPT_FROM_MS = 10 * SECOND;
-/** How long after a call began its deadline is written down: at most this and what the event loop is late. */
+/**
+ * The sweep interval: the longest time, apart from event-loop lag, between the start of a call and the fixing of its
+ * deadline.
+ */
 export const SWEEP_MS = 200 * MS;
-/** Stands for a deadline that has not been written down. */
+/** The `fixedAt` of a call whose deadline is not fixed yet. */
 export const UNFIXED = 0;
 
 /** A call whose deadline need not be known exactly. */
 export interface Swept extends Timed {
-  /** Without reading the clock: `UNFIXED`, or what `deadlineAt` is. */
+  /** The deadline if it is fixed, or else `UNFIXED`. Unlike `deadlineAt`, it never reads the clock. */
   readonly fixedAt: number;
-  /** Writes down that the call ends when it has taken its time, counted from `now`. */
+  /** Fixes the deadline at `now` plus the call's timeout. */
   fixDeadline(now: number): void;
 }
 
 /**
- * Enters calls into the queue of deadlines when they have lived a while. A call that is answered before costs no clock
- * read and no list: 80 to 100 ns on each side, more than everything else about its deadline. What it costs is that the
- * deadline is noticed up to SWEEP_MS late, a fiftieth of the shortest time that is swept; it is never noticed too early.
+ * Adds calls to the deadline queue only after they have run for a while. A call that is answered sooner needs no clock
+ * read and no list entry, which saves 80 to 100 ns on each side. In exchange, a deadline fires up to SWEEP_MS late, a
+ * fiftieth of the shortest swept timeout; it never fires early.
  *
- * The timer runs while calls begin, and does not keep the process alive.
+ * The timer runs only while new calls start, and does not keep the process alive.
  */
 export class DeadlineSweep {
   private timer: ReturnType<typeof setTimeout> | undefined;
 
-  /** `calls` gives what is in flight. */
+  /** `calls` returns the calls in flight. */
   constructor(private readonly queue: DeadlineQueue, private readonly calls: () => Iterable<Swept>) {}
 
-  /** A call began whose deadline is not fixed. */
+  /** Schedules a sweep for a new call whose deadline is not fixed. */
   onCall(): void {
     if (this.timer === undefined) this.wait();
   }

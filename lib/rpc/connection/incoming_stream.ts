@@ -10,12 +10,15 @@ const CREDIT_PORTION_BYTES = STREAM_WINDOW_BYTES / 4;
 
 const END: IteratorReturnResult<undefined> = { value: undefined, done: true };
 
-/** What an item takes from its direction's credit: empty items are not free, or their number would have no bound. */
+/**
+ * Returns the flow control credit that an item uses. The header counts too, so that the number of empty items is
+ * bounded.
+ */
 export function itemCost(payloadBytes: number): number {
   return HEADER_BYTES + payloadBytes;
 }
 
-/** Whom an incoming stream tells what its consumer does. */
+/** The callbacks through which an `IncomingStream` reports its consumer's progress. */
 export interface IncomingStreamOwner {
   /** The consumer has capacity for `bytes` more. */
   grantCredit(bytes: number): void;
@@ -29,14 +32,14 @@ interface Consumer {
 }
 
 /**
- * The items that arrive in one direction of a call, as what the code that reads them iterates over. At most
- * STREAM_WINDOW_BYTES and one item wait here; the sender has to stop until the consumer has taken a quarter of that.
+ * The incoming items of one direction of a call, as an async generator. It buffers at most STREAM_WINDOW_BYTES plus one
+ * item; the sender must then wait until the consumer has read a quarter of that.
  */
 export class IncomingStream implements AsyncGenerator<unknown, void, void> {
   private items: unknown[] = [];
   private costs: number[] = [];
   private head = 0;
-  /** What the sender may still send. */
+  /** The sender's remaining credit. */
   private creditBytes = STREAM_WINDOW_BYTES;
   private consumedBytes = 0;
   private consumers: Consumer[] = [];

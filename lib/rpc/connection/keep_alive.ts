@@ -1,4 +1,4 @@
-/** How a connection finds out that the process at the other end is alive but silent for ever. */
+/** The timing of the pings that detect a peer that is connected but hung. */
 export interface KeepAliveOptions {
   /** After this long without a frame from the peer, while calls are in flight, it is sent a ping. */
   intervalMs: number;
@@ -6,7 +6,7 @@ export interface KeepAliveOptions {
   timeoutMs: number;
 }
 
-/** What keep-alive needs of its connection. */
+/** The parts of a connection that `KeepAlive` uses. */
 export interface KeepAliveOwner {
   /** Whether calls are in flight. */
   readonly isBusy: boolean;
@@ -16,18 +16,18 @@ export interface KeepAliveOwner {
 }
 
 /**
- * Pings while calls are in flight. A connection without calls is left alone: nobody waits for it, the kernel reports the
- * death of a local peer and the transport or `DeadPeerDetector` that of a remote one, and an idle process shall use no
- * CPU. One timer per connection runs while there are calls, and once more after the last one.
+ * Pings a silent peer while calls are in flight. An idle connection is not pinged, so that an idle process uses no CPU:
+ * the kernel reports the death of a local peer, and the transport or `DeadPeerDetector` that of a remote one. Each
+ * connection has one timer, which runs while there are calls and once more after the last.
  */
 export class KeepAlive {
   private timer: ReturnType<typeof setTimeout> | undefined;
-  /** Frames received since the timer was set. */
+  /** Whether a frame has arrived since the timer was set. */
   private heard = false;
   private pinged = false;
-  /** Since the last ping somebody has said that the peer is gone. */
+  /** Whether the current ping was sent by `doubt`. */
   private doubted = false;
-  /** While there were no calls somebody has said that the peer is gone: what it was to be given; 0 when it is not doubted. */
+  /** The timeout of a `doubt` that came while there were no calls; 0 if there is none. */
   private doubtMs = 0;
   /** How long the peer will have been silent when the timer fires, at least. */
   private silentMs = 0;
@@ -46,9 +46,9 @@ export class KeepAlive {
   }
 
   /**
-   * Somebody says that the peer is gone. It is asked at once, and given up when nothing at all comes for `timeoutMs`; without
-   * calls it is asked when the next one is made, unless something has come by then. Being told again while it is waited for
-   * an answer changes nothing.
+   * Checks a peer that is suspected to be dead: pings it, and gives up if nothing arrives within `timeoutMs`. Without
+   * calls in flight, the check waits for the next call, and is skipped if a frame arrives before. Calling it again
+   * during a check has no effect.
    */
   doubt(timeoutMs: number): void {
     if (!this.owner.isBusy) return this.noteDoubt(timeoutMs);
@@ -59,7 +59,7 @@ export class KeepAlive {
     this.owner.sendPing();
   }
 
-  /** Whoever has said that the peer is gone says that it is back: who was not asked yet need not be. */
+  /** Cancels a `doubt` whose ping has not been sent yet. */
   believe(): void {
     this.doubtMs = 0;
   }

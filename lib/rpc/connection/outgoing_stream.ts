@@ -5,26 +5,26 @@ import type { PushedStream } from "./pushed_stream.ts";
 import type { SendWindow } from "./send_window.ts";
 import { StreamPacer } from "./stream_pacer.ts";
 
-/** Whom an outgoing stream hands its items. */
+/** The call through which an `OutgoingStream` sends its items. */
 export interface OutgoingStreamOwner {
   readonly link: Link;
   /** Calls back when the link is writable again. */
   whenWritable(callback: () => void): void;
-  /** Encodes and sends an item; returns what it takes from the credit. Throws when the item does not fit its type. */
+  /** Encodes and sends an item, and returns the credit that it uses. Throws if the item does not match its type. */
   sendItem(value: unknown): number;
 }
 
-/** What a stream is made of: a generator of either kind, a ReadableStream, an array. */
+/** A source of stream items, such as a sync or async generator, a ReadableStream or an array. */
 export type StreamSource = AsyncIterable<unknown> | Iterable<unknown>;
 
-/** Whether a value can be sent item by item. A string could, but nobody means that. */
+/** Whether a value can be sent as a stream. Strings are excluded, although they are iterable. */
 export function isStreamSource(value: unknown): value is StreamSource {
   return typeof value === "object" && value !== null && (Symbol.asyncIterator in value || Symbol.iterator in value);
 }
 
 /**
- * Sends what a source yields, one item at a time, as long as the receiver gives credit and the link takes bytes. The
- * source is asked for an item only when that item may be sent, so a slow receiver slows the source down.
+ * Sends a source's items while the receiver grants credit and the link is writable. It pulls an item only when that can
+ * be sent, so a slow receiver slows the source down.
  */
 export class OutgoingStream {
   private creditBytes = STREAM_WINDOW_BYTES;
@@ -32,7 +32,7 @@ export class OutgoingStream {
   private isWaitingForLink = false;
   private iterator: Iterator<unknown> | AsyncIterator<unknown> | undefined;
   private wake: (() => void) | undefined;
-  /** Where the source runs, from its first step to its cleaning up. */
+  /** The async context in which the source runs, including its cleanup. */
   private context: Context | undefined;
   private readonly pacer: StreamPacer | undefined;
 
@@ -42,8 +42,8 @@ export class OutgoingStream {
   }
 
   /**
-   * Sends everything: true when the source ended, false when `stop` was called. Rejects with what the source throws or
-   * `sendItem` does; the source has been told to return then.
+   * Sends all items. Resolves to true if the source has ended, and to false after `stop`. If the source or `sendItem`
+   * throws, it calls the source's `return` and rejects.
    */
   async run(source: StreamSource): Promise<boolean> {
     this.context = keepContext();
@@ -113,7 +113,7 @@ export class OutgoingStream {
     send();
   }
 
-  /** The receiver has capacity for more. */
+  /** Adds credit from the receiver. */
   grant(bytes: number): void {
     this.creditBytes += bytes;
     if (this.creditBytes > 0) this.wakeUp();
@@ -131,7 +131,7 @@ export class OutgoingStream {
     return !source.isEmpty || this.pacer?.isHolding === true;
   }
 
-  /** What a source throws while it cleans up is nobody's answer any more. */
+  /** Lets the source clean up. Errors are ignored, because the call already has its outcome. */
   private release(): void {
     const { iterator, context } = this;
     void context?.(() => Promise.try(() => iterator?.return?.())).catch(() => {});

@@ -10,12 +10,12 @@ export interface OutputHold {
 
 let hold: OutputHold | undefined;
 
-/** Undefined unless this thread belongs to a deployed service with `[cell.data]`. */
+/** Returns the `OutputHold`; undefined unless this thread belongs to a deployed service with `[cell.data]`. */
 export function outputHold(): OutputHold | undefined {
   return hold;
 }
 
-/** Applies to the connections that servers accept, and clients of services open, from now on. */
+/** Installs the `OutputHold` for all connections that servers accept, or service clients open, from now on. */
 export function setOutputHold(value: OutputHold): void {
   hold = value;
 }

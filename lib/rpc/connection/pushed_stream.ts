@@ -2,23 +2,23 @@ import { type CellError, KIB } from "../../base/mod.ts";
 
 /** A stream is full when this many bytes wait in it. */
 const QUEUED_BYTES_MAX = 128 * KIB;
-/** What an item counts beside its bytes, so that empty items fill a stream too. */
+/** The size that each item counts in addition to its bytes, so that empty items also fill a stream. */
 const ITEM_OVERHEAD_BYTES = 64;
 
 /**
- * A result stream whose source pushes items. Unlike a generator, it needs no promise for an item, its last item and its end leave
- * in one write, and its source hears of a cancel at once.
+ * A result stream into which the source pushes items. Unlike a generator, it needs no promise per item, sends its last
+ * item and its end in one write, and notifies its source of a cancellation immediately.
  */
 export class PushedStream<T = unknown> {
-  /** For the source: the reader has left before the end. */
+  /** Set by the source: called when the reader cancels before the end. */
   onCancel: (() => void) | undefined = undefined;
-  /** For the source: a stream that was full is empty again. */
+  /** Set by the source: called when a full stream has become empty. */
   onDrain: (() => void) | undefined = undefined;
-  /** For the reader: there is an item to take, or the stream has ended. */
+  /** Set by the reader: called when there is an item to take, or the stream has ended. */
   onReady: (() => void) | undefined = undefined;
   /** No further item is accepted: the source has ended the stream, or the reader has left. */
   isOver = false;
-  /** What the stream ends with, after its items. */
+  /** The error with which the stream ends after its items, if any. */
   error: CellError | undefined = undefined;
 
   #items: T[] = [];
@@ -34,7 +34,7 @@ export class PushedStream<T = unknown> {
     return this.#items.length === 0;
   }
 
-  /** Adds an item of about `bytes`. The reader hears of it at the next `flush` or `end`. */
+  /** Adds an item of about `bytes` bytes. The reader is notified at the next `flush` or `end`. */
   push(item: T, bytes: number): void {
     if (this.isOver) return;
     this.#items.push(item);

@@ -2,23 +2,26 @@ import { KIB, MS, SECOND } from "../../base/mod.ts";
 
 /** The call id of the pings of a `SendWindow`. Those of keep-alive have 0. */
 export const WINDOW_PING_ID = 1;
-/** A smaller piece would cost more in frames and pings than it saves in delay. */
+/** The minimum size of a piece. A smaller one would cost more in frames and pings than it saves in delay. */
 export const PIECE_BYTES_MIN: number = 8 * KIB;
 /** The window never shrinks below this. */
 const WINDOW_BYTES_MIN = 4 * PIECE_BYTES_MIN;
-/** A larger first window would hide the base round trip behind its own queue. */
+/** The initial window. A larger one would build a queue before the base round-trip time is measured. */
 export const FIRST_WINDOW_BYTES: number = 64 * KIB;
 /** The growth in each round trip until the first queue appears. */
 const START_FACTOR = 1.5;
 const PIECES_PER_WINDOW = 8;
 
-/** The queue may add this share to the round trip. More would delay other calls, and less would leave the path idle at times. */
+/**
+ * The target queueing delay, as a fraction of the base round trip. More would delay other calls, and less would
+ * sometimes leave the path idle.
+ */
 const QUEUE_SHARE = 2 / 5;
-/** On a short path, busy processes delay a pong by this much without any queue. */
+/** The minimum target delay. On a short path, busy processes delay a pong by this much without any queue. */
 const QUEUE_MS_MIN = 5 * MS;
 /** The base round trip is the shortest of this period and the one before. */
 const PERIOD_MS = 5 * SECOND;
-/** A delay that ends within fewer rounds is a passing stall. */
+/** The number of slow rounds at the minimum window after which a delay counts as external, and not as a brief stall. */
 const STUCK_ROUNDS_MAX = 3;
 /** Short streams cause at most one ping in this time. */
 const PROBE_PAUSE_MS = 1 * SECOND;
@@ -26,12 +29,13 @@ const PROBE_PAUSE_MS = 1 * SECOND;
 const DRAIN_FACTOR = 0.6;
 
 /**
- * Limits the bytes that the long streams of one connection have on their way, so that its other calls meet a short queue.
+ * Limits the bytes in flight of a connection's bulk streams, so that its other calls see only a short network queue.
  *
- * A ping goes ahead of each piece of a stream, and the piece counts until the pong comes. Credit cannot serve for this: it also
- * waits for a slow reader, and one such reader would stop all streams. Like LEDBAT (RFC 6817), the window aims at a fixed delay
- * above the base round trip. Once a round trip it is multiplied by sqrt(target / shortest round trip). The root damps the
- * oscillation that comes from seeing each change one round trip late.
+ * A ping precedes each piece of a stream, and the piece counts as in flight until the pong arrives. Flow control credit
+ * cannot do this job: it also waits for a slow reader, and one such reader would stop all streams. Like LEDBAT (RFC
+ * 6817), the window targets a fixed delay above the base round trip. Once per round trip it is multiplied by
+ * sqrt(target / shortest round trip). The square root damps the oscillation caused by seeing each change one round trip
+ * late.
  */
 export class SendWindow {
   #windowBytes = FIRST_WINDOW_BYTES;
@@ -56,7 +60,7 @@ export class SendWindow {
     return Math.max(PIECE_BYTES_MIN, Math.floor(this.#windowBytes / PIECES_PER_WINDOW));
   }
 
-  /** A stream begins. While nothing is on its way, a ping without a piece shows the base round trip best. */
+  /** Called when a stream begins. If nothing is in flight, sends an empty ping to measure the base round trip. */
   onStream(): void {
     if (this.#pings.length === 0 && this.nowMs() - this.#round.startMs >= PROBE_PAUSE_MS) this.#charge(0);
   }
@@ -69,7 +73,7 @@ export class SendWindow {
     return isOpen;
   }
 
-  /** The oldest ping has its answer. */
+  /** Handles the pong for the oldest outstanding ping. */
   onPong(): void {
     const ping = this.#pings.shift();
     if (ping === undefined) return;
@@ -95,7 +99,7 @@ export class SendWindow {
     this.sendPing();
   }
 
-  /** After a long pause, the path may be another one. */
+  /** Starts over after a long pause, because the network path may have changed. */
   #restart(nowMs: number): void {
     this.#windowBytes = FIRST_WINDOW_BYTES;
     this.#isStarting = true;

@@ -2,8 +2,8 @@ import { bodyBytesOf, splitProxyItem } from "../call_conventions/mod.ts";
 import { PIECE_BYTES_MIN, type SendWindow } from "./send_window.ts";
 
 /**
- * Passes the items of one proxy call through the `SendWindow` of its connection, in pieces. A stream asks the window only for
- * each `PIECE_BYTES_MIN`, so a short response or an event never waits for a download.
+ * Splits the items of one proxy call into pieces, and paces them through the connection's `SendWindow`. It consults the
+ * window only once per `PIECE_BYTES_MIN`, so a short response or an event never waits behind a download.
  */
 export class StreamPacer {
   /** The piece that leaves next, and the rest of its item. */
@@ -20,7 +20,7 @@ export class StreamPacer {
     return this.#held.length > 0;
   }
 
-  /** Takes the next item. Only when not `isHolding`. */
+  /** Stores the next item. Call it only when `isHolding` is false. */
   hold(item: unknown): void {
     this.#held = [item];
   }

@@ -1,16 +1,16 @@
 /** Buckets per power of two: the answer of `percentile` is off by less than 1/128 of itself. */
 const SUB_BUCKETS = 64;
 const SUB_BUCKET_BITS = Math.log2(SUB_BUCKETS);
-/** The unit of the first buckets: a call between two processes takes a hundred of them, or less. */
+/** The histogram's resolution is 10 ns, because a call between two processes can take a microsecond or less. */
 const UNITS_PER_MICROSECOND = 100;
 /** Powers of two above the first SUB_BUCKETS units: 0.64 us * 2^34 is three hours. */
 const OCTAVES = 34;
-/** From here on units are no 32-bit integers: 21 s. */
+/** The first value that does not fit a 32-bit integer: 21 s. */
 const SMALL_UNITS_END = 2 ** 31;
 
 /**
- * Counts of latencies in buckets whose width grows with their value, as in HdrHistogram (Tene): constant relative error,
- * constant memory. Recording takes some nanoseconds: it lies between the calls that are measured.
+ * A latency histogram whose bucket width grows with the value, as in HdrHistogram (Tene): constant relative error and
+ * constant memory. Recording takes only nanoseconds, because it runs between the measured calls.
  */
 export class Histogram {
   readonly #counts = new Float64Array(SUB_BUCKETS * (OCTAVES + 1));
@@ -22,12 +22,12 @@ export class Histogram {
     return this.#count;
   }
 
-  /** Exact, unlike the percentiles. */
+  /** The highest recorded latency. Unlike the percentiles, it is exact. */
   get maxMicros(): number {
     return this.#max;
   }
 
-  /** Exact. NaN when nothing was recorded. */
+  /** The exact mean latency; NaN if nothing was recorded. */
   get meanMicros(): number {
     return this.#sum / this.#count;
   }

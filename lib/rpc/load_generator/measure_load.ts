@@ -1,7 +1,10 @@
 import { CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
 import { Histogram } from "./histogram.ts";
 
-/** The first calls do not count: they make connections, and their code gets compiled. */
+/**
+ * The warm-up's length as a fraction of the duration. Its calls are not measured, because they connect and trigger
+ * compilation.
+ */
 const WARM_UP_SHARE = 0.2;
 const WARM_UP_MS_MIN = 100 * MS;
 const WARM_UP_MS_MAX = 1 * SECOND;
@@ -10,19 +13,19 @@ const ERRORS_IN_A_ROW_MAX = 100;
 /** When every caller's last call failed and nothing was answered for this share of the time, the service is gone. */
 const SILENT_SHARE_MIN = 0.1;
 
-/** How to load a method. */
+/** The options of `measureLoad`. */
 export interface LoadOptions {
-  /** Callers that each wait for their answer. */
+  /** The number of concurrent callers. Each waits for its answer before it calls again. */
   concurrency: number;
   durationMs: number;
   /** Makes one call and waits for its answer. All of its work is measured. */
   call: () => Promise<unknown>;
   /**
-   * This process has made no calls yet, so the warm-up lasts as long as what counts, up to its limit. Compiling takes
-   * most of a second on two cores, and halves the rate meanwhile. @default false
+   * Set if this process has made no calls yet. The warm-up then lasts as long as the measurement, up to its limit,
+   * because compilation takes most of a second on two cores and halves the rate meanwhile. @default false
    */
   isCold?: boolean;
-  /** Called once, between the warm-up and what counts. */
+  /** Called once, between the warm-up and the measurement. */
   onWarm?: () => Promise<void> | void;
 }
 
@@ -34,7 +37,7 @@ export interface LoadResult {
   errors: number;
   /** The message of the first call that failed. */
   firstError?: string;
-  /** How long calls were answered, where all that came later failed: what is per second is of this time. */
+  /** If all calls failed from some point on: the time until then. `callsPerSecond` is based on this time. */
   answeredMs?: number;
   callsPerSecond: number;
   meanMicros: number;
@@ -64,7 +67,8 @@ async function run({ concurrency, call }: LoadOptions, durationMs: number): Prom
   const started = performance.now();
   const end = started + durationMs;
   let lastAnsweredAt = started;
-  // The end of one call is the beginning of the next one: the clock takes longer to read than a latency to record.
+  // One clock read serves as the end of a call and the start of the next, because it costs more than recording a
+  // latency.
   const caller = async (): Promise<void> => {
     for (let asked = performance.now(); asked < end;) {
       try {

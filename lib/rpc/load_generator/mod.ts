@@ -1,15 +1,15 @@
 /**
- * Puts a method under load and measures it: calls a second, and the latency of the slow ones.
+ * Puts a method under load, and measures its throughput and tail latency.
  *
- * **The load is a closed loop.** Each of `concurrency` callers waits for its answer before it asks again, as so many
- * real callers do. While the server stalls, fewer calls are made, so a stall weighs less than it would for independent
+ * **The load is a closed loop.** Each of `concurrency` callers waits for its answer before it calls again, as many real
+ * callers do. While the server stalls, fewer calls are made, so a stall has less weight than it would for independent
  * users (coordinated omission); the report therefore shows the maximum beside the percentiles. Turned down for this
- * tool: an open loop, which asks at a fixed rate. It shows behaviour beyond saturation, and needs a rate that nobody
- * knows beforehand.
+ * tool: an open loop, which calls at a fixed rate. That shows behaviour beyond saturation, but needs a rate that is not
+ * known in advance.
  *
- * **Measuring is cheap**, because a call in shared memory takes about a microsecond: one clock read for each
- * call (the end of one is the beginning of the next), one `await`, and a bucket found with integers. Together that is
- * some 70 ns, half of them the clock's. The histogram has a fixed number of buckets (`histogram.ts`), so a run of an
- * hour needs as much memory as one of a second.
+ * **Measuring must be cheap**, because a call in shared memory takes about a microsecond. Each call costs one clock
+ * read (its end is the start of the next), one `await`, and an integer bucket lookup: about 70 ns together, half of it
+ * for the clock. The histogram has a fixed number of buckets (`histogram.ts`), so its memory does not grow with the
+ * length of a run.
  */
 export { type LoadResult, measureLoad } from "./measure_load.ts";

@@ -1,10 +1,10 @@
 import { type Code, TokenBucket } from "../../base/mod.ts";
 
-/** A process forgets its older spans. */
+/** The number of recent spans that a process keeps. */
 export const SPANS_PER_PROCESS_MAX = 512;
-/** A process begins no more spans, whatever its callers ask for. */
+/** The maximum rate at which a process starts spans, whatever its callers request. */
 export const SPANS_PER_SECOND_MAX = 1000;
-/** Further calls of one handler are not recorded: a loop would displace all other traces. */
+/** The maximum number of recorded calls of one handler, so that a loop cannot displace all other traces. */
 export const CHILDREN_MAX = 100;
 /** The form of a span's id. */
 export const SPAN_ID = /^[\w-]{8,64}$/;
@@ -19,9 +19,12 @@ export interface RecordedSpan {
   service: string;
   /** A method, an event, or an HTTP method with a path. */
   name: string;
-  /** A stream lasts as long as its reader likes, so it is not slow. */
+  /**
+   * Whether the call streams. A stream lasts as long as its reader wants, so a long duration does not mean that it is
+   * slow.
+   */
   isStream: boolean;
-  /** Epoch milliseconds. */
+  /** The start time, in epoch milliseconds. */
   startMs: number;
   durationMs: number;
   /** "OK", or the code of the error. */
@@ -44,7 +47,7 @@ export class OpenSpan {
 
   private constructor(private readonly head: SpanHead, readonly id: string, private readonly startedAtMs: number) {}
 
-  /** Undefined beyond `SPANS_PER_SECOND_MAX`. */
+  /** Starts a span. Returns undefined if that would exceed `SPANS_PER_SECOND_MAX`. */
   static begin(head: SpanHead, id?: string): OpenSpan | undefined {
     const nowMs = performance.now();
     budget ??= new TokenBucket(SPANS_PER_SECOND_MAX, SPANS_PER_SECOND_MAX, nowMs);
@@ -62,7 +65,7 @@ export class OpenSpan {
     return this.#child("publish", this.head.service, event, id);
   }
 
-  /** `code` is undefined for a success. */
+  /** Ends and records the span. `code` is undefined for a success. */
   end(code: Code | undefined): void {
     const durationMs = performance.now() - this.startedAtMs;
     // The monotonic clock is finer, but misses a laptop's sleep and a step of the time of day.

@@ -5,12 +5,12 @@ import { SECOND } from "../../base/mod.ts";
  * passes the variable on to its workers.
  */
 export const TRACES_VARIABLE = "CELL_TRACES";
-/** Traces that may begin at once. One more may begin every second. */
+/** The number of traces that may begin in a burst. After that, one may begin every second. */
 export const TRACES_BURST = 5;
 
 /** Decides which calls begin a trace. Unlike a `TokenBucket`, it reads no clock, which would slow every call. */
 export class TraceSampler {
-  /** The traces that may begin now. */
+  /** The number of traces that may begin now. */
   credit: number;
 
   /** `mode` is the value of `TRACES_VARIABLE`. */

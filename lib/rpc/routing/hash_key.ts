@@ -1,9 +1,9 @@
 import type { Method } from "../../schema/mod.ts";
 
 /**
- * The text that consistent hashing places a call by. `path` is read as on the command line: its first word is a parameter,
- * or else a field of the first parameter. Without a path the key is the first argument. Undefined for a call that has no
- * such value.
+ * Returns a call's key for consistent hashing. `path` is dotted, as on the command line: its first word names a
+ * parameter, or else a field of the first parameter. Without a path the key is the first argument. Undefined if the
+ * call has no such value.
  */
 export function keyOfCall(
   path: string | undefined,
@@ -20,10 +20,10 @@ export function keyOfCall(
   return value === undefined ? undefined : textOf(value, 0);
 }
 
-/** Deeper values are cut off: one may contain itself. */
+/** The maximum nesting depth of a key, because a value may be circular. */
 const DEPTH_MAX = 8;
 
-/** Equal values have equal texts, whatever the order of their fields. */
+/** Converts a value to canonical text: equal values give equal texts, whatever the order of their fields. */
 function textOf(value: unknown, depth: number): string {
   if (typeof value !== "object" || value === null) return String(value);
   if (depth === DEPTH_MAX) return "";

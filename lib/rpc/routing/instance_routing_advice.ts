@@ -2,7 +2,7 @@ import type { Hello } from "../call_conventions/mod.ts";
 import type { SelfReport } from "./core/mod.ts";
 import { type RoutingOptions, usableRouting } from "./routing_options.ts";
 
-/** What an instance tells its callers in `hello`, beside what every server says there. */
+/** The routing hints that an instance sends to its callers in `hello`. */
 export interface InstanceAdvice {
   /** `[cell.routing]` of its cell.toml. */
   readonly options?: RoutingOptions | undefined;
@@ -13,17 +13,21 @@ export interface InstanceAdvice {
 
 /** A release that gets only a share of the calls, while one of the releases that it replaces runs on its node. */
 export interface Canary {
-  /** Above 0 and at most 1. */
+  /** The fraction of the calls that the canary gets: above 0 and at most 1. */
   readonly share: number;
   readonly replaces: readonly number[];
   /**
-   * Of a kept service: the species of the release that it replaces. Callers of that species give it the share at any distance.
-   * It counts in place of `replaces`, because a node's own numbers differ from the cluster's.
+   * For a service that the cluster keeps: the species of the release that the canary replaces. Callers of that species
+   * send it the share at any distance. It overrides `replaces`, because a node's release numbers differ from the
+   * cluster's.
    */
   readonly species?: string | undefined;
 }
 
-/** The advice in a hello. An instance may be of another version, or lie: what cannot be is left out. */
+/**
+ * Extracts the routing hints from a hello. They are untrusted or may come from another version, so invalid values are
+ * omitted.
+ */
 export function adviceIn(hello: Hello): InstanceAdvice & SelfReport {
   const { options, canary, weight, uptimeMs, cpu, memory } = (hello?.routing ?? {}) as { [name: string]: unknown };
   const { share, replaces, species } = (canary ?? {}) as { [name in keyof Canary]?: unknown };

@@ -6,7 +6,9 @@ import { wait } from "./retry/cancellable_wait.ts";
 /** An instance that has not answered after this time is left out. */
 const ANSWER_MS_MAX = 250 * MS;
 
-/** What a client can find out about a service's instances without calling a method of it. */
+/**
+ * Probes a service's instances through the reserved method `stats`, without calling any of the service's own methods.
+ */
 export class InstanceProber {
   constructor(private readonly pool: Pool) {}
 
@@ -33,7 +35,7 @@ export class InstanceProber {
     await answerWithin(ended.then((outcome) => balancer.end(connection, outcome, clock.now())), ANSWER_MS_MAX);
   }
 
-  /** By instance, the counters of the connected ones that answer at once. */
+  /** Fetches the counters of the connected instances, by name. Instances that do not answer quickly are omitted. */
   async stats(): Promise<Map<string, ServerStats>> {
     const answers = await Promise.all(this.pool.endpointSet.usable.map(async ({ name, client }) => {
       const stats = await answerWithin(client.stats(), ANSWER_MS_MAX).catch(() => undefined);

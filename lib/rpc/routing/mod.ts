@@ -1,26 +1,26 @@
 /**
- * Chooses the instance of a service that gets a call, and retries a call that fails. `docs/operating/routing.md` has the rules as
- * users see them.
+ * Chooses the instance of a service that gets a call, and retries a call that fails. `docs/operating/routing.md` has
+ * the rules as users see them.
  *
- * **Callers balance for themselves.** A `Directory` lists the instances; this part does not know where from.
- * `ServiceClient` is the client of one name. Its `pool/` connects to some instances, and `core/` picks one for each call
- * and learns from the outcome. `retry/` makes calls again, and `errors/` makes and classifies their errors. Turned
- * down: a balancer process, and connections that the agent hands out. Both would stand in the way of every call, or of
- * every call after a crash.
+ * **Load balancing is client-side.** A `Directory` lists the instances; this part does not know its source.
+ * `ServiceClient` is the client of one service name. Its `pool/` connects to some instances, and `core/` picks one for
+ * each call and learns from the outcome. `retry/` retries calls, and `errors/` creates and classifies their errors.
+ * Turned down: a balancer process, which would be in the path of every call, and connections handed out by the agent,
+ * which would be needed after every crash.
  *
- * **The usual call pays next to nothing.** It is picked and sent, without a promise, a timer or a clock read of its
- * own. A call with options, a key or a fault takes a slower way. A call that fails is taken over by a `RetriedCall`, and
- * one timer looks for calls to hedge (`retry/hedger.ts`).
+ * **The usual call has almost no overhead.** It is routed and sent without an extra promise, timer or clock read. A
+ * call with options, a key or a failure takes a slower path. A `RetriedCall` takes over a failed call, and one timer
+ * looks for calls to hedge (`retry/hedger.ts`).
  *
- * **Making a call again.** `retry/retry_decision.ts` decides what may be done about a failed call, and
- * `retry/retried_call.ts` does it. A call that may have run is made again only if its method is idempotent. A call that
- * a living instance has refused or failed uses one of three attempts and a token. While no instance is there, a call
- * waits (`retry/discovery_backoff.ts`). One deadline bounds finding, connecting, waiting and the answer together, also
- * for callers that set none (`retry/time_budget.ts`). A stream is made again, and bounded, only until it has begun.
+ * **Retries.** `retry/retry_decision.ts` decides how a failed call may be retried, and `retry/retried_call.ts` does it.
+ * A call that may have run is retried only if its method is idempotent. A call that a live instance has refused or
+ * failed uses one of three attempts and a token of the retry budget. While there is no instance, a call waits
+ * (`retry/discovery_backoff.ts`). One deadline covers discovery, connecting, waiting and the answer, even if the caller
+ * sets none (`retry/time_budget.ts`). Retries and that deadline apply to a stream only until it has begun.
  *
- * **Options come from three sides** (`routing_options.ts`): the service's, in every instance's `hello`; the caller's; and
- * those of one call. The later one wins. An instance may be of another version or lie, so what it says is checked and
- * otherwise left out.
+ * **Options have three sources** (`routing_options.ts`): the service, in every instance's `hello`; the client; and the
+ * single call. Later sources override earlier ones. An instance is untrusted or may be of another version, so its
+ * options are validated and invalid ones are ignored.
  */
 export { brokenFileError } from "./errors/broken_service_source.ts";
 export {

@@ -11,9 +11,9 @@ export const TICK_MS = 100 * MS;
 export const OUTLIER_PERIOD_MS = 5 * SECOND;
 /** Farther instances get calls for this long after the near ones last lacked headroom. Shorter would swing between the two. */
 export const SPILL_MS = 10 * SECOND;
-/** An instance that has lost every comparison for this long, and for so many rounds of picks, gets one call. */
+/** An instance that has not been picked for this long, and for this many rounds of picks, gets one trial call. */
 export const RETRIAL = { afterMs: 10 * SECOND, afterRounds: 20 };
-/** A caller sends at most one ping for so many calls, except to instances that have fallen silent. */
+/** A caller sends at most one ping per this many calls, except to instances that have stopped answering. */
 export const PICKS_PER_PING = 8;
 /** A busy instance is asked for its weight again after this time. */
 export const WEIGHT_KEPT_MS = 15 * SECOND;
@@ -27,17 +27,17 @@ export class Balancer<T extends TrackedInstance> {
   /** The greatest distance at which instances are wanted; undefined where the strategy takes no account of distance. */
   reach: number | undefined;
   #instances: readonly T[] = [];
-  /** By distance, the listed instances without a connection. */
+  /** The number of listed instances without a connection, by distance. */
   #spare: readonly number[] = [];
   #spareCount = 0;
   /** The strategy picks among these. */
   #candidates: readonly T[] = [];
-  /** Gets the next call, whatever the strategy thinks. */
+  /** The instance that gets the next call as a trial, bypassing the strategy. */
   #trial: T | undefined;
   #strategy: Strategy<T>;
-  /** For `pickAmong`, so that its picks take no turns from the usual ones. */
+  /** A second strategy object for `pickAmong`, so that its picks do not disturb the rotation of ordinary picks. */
   #besides: Strategy<T>;
-  /** The candidates as they were when they were last chosen. */
+  /** A snapshot of the candidates' ids and shares at the last `#choose`, to detect changes. */
   #chosenAs: readonly Pick<T, "share" | "globalId">[] = [];
   readonly #outliers = new OutlierDetector<T>();
   #searchedAtMs = -Infinity;
@@ -70,7 +70,7 @@ export class Balancer<T extends TrackedInstance> {
     this.reach = kind.scope === "nearest" ? 0 : undefined;
   }
 
-  /** Takes the instances that are connected, and by distance how many others are listed. */
+  /** Sets the connected instances. `spare` is the number of other listed instances, by distance. */
   update(instances: readonly T[], spare: readonly number[], nowMs: number): void {
     for (const instance of instances.filter(({ picks }) => picks === 0)) {
       instance.lastPick = this.picks;
@@ -93,7 +93,10 @@ export class Balancer<T extends TrackedInstance> {
     return candidates.length < 2 ? candidates[0] : this.#strategy.pick(candidates, nowMs, keyHash);
   }
 
-  /** Like `pick`, among some instances: for a call that has tried the others. They may be unhealthy, or farther away. */
+  /**
+   * Like `pick`, but only among `some`, for a call that has already tried the other instances. They may be unhealthy or
+   * farther away.
+   */
   pickAmong(some: readonly T[], nowMs: number, keyHash = 0): T | undefined {
     const usual = some.filter((instance) => this.#candidates.includes(instance));
     const others = usual.length > 0 ? usual : this.#nearest(eligibleOf(some, Infinity, nowMs));
@@ -105,14 +108,14 @@ export class Balancer<T extends TrackedInstance> {
     instance.take(++this.picks, nowMs);
   }
 
-  /** A call has ended. Its load report and its latency go to the instance itself. */
+  /** Records the outcome of a call. The driver passes its load report and latency directly to the instance. */
   end(instance: T, outcome: Outcome, nowMs: number): void {
     instance.inFlight--;
     if (outcome === "served" || outcome === "rejected") instance.successes++;
     if (outcome !== "served" || instance.hasMissed) this.#judge(instance, outcome, nowMs);
   }
 
-  /** An instance has refused a call and asked to be left alone for a while. */
+  /** Records that an instance has refused a call and requested no calls for `restMs`. */
   pushBack(instance: T, restMs: number, nowMs: number): void {
     const wasResting = nowMs < instance.restsUntilMs;
     instance.restsUntilMs = nowMs + Math.min(restMs, PUSH_BACK_MS_MAX);
@@ -120,8 +123,8 @@ export class Balancer<T extends TrackedInstance> {
   }
 
   /**
-   * Lets time pass. Returns the instances to ping; the driver calls `pong` for each when its ping has ended. `others`
-   * are instances that the driver picks with `pickAmong`: they are watched, too.
+   * Advances time, and returns the instances to ping. The driver calls `pong` for each when its ping has ended.
+   * `others` are further instances to monitor, which the driver picks with `pickAmong`.
    */
   tick(nowMs: number, others: readonly T[] = []): T[] {
     for (const instance of others) instance.tick(nowMs);
@@ -155,13 +158,16 @@ export class Balancer<T extends TrackedInstance> {
     if (hasSwitched) this.#choose(nowMs);
   }
 
-  /** Whether most instances have just failed: then the cause lies behind them, and says little of any one. */
+  /** Whether most instances have just failed. The cause is then a shared dependency, and not any single instance. */
   #isFailureShared(): boolean {
     const instances = this.#instances;
     return instances.length > 1 && 2 * instances.filter(({ penalty }) => penalty >= 2).length > instances.length;
   }
 
-  /** Decides which instances get calls. Strategies keep what they have computed for as long as the list is the same one. */
+  /**
+   * Updates the candidates. It keeps the same array if nothing has changed, because strategies cache their state by its
+   * identity.
+   */
   #choose(nowMs: number): void {
     for (const instance of this.#instances) instance.tick(nowMs);
     this.#guessLatencies();
@@ -179,7 +185,7 @@ export class Balancer<T extends TrackedInstance> {
     if (this.#trial !== undefined && !this.#instances.includes(this.#trial)) this.#trial = undefined;
   }
 
-  /** An instance that has served no timed call is taken to be as fast as the others, beside the way to it. */
+  /** Estimates the latency of unmeasured instances as the others' median processing time plus their own round trip. */
   #guessLatencies(): void {
     const { measured = [], unknown = [] } = Object.groupBy(
       this.#instances,
@@ -216,11 +222,14 @@ export class Balancer<T extends TrackedInstance> {
     return instances.filter(({ distance }) => distance === least);
   }
 
-  /** Whether an instance is to show what it can do: the one trial of a half-open breaker, or a call after a long pause. */
+  /**
+   * Whether an instance is due for a trial call: its breaker is half-open, or it has not been picked for a long time.
+   */
   #isDue(instance: T, nowMs: number): boolean {
     const { health, breaker, inFlight, pickedAtMs } = instance;
     if (health !== "up") return false;
-    // What is in flight may be an old stream. A trial that is one, or was cancelled, has decided nothing.
+    // A call in flight may be an old stream. A trial that was a stream, or was cancelled, gave no result, so allow
+    // another.
     if (breaker.state === "half-open") {
       return inFlight === 0 || pickedAtMs < breaker.openUntilMs || nowMs - pickedAtMs >= OPEN_FIRST_MS;
     }
@@ -229,7 +238,10 @@ export class Balancer<T extends TrackedInstance> {
     return isForgotten && this.kind.learnsByTrial === true && this.#candidates.includes(instance);
   }
 
-  /** Every instance that has fallen silent or has a new estimate, and now and then a random one that has had no call for a while. */
+  /**
+   * Returns the instances to ping: all that have stopped answering or have an unchecked round-trip estimate, and
+   * occasionally a random idle one.
+   */
   #toPing(instances: readonly T[], nowMs: number): T[] {
     if (instances.length + this.#spareCount < 2) return [];
     const free = instances.filter(({ pingedAtMs }) => pingedAtMs === Infinity);

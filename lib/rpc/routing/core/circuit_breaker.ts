@@ -1,10 +1,13 @@
 import { MINUTE, SECOND } from "../../../base/mod.ts";
 
-/** So many failures in a row open a breaker. Fewer eject instances for one caller's bad input; more cost failed calls. */
+/**
+ * The number of consecutive failures that open a breaker. With fewer, one caller's bad input would eject instances;
+ * with more, more calls fail first.
+ */
 export const FAILURES_TO_OPEN = 5;
-/** A breaker stays open this long at first, and twice as long after each failed trial... */
+/** How long a breaker stays open at first. The time doubles after each failed trial. */
 export const OPEN_FIRST_MS = 30 * SECOND;
-/** ...up to this. */
+/** The longest time that a breaker stays open. */
 export const OPEN_MS_MAX = 5 * MINUTE;
 /** Where most instances fail at once, a breaker is open only this long: they will recover together. */
 export const OPEN_SHARED_MS = 1 * SECOND;
@@ -22,7 +25,7 @@ export type EjectionReason = "failures in a row" | "low success rate" | "high la
  */
 export class CircuitBreaker {
   state: "closed" | "open" | "half-open" = "closed";
-  /** Of a breaker that is not closed. */
+  /** Why the breaker opened; undefined while it is closed. */
   reason: EjectionReason | undefined = undefined;
   /** When an open breaker becomes half-open. */
   openUntilMs = 0;
@@ -49,7 +52,10 @@ export class CircuitBreaker {
     return true;
   }
 
-  /** Ejects the instance. An instance that has behaved for `OPEN_MS_MAX` begins with the shortest time again. */
+  /**
+   * Opens the breaker, which ejects the instance. The back-off is reset if the instance has been healthy for
+   * `OPEN_MS_MAX`.
+   */
   open(reason: EjectionReason, nowMs: number, random: number): void {
     if (this.state === "closed" && nowMs - this.openUntilMs > OPEN_MS_MAX) this.#nextOpenMs = OPEN_FIRST_MS;
     this.state = "open";
@@ -59,7 +65,7 @@ export class CircuitBreaker {
     this.#nextOpenMs = Math.min(2 * this.#nextOpenMs, OPEN_MS_MAX);
   }
 
-  /** Lets time pass. A clock that went back ends the opening rather than prolonging it. */
+  /** Makes the breaker half-open when its time is over, or when the clock has jumped back. */
   tick(nowMs: number): void {
     const leftMs = this.openUntilMs - nowMs;
     if (this.state === "open" && (leftMs <= 0 || leftMs > OPEN_MS_MAX)) this.state = "half-open";

@@ -1,14 +1,20 @@
 import type { TrackedInstance } from "./tracked_instance.ts";
 
-/** When less than this share of the instances is healthy, health is ignored: the few would be crushed. */
+/**
+ * The panic threshold: if a smaller fraction of the instances is healthy, health is ignored, so that the healthy few
+ * are not overloaded.
+ */
 export const HEALTHY_SHARE_MIN = 0.5;
 
-/** Whether nothing speaks against calling an instance. */
+/** Whether an instance is up, not ejected, and has not asked callers to back off. */
 export function isHealthy(instance: TrackedInstance, nowMs: number): boolean {
   return !instance.isSpent && nowMs >= instance.restsUntilMs;
 }
 
-/** An instance of weight 0 stands by: it gets calls only when no other one can. */
+/**
+ * Whether an instance's weight is above 0. With weight 0 it is a standby, which gets calls only if no other instance
+ * can.
+ */
 export function hasWeight({ weight }: TrackedInstance): boolean {
   return weight > 0;
 }

@@ -1,7 +1,7 @@
 import { SECOND } from "../../../base/mod.ts";
 import type { Outcome } from "./tracked_instance.ts";
 
-/** Each miss in a row doubles the penalty, up to so many times. */
+/** The maximum number of doublings. Each consecutive miss (a call that is not served) doubles the penalty. */
 const DOUBLINGS_MAX = 20;
 /** One doubling is forgiven after this time: an instance that gets no calls cannot show that it has recovered. */
 export const FORGIVEN_MS = 1 * SECOND;
@@ -19,19 +19,19 @@ export class FailurePenalty {
   #rate = 0;
   #agedAtMs: number | undefined;
 
-  /** How many times slower the instance counts; 1 without misses. */
+  /** The factor by which the instance counts as slower; 1 if it has served all recent calls. */
   get factor(): number {
     return 2 ** Math.ceil(this.#doublings) * (1 + RATE_SLOWNESS * Math.max(0, this.#rate - RATE_FREE));
   }
 
-  /** Whether a call that is served would change nothing. */
+  /** Whether there is no penalty state, so that a successful call need not be counted. */
   get isClear(): boolean {
     return this.#rate === 0 && this.#missesInARow === 0;
   }
 
   /**
-   * Takes the outcome of a call. Rejected calls count half: most are the caller's fault, and then all instances have as many.
-   * But an instance with wrong credentials rejects every call, and fast.
+   * Records a call's outcome. Rejected calls count half: most are the caller's fault and affect all instances equally,
+   * but an instance with wrong credentials rejects every call quickly.
    */
   count(outcome: Outcome): void {
     const isMiss = outcome !== "served";
@@ -41,7 +41,7 @@ export class FailurePenalty {
     if (this.#rate < RATE_WEIGHT / 8) this.#rate = 0;
   }
 
-  /** Lets time pass. */
+  /** Decays the penalty by the time that has passed. */
   tick(nowMs: number): void {
     const passedMs = Math.max(0, nowMs - (this.#agedAtMs ?? nowMs));
     this.#agedAtMs = nowMs;

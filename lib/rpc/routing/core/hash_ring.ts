@@ -1,8 +1,11 @@
 import { hashText, mixBits } from "../../../base/mod.ts";
 
-/** Points of one member. With 128, members' parts of the ring differ by about 9 %. */
+/** The number of points (virtual nodes) per member. With 128, the members' shares of the ring differ by about 9 %. */
 const POINTS = 128;
-/** Of more members than this, those with the lowest hashes are on the ring: it would take seconds to sort all. */
+/**
+ * The maximum number of members on the ring, because sorting more would take seconds. Those with the lowest hashes are
+ * kept.
+ */
 export const RING_MEMBERS_MAX = 4_096;
 
 /**
@@ -15,7 +18,7 @@ export class HashRing {
   /** Ascending: a point's hash times `RING_MEMBERS_MAX`, plus the index of its member. */
   readonly #points: Float64Array;
 
-  /** There is at least one id. */
+  /** `ids` must not be empty. */
   constructor(ids: readonly string[]) {
     const members = ids.map((id) => ({ id, hash: hashText(id) })).sort((a, b) => a.hash - b.hash);
     members.length = Math.min(members.length, RING_MEMBERS_MAX);
@@ -34,7 +37,7 @@ export class HashRing {
     return this.#points.length;
   }
 
-  /** The place of the first point from a key's hash on; `size` stands for the first place. */
+  /** Returns the index of the first point at or after a key's hash. A result of `size` wraps around to 0. */
   placeOf(keyHash: number): number {
     const wanted = keyHash * RING_MEMBERS_MAX;
     let low = 0;
@@ -46,7 +49,7 @@ export class HashRing {
     return low;
   }
 
-  /** The index of the member that has the point at `place`, which may have gone round the ring. */
+  /** Returns the index of the member that owns the point at `place`, modulo the ring's size. */
   memberAt(place: number): number {
     return this.#points[place % this.#points.length]! & (RING_MEMBERS_MAX - 1);
   }

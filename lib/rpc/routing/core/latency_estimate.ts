@@ -1,6 +1,6 @@
 import { MS, SECOND } from "../../../base/mod.ts";
 
-/** Latencies below this are the scheduler's doing rather than the instance's, and count as equal. */
+/** Latencies below this are scheduler noise, and count as equal. */
 export const NOISE_MS = 0.25 * MS;
 /** A sample's weight in the moving average, once there are enough. */
 const SAMPLE_WEIGHT = 1 / 8;
@@ -11,16 +11,16 @@ const PEAK_DECAY_MS = 10 * SECOND;
 /** The latency at rest may double within about this time, so that a service that became slower is not overloaded for ever. */
 const REST_DOUBLING_MS = 60 * SECOND;
 
-/** What one caller has measured of one instance's latency, from request to answer. */
+/** One caller's measurements of one instance's latency, from request to answer. */
 export class LatencyEstimate {
   /** The moving average. A single slow call, such as the first one or one that met a garbage collection, moves it little. */
   meanMs = 0;
   /** Rises to every slower sample at once, and falls slowly: the "peak EWMA". */
   peakMs = 0;
-  /** The lowest that the mean has been of late: the latency without a queue. */
+  /** The recent minimum of the mean: the latency without queueing. */
   restMs = Infinity;
   samples = 0;
-  /** The sum of the samples' logarithms. Their mean is not ruled by a few slow calls. */
+  /** The sum of the samples' logarithms, for the geometric mean, which a few slow calls do not dominate. */
   logSum = 0;
   /** The latest sample. */
   lastMs = 0;

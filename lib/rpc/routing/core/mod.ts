@@ -1,22 +1,24 @@
 /**
- * Picks an instance for a call, and learns from how calls end. The core has no I/O, no clock and no randomness of its own: the
- * pool drives it in a process, `bench/routing_simulator` in the simulator.
+ * Picks an instance for each call, and learns from the outcomes. The core has no I/O, clock or randomness of its own:
+ * the pool drives it in a real process, and `bench/routing_simulator` in the simulator.
  *
- * **The parts.** A `TrackedInstance` is all that one caller knows of one instance: its reports, its measured latency, its
- * penalty for failures and its `CircuitBreaker`. The `Balancer` decides which instances may get calls, and a strategy picks among
- * those. So health, ejection and distance work alike under every strategy.
+ * **The parts.** A `TrackedInstance` is one caller's state for one instance: its load reports, its measured latency,
+ * its failure penalty and its `CircuitBreaker`. The `Balancer` decides which instances may get calls, and a strategy
+ * picks among those. So health, ejection and distance work the same under every strategy.
  *
- * **The set of eligible instances** changes only at a tick or when an instance changes its state. It is decided in this
- * order: 1. `subset.ts`: the instances that this caller connects to at all; 2. `circuit_breaker.ts`,
- * `outlier_detector.ts`, pings: which of them are ejected or unwell; 3. `eligible_instances.ts`: whether so few are
- * left that the others are needed too; 4. `Balancer.reach`: how far away they may be, for strategies that prefer near ones.
+ * **The set of eligible instances** changes only at a tick or when an instance changes its state. It is determined in
+ * this order:
+ * 1. `subset.ts` selects the instances that this caller connects to.
+ * 2. `circuit_breaker.ts`, `outlier_detector.ts` and pings mark instances as ejected or unhealthy.
+ * 3. `eligible_instances.ts` adds those back if too few healthy instances are left.
+ * 4. `Balancer.reach` limits the distance, for strategies that prefer near instances.
  *
- * **Nothing is avoided for ever.** An instance that gets no calls cannot show that it has recovered. So penalties fade,
- * breakers let a trial through, and an instance that has lost every comparison gets a call now and then.
+ * **No instance is avoided forever**, because an instance without calls cannot show that it has recovered. So penalties
+ * decay, breakers let a trial call through, and an instance that is never picked gets an occasional call.
  *
- * **Invariants**, held for every strategy by `strategies/conformance.test.ts`: a pick gives an instance whenever there is
- * one; no weight, report or jump of the clock keeps a healthy instance from calls for good; one seed gives one run.
- * `docs/internals/decisions/0033-callers-balance-by-latency-at-load.md` has the alternatives.
+ * **Invariants**, which `strategies/conformance.test.ts` checks for every strategy: a pick returns an instance whenever
+ * there is one; no weight, report or clock jump starves a healthy instance permanently; the same seed gives the same
+ * run. `docs/internals/decisions/0033-callers-balance-by-latency-at-load.md` has the alternatives.
  */
 export { Balancer, TICK_MS } from "./balancer.ts";
 export type { EjectionReason } from "./circuit_breaker.ts";

@@ -4,17 +4,20 @@ import type { TrackedInstance } from "./tracked_instance.ts";
 
 /** An outlier is this many standard deviations from the mean. The figures on this page are Envoy's. */
 export const SIGMAS = 1.9;
-/** Fewer instances have no meaningful deviation. */
+/** The minimum number of instances for a meaningful standard deviation. */
 export const OUTLIER_INSTANCES_MIN = 5;
-/** An instance's success rate is judged by at least so many calls. */
+/** The minimum number of calls needed to judge an instance's success rate. */
 export const OUTLIER_CALLS_MIN = 100;
-/** No outlier is ejected while this share of the instances is. */
+/** No further outlier is ejected while this fraction of the instances is already ejected. */
 export const EJECTED_SHARE_MAX = 1 / 3;
-/** Among perfect instances one failure is many deviations. An outlier fails this share of its calls more than the mean. */
+/**
+ * An outlier's failure rate must exceed the mean by at least this. Among flawless instances, a single failure would be
+ * many deviations.
+ */
 const RATE_GAP_MIN = 0.02;
-/** An instance's latency is judged by at least so many samples. */
+/** The minimum number of samples needed to judge an instance's latency. */
 const LATENCY_SAMPLES_MIN = 50;
-/** A slow outlier also takes `times` the median, plus `plusMs`, and is one twice in a row. */
+/** A slow outlier's latency must also exceed `times` the median plus `plusMs`, in two checks in a row. */
 const LATENCY_GAP_MIN = { times: 3, plusMs: 10 * MS };
 
 /** An instance that does much worse than the others. */
@@ -23,7 +26,7 @@ export interface Outlier<T> {
   readonly reason: EjectionReason;
 }
 
-/** What an instance's counters were when it was last judged. */
+/** An instance's counters at its last check. */
 interface Judged {
   successes: number;
   failures: number;
@@ -36,7 +39,7 @@ interface Judged {
 export class OutlierDetector<T extends TrackedInstance> {
   readonly #judged = new WeakMap<T, Judged>();
 
-  /** The outliers that may be ejected now, those that fail first. */
+  /** Returns the outliers that may be ejected now: failing ones first, then slow ones. */
   find(instances: readonly T[]): Outlier<T>[] {
     const closed = instances.filter(({ breaker }) => breaker.state === "closed");
     const ejectionsLeft = Math.floor(instances.length * EJECTED_SHARE_MAX) - (instances.length - closed.length);
@@ -63,7 +66,7 @@ export class OutlierDetector<T extends TrackedInstance> {
     return farAbove(counted, (mean) => mean + RATE_GAP_MIN);
   }
 
-  /** `peers` are equally far away. */
+  /** Returns the slow outliers among `peers`, which are all at the same distance. */
   #slow(peers: readonly T[]): T[] {
     const measured = peers.map((instance) => {
       const before = this.#judgedOf(instance);

@@ -1,13 +1,15 @@
 import { SECOND } from "../../../base/mod.ts";
 
-/** Retries and hedges may add this share to a caller's calls... */
+/** The fraction of a caller's calls that retries and hedges may add. */
 export const RETRY_SHARE = 0.2;
-/** ...or this many a second, if that is more: a caller with few calls can retry, too. */
+/** The rate of retries that is always allowed, so that a caller with few calls can also retry. */
 export const RETRIES_PER_SECOND_MIN = 10;
-/** The bucket holds no more. A larger one lets a longer burst of retries through when a healthy service begins to fail. */
+/** The capacity of the bucket. A larger one allows a longer burst of retries when a healthy service begins to fail. */
 export const RETRY_TOKENS_MAX = 100;
 
-/** The two rates are compared over this time. Over single calls, each would count whenever it is ahead. */
+/**
+ * The period over which the larger of the two allowances applies. Compared call by call, both would add tokens in turn.
+ */
 const PERIOD_MS = 10 * SECOND;
 
 /** The token bucket that one caller's retries and hedges for one service share. Calls fill it, and so does time. */

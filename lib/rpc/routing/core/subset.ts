@@ -2,7 +2,10 @@ import { hashText, mixBits, MS } from "../../../base/mod.ts";
 import type { Distance } from "./tracked_instance.ts";
 import type { StrategyKind } from "./strategies/strategy.ts";
 
-/** A caller connects to so many instances. More spread one busy caller further; with fewer, what it knows of each is fresher. */
+/**
+ * The default number of instances that a caller connects to. More spread a busy caller's load further; fewer keep its
+ * data on each instance fresher.
+ */
 export const SUBSET_DEFAULT = 16;
 /** The largest subset. */
 export const SUBSET_MAX = 256;
@@ -10,7 +13,7 @@ export const SUBSET_MAX = 256;
 /** Shorter round trips are all in the nearest band. */
 const BAND_FIRST_MS = 10 * MS;
 
-/** The size of a subset where nobody says one. */
+/** Returns a strategy's default subset size. */
 export function subsetFor({ isBlind }: StrategyKind): number {
   return isBlind ? SUBSET_MAX : SUBSET_DEFAULT;
 }
@@ -25,31 +28,32 @@ export interface Listed {
 
 /** Which instances a caller wants. */
 export interface SubsetOptions {
-  /** The caller's own random number: another caller draws another subset. */
+  /** The caller's random seed, so that different callers get different subsets. */
   readonly seed: number;
-  /** How many it wants of each distance, or of all together where distance does not count. */
+  /** The number of instances to select at each distance, or in total if distance is ignored. */
   readonly size: number;
   /** See `Balancer.reach`. */
   readonly reach: number | undefined;
 }
 
-/** Where an instance stands in one caller's order: the same at every listing. */
+/** Returns an instance's stable pseudo-random rank for the caller with this seed. */
 export function rankOf(id: string, seed: number): number {
   return mixBits(hashText(id) ^ seed);
 }
 
 /**
- * 0 for the nearest instances and for those without an estimate, and one more for each doubling of the round trip. Callers
- * choose at random within a band: by exact estimates, all callers of a site would choose the same instances.
+ * Returns an instance's latency band: 0 for the nearest and for those without an estimate, plus one for each doubling
+ * of the round trip. Callers choose at random within a band, because by exact estimates all callers at a site would
+ * choose the same instances.
  */
 export function bandOf({ rttMs = 0 }: Listed): number {
   return rttMs >= BAND_FIRST_MS ? 1 + Math.floor(Math.log2(rttMs / BAND_FIRST_MS)) : 0;
 }
 
 /**
- * The instances that one caller connects to: from the nearest bands, where distance counts, those whose hash with the caller's seed is lowest (rendezvous hashing). An
- * instance that comes or goes changes at most one member of a subset. Instances that `isSpent` stay in it without taking a
- * place, so that the caller keeps watching them and has `size` others.
+ * Selects the instances that one caller connects to: those with the lowest rank (rendezvous hashing), from the nearest
+ * bands first if distance matters. Adding or removing an instance changes at most one member of a subset. Instances for
+ * which `isSpent` is true stay in the subset but do not count towards `size`, so that the caller keeps monitoring them.
  */
 export function subsetOf<T extends Listed>(
   listed: readonly T[],

@@ -3,7 +3,7 @@ import { CircuitBreaker } from "./circuit_breaker.ts";
 import { LatencyEstimate } from "./latency_estimate.ts";
 import { FailurePenalty } from "./failure_penalty.ts";
 
-/** 0: this machine; 1: another one of the same zone; 2: the same region; 3: somewhere else. */
+/** How far away an instance is. 0: this machine; 1: the same zone; 2: the same region; 3: anywhere else. */
 export type Distance = 0 | 1 | 2 | 3;
 /** An instance that is "degraded" answers late or not at all; one that is "down" has not answered for long. */
 export type Health = "up" | "degraded" | "down";
@@ -14,79 +14,90 @@ export type Health = "up" | "degraded" | "down";
  */
 export type Outcome = "served" | "rejected" | "failed" | "refused" | "withdrawn";
 
-/** What an instance says of its load counts this long. */
+/** How long an instance's load report stays valid. */
 export const REPORT_MS_MAX = 1 * SECOND;
-/** A report is also removed when so many calls were sent since: they have changed what it describes. */
+/** A load report also expires after this many further calls to the instance, which have changed its load. */
 export const REPORT_USES_MAX = 8;
-/** A larger weight counts as this one: an instance cannot ask for all calls. */
+/** Weights are capped at this, so that an instance cannot attract all calls. */
 export const WEIGHT_MAX = 1000;
 /** A new instance begins with a small part of its weight, and has all of it after this time. */
 export const SLOW_START_MS = 5 * SECOND;
-/** An instance that has not answered a ping for this long is degraded... */
+/** An instance that has not answered a ping for this long is degraded. */
 export const DEGRADED_AFTER_MS = 1 * SECOND;
-/** ...and after this long down. */
+/** An instance that has not answered a ping for this long is down. */
 export const DOWN_AFTER_MS = 5 * SECOND;
-/** The longest rest that an instance can ask for with a refusal. */
+/** The longest back-off that an instance can request in a refusal. */
 export const PUSH_BACK_MS_MAX = 30 * SECOND;
 
-/** A longer estimate counts as this one. */
+/** Round-trip estimates are capped at this. */
 const TRIP_MS_MAX = 10 * SECOND;
 const WARMTH_MIN = 0.1;
-/** The part of its weight that an instance keeps. A weight of 0 counts as `WEIGHT_MIN`, so that shares are always defined. */
+/**
+ * The factor on an instance's weight for each health state. A weight of 0 counts as `WEIGHT_MIN`, so that shares are
+ * always defined.
+ */
 const HEALTH_FACTORS: { readonly [health in Health]: number } = { up: 1, degraded: 0.5, down: 0.01 };
 const WEIGHT_MIN = 0.001;
 /** An answer's weight in the moving averages of load. */
 const LOAD_WEIGHT = 1 / 8;
-/** A report of more calls in flight counts as this many, so that the average forgets it soon. */
+/** A reported number of calls in flight is capped at this, so that the average recovers quickly. */
 const REPORTED_LOAD_MAX = 2 ** 16;
 /** Below this load an instance has headroom, whatever its latency. */
 const STRAINED_LOAD_MIN = 4;
 /** An instance is strained when its latency is more than `times` that at rest, plus `plusMs`. */
 const STRAIN = { times: 2.5, plusMs: 20 * MS };
 
-/** Judged by so many samples, an instance is slow beside a farther one when it takes `trips` round trips, plus `plusMs`. */
+/**
+ * After `samples` samples, an instance counts as slow if its latency exceeds `trips` round trips to a farther instance,
+ * plus `plusMs`.
+ */
 const SLOW = { samples: 8, trips: 20, plusMs: 100 * MS };
 
-/** What one caller knows of one instance. The `Balancer` writes it, strategies read it. */
+/**
+ * One caller's state for one instance: its load, latency and health. The `Balancer` updates it, and strategies read it.
+ */
 export class TrackedInstance {
-  /** Its id as callers on all nodes know it. */
+  /** The instance's cluster-wide id, which is the same for callers on all nodes. */
   globalId: string;
   /** Calls of this caller that have no answer yet. */
   inFlight = 0;
-  /** The weight as it counts now: the instance's own, less during a slow start and in bad health. Above 0. */
+  /** The effective weight: the instance's own, reduced during slow start and while it is unhealthy. Always above 0. */
   share = 1;
   /** One over `share`, which spares each pick a division for each instance. */
   inverseShare = 1;
-  /** The worse one of what its node says and what pings show. */
+  /** The instance's health: the worse of its node's report and the result of pings. */
   health: Health = "up";
-  /** Shares of a core and of the available memory, from 0 to 1, as last reported. */
+  /** The last reported use of one core and of the available memory, each from 0 to 1. */
   cpu = 0;
   memory = 0;
-  /** How many times slower it counts for its failures and refusals; 1 without any. */
+  /** The factor by which the instance counts as slower because of failures and refusals; 1 without any. */
   penalty = 1;
-  /** Whether its penalty or its breaker would take note of a call that is served. */
+  /** Whether recent calls have failed, so that a success must update the penalty or the breaker. */
   hasMissed = false;
-  /** The round trip to it: its node's estimate, then the fastest ping since. Undefined without an estimate. */
+  /**
+   * The round-trip time to the instance: first the node's estimate, then the fastest ping since. Undefined without an
+   * estimate.
+   */
   tripMs: number | undefined = undefined;
   /** Whether `tripMs` is an estimate that no ping has checked yet. */
   isTripUnchecked = false;
   readonly latency = new LatencyEstimate();
   readonly breaker = new CircuitBreaker();
 
-  /** When its last report came; -Infinity when that counts no more. */
+  /** The time of the last load report; -Infinity once that has expired. */
   reportedAtMs = -Infinity;
-  /** When it last said its weight. */
+  /** The time at which the instance last reported its weight. */
   describedAtMs = 0;
-  /** When it was given a call after which nothing at all was heard; Infinity without one. */
+  /** The time of the first call since the instance last sent anything; Infinity if there is none. */
   unansweredSinceMs = Infinity;
   /** When the ping was sent that has no answer yet; Infinity without one. */
   pingedAtMs = Infinity;
-  /** It has asked to be left alone until then. */
+  /** The end of the back-off that the instance has requested. */
   restsUntilMs = -Infinity;
-  /** Its last pick: the number among the balancer's picks, and the time. */
+  /** The sequence number and the time of the instance's last pick. */
   lastPick = 0;
   pickedAtMs = 0;
-  /** Calls that it would have got if all instances took turns by their weights, less those that it got. */
+  /** The instance's deficit: the calls that weighted round robin would have given it, minus those that it got. */
   owedCalls = 0;
 
   picks = 0;
@@ -104,9 +115,9 @@ export class TrackedInstance {
   #meanOthers = 0;
   #meanLoad = 0;
   readonly #penalty = new FailurePenalty();
-  /** Calls of other callers: those of the last report while that counts, else their mean. */
+  /** The calls in flight of other callers: from the last report while that is valid, or else their average. */
   #others = 0;
-  /** Latency by load is this times (load + 1). */
+  /** The expected latency is this times (load + 1). */
   #msPerCall = 0;
 
   constructor(readonly id: string, readonly distance: Distance) {
@@ -118,12 +129,12 @@ export class TrackedInstance {
     return this.#weight;
   }
 
-  /** Whether it is ejected or unwell, so that the caller needs another one in its place. */
+  /** Whether the instance is ejected or unhealthy, so that the caller needs a replacement. */
   get isSpent(): boolean {
     return this.health !== "up" || this.breaker.state !== "closed";
   }
 
-  /** Whether it is unwell by its own silence, not only by its node's word. */
+  /** Whether the instance is down, or is degraded and has an unanswered ping. */
   get isUnresponsive(): boolean {
     return this.health === "down" || (this.health === "degraded" && this.pingedAtMs !== Infinity);
   }
@@ -147,14 +158,17 @@ export class TrackedInstance {
     return this.expectedMs(nowMs) > STRAIN.times * this.latency.restMs + STRAIN.plusMs;
   }
 
-  /** Whether its calls have become slow, or take so long that a round trip of `tripMs` to another one would not count. */
+  /**
+   * Whether the instance has slowed down, or is so slow that a round trip of `tripMs` to another instance would be
+   * negligible.
+   */
   isSlow(tripMs: number): boolean {
     const { meanMs, restMs, samples } = this.latency;
     const slowMs = Math.min(STRAIN.times * restMs + STRAIN.plusMs + tripMs, SLOW.trips * tripMs + SLOW.plusMs);
     return samples >= SLOW.samples && meanMs > slowMs;
   }
 
-  /** Takes what the instance says of itself. A value that cannot be is passed over. */
+  /** Applies the instance's self-report. Invalid values are ignored. */
   describe({ weight, uptimeMs, cpu, memory }: SelfReport, nowMs: number): void {
     this.describedAtMs = nowMs;
     this.#weight = within(weight, WEIGHT_MAX) ?? this.#weight;
@@ -164,13 +178,16 @@ export class TrackedInstance {
     this.memory = within(memory, 1) ?? this.memory;
   }
 
-  /** Takes what the instance's node says of it. `load` stands for the CPU until the instance has said it. */
+  /**
+   * Applies the health and load that the instance's node reports. `load` is used as the CPU figure until the instance
+   * reports its own.
+   */
   list(health: Health | undefined, load: number | undefined): void {
     this.#listedHealth = health === "degraded" || health === "down" ? health : "up";
     if (!this.#hasSaidUsage) this.cpu = within(load, 1) ?? this.cpu;
   }
 
-  /** Takes the round trip that the caller's node estimates. */
+  /** Sets the round-trip time that the caller's node estimates. */
   estimateTrip(rttMs: number | undefined): void {
     const estimatedMs = within(rttMs, TRIP_MS_MAX);
     if (estimatedMs === this.#estimatedTripMs) return;
@@ -178,7 +195,7 @@ export class TrackedInstance {
     this.isTripUnchecked = estimatedMs !== undefined;
   }
 
-  /** A ping was answered after `rttMs`. That corrects an estimate, also of an instance that gets no calls. */
+  /** Records a ping's round-trip time. This corrects the estimate even for an instance that gets no calls. */
   measureTrip(rttMs: number): void {
     if (this.tripMs !== undefined) this.tripMs = this.isTripUnchecked ? rttMs : Math.min(this.tripMs, rttMs);
   }
@@ -189,7 +206,7 @@ export class TrackedInstance {
     this.#estimate();
   }
 
-  /** It was given a call, as the caller's pick of this number. */
+  /** Records that the instance was given a call. `pick` is the balancer's sequence number. */
   take(pick: number, nowMs: number): void {
     this.inFlight++;
     this.picks++;
@@ -211,7 +228,7 @@ export class TrackedInstance {
     this.#estimate();
   }
 
-  /** A call was answered after `latencyMs`, or given up then. */
+  /** Records the latency of a call that was answered or abandoned. */
   measure(latencyMs: number, nowMs: number): void {
     this.latency.add(latencyMs, nowMs);
     const weight = Math.max(LOAD_WEIGHT, 1 / this.latency.samples);
@@ -219,7 +236,7 @@ export class TrackedInstance {
     this.#estimate();
   }
 
-  /** Takes the outcome of a call that went wrong, or that follows one. */
+  /** Records the outcome of an unsuccessful call, or of a successful call after one. */
   count(outcome: Exclude<Outcome, "withdrawn">): void {
     if (outcome === "refused") this.refusals++;
     if (outcome === "failed") this.failures++;
@@ -227,7 +244,7 @@ export class TrackedInstance {
     this.#weighMisses();
   }
 
-  /** Lets time pass. A time that lies in the future is one of a clock that went back, and is taken for now. */
+  /** Advances time. A stored time in the future means that the clock has jumped back, and is reset to now. */
   tick(nowMs: number): void {
     if (Math.abs(nowMs - this.reportedAtMs) >= REPORT_MS_MAX) this.#dropReport();
     if (this.#startedAtMs > nowMs) this.#startedAtMs = nowMs;
@@ -255,8 +272,9 @@ export class TrackedInstance {
   }
 
   /**
-   * The instance's own average covers the calls of all its callers, so it is the better figure where there are others. It
-   * knows nothing of the network, and may be a lie: half of what this caller has measured counts at least.
+   * Updates the latency per call. If the instance has other callers, its own average is the better figure, because it
+   * covers all calls. But that omits the network and is untrusted, so half of this caller's measurement is the lower
+   * bound.
    */
   #estimate(): void {
     const { meanMs } = this.latency;
@@ -265,7 +283,7 @@ export class TrackedInstance {
   }
 }
 
-/** What an instance says of itself when it is greeted or pinged; an older version says nothing. */
+/** The unvalidated figures that an instance reports in reply to a hello or ping. Older versions report none. */
 export interface SelfReport {
   readonly weight?: unknown;
   readonly uptimeMs?: unknown;

@@ -2,7 +2,10 @@ import { CellError } from "../../../base/mod.ts";
 
 const REASON = "broken file";
 
-/** The error for callers of a service whose file `cell run --watch` cannot serve as it is; `why` is the end of a sentence. */
+/**
+ * Returns the error for callers of a service whose file `cell run --watch` cannot currently load. `why` is a clause
+ * with the reason.
+ */
 export function brokenFileError(instance: string, pid: number | undefined, why: string): CellError {
   const watcher = `cell run --watch${pid === undefined ? "" : ` (pid ${pid})`}`;
   return new CellError("UNAVAILABLE", `${instance} does not run: ${why}. ${watcher} starts it when its file changes`, {

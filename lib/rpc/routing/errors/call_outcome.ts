@@ -1,13 +1,16 @@
 import type { CellError, Code } from "../../../base/mod.ts";
 import { type Outcome, PUSH_BACK_MS_MAX } from "../core/mod.ts";
 
-/** The codes that count against an instance. All others say what is wrong with the call, and other instances should say the same. */
+/**
+ * The error codes that count against an instance. All other codes blame the call, which other instances would reject
+ * too.
+ */
 const FAILURES: ReadonlySet<Code> = new Set(["UNKNOWN", "INTERNAL", "DATA_LOSS", "UNAVAILABLE", "DEADLINE_EXCEEDED"]);
 
-/** What an error says of the instance that a call was sent to. */
+/** Classifies a call's error for the balancer. */
 export function outcomeOf(error: CellError): Outcome {
   if (isRefusal(error)) return "refused";
-  // `AbortSignal.timeout` is a deadline in all but name.
+  // Treat a cancellation by `AbortSignal.timeout` like a missed deadline.
   if (error.code === "CANCELLED") {
     return (error.cause as Error | undefined)?.name === "TimeoutError" ? "failed" : "withdrawn";
   }
@@ -19,14 +22,14 @@ export function isFailure({ code }: CellError): boolean {
   return FAILURES.has(code);
 }
 
-/** Whether an instance had no headroom for a call that another one may have headroom for. */
+/** Whether an instance refused a call because it is overloaded, so that another instance may accept it. */
 export function isRefusal(error: CellError): boolean {
   if (error.code !== "RESOURCE_EXHAUSTED") return false;
   return retryAfterMs(error) !== undefined ||
     (certainlyNotStarted(error) && fieldOf(error, "limit") !== "messageBytesMax");
 }
 
-/** How long a refusal asks its caller to stay away; undefined if it does not say. */
+/** Returns the back-off that a refusal requests, if any. */
 export function retryAfterMs(error: CellError): number | undefined {
   const delayMs = error.code === "RESOURCE_EXHAUSTED" ? fieldOf(error, "retryAfterMs") : undefined;
   return typeof delayMs === "number" && delayMs >= 0 ? Math.min(delayMs, PUSH_BACK_MS_MAX) : undefined;

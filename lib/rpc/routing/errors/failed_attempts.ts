@@ -1,7 +1,7 @@
 import { CellError } from "../../../base/mod.ts";
 import { certainlyNotStarted } from "./call_outcome.ts";
 
-/** An error names at most so many instances. */
+/** The maximum number of instances that an error lists. */
 const NAMED_MAX = 8;
 
 /** An instance that did not take a call, and why. */
@@ -11,8 +11,8 @@ export interface FailedAttempt {
 }
 
 /**
- * The error of a call that no instance took, with a line for each instance that was tried and the same in `data.tried`. An
- * error of a handler stays as it is, and so does one that says everything: that of a single instance.
+ * Adds the tried instances to the error of a call that no instance accepted: one line each, and `data.tried`. The error
+ * is unchanged if it came from a handler, or if only one instance was tried.
  */
 export function withFailedAttempts(error: CellError, failedAttempts: readonly FailedAttempt[]): CellError {
   const last = new Map(failedAttempts.map(({ instance, error }) => [instance, error]));

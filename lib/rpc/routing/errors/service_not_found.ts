@@ -1,14 +1,14 @@
 import { CellError, didYouMean } from "../../../base/mod.ts";
 
-/** More names than this do not help whoever reads an error. */
+/** The maximum number of names that an error lists. */
 export const NAMED_MAX = 3;
-/** Says in the data of an error that nodes which may have a service could not be asked. */
+/** The `data.reason` of an error when nodes that may have the service are unreachable. */
 const REASON = "silent nodes";
 
-/** What is known of a service that no node has which was asked. */
+/** The result of an unsuccessful search for a service in the cluster. */
 export interface ServiceSearch {
   readonly service: string;
-  /** What this machine says: it does not have it. */
+  /** The error from looking up the service on this machine. */
   readonly here: CellError;
   /** Names of services of the cluster. */
   readonly services: readonly string[];
@@ -19,8 +19,8 @@ export interface ServiceSearch {
 }
 
 /**
- * The error for a service that nobody has who could be asked: NOT_FOUND, or UNAVAILABLE where there are nodes that do not
- * answer. These may have it, and may answer later.
+ * Returns the error for a service that no reachable node has: NOT_FOUND, or UNAVAILABLE if some nodes did not answer
+ * and so may have it.
  */
 export function serviceNotFound({ service, here, services, wasAsked, silent }: ServiceSearch): CellError {
   const near = didYouMean(service, services.filter((name) => !here.message.includes(name)));
@@ -37,12 +37,12 @@ export function serviceNotFound({ service, here, services, wasAsked, silent }: S
   return new CellError("UNAVAILABLE", here.message + asked + may + near, { retryable: true, data, cause: here });
 }
 
-/** The error for a service whose node is away. Callers give up on it as quickly as on an unknown name. */
+/** Returns the error for a service whose node is unreachable. Callers give up as quickly as for an unknown name. */
 export function serviceAway(message: string): CellError {
   return new CellError("UNAVAILABLE", message, { retryable: true, data: { started: false, reason: REASON } });
 }
 
-/** Whether the error says that nobody has the service. Whoever waits for that to change waits in vain, or for long. */
+/** Whether the error means that no reachable node has the service, so that a short wait is unlikely to help. */
 export function isServiceNotFound(error: CellError): boolean {
   return error.code === "NOT_FOUND" || isServiceAway(error);
 }
@@ -53,7 +53,7 @@ export function isServiceAway({ code, data }: CellError): boolean {
     data.reason === REASON;
 }
 
-/** "a, b, c and 4 more" */
+/** Formats names as "a, b, c and 4 more". */
 export function abbreviatedList(names: readonly string[]): string {
   const more = names.length - NAMED_MAX;
   return names.slice(0, NAMED_MAX).join(", ") + (more > 0 ? ` and ${more} more` : "");

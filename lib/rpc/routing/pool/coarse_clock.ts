@@ -1,11 +1,11 @@
 import { MS } from "../../../base/mod.ts";
 
-/** How old the time may be, beside what the event loop is late. */
+/** The maximum age of the cached time, apart from event-loop lag. */
 export const COARSE_MS = 25 * MS;
 
 /**
- * A clock for what does not care about some milliseconds, such as when to look for further instances: asking it costs 1 ns,
- * `performance.now` 35 to 60. Its timer runs while it is asked, and does not keep the process alive.
+ * A cached clock for uses that tolerate an error of some milliseconds. Reading it costs 1 ns, compared with 35 to 60
+ * for `performance.now`. Its timer runs only while it is being read, and does not keep the process alive.
  */
 export class CoarseClock {
   #now = 0;

@@ -10,8 +10,8 @@ import type { Species, Versioned } from "./species_preference.ts";
 import type { TrafficStats } from "./traffic_stats.ts";
 
 /**
- * So old, a connection through a relay is made anew: the relay may have been taken because the direct ways were slow for a moment,
- * and it ends with the agent that relays. Shorter costs callers whom only relays reach more handshakes.
+ * A relayed connection is replaced at this age: the direct paths may only have been slow for a moment, and a relayed
+ * connection ends with the relaying agent. A shorter time costs more handshakes where only relays work.
  */
 export const DETOUR_MS_MAX = 5 * MINUTE;
 
@@ -19,46 +19,51 @@ export const DETOUR_MS_MAX = 5 * MINUTE;
 const TIMED_EVERY_MS = 0.5 * MS;
 const STRIDE_MAX = 512;
 
-/** A client that has said hello, with what it was told. */
+/** A connected client, with the server's hello and the schema. */
 export interface Greeted {
   readonly client: RpcClient;
   readonly hello: Hello;
-  /** What calls are made with. */
+  /** The schema with which calls are made. */
   readonly schema: Schema;
 }
 
-/** One connection of a pool. It tells the balancer what becomes of every call on it. */
+/** One connection of a pool. It reports the outcome of each of its calls to the balancer. */
 export class PooledConnection extends TrackedInstance implements Versioned, CallObserver {
-  /** For people. */
+  /** The instance's display name. */
   readonly name: string;
   readonly client: RpcClient;
-  /** What calls are made with. */
+  /** The schema with which calls are made. */
   readonly schema: Schema;
-  /** Whether the caller knows a method of the service as idempotent. */
+  /** Whether the caller's schema has any idempotent method. */
   readonly hasIdempotent: boolean;
   readonly species: Species;
   readonly release: number | undefined;
   /** See `Endpoint.place`. */
   readonly place: string | undefined;
   readonly advice: InstanceAdvice;
-  /** Whether the instance was there when they were last listed. One that was not is only used when no other is there. */
+  /**
+   * Whether the directory's last listing included the instance. An unlisted instance is used only if there is no other.
+   */
   isListed = true;
   /** See `Endpoint.isSilent`, when the instances were last listed. */
   isSilent = false;
   /** See `Endpoint.fasterTransport`, when the instances were last listed. */
   fasterTransport: Endpoint["fasterTransport"];
-  /** Whether no other instance was there when they were last listed. */
+  /** Whether this was the only instance in the directory's last listing. */
   isAlone = false;
-  /** What takes over the calls that fail on it; made by the first call. */
+  /** The handler for calls that fail on this connection. The first call creates it. */
   fallback: Fallback | undefined = undefined;
   readonly #madeAtMs: number;
-  /** The faster transport when it was made. It has another one if that was blocked, or if the caller insists. */
+  /**
+   * The `fasterTransport` when the connection was made. The actual transport differs if that one was blocked or the
+   * caller chose another.
+   */
   readonly #madeFor: Endpoint["fasterTransport"];
   /** The instance's own schema, once it was asked for. */
   #served: Schema | undefined;
   #picksBefore = -1;
   #reports: number;
-  /** One of so many calls is timed. */
+  /** One in this many calls is timed. */
   #stride = 1;
   #untilTimed = 1;
   #timedAt = -Infinity;
@@ -86,14 +91,14 @@ export class PooledConnection extends TrackedInstance implements Versioned, Call
     client.observe(this);
   }
 
-  /** Whether there may be a better way to the instance by now. */
+  /** Whether a better route or transport to the instance may be available by now. */
   isDetour(nowMs: number): boolean {
     const { fasterTransport, client: { transport } } = this;
     if (transport === "relay") return nowMs - this.#madeAtMs >= DETOUR_MS_MAX;
     return fasterTransport !== this.#madeFor && fasterTransport !== transport;
   }
 
-  /** Whether the instance says that a method does no harm twice, as far as that is known. */
+  /** Whether the instance's own schema marks a method as idempotent. False until that schema has been fetched. */
   isIdempotent(method: string): boolean {
     return this.#served?.methods[method]?.idempotent === true;
   }
@@ -104,7 +109,7 @@ export class PooledConnection extends TrackedInstance implements Versioned, Call
     this.client.servedSchema().then((served) => this.#served = served, () => {});
   }
 
-  /** Ends a period; whether no call was given to the connection in it. */
+  /** Ends a usage period, and returns whether the connection got no call in it. */
   endPeriod(): boolean {
     const wasUnused = this.picks === this.#picksBefore;
     this.#picksBefore = this.picks;
@@ -112,7 +117,9 @@ export class PooledConnection extends TrackedInstance implements Versioned, Call
     return wasUnused;
   }
 
-  /** Asks the instance how it is. A connection that is lost meanwhile leaves the pool by itself. */
+  /**
+   * Pings the instance to update its health and load. A connection that is lost meanwhile removes itself from the pool.
+   */
   ping(): void {
     const { balancer, clock, counters } = this.traffic;
     counters.pings++;
@@ -132,7 +139,7 @@ export class PooledConnection extends TrackedInstance implements Versioned, Call
 
   onEnd(call: RunningCall, error: CellError | undefined): void {
     const { traffic } = this;
-    // The only instance is compared with no other: what its timed calls tell is enough.
+    // A sole instance is never compared with another, so skip the bookkeeping for its successful untimed calls.
     if (error !== undefined || call.timedAt !== 0 || !this.isAlone) return this.#learnFrom(call, error);
     this.unansweredSinceMs = Infinity;
     traffic.balancer.end(this, "served", traffic.nowMs);
@@ -161,7 +168,7 @@ export class PooledConnection extends TrackedInstance implements Versioned, Call
   }
 
   #onError(call: RunningCall, error: CellError, nowMs: number): Outcome {
-    // A call that never left says nothing of the instance, and an instance that drains is doing no wrong.
+    // Do not blame the instance for a call that was never sent, or while it is draining.
     if (!call.isSent || this.client.draining) return "withdrawn";
     const isOfRoute = error.code === "UNKNOWN" || error.code === "DATA_LOSS";
     if (isOfRoute && proxyKindOf(call.name) === "http") return "withdrawn";

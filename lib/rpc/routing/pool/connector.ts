@@ -9,16 +9,16 @@ import { dialStaggered } from "./staggered_dial.ts";
 import type { Clock } from "./traffic_stats.ts";
 import { UnreachableInstances } from "./unreachable_instances.ts";
 
-/** When an instance has not been reached after so long, the next one is tried as well. */
+/** If an instance has not been reached after this time, the next one is dialed in parallel. */
 export const DIAL_STAGGER_MS = 500 * MS;
-/** A call tries to connect to at most so many instances before it waits. */
+/** The maximum number of instances that a call dials before it waits. */
 export const DIALS_MAX = 8;
-/** A further instance that does not say who it is within this time gets no calls. */
+/** The timeout for the hello of an additional instance. An instance that misses it gets no calls. */
 const READY_MS_MAX = 1 * SECOND;
-/** Above twice every distance. */
+/** Sorts unreachable instances last: it exceeds twice the greatest distance. */
 const UNREACHABLE_KEY = 16;
 
-/** The parts of a connector. */
+/** The settings and dependencies of a `Connector`. */
 export interface ConnectorOptions {
   readonly service: string;
   readonly clock: Clock;
@@ -26,7 +26,7 @@ export interface ConnectorOptions {
   readonly seed: number;
   /** Makes the client of an instance. */
   readonly connect: (endpoint: Endpoint) => Promise<RpcClient>;
-  /** Takes an instance that has said who it is into the pool. */
+  /** Adds an instance to the pool once it has answered `hello`. */
   readonly adopt: (endpoint: Endpoint, greeted: Greeted) => PooledConnection;
 }
 
@@ -35,7 +35,7 @@ export class Connector {
   isClosed = false;
   readonly unreachable = new UnreachableInstances();
   readonly #dialing = new Map<string, Promise<PooledConnection>>();
-  /** Clients that calls wait for, and whose instances have not said yet who they are. */
+  /** The clients that are waiting for their instance's hello. */
   readonly #greeting = new Map<string, RpcClient>();
 
   constructor(private readonly options: ConnectorOptions) {}
@@ -46,8 +46,8 @@ export class Connector {
   }
 
   /**
-   * A connection for a call, to the best of `candidates` that answers soon. There is at least one. When none is reached, the
-   * error names each with its reason.
+   * Connects to the best of `candidates` that answers quickly; there must be at least one. If none is reached, the
+   * error lists each with its reason.
    */
   async reachAny(candidates: readonly Endpoint[]): Promise<PooledConnection> {
     const ordered = this.#inOrder(candidates).slice(0, DIALS_MAX);
@@ -64,7 +64,10 @@ export class Connector {
     return connection;
   }
 
-  /** A connection to one instance that a call would like; undefined when it is not there soon, and then it is passed over. */
+  /**
+   * Connects to a call's preferred instance. If that fails or takes long, returns undefined and marks the instance as
+   * unreachable.
+   */
   async reachIfSoon(endpoint: Endpoint): Promise<PooledConnection | undefined> {
     const connection = await answerWithin(this.#dial(endpoint, "spread"), DIAL_STAGGER_MS).catch(() => undefined);
     const nowMs = this.options.clock.now();
@@ -72,12 +75,12 @@ export class Connector {
     return connection;
   }
 
-  /** Connects beside the calls. An instance that cannot be reached now is listed again next time. */
+  /** Connects to an instance in the background. A failure is ignored, because the next listing tries again. */
   spreadTo(endpoint: Endpoint): void {
     this.#dial(endpoint, "spread").catch(() => {});
   }
 
-  /** Stops waiting for these instances to say who they are: a process that hangs would keep this one alive. */
+  /** Stops waiting for the hello of these instances, so that a hung instance does not keep this process alive. */
   giveUp(ids: readonly string[]): void {
     for (const id of ids) void this.#greeting.get(id)?.close();
   }
@@ -96,8 +99,9 @@ export class Connector {
   }
 
   /**
-   * The nearest first, and at last those that could not be reached, are unwell, or whose machine is silent. Of equally near
-   * ones first the one that is being connected to already, then those of this caller's subset: the lowest estimates.
+   * Sorts endpoints by distance, with unreachable, unhealthy and silent ones last. At equal distance, an endpoint that
+   * is already being dialed comes first, and then the order of this caller's subset applies: lowest round-trip
+   * estimates first.
    */
   #inOrder(endpoints: readonly Endpoint[]): Endpoint[] {
     const { clock, seed } = this.options;
@@ -134,15 +138,19 @@ export class Connector {
       const hangs = wasGivenUp || client?.draining === false;
       await client?.close();
       this.refuseIfClosed();
-      // An instance of this machine says at once that it is gone, and its successor has its name.
+      // Do not mark a dead local instance as unreachable: dialing it fails instantly, and its replacement has the same
+      // name.
       if (endpoint.distance > 0 || hangs) this.unreachable.add(endpoint.id, this.options.clock.now());
-      // A call that needed this very instance is made again.
+      // Throw a retryable error, in case a call needed this particular instance.
       if (wasGivenUp) throw notReady("another one was faster");
       throw client === undefined ? thrown : notStarted(toCellError(thrown));
     }
   }
 
-  /** Asks what the first call would have to ask. The kernel takes connections for a process that hangs, too. */
+  /**
+   * Fetches the hello and the schema in advance. This also detects a hung process, for which the kernel still accepts
+   * connections.
+   */
   async #greet({ id }: Endpoint, client: RpcClient, purpose: "call" | "spread"): Promise<Greeted> {
     this.#greeting.set(id, client);
     try {

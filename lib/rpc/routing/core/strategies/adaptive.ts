@@ -7,11 +7,11 @@ import type { Strategy, StrategyKind } from "./strategy.ts";
 export const HOT_QUANTILE = 0.84;
 /** A hot instance counts as this many times slower. With Infinity, an idle instance would win however slow it is. */
 export const HOT_SLOWNESS = 2;
-/** A pick compares at most so many instances. */
+/** The maximum number of instances that a pick compares. */
 export const SHORTLIST_MAX = 16;
 /**
- * An instance that is r times slower than the best one gets a call after about r² times so many rounds of picks. More keep
- * slow instances out of the tail; with fewer, a caller notices sooner that one has recovered.
+ * An instance that is r times slower than the best gets a call after about r² times this many rounds of picks. A higher
+ * value keeps slow instances out of the tail latency; a lower one detects their recovery sooner.
  */
 export const PATIENCE_ROUNDS = 16;
 
@@ -29,12 +29,18 @@ export const adaptive: StrategyKind = {
 
 class HotAndCold<T extends TrackedInstance> implements Strategy<T> {
   #candidates: readonly T[] = [];
-  /** Of many candidates, those that are compared. Each pick replaces one: the worst and the oldest in turn. */
+  /**
+   * The candidates that are compared, if there are too many for all. Each pick replaces one entry: alternately the
+   * worst and the oldest.
+   */
   #shortlist: T[] = [];
   #replacements = 0;
-  /** Follows the quantile: each load that is drawn moves it a step up or down. */
+  /** A running estimate of the load at `HOT_QUANTILE`. Each sampled load moves it one step up or down. */
   #hotLoad = 0;
-  /** One over the weights that the pick before compared: a second loop would take a fifth of the time. */
+  /**
+   * The reciprocal of the total weight in the previous pick. A second loop to compute it afresh would take a fifth of
+   * the time.
+   */
   #perShare = 0;
 
   constructor(private readonly random: () => number) {}

@@ -4,7 +4,10 @@ import type { Strategy, StrategyKind } from "./strategy.ts";
 
 /** An instance takes calls of its keys up to this many times the mean load. Less moves keys more often. */
 export const LOAD_FACTOR = 1.25;
-/** It always takes this many: a few calls at once are no overload, and callers expect them on one instance. */
+/**
+ * The load that an instance always accepts. A few concurrent calls are no overload, and callers expect them on one
+ * instance.
+ */
 export const LOAD_BOUND_MIN = 16;
 
 /**
@@ -15,7 +18,7 @@ export const consistentHash: StrategyKind = { scope: "owners", create: () => new
 
 class BoundedRing<T extends TrackedInstance> implements Strategy<T> {
   #candidates: readonly T[] = [];
-  /** Kept when candidates go: the keys of the others stay where they are. */
+  /** The ring is kept when candidates are removed, so that the keys of the others do not move. */
   #ring: HashRing | undefined;
   #ringIds: ReadonlySet<string> = new Set();
   /** By index on the ring; undefined for a member that is no candidate. */

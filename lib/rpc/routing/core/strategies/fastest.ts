@@ -3,7 +3,10 @@ import { NOISE_MS } from "../latency_estimate.ts";
 import type { StrategyKind } from "./strategy.ts";
 import { TwoChoices } from "./two_choices.ts";
 
-/** Of two random instances, the one with the lower peak latency times this caller's calls in flight ("peak EWMA"). */
+/**
+ * Picks, of two random instances, the one with the lower product of peak latency and this caller's calls in flight
+ * ("peak EWMA").
+ */
 export const fastest: StrategyKind = {
   scope: "subset",
   learnsByTrial: true,

@@ -3,8 +3,8 @@ import type { Strategy, StrategyKind } from "./strategy.ts";
 import { TwoChoices } from "./two_choices.ts";
 
 /**
- * This machine, then its zone, then its region, then the rest, of which the fastest is the nearest. A call spills over to
- * the next distance only if it would queue here and not there.
+ * Prefers this machine, then its zone, then its region, then the fastest of the rest. A call spills over to the next
+ * distance only if it would queue here and not there.
  */
 export const geographic: StrategyKind = { scope: "nearest", create: (random) => new NearestWithHeadroom(random) };
 

@@ -2,10 +2,10 @@ import type { TrackedInstance } from "../tracked_instance.ts";
 import type { StrategyKind } from "./strategy.ts";
 import { TwoChoices } from "./two_choices.ts";
 
-/** Spare CPU and memory count in tenths, and as one at least: small differences are no reason to avoid an instance. */
+/** Spare CPU and memory are rounded to tenths, with a minimum of one tenth, so that small differences do not matter. */
 const STEPS = 10;
 
-/** Of two random instances, the one that reports less: calls in flight of all its callers, CPU and memory. */
+/** Picks, of two random instances, the one that reports less load: calls in flight from all callers, CPU and memory. */
 export const leastLoaded: StrategyKind = {
   scope: "subset",
   needsUsage: true,

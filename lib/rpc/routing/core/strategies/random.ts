@@ -1,6 +1,6 @@
 import type { StrategyKind } from "./strategy.ts";
 
-/** Any one, each as likely as the others. */
+/** Picks an instance uniformly at random. */
 export const atRandom: StrategyKind = {
   scope: "subset",
   isBlind: true,

@@ -1,9 +1,9 @@
 import type { StrategyKind } from "./strategy.ts";
 
-/** The count of turns starts again here, so that it stays a small integer. */
+/** The turn counter wraps at this value, so that it stays a small integer. */
 const TURNS = 2 ** 30;
 
-/** One after the other, from a random one on, so that callers that start together do not march in step. */
+/** Picks the instances in turn. It starts at a random one, so that callers that start together are not synchronized. */
 export const roundRobin: StrategyKind = {
   scope: "subset",
   isBlind: true,

@@ -3,28 +3,41 @@ import type { TrackedInstance } from "../tracked_instance.ts";
 import { NOISE_MS } from "../latency_estimate.ts";
 import type { Strategy } from "./strategy.ts";
 
-/** A stay begins, or is reconsidered, after so many picks. Picks are counted because the time stands still in a loop of `callSync`. */
+/**
+ * The number of picks between two decisions on whether to stick to an instance. It counts picks because the clock does
+ * not advance in a loop of `callSync`.
+ */
 export const PICKS_PER_CHECK = 256;
-/** Picks that take less than this are a loop. It is 0.1 ms for each: so long an instance waits awake for the next call. */
+/**
+ * `PICKS_PER_CHECK` picks within this time count as a loop. That is 0.1 ms per pick, which is how long an instance
+ * spins for the next call.
+ */
 const LOOP_MS_MAX = 25 * MS;
-/** A stay ends when the next check has not come after this time. It allows for a coarse clock and a garbage collection. */
+/**
+ * Sticking ends if the next check takes longer than this to come. It allows for a coarse clock and a garbage
+ * collection.
+ */
 const PAUSE_MS_MAX = 100 * MS;
-/** An instance that was asleep has been measured as slow. Up to `meanMs`, it gets so many calls to show its speed awake. */
+/**
+ * An instance that was asleep measures as slow. If its mean is below `meanMs`, it gets `calls` calls to show its speed
+ * while awake.
+ */
 const WAKING = { calls: 4, meanMs: 5 * MS };
-/** The chance to move on at a check is the square of the latency's share of this: one in a hundred for calls of 0.1 ms. */
+/** At each check, a loop switches instances with the probability (latency / this)²: 1 % for calls of 0.1 ms. */
 const CROWDED_MS = 1 * MS;
 
 /**
- * Keeps a loop of quick calls with one instance of this machine, and leaves all other picks to `spreading`. Instances that take
- * turns fall asleep between their calls, or wait awake on the cores that the others need. Either costs more than such a call.
+ * Keeps a loop of fast calls on one local instance, and leaves all other picks to `spreading`. Instances that take
+ * turns either sleep between their calls, or spin on the cores that the others need. Both cost more than such a call.
  *
- * Reports do not show other loops, because a quick call has ended before the next one is read. Only the latency shows them. So a
- * loop moves on at random, and the sooner the longer its calls take. It does so rarely: the next instance has to compile first.
+ * Load reports do not reveal other callers' loops, because a fast call ends before the next one is read; only the
+ * latency does. So a loop switches instances at random, and sooner if its calls are slower. It switches rarely, because
+ * the next instance must compile its code first.
  */
 export class Sticky<T extends TrackedInstance> implements Strategy<T> {
-  /** The instance of this caller's loops. It is kept between them. */
+  /** The instance to which this caller's loops stick. It is kept between loops. */
   #host: T | undefined = undefined;
-  /** The candidates for which the stay holds, so that any change of them ends it. Undefined without a stay. */
+  /** The candidates when sticking began; any change of them ends it. Undefined while not sticking. */
   #among: readonly T[] | undefined = undefined;
   #untilCheck = PICKS_PER_CHECK;
   #checkedAtMs = -Infinity;
@@ -57,19 +70,22 @@ export class Sticky<T extends TrackedInstance> implements Strategy<T> {
     return this.random() >= (Math.min(meanMs, lastMs) / CROWDED_MS) ** 2;
   }
 
-  /** By weight, and at random: loops that begin together would take the same turns. */
+  /**
+   * Draws an instance at random, by weight. With a fixed rotation, loops that start together would pick the same
+   * instances.
+   */
   #drawn(candidates: readonly T[]): T | undefined {
     let rest = this.random() * candidates.reduce((sum, { share }) => sum + share, 0);
     return candidates.find(({ share }) => (rest -= share) < 0);
   }
 }
 
-/** Whether it runs on this machine and owes the caller no answer. */
+/** Whether an instance is on this machine and has no call of this caller in flight. */
 function isIdleHere({ distance, inFlight }: TrackedInstance): boolean {
   return distance === 0 && inFlight === 0;
 }
 
-/** Whether it has nothing to do, and has been answering well and at once. */
+/** Whether an instance is idle, and has recently answered quickly and without errors. */
 function isReady({ load, penalty, latency: { samples, meanMs, lastMs } }: TrackedInstance, isWaking: boolean): boolean {
   if (load >= 1 || penalty > 1 || samples === 0) return false;
   return meanMs < NOISE_MS || (meanMs < WAKING.meanMs && (isWaking || lastMs < NOISE_MS));

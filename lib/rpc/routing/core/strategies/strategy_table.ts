@@ -25,7 +25,7 @@ export const STRATEGIES = {
 /** The name of a strategy. */
 export type StrategyName = keyof typeof STRATEGIES;
 
-/** The strategy that people mean by a text, such as "Round Robin", "round_robin" or "RoundRobin"; undefined for none. */
+/** Finds a strategy by a loosely spelled name, such as "Round Robin", "round_robin" or "RoundRobin". */
 export function strategyNamed(text: string): StrategyName | undefined {
   const letters = (name: string): string => name.toLowerCase().replaceAll(/[-_\s]/g, "");
   return (Object.keys(STRATEGIES) as StrategyName[]).find((name) => letters(name) === letters(text));

@@ -1,7 +1,7 @@
 import type { TrackedInstance } from "../tracked_instance.ts";
 import type { Strategy, StrategyKind } from "./strategy.ts";
 
-/** One after the other, each as often as its weight says, and evenly spaced: weights 2 and 1 give a b a, a b a. */
+/** Weighted round robin with even spacing: weights 2 and 1 give a b a, a b a. */
 export const weighted: StrategyKind = { scope: "subset", isBlind: true, create: (random) => new EarliestFirst(random) };
 
 /** Each instance is due again 1/weight after its turn, and a heap gives the earliest one: O(log n) for a pick. */
