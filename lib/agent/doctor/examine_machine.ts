@@ -52,8 +52,8 @@ const CHECKS: readonly Check[] = [
 const CHECK_TIMEOUT_MS = 10 * SECOND;
 
 /**
- * Runs every check, then the `further` ones. A check that throws or hangs fails. If the home is unusable, the checks
- * that need it are skipped.
+ * Runs every check, then the `further` ones. A check that throws or hangs fails. If the home is unusable, a check that
+ * throws only warns that it was not made.
  */
 export async function* examineMachine(
   further: readonly Check[] = [],

@@ -1,9 +1,9 @@
 import type { Socket } from "bun";
 
-/** Who uses a connection at the moment. */
+/** The current user of a connection, which receives its events. */
 export interface ConnectionUser {
   onData(bytes: Buffer): void;
-  /** The program has closed the connection. `error` is set if it broke. */
+  /** Called when the program has closed the connection. `error` is set if it broke. */
   onClose(error: Error | undefined): void;
 }
 
@@ -13,7 +13,7 @@ export type ProgramAddress = { readonly hostname: string; readonly port: number 
 /** A socket to a program, with a queue for the bytes that the kernel has not taken yet. */
 export class Connection {
   user: ConnectionUser | undefined;
-  /** The program has sent bytes on it, so it has accepted it. */
+  /** Whether the program has sent bytes, which proves that it has accepted the connection. */
   isAnswered = false;
   isClosed = false;
   /** When it went back to the pool, in milliseconds of `performance.now`. */
@@ -69,7 +69,7 @@ export class Connection {
     else this.#socket.resume();
   }
 
-  /** Closes it without telling its user. */
+  /** Closes the connection without notifying its user. */
   close(): void {
     this.user = undefined;
     this.#closed(undefined);

@@ -1,18 +1,24 @@
 import { outsideCalls } from "../../rpc/mod.ts";
 import { Connection, type ProgramAddress } from "./connection.ts";
 
-/** An idle connection is not used after this time. Servers close theirs after a second or more, and a request could cross that. */
+/**
+ * An idle connection is not reused after this time. Servers close theirs after a second or more, which could race with
+ * a request.
+ */
 const IDLE_MS_MAX = 500;
 /** A connect on loopback ends at once, unless the program's backlog is full. After this time it counts as dropped. */
 const DIAL_STALL_MS = 10;
-/** The kernel repeats a dropped connect after a second. One that ends sooner was not dropped: this process was busy. */
+/**
+ * A connect that completes within this time was not dropped, since the kernel retransmits only after a second. This
+ * process was just busy.
+ */
 const DIAL_REPEAT_MS = 900;
 /**
- * So long after a dropped connect, one more connection is tried: the program may have accepted the others and be slow to answer.
- * The time halves with each try.
+ * The delay after a dropped connect before one more is tried, in case the program has accepted the others and is only
+ * slow. It halves with each try.
  */
 const PROBE_MS = 32;
-/** The most dropped connects that the kernel still repeats. */
+/** The maximum number of dropped connects that the kernel may still be retransmitting. */
 const DIALS_MAX = 64;
 
 /** A request that needs a connection. */
@@ -29,7 +35,7 @@ export interface ConnectionWaiter {
  * requests wait here, in order.
  */
 export class ConnectionPool {
-  /** The newest is last. */
+  /** The idle connections, newest last. */
   #idle: Connection[] = [];
   readonly #waiters = new Set<ConnectionWaiter>();
   #unanswered = 0;
@@ -54,7 +60,7 @@ export class ConnectionPool {
     this.#dialIfNeeded();
   }
 
-  /** The waiter needs no connection any more. */
+  /** Removes a waiter that no longer needs a connection. */
   withdraw(waiter: ConnectionWaiter): void {
     this.#waiters.delete(waiter);
   }

@@ -10,13 +10,13 @@ import { ResponseParser } from "./response_parser.ts";
 const LINE_END = Buffer.from("\r\n");
 const LAST_CHUNK = Buffer.from("0\r\n\r\n");
 
-/** What the exchanges with one program share. */
+/** The state that all exchanges with one program share. */
 export interface ExchangeOwner {
   readonly pool: ConnectionPool;
   warn(message: string): void;
 }
 
-/** Takes over a connection after the status 101. `rest` came behind the head. Throws to say what is wrong with the head. */
+/** Takes over a connection after status 101. `rest` has the bytes after the head. Throws if the head is invalid. */
 export type Upgrade = (head: ResponseHead, connection: Connection, rest: Buffer) => void;
 
 /** One request to a program, and its response. Both directions stream at once. */

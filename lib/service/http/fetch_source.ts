@@ -7,7 +7,7 @@ import type { Reply } from "./reply.ts";
 import { describeRequest, headerOf, type RequestBody, type Source } from "./request.ts";
 import { sendResponse } from "./send_response.ts";
 
-/** A host and a port. Other characters could change the path of the request's URL. */
+/** Matches a host with an optional port. Other characters could change the path of the request's URL. */
 const HOST = /^[\w.:[\]~%-]+$/;
 const HIGH_BYTES = /[\x80-\xff]/g;
 /** The key of the client's address in a request. A `WeakMap` would cost each request an entry. */
@@ -37,7 +37,7 @@ export class FetchSource implements Source {
     development: false,
   }))(() => this.#private?.server);
 
-  /** Throws what `Bun.serve` has against the export's `routes` or `websocket`. */
+  /** Throws if `Bun.serve` rejects the export's `routes` or `websocket`. */
   constructor(private readonly exported: FetchExport, private readonly log: (line: string) => void) {
     this.#hasRoutes = hasRoutes(exported);
     if (this.#hasRoutes || exported.websocket !== undefined) this.#privateServer();
@@ -76,7 +76,7 @@ export class FetchSource implements Source {
     });
   }
 
-  /** As in Bun, `this` is the server; for an instance of a class it is the instance. */
+  /** Calls a handler. As in Bun, `this` is the server, or the export itself if that is a class instance. */
   #call(handler: RequestHandler, request: AddressedRequest, address: string): unknown {
     request[ADDRESS] = address;
     const self = this.exported.constructor === Object ? this.#server : this.exported;
@@ -121,7 +121,7 @@ function checkedResponse(response: unknown): Response {
   throw new TypeError(`expected a Response from fetch, found ${found}`);
 }
 
-/** Undefined for a host or a method that a `Request` cannot have. */
+/** Builds a `Request`. Returns undefined for a host or a method that a `Request` cannot have. */
 function requestOf(
   { method, target, headers }: RequestHead,
   body: RequestBody,

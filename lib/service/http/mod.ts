@@ -1,15 +1,15 @@
 /**
- * The worker's side of HTTP: the handlers of the proxy methods (`../proxy_protocol`). A request is answered by a static file, or
- * by the service's *source*: a program that listens at a port, or a module's default export with `fetch`.
+ * The worker's side of HTTP: the handlers of the proxy methods (`../proxy_protocol`). A request is answered by a static
+ * file, or by the service's *source*: a program that listens on a port, or a module's default export with `fetch`.
  *
- * Every answer is written to a `Reply`, the result stream of its call. A reply is a `PushedStream`, not a generator: a small
- * answer is one part and needs no promise, and a source hears of a cancel at once.
+ * Every response is written to a `Reply`, the result stream of its call. A reply is a `PushedStream` instead of a
+ * generator, so a small response is one part and needs no promise, and a source is notified of a cancellation at once.
  *
- * The client to a program speaks HTTP/1.1 on plain sockets (`exchange.ts`, `response_parser.ts`, `connection_pool.ts`). An
- * export is called directly (`fetch_source.ts`). Its WebSockets and `routes` need a `Bun.serve`, which the same client reaches at
- * a Unix socket (`private_server.ts`).
+ * The client to a program speaks HTTP/1.1 on plain sockets (`exchange.ts`, `response_parser.ts`, `connection_pool.ts`).
+ * An export is called directly (`fetch_source.ts`). Its WebSockets and `routes` need a `Bun.serve`, which the same
+ * client reaches at a Unix socket (`private_server.ts`).
  *
- * **Turned down.**
+ * **Rejected alternatives.**
  * - `fetch` as the client: it adds headers, joins repeated ones, and resolves `..` in the path.
  * - The runtime's `WebSocket` as the client: it hides the program's refusal of a handshake, and has no backpressure.
  */

@@ -14,7 +14,7 @@ const O_PATH = 0o10000000;
 /** A function of an export that answers a request. */
 export type RequestHandler = NonNullable<FetchExport["fetch"]>;
 
-/** What a private server needs of the source that it works for. */
+/** The callbacks that a private server needs from its `FetchSource`. */
 export interface PrivateServerOwner {
   /** Calls a handler of the export. */
   call(handler: RequestHandler, request: Request, address: string): unknown;
@@ -23,7 +23,7 @@ export interface PrivateServerOwner {
   warn(message: string): void;
 }
 
-/** A `Bun.serve` for what only it can do with an export: WebSockets and `routes`. */
+/** A `Bun.serve` for the features of an export that require one: WebSockets and `routes`. */
 export interface PrivateServer extends Source {
   readonly server: Bun.Server<unknown>;
 }

@@ -4,7 +4,9 @@ import { Exchange } from "./exchange.ts";
 import type { Source } from "./request.ts";
 import { openWebSocket } from "./websocket_bridge.ts";
 
-/** The source for a program that speaks HTTP/1.x at an address. `warn` hears why a response is broken. */
+/**
+ * Returns the source for a program that speaks HTTP/1.x at an address. `warn` is called for each malformed response.
+ */
 export function programSource(address: ProgramAddress, warn: (message: string) => void): Source {
   const owner = { pool: new ConnectionPool(address), warn };
   return {

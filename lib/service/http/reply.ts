@@ -12,7 +12,7 @@ const SERVER_ERROR = new CellError("UNKNOWN", "the response has a status of 500 
 
 /** The result stream of a proxy method. A source writes the response to it, and the server of calls reads it. */
 export class Reply extends PushedStream<ResponsePart | SocketPart> {
-  /** Undefined until `start`. */
+  /** The response's status; undefined until `start`. */
   status: number | undefined = undefined;
   #head: ResponseHead | undefined = undefined;
 
@@ -21,7 +21,7 @@ export class Reply extends PushedStream<ResponsePart | SocketPart> {
     super();
   }
 
-  /** Sets the head, which leaves with the next `write`. */
+  /** Sets the head, which is sent with the next `write`. */
   start(head: ResponseHead): void {
     this.#head = head;
     this.status = head.status;

@@ -6,14 +6,14 @@ import type { Reply } from "./reply.ts";
 /** The body of a request: whole, or as a stream. */
 export type RequestBody = Uint8Array | AsyncIterable<Uint8Array>;
 
-/** What answers a service's requests. It gets only heads that `checkedHead` has returned. */
+/** Answers a service's HTTP requests. Every head that it gets has passed `checkedHead`. */
 export interface Source {
   request(head: RequestHead, body: RequestBody, reply: Reply): void;
   webSocket(head: RequestHead, messages: AsyncIterable<SocketMessage>, reply: Reply): void;
   close(): void;
 }
 
-/** Headers that concern one connection (RFC 9110, 7.6.1). */
+/** The hop-by-hop headers, which apply to one connection only (RFC 9110, 7.6.1). */
 export const HOP_BY_HOP: ReadonlySet<string> = new Set([
   "connection",
   "keep-alive",
@@ -45,8 +45,9 @@ export function withoutHeaders(headers: readonly string[], isDropped: (name: str
 }
 
 /**
- * A caller's head without hop-by-hop headers, and with the length of a whole body. Throws INVALID_ARGUMENT for a head that could
- * be read as another request than it is. `bodyBytes` is undefined for a stream, and "none" where the method has no body.
+ * Validates a request head, removes its hop-by-hop headers, and sets the length of a complete body. Throws
+ * INVALID_ARGUMENT for a head that would allow request smuggling. `bodyBytes` is undefined for a stream, and "none" if
+ * the method has no body.
  */
 export function checkedHead(head: RequestHead, bodyBytes: number | "none" | undefined): RequestHead {
   const { method, target, headers } = head;
@@ -85,8 +86,8 @@ export function checkedHead(head: RequestHead, bodyBytes: number | "none" | unde
 }
 
 /**
- * A streamed body that has the length which its head declares; else it throws INVALID_ARGUMENT. The bytes that complete it are
- * held back until the stream has ended, so that nobody takes a longer body for a complete one.
+ * Passes a streamed body through, and throws INVALID_ARGUMENT unless it has the declared length. The final bytes are
+ * held back until the stream ends, so that the program never sees an overlong body as complete.
  */
 export async function* checkedBody(
   head: RequestHead,

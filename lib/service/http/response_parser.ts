@@ -15,7 +15,7 @@ type State = "head" | "body" | "size" | "chunk" | "chunkEnd" | "trailer" | "done
 
 /** Reads one response of HTTP/1.x from the bytes of a connection (RFC 9112). It skips interim responses and trailers. */
 export class ResponseParser {
-  /** Without hop-by-hop headers. Undefined until it is complete. */
+  /** The response head without hop-by-hop headers; undefined until it is complete. */
   head: ResponseHead | undefined;
   /** Whether the connection may carry another request after this response. */
   keepsAlive = false;
@@ -23,10 +23,10 @@ export class ResponseParser {
   rest: Buffer = EMPTY;
 
   #state: State = "head";
-  /** Of the body or the chunk; Infinity for a body that ends with the connection. */
+  /** The remaining bytes of the body or chunk; Infinity for a body that ends with the connection. */
   #leftBytes = 0;
 
-  /** The response to HEAD has no body. */
+  /** `isHead` is true for a HEAD request, whose response has no body. */
   constructor(private readonly isHead: boolean) {}
 
   get isDone(): boolean {
@@ -38,7 +38,7 @@ export class ResponseParser {
     return this.#leftBytes === Infinity;
   }
 
-  /** Reads further bytes, and returns those of the body among them. Throws an error that says what is wrong. */
+  /** Parses more input, and returns the body bytes in it. Throws if the response is malformed. */
   read(chunk: Buffer): Uint8Array {
     const bytes = this.rest.length === 0 ? chunk : Buffer.concat([this.rest, chunk]);
     const pieces: Buffer[] = [];
@@ -133,7 +133,7 @@ function endOfHead(bytes: Buffer, start: number): number {
   return 0;
 }
 
-/** `trim` would also remove the byte 0xa0, which is part of many characters in UTF-8. */
+/** Trims ASCII whitespace. `trim` would also remove the byte 0xa0, which is part of many UTF-8 characters. */
 function trimmed(text: string, start: number, end: number): string {
   while (start < end && text.charCodeAt(start) <= 32) start++;
   while (end > start && text.charCodeAt(end - 1) <= 32) end--;

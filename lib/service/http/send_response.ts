@@ -6,15 +6,15 @@ import { NO_BYTES, type Reply } from "./reply.ts";
 import { headerOf, HOP_BY_HOP } from "./request.ts";
 
 const EMPTY_RESPONSE_BYTES = estimateShallowMemoryUsageOf(new Response());
-/** The line of an inspected response that shows a body which is no stream. */
+/** Matches the line in `Bun.inspect(response)` that shows a file or blob body. */
 const STORED_BODY = /\n {2}(FileRef|Blob) [^]*/;
 
 /**
- * Sends a `Response` as `Bun.serve` would. It returns no promise if the whole response has left. Throws or rejects when the
- * body cannot be read; `reply.status` then tells whether the head has left.
+ * Sends a `Response` as `Bun.serve` would. Returns undefined if it was sent synchronously. Throws or rejects if the
+ * body cannot be read; `reply.status` is then set if the head was sent.
  *
- * A response has no property that tells a stream from bytes or a file. Its size in memory tells that for a string or bytes,
- * which most responses are. For the others `Bun.inspect` does, which takes ten times as long.
+ * No property of a response distinguishes a stream from bytes or a file. Its size in memory identifies a string or
+ * bytes, the common case. The others need `Bun.inspect`, which takes ten times as long.
  */
 export function sendResponse(request: RequestHead, response: Response, reply: Reply): Promise<void> | undefined {
   const isInMemory = estimateShallowMemoryUsageOf(response) > EMPTY_RESPONSE_BYTES && response.url === "" &&
@@ -55,7 +55,7 @@ function sendBytes({ method }: RequestHead, status: number, headers: string[], b
   reply.send(status, headers, method === "HEAD" ? NO_BYTES : bytes);
 }
 
-/** `offset` is that of a slice in its file. */
+/** Sends a file as the body. If `file` is a slice, `offset` is its position in the whole file. */
 async function sendFile(
   request: RequestHead,
   status: number,
@@ -111,7 +111,7 @@ async function sendStream(
   reply.write(NO_BYTES, true);
 }
 
-/** Without those that frame the body. */
+/** Returns a response's headers without Content-Length and the hop-by-hop ones. */
 function headersOf(response: Response): string[] {
   const headers: string[] = [];
   response.headers.forEach((value, name) => {

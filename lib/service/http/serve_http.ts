@@ -10,23 +10,23 @@ import { StaticFiles } from "./static_files.ts";
 import { NO_SOURCE, withStaticFiles } from "./static_source.ts";
 import { UnansweredReplies } from "./unanswered_replies.ts";
 
-/** Failed requests get so many entries in the log in a minute. Any client can repeat one. */
+/** The maximum number of log entries for failed requests per minute, since any client can cause them. */
 const LOG_ENTRIES_MAX = 20;
 
-/** What `serveHttp` serves. */
+/** The options of `serveHttp`. */
 export interface HttpOptions {
   /** A program at a port of 127.0.0.1, or a default export that `isFetchExport` accepts. Undefined for a site of files. */
   readonly source: { readonly port: number } | { readonly exported: object } | undefined;
   readonly settings: HttpSettings;
   /** The absolute path of `settings.static`. */
   readonly staticFolder: string | undefined;
-  /** Takes lines for the service's log. */
+  /** Writes a line to the service's log. */
   readonly log: (line: string) => void;
 }
 
 /** The HTTP side of one instance. */
 export interface HttpService {
-  /** By the names of the proxy methods. */
+  /** The handlers, by the name of their proxy method. */
   readonly handlers: Record<string, Handler>;
   /** The health check. Resolves to the reason why it fails, or to undefined. It fails when `signal` aborts. */
   check(signal: AbortSignal): Promise<string | undefined>;
@@ -44,7 +44,7 @@ export function serveHttp(options: HttpOptions): HttpService {
   const source = files === undefined ? behind : withStaticFiles(behind, files, settings.spa);
   const unanswered = new UnansweredReplies();
   const request = (head: RequestHead, body: RequestBody): Reply => {
-    // A site whose health path is its home page has visitors there too.
+    // Requests for "/" never count as health checks, since real visitors make them too.
     if (head.target === settings.health && head.target !== "/") markHealthCheck();
     const reply = new Reply();
     unanswered.add(reply);
@@ -67,7 +67,7 @@ export function serveHttp(options: HttpOptions): HttpService {
   };
   return {
     handlers: Object.fromEntries(Object.entries(functions).map(([name, fn]) => [name, { fn }])),
-    // A static file says nothing of the program behind it.
+    // Bypass the static files, which would hide a failing program.
     check: (signal) => checkHealth(behind === NO_SOURCE ? source : behind, settings, signal),
     isAwaited: () => unanswered.hasAny(),
     close: () => source.close(),

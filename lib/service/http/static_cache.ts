@@ -6,7 +6,7 @@ import type { StaticFile } from "./static_path.ts";
 /** The most bytes of files in memory, compressed or not. */
 const CACHE_BYTES_MAX = 32 * MIB;
 const ENTRIES_MAX = 4096;
-/** Higher qualities take ten times as long, and the first request waits for that. */
+/** The Brotli level. Higher levels take ten times as long, and the first request waits for the result. */
 const BROTLI_QUALITY = 6;
 
 /** The encodings of a response, the preferred one first. */
@@ -17,7 +17,7 @@ export type Encoding = typeof ENCODINGS[number];
 /** The hashes and the contents of static files. A file that has changed has another key. */
 export class StaticCache {
   readonly #hashes = new Map<string, Promise<string>>();
-  /** The least recently used one is first. */
+  /** The cached contents, least recently used first. */
   readonly #contents = new Map<string, { readonly content: Promise<Uint8Array>; bytes: number }>();
   #bytes = 0;
 

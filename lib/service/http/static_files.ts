@@ -7,13 +7,13 @@ import { describeRequest, headerOf } from "./request.ts";
 import { type Encoding, ENCODINGS, StaticCache } from "./static_cache.ts";
 import { findStaticFile, type StaticFile } from "./static_path.ts";
 
-/** Compression saves too little of a smaller file. */
+/** The minimum file size for compression. */
 const COMPRESSED_BYTES_MIN = 256;
 const COMPRESSED_BYTES_MAX = 8 * MIB;
 /** A larger file is streamed from the disk unless it is compressed: each slow client could keep a copy of it in memory. */
 const CACHED_FILE_BYTES_MAX = 256 * KIB;
 const COMPRESSIBLE = /^text\/|javascript|json|xml|wasm|^font\/[ot]tf|icon/;
-/** A bundler's output with a hash of its content in its name, such as main.3f2a9c1b.js. */
+/** Matches a bundler's output with a content hash in its name, such as main.3f2a9c1b.js. */
 const HASHED_NAME = /[.-](?=\d*[a-f])(?=[a-f]*\d)[0-9a-f]{8,}(?:\.chunk)?\.(?:m?js|css|woff2?|wasm)$/;
 
 /** Answers GET and HEAD with the files of a folder. */
@@ -22,7 +22,7 @@ export class StaticFiles {
   readonly #root: string;
   readonly #prefix: string;
 
-  /** The files are below the path `prefix`. Throws NOT_FOUND if the folder does not exist. */
+  /** Serves `folder` under the URL path `prefix`. Throws NOT_FOUND if the folder does not exist. */
   constructor(folder: string, prefix: string, private readonly log: (line: string) => void) {
     this.#root = orElse(() => realpathSync(folder), "");
     if (this.#root === "") {

@@ -5,7 +5,7 @@ import { orElse } from "../../base/mod.ts";
 export interface StaticFile {
   /** Its name in the request, which gives its type. */
   readonly name: string;
-  /** Without symbolic links. */
+  /** The file's real path, without symbolic links. */
   readonly path: string;
   readonly stats: Stats;
 }
@@ -30,7 +30,10 @@ function decoded(urlPath: string): string | undefined {
   return orElse(() => decodeURIComponent(urlPath.replace(/[\x80-\xff]/g, escape)), undefined);
 }
 
-/** An empty segment or a backslash could turn a redirect into one to another host. A site's folder may hold its cell.toml. */
+/**
+ * Whether a path may be served. Excludes dotfiles, cell.toml, and empty segments and backslashes, which could cause an
+ * open redirect.
+ */
 function isPublic(name: string): boolean {
   return !/\/\/|\\|\/\.(?!well-known(?:\/|$))/.test(name) && name !== "/cell.toml";
 }

@@ -3,7 +3,7 @@ import { NO_BYTES, Reply } from "./reply.ts";
 import { headerOf, type Source } from "./request.ts";
 import type { StaticFiles } from "./static_files.ts";
 
-/** The target of a script, style, font or image. */
+/** Matches the URL of a script, style, font or image. */
 const ASSET = /^[^?]*\.(?:m?js|css|map|wasm|woff2?|[ot]tf|png|jpe?g|gif|svg|webp|avif|ico)(?:\?|$)/i;
 
 /** The source of a service that has no program: it refuses everything. */

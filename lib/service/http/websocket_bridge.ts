@@ -6,7 +6,7 @@ import { NO_BYTES, type Reply } from "./reply.ts";
 import { describeRequest, headerOf, withoutHeaders } from "./request.ts";
 import { clientFrame, CONTROL_BYTES_MAX, FrameError, FrameReader, Opcode } from "./websocket_frames.ts";
 
-/** RFC 6455, 1.3. */
+/** The GUID from which Sec-WebSocket-Accept is computed (RFC 6455, 1.3). */
 const ACCEPT_SUFFIX = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 /** The headers of a handshake that concern one hop. */
 const HANDSHAKE_HEADER = /^sec-websocket-(?:key|version|extensions|accept)$/;
@@ -14,7 +14,9 @@ const HANDSHAKE_HEADER = /^sec-websocket-(?:key|version|extensions|accept)$/;
 const CLOSE_WAIT_MS = 5 * SECOND;
 const GOING_AWAY = 1001;
 
-/** Makes the handshake with a program. Its refusal goes to the reply as it is; after its consent, messages pass both ways. */
+/**
+ * Opens a WebSocket to a program. A refusal is passed to `reply` unchanged; after an upgrade, messages pass both ways.
+ */
 export function openWebSocket(
   owner: ExchangeOwner,
   head: RequestHead,
@@ -58,7 +60,7 @@ class Bridge implements ConnectionUser {
     private readonly reply: Reply,
   ) {
     connection.user = this;
-    // `forward` closes it, after the messages that the caller has sent before it left.
+    // `forward` sends the close, after the messages that the caller sent before it left.
     reply.onCancel = () => this.#limitClosing();
     reply.onDrain = () => connection.setPaused(false);
   }
@@ -93,7 +95,7 @@ class Bridge implements ConnectionUser {
     if (this.reply.isFull) this.connection.setPaused(true);
   }
 
-  /** The call ends without a close message, and that is no error: servers drop silent clients in this way. */
+  /** Ends the call without a close message. That is not an error, since servers drop idle clients this way. */
   onClose(): void {
     this.#end();
   }

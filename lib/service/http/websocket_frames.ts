@@ -4,7 +4,7 @@ import { DEFAULT_LIMITS } from "../../rpc/mod.ts";
 /** The opcodes of RFC 6455, 5.2. */
 export const Opcode = { continuation: 0, text: 1, binary: 2, close: 8, ping: 9, pong: 10 } as const;
 
-/** The longest message: 16 MiB, less what an item of a stream needs around it. */
+/** The maximum message size: 16 MiB, minus the overhead of a stream item. */
 export const MESSAGE_BYTES_MAX: number = DEFAULT_LIMITS.messageBytesMax - 64;
 /** The longest payload of a close, a ping or a pong. */
 export const CONTROL_BYTES_MAX = 125;
@@ -14,7 +14,7 @@ const MASKED = 0x80;
 const HEADER_BYTES_MAX = 10;
 const EMPTY = Buffer.alloc(0);
 
-/** A broken rule of the protocol, with the code that the WebSocket is closed with. */
+/** A WebSocket protocol violation, with the close code to send. */
 export class FrameError extends Error {
   constructor(readonly closeCode: number, message: string) {
     super(message);
@@ -41,7 +41,7 @@ export class FrameReader {
   #chunks: Buffer[] = [];
   #chunkBytes = 0;
   #neededBytes = 0;
-  /** Of the message whose fragments are arriving. */
+  /** The opcode of the fragmented message that is being received. */
   #opcode: number | undefined;
   #message: Buffer = EMPTY;
   #messageBytes = 0;

@@ -2,19 +2,21 @@ import type { ProcessReading } from "../agent_api/mod.ts";
 import { MINUTE } from "../../base/mod.ts";
 import type { CallerTotals, Durations, OutcomeTotals } from "../../net/wire/mod.ts";
 
-/** A process that drains is not listed any more, and its last reading comes later. */
+/**
+ * How long a missing process is remembered. A draining process is no longer listed, and its final reading comes later.
+ */
 const REMEMBERED_MS = 2 * MINUTE;
 
-/** The work of one process between two readings. */
+/** The increase of one process's counters between two readings. */
 export interface Increase {
   readonly service: string;
   readonly instance: string;
-  /** The process had no reading before, so this is the work of its whole life, which lasted so long. */
+  /** The process's uptime, if this is its first reading and so covers its whole life. */
   readonly lifeMs: number | undefined;
   readonly calls: number;
   readonly errors: number;
   readonly cpuMs: number;
-  /** Only the ones that have grown. Empty for a process of an older version. */
+  /** The outcomes whose counts have grown. Empty for a process of an older version. */
   readonly outcomes: readonly OutcomeTotals[];
   readonly callers: readonly CallerTotals[];
 }
@@ -33,7 +35,7 @@ export class Increases {
     return [...this.#last.values()].map(({ reading }) => reading);
   }
 
-  /** The work of each process since its reading before. `nowMs` is monotonic. */
+  /** Returns each process's increase since its previous reading. `nowMs` is monotonic. */
   since(readings: readonly ProcessReading[], nowMs: number): Increase[] {
     const increases = readings.map((reading) => {
       const before = this.#last.get(keyOf(reading))?.reading;
@@ -60,7 +62,7 @@ function increaseOf(
     const lifeMs = before === undefined ? Infinity : undefined;
     return { service, instance, lifeMs, calls: 0, errors: 0, cpuMs: usedMs, outcomes: [], callers: [] };
   }
-  // A role inside the agent, and an agent that executes its binary anew, begin again under the same pid.
+  // Counters can reset under the same pid: for an in-process role, and for an agent after `exec`.
   const isSame = before?.counters != null && before.counters.uptimeMs <= counters.uptimeMs &&
     before.counters.calls <= counters.calls;
   const last = isSame ? before.counters! : undefined;

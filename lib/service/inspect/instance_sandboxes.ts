@@ -12,7 +12,10 @@ import {
 import { NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import { processEntry } from "../../host/sys/mod.ts";
 
-/** The sandboxes of the instances that run in this home. The kernel is asked which limits it keeps, so no agent is needed. */
+/**
+ * Returns the sandboxes of the instances that run in this home. It asks the kernel which limits it enforces, so it
+ * needs no agent.
+ */
 export function instanceSandboxes(): InstanceSandbox[] {
   const hasAgent = ownerOf({ service: NUCLEUS, number: undefined }) !== undefined;
   return storedSandboxes()

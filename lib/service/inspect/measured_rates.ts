@@ -2,12 +2,12 @@ import { MS, SECOND } from "../../base/mod.ts";
 import { listInstances } from "../discovery/mod.ts";
 import { mergeProcesses, type ServiceProcess } from "./service_processes.ts";
 
-/** A listing waits this long. The kernel counts CPU time in steps of 10 ms, which are 2 % of it. */
+/** The time between the two readings of a listing. The kernel's CPU-time resolution of 10 ms is 2 % of it. */
 const MEASURE_MS = 500 * MS;
 
 /**
- * The same processes, with rates for those of this machine that send no heartbeats, such as the ones of `cell run`. It reads
- * their counters a second time. Without such a process it returns at once.
+ * Adds rates to the local processes that send no heartbeats, such as those of `cell run`, by reading their counters a
+ * second time. Returns at once if there are none.
  */
 export async function withMeasuredRates<T extends ServiceProcess>(processes: readonly T[]): Promise<T[]> {
   if (!processes.some(lacksRates)) return [...processes];

@@ -1,19 +1,19 @@
 /**
- * Inspects this machine for `cell ps`, `cell top` and `cell doctor`: its instances, their activity, and the things that
- * it lacks.
+ * Inspects this machine for `cell ps`, `cell top` and `cell doctor`: its instances, their activity, and their
+ * sandboxes.
  *
  * **Instances** (`process_snapshot.ts`). A snapshot finds every live instance by its lock, and asks the instance and
- * the agent. An instance that hangs is listed without what it did not say. Without an agent everything that runs is
- * listed all the same.
- * - The agent says what state an instance is in, the instance gives its counters, and the kernel gives memory and CPU.
- * - Memory is the process's own anonymous memory. Turned down: resident size, which counts the binary's pages once for
- *   every instance that shares them.
- * - Rates are those of the last heartbeat. A service of `cell run` sends none, so a listing reads its counters twice,
- *   and waits for that (`measured_rates.ts`).
+ * the agent. An instance that hangs is listed without its counters. Running instances are listed even without an agent.
+ * - The agent provides an instance's state, the instance its counters, and the kernel its memory and CPU.
+ * - Memory is the process's own anonymous memory. Resident size was rejected, because it counts the binary's shared
+ *   pages once for every instance.
+ * - Rates come from the last heartbeat. A service of `cell run` sends none, so a listing waits and reads its counters
+ *   twice (`measured_rates.ts`).
  *
- * **Activity** (`process_readings.ts`, `recent_activity.ts`), for readers that look again and again: `cell top`, the
- * dashboard and `/metrics`. A reading has the counters of one process since its start. Two readings give an increase
- * (`counter_increase.ts`), and increases add up over time, processes and machines. Percentiles come from added buckets.
+ * **Activity** (`process_readings.ts`, `recent_activity.ts`) is for readers that poll: `cell top`, the dashboard and
+ * `/metrics`. A reading has the counters of one process since its start. Two readings give an increase
+ * (`counter_increase.ts`), and increases add up over time, processes and machines. Percentiles come from the summed
+ * histogram buckets.
  */
 export { mergeProcesses, type ProcessState, type ServiceProcess } from "./service_processes.ts";
 export { instanceSandboxes } from "./instance_sandboxes.ts";

@@ -5,7 +5,7 @@ import { countersOf } from "../server/mod.ts";
 import { listInstances } from "../discovery/mod.ts";
 import { usageOf } from "./service_processes.ts";
 
-/** One process that hangs must not hold up a reader that looks every second. */
+/** The timeout for each process, so that a hung one does not delay a reader that polls every second. */
 const ANSWER_MS_MAX = 700 * MS;
 
 /**

@@ -5,18 +5,18 @@ import { listInstances } from "../discovery/mod.ts";
 import type { RecentProcess } from "./recent_activity.ts";
 import { mergeProcesses } from "./service_processes.ts";
 
-/** An agent that takes longer is shown as silent; what runs is listed without it. */
+/** The timeout for the agent. After it the agent is shown as silent, and the processes are still listed. */
 const AGENT_ANSWER_MS_MAX = 2 * SECOND;
 
-/** What runs on this machine at one moment. */
+/** The agent and the service processes of this machine at one moment. */
 export interface Snapshot {
-  /** "silent": it holds its name and does not answer. */
+  /** The agent's state. "silent" means that it holds its name and does not answer. */
   agent: "running" | "absent" | "silent";
-  /** The words of an agent that is silent only to this process, which runs in a sandbox. */
+  /** The agent's error message, if it refused to answer because this process runs in a sandbox. */
   refusal?: string;
-  /** What the agent says of itself and its services; null unless it runs. */
+  /** The status of the agent and its services; null unless it runs. */
   node: NodeStatus | null;
-  /** Sorted by service and number. */
+  /** The processes, sorted by service and number. */
   processes: RecentProcess[];
 }
 
@@ -44,7 +44,7 @@ async function askAgent(): Promise<AgentAnswer> {
   } catch (error) {
     if (!(error instanceof CellError)) throw error;
     if (error.code === "PERMISSION_DENIED") return { ...SILENT, refusal: `${error.code}: ${error.message}` };
-    // Nobody holds the name, as opposed to somebody who does not answer, or answers something else.
+    // A non-retryable UNAVAILABLE means that no agent holds the name. Any other error comes from an agent that exists.
     return error.code === "UNAVAILABLE" && !error.retryable ? ABSENT : SILENT;
   }
 }

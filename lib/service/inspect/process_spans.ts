@@ -5,15 +5,15 @@ import { createClient } from "../../rpc/mod.ts";
 import { type RecordedSpan, SPAN_ID, SPANS_PER_PROCESS_MAX } from "../../rpc/recording/mod.ts";
 import type { ProcessSpans, SpanCursors } from "../agent_api/mod.ts";
 
-/** A process that is busy for longer gives its spans to the next reading. */
+/** The timeout for each process. The spans of a slower one are fetched by the next reading. */
 const ANSWER_MS_MAX = 700 * MS;
-/** The next reading has the rest. */
+/** The maximum number of spans in one reading. The next reading returns the rest. */
 const SPANS_PER_READING_MAX = 4096;
 /** The longest name or code in a span. */
 export const SPAN_TEXT_MAX = 128;
 const KINDS: readonly RecordedSpan["kind"][] = ["request", "call", "handler", "publish", "event"];
 
-/** Asks every live process of this machine for the spans behind its cursor. */
+/** Asks every live process of this machine for the spans after its cursor. */
 export async function readSpans(cursors: SpanCursors): Promise<ProcessSpans[]> {
   const lastIds = new Map(Object.entries(cursors));
   const owners = nameOwners().filter(({ service }) => service !== NUCLEUS);

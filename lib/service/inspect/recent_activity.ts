@@ -4,14 +4,14 @@ import { HistogramSum } from "./histogram_sum.ts";
 import { type Increase, Increases } from "./counter_increase.ts";
 import type { ServiceProcess } from "./service_processes.ts";
 
-/** `cell top` and the dashboard show the figures of this time. One second would flicker at a few calls a second. */
+/** The window over which `cell top` and the dashboard average. One second would flicker at low call rates. */
 export const RECENT_MS = 5 * SECOND;
 /** Work is remembered for this long. */
 export const RECENT_MS_MAX = 30 * SECOND;
 
-/** An increase as part of a time. */
+/** A counter increase within a time window. */
 export interface Work extends Omit<Increase, "lifeMs"> {
-  /** Turns its counts into shares of a rate: 1 over the length of that time in seconds. */
+  /** The factor that converts the counts to rates: 1 divided by the window's length in seconds. */
   readonly perSecond: number;
 }
 
@@ -19,10 +19,10 @@ export interface Work extends Omit<Increase, "lifeMs"> {
 export interface Figures {
   callsPerSecond: number;
   errorsPerSecond: number;
-  /** Of all calls without streams; null without any. */
+  /** The median latency of all non-streaming calls; null if there were none. */
   p50Micros: number | null;
   p99Micros: number | null;
-  /** Share of one core. */
+  /** The CPU use, as a fraction of one core. */
   cpuShare: number;
 }
 
@@ -32,7 +32,7 @@ interface Interval {
   readonly increases: readonly Increase[];
 }
 
-/** The work of one machine's processes in the last seconds, for a reader that looks again and again. */
+/** Tracks the activity of one machine's processes over the last seconds, for a reader that polls. */
 export class RecentActivity {
   readonly #increases = new Increases();
   #intervals: Interval[] = [];
@@ -44,7 +44,7 @@ export class RecentActivity {
     const fromMs = this.#lastMs;
     this.#lastMs = nowMs;
     if (fromMs === undefined || nowMs <= fromMs) return [];
-    // The past of a process that was there before, and did not answer, is not the work of this interval.
+    // Skip the first reading of an old process that did not answer earlier, since it covers more than this interval.
     const increases = all.filter(({ lifeMs = 0 }) => lifeMs <= nowMs - fromMs + RECENT_MS);
     const kept = this.#intervals.filter(({ toMs }) => nowMs - toMs < RECENT_MS_MAX);
     this.#intervals = [...kept, { fromMs, toMs: nowMs, increases }];
@@ -82,7 +82,7 @@ export class RecentActivity {
   }
 }
 
-/** Adds work up; it may be that of several machines. */
+/** Sums `work`, which may come from several machines, into rates and percentiles. */
 export function figuresOf(work: readonly Work[]): Figures {
   const durations = new HistogramSum();
   const rates = { callsPerSecond: 0, errorsPerSecond: 0, cpuShare: 0 };
@@ -97,11 +97,14 @@ export function figuresOf(work: readonly Work[]): Figures {
 
 /** A process with the figures of the last seconds. */
 export interface RecentProcess extends ServiceProcess {
-  /** Absent until the process was read twice. */
+  /** The error rate; absent until the process was read twice. */
   errorsPerSecond?: number;
 }
 
-/** The same processes with recent figures. One without work keeps its own, and one without buckets its percentiles. */
+/**
+ * Replaces each process's rates with recent ones. A process without work is unchanged, and one without a histogram
+ * keeps its percentiles.
+ */
 export function withRecentFigures(processes: readonly ServiceProcess[], work: readonly Work[]): RecentProcess[] {
   const byInstance = Map.groupBy(work, ({ instance }) => instance);
   return processes.map((process) => {

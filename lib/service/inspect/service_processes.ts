@@ -7,10 +7,10 @@ import { programReportIn } from "../proxy_protocol/mod.ts";
 import { descendantUsage, privateMemoryBytesOf, processEntry } from "../../host/sys/mod.ts";
 import { RECENT_MS } from "./recent_activity.ts";
 
-/** Where a process is in its life; "silent" when nobody looks after it and it does not answer. */
+/** The state of a process. "silent" means that it is unsupervised and does not answer. */
 export type ProcessState = InstanceState | "silent";
 
-/** One instance, running or wanted. What nobody could say is null. */
+/** One running or desired instance. Unknown values are null. */
 export interface ServiceProcess {
   service: string;
   /** SERVICE@NUMBER of a deployed instance, else the service's name. */
@@ -19,7 +19,7 @@ export interface ServiceProcess {
   release: number | null;
   pid: number | null;
   state: ProcessState;
-  /** Why, where the state alone does not say. */
+  /** The reason for the state, such as the last failure. */
   reason: string | null;
   species: string | null;
   methods: number | null;
@@ -30,7 +30,10 @@ export interface ServiceProcess {
   inFlight: number | null;
   calls: number | null;
   errors: number | null;
-  /** Over the last heartbeat interval. A process without heartbeats has it in its first seconds, or by `withMeasuredRates`. */
+  /**
+   * The call rate over the last heartbeat interval. A process without heartbeats has one only when young, or from
+   * `withMeasuredRates`.
+   */
   callsPerSecond: number | null;
   /** The median of the method that is called most; null before the first call. */
   p50Micros: number | null;
@@ -44,18 +47,18 @@ export interface ServiceProcess {
   cpuMs: number | null;
   /** How late the timer of its last heartbeat fired. */
   eventLoopLagMs: number | null;
-  /** Null while no process exists. */
+  /** The path of the instance's socket; null while no process exists. */
   socket: string | null;
   stats: { [method: string]: MethodStats } | null;
 }
 
-/** What the kernel counts of a process. */
+/** The memory and CPU time of a process, according to the kernel. */
 export interface Usage {
   memoryBytes: number | undefined;
   cpuMs: number | undefined;
 }
 
-/** What /proc says of a process, together with the processes of its program. */
+/** Reads the usage of a process and of its program's processes from /proc. */
 export function usageOf(pid: number): Usage {
   const [memoryBytes, cpuMs, below] = [privateMemoryBytesOf(pid), processEntry(pid)?.cpuMs, descendantUsage(pid)];
   return {
@@ -65,8 +68,8 @@ export function usageOf(pid: number): Usage {
 }
 
 /**
- * One list of what was found by the locks and what the agent says: a process that lives is described by itself and by the
- * kernel, its state by whoever looks after it. Sorted by service and number.
+ * Merges the instances found by their locks with the agent's statuses. Counters come from the process and the kernel,
+ * and the state from the agent. Sorted by service and number.
  */
 export function mergeProcesses(
   found: readonly Instance[],
@@ -103,12 +106,12 @@ function describe(
     pid,
     state: isUnhealthy ? "degraded" : state,
     reason: isUnhealthy ? `its health check fails: ${problem}` : known?.reason ?? null,
-    // The agent does not know the species of what has never come up.
+    // The agent does not know the species of an instance that has never come up.
     species: hello?.species ?? live?.species ?? (known?.species || null),
     methods: stats === undefined ? null : Object.keys(stats.methods).length,
     uptimeMs,
     restarts: known?.restarts ?? 0,
-    // The connection that asked is one of them.
+    // Do not count this command's own connection.
     connections: stats === undefined ? null : Math.max(0, stats.connections - 1),
     inFlight: stats?.inFlight ?? load?.inFlight ?? null,
     calls: stats?.calls ?? load?.calls ?? null,

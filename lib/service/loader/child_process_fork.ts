@@ -1,4 +1,4 @@
-/** As under `cell run`: no .env, no bunfig.toml and no downloads. */
+/** The flags that make a fork behave as under `cell run`: no .env, no bunfig.toml and no downloads. */
 const RUNTIME_FLAGS = ["--no-env-file", "--config=/dev/null", "--no-install"];
 
 interface SpawnOptions {
@@ -8,8 +8,8 @@ interface SpawnOptions {
 }
 
 /**
- * Has `child_process.fork` run its file. It starts this executable, which would take the file for a command. Importers of
- * `fork` keep the function that they got, so the change is made below it: a fork is a spawn with a channel for messages.
+ * Makes `child_process.fork` work. It starts this executable, which would treat the file as a subcommand. Modules may
+ * have imported `fork` already, so this patches `Bun.spawn`, where a fork is a spawn with an IPC channel.
  */
 export function runForksInRuntime(): void {
   const target = Bun as unknown as { spawn: (options: SpawnOptions, ...more: unknown[]) => unknown };

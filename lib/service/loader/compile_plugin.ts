@@ -3,10 +3,10 @@ import type { BunPlugin } from "bun";
 import { rereadableFile } from "../../host/sys/mod.ts";
 import { withLooseMetadata } from "./decorator_metadata.ts";
 
-/** The user's TypeScript and JSX; installed packages are compiled already. */
+/** Matches the user's TypeScript and JSX files. Installed packages are already compiled. */
 const OWN_SOURCE = /^(?!.*\/node_modules\/).*\.(?:[cm]?ts|[jt]sx)$/;
 const OWN_JSX = /^(?!.*\/node_modules\/).*\.[jt]sx$/;
-/** A class is needed for decorators and for fields. */
+/** Detects a class. The options for decorators and fields affect no other file. */
 const CLASS = /\bclass\b/;
 
 /**
@@ -27,8 +27,8 @@ export function compilePlugin(tsconfigText: string, changesClasses: boolean): Bu
 }
 
 /**
- * For the bundler: loads the modules that need `withLooseMetadata` as that makes them, and adds their paths to `rewritten`.
- * Stacks of a bundle would have wrong lines for these.
+ * Returns a bundler plugin that applies `withLooseMetadata`. It adds the changed files to `rewritten`, since a bundle's
+ * stack traces would have wrong lines for them.
  */
 export function looseMetadataPlugin(tsconfigText: string, rewritten: Set<string>, refusesMacros: boolean): BunPlugin {
   return {
@@ -43,7 +43,7 @@ export function looseMetadataPlugin(tsconfigText: string, rewritten: Set<string>
       build.onLoad({ filter: OWN_SOURCE }, async ({ path }) => {
         const source = readFileSync(path, "utf8");
         if (!CLASS.test(source)) return undefined;
-        // The bundler reports a mistake, with its place.
+        // Ignore syntax errors here. The bundler reports them with their location.
         const code = await transpiler.transform(source, path.endsWith("x") ? "tsx" : "ts").catch(() => "");
         const contents = withLooseMetadata(code);
         if (contents === code) return undefined;
@@ -54,7 +54,7 @@ export function looseMetadataPlugin(tsconfigText: string, rewritten: Set<string>
   };
 }
 
-/** One module by itself, with a source map for stacks. Throws what the bundler says of mistakes in it. */
+/** Compiles one module, with a source map for stack traces. Throws the bundler's errors. */
 async function compiled(path: string, tsconfigText: string): Promise<string> {
   using tsconfig = rereadableFile("tsconfig.json", tsconfigText);
   const { outputs } = await Bun.build({

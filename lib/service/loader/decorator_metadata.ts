@@ -1,6 +1,9 @@
 /** An import with a list of names, as the runtime's compiler prints it. */
 const NAMED_IMPORT = /^import (?:[\w$]+, )?\{([^}]*)\} from ("[^"\n]+");/gm;
-/** Gives a class, and `Object` for an interface or for a class whose module is still being loaded. */
+/**
+ * The source of a function that resolves a class, and returns `Object` for an interface or a class whose module is
+ * still loading.
+ */
 const LOOK_UP = "((find) => { try { return find() ?? Object; } catch { return Object; } })";
 
 /**

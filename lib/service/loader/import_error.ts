@@ -2,15 +2,15 @@ import { CellError, didYouMean } from "../../base/mod.ts";
 import { textIfReadable } from "../../host/sys/mod.ts";
 import { portOwner, thrownText, userFrames } from "../errors/mod.ts";
 
-/** Further problems of the same file are counted, not listed. */
+/** The maximum number of problems listed for a file. The rest are only counted. */
 const PROBLEMS_LISTED_MAX = 10;
 
 /** The runtime's message for a name that a module does not export. */
 const MISSING_EXPORT = /^Export named '(.+)' not found in module '(.+)'\.?$/s;
-/** The runtime's message for a specifier that leads nowhere, and who imported it. */
+/** Matches the runtime's message for an unresolved import, capturing the specifier and the importer. */
 const MISSING_MODULE = /^Cannot find (?:module|package) '(.+)' (?:imported )?from '?(.+?)'?$/s;
 
-/** What the parser of the runtime says of a file. */
+/** A source location in a message of the runtime's parser. */
 interface Position {
   readonly file: string;
   readonly line: number;
@@ -46,7 +46,7 @@ async function describe(path: string, thrown: unknown, name: string): Promise<st
   return [`${name} threw while it was imported: ${text}`, ...portOwner(thrown)].join("\n");
 }
 
-/** The runtime's messages about a file that cannot be parsed or resolved; not all of them are errors of the language. */
+/** Whether a thrown value is the runtime's parse or resolve message. Not all of those are instances of `Error`. */
 function isBuildMessage(thrown: unknown): thrown is { message: string; stack?: string; position?: Position | null } {
   return typeof thrown === "object" && thrown !== null && "message" in thrown && "position" in thrown;
 }
@@ -61,7 +61,7 @@ function describeMissingModule(specifier: string, importer: string, message: str
 async function describeMissingExport(path: string, name: string, module: string): Promise<string> {
   const place = placeOf(module, path) ?? path;
   if (module !== "cell" && !module.startsWith("cell:")) return `${place}: ${module} exports no ${name}`;
-  // It has been loaded already, or nobody would know that the name is missing.
+  // This import has no side effects: the module is already loaded, or the missing name would be unknown.
   const known = Object.keys(await import(module));
   const what = module === "cell"
     ? `"cell" exports no ${name}.`
@@ -70,7 +70,7 @@ async function describeMissingExport(path: string, name: string, module: string)
   return `${place}: ${what}${didYouMean(name, known)}${advice}`;
 }
 
-/** Where in `file` a specifier stands: best effort, for people. */
+/** Returns the location of a specifier in `file` for a message, on a best-effort basis. */
 function placeOf(specifier: string, file: string): string | undefined {
   const text = textIfReadable(file);
   if (text === undefined) return undefined;

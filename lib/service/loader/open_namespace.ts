@@ -1,7 +1,9 @@
-/** The language and the runtime look these names up on any object, and act differently when they find a function. */
+/**
+ * Names that never get a fallback, because the language or the runtime treats an object with such a function specially.
+ */
 const HOOKS: ReadonlySet<string> = new Set(["then", "toJSON", "toString", "valueOf", "default", "__esModule"]);
 
-/** By the specifier of a module, what gives the value of a name that it does not export. */
+/** For each module specifier, the function that supplies the names that the module does not export. */
 const fallbacks = new Map<string, (name: string) => unknown>();
 
 /**

@@ -14,9 +14,12 @@ import { findPinnedSchema, liveSchema } from "../client/mod.ts";
 import { assertTextsReadable } from "./text_import_encoding.ts";
 import { remoteNode } from "../discovery/mod.ts";
 
-/** How a child ends whose program could not be executed, as shells and posix_spawn have it. */
+/** The exit code with which shells and posix_spawn report that a program could not be executed. */
 const NOT_EXECUTABLE_EXIT = 127;
-/** Some types keep the compiler busy for ever. A small board reads the largest packages in far less. */
+/**
+ * The timeout for reading types, since some keep the compiler busy forever. A small board needs far less for the
+ * largest packages.
+ */
 const READ_MS_MAX = 15 * MINUTE;
 
 /**
@@ -25,15 +28,15 @@ const READ_MS_MAX = 15 * MINUTE;
  */
 const LOW_MEMORY_SETTINGS = { BUN_JSC_forceRAMSize: String(64 * 1024 * 1024), BUN_JSC_useFTLJIT: "0" };
 
-/** What a child that reads a schema prints: one line of JSON. */
+/** The line of JSON that the schema-reading child prints. */
 type ChildAnswer =
   | { result: ReadResult }
   | { problems: readonly Problem[] }
   | { error: { code: Code; message: string; data?: unknown } };
 
 /**
- * What a source file offers as a service. It comes from the cache while none of the files involved has changed; otherwise
- * the compiler reads it, in a child process when there is a command for that (see `RunOptions.schemaCommand`).
+ * Returns the service schema of a source file. It comes from the cache if none of the files involved has changed.
+ * Otherwise the compiler reads it, in a child process if `schemaCommand` is given (see `RunOptions.schemaCommand`).
  */
 export async function readSourceSchema(
   file: string,
@@ -84,7 +87,7 @@ async function remoteDeclarations(
   return declarations;
 }
 
-/** Undefined where this program cannot start itself: under an emulator its path is not what the kernel can execute. */
+/** Reads a schema in a child process. Returns undefined if this program cannot execute itself, as under an emulator. */
 async function readInChild(command: string[]): Promise<ReadResult | undefined> {
   const env = { ...process.env, ...LOW_MEMORY_SETTINGS };
   const endMs = performance.now() + READ_MS_MAX;

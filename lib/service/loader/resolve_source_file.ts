@@ -4,7 +4,7 @@ import { CellError, didYouMean, errorCode } from "../../base/mod.ts";
 import { effectiveUserId, namesIfReadable, whyUnloadable } from "../../host/sys/mod.ts";
 import { describeUser } from "../../host/file_trust/mod.ts";
 
-/** What the runtime can load as a module and the schema reader can read. */
+/** The file extensions that both the runtime and the schema reader support. */
 const EXTENSIONS: readonly string[] = [".ts", ".tsx", ".mts", ".cts", ".js", ".jsx", ".mjs", ".cjs"];
 
 /** The absolute path of a source file. Throws INVALID_ARGUMENT when it is not there or cannot be one. */

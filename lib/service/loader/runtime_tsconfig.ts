@@ -5,30 +5,31 @@ import { anonymousFile, isDevFdDup, positionOf, redirect } from "../../host/sys/
 import { compilePlugin } from "./compile_plugin.ts";
 
 /**
- * Far above the dozen that a start has open, and below the limits that people set. Scripts lock files on rounder numbers,
- * and the lock would end here.
+ * The file descriptor of the runtime's tsconfig. It is far above those open at start, below common limits, and not a
+ * round number, on which a parent script may hold a lock.
  */
 const DESCRIPTOR = 113;
-/** Enough for it, and a limit that services can live with. */
+/** The open-file limit that the error message recommends. It is enough for `DESCRIPTOR` and for a typical service. */
 const LIMIT_ADVISED = 256;
-/** A new thread reads the file within milliseconds, unless it fails to start. */
+/** The maximum wait for a new thread to read the file. That takes milliseconds, unless the thread fails to start. */
 const THREAD_READ_MS_MAX = 5 * SECOND;
 const THREAD_POLL_MS = 1 * MS;
 
 /**
- * Where the binary looks for the only tsconfig.json that it heeds; `scripts/build.ts` compiles the path in. By itself the
- * runtime takes the nearest one of each module, and that of the working directory for the first, whoever wrote them.
+ * The path of the only tsconfig.json that the binary reads; `scripts/build.ts` compiles it in. By default the runtime
+ * would use the one nearest to each module, and that of the working directory for the first module, which may be
+ * untrusted.
  *
- * Turned down: a plugin that resolves imports. The runtime asks plugins only for names with a dot or a colon in them.
+ * A plugin that resolves imports was rejected: the runtime asks plugins only for names that contain a dot or a colon.
  */
 export const RUNTIME_TSCONFIG = `/dev/fd/${DESCRIPTOR}`;
 
 let current: BunTsconfigOptions = {};
 
 /**
- * Has this process resolve imports by these options. Call it before the first module is loaded from the disk, also without
- * options: otherwise the runtime reads what the process has inherited under this number, and may wait for ever. Throws
- * RESOURCE_EXHAUSTED when the number cannot be had.
+ * Makes this process resolve imports with these options. Call it before the first module is loaded from disk, even
+ * without options, or the runtime may block forever on an inherited descriptor. Throws RESOURCE_EXHAUSTED if the
+ * descriptor is unavailable.
  */
 export function setRuntimeOptions(options: BunTsconfigOptions): void {
   current = options;
@@ -75,7 +76,7 @@ export function runtimeOptions(): BunTsconfigOptions {
 }
 
 function putInPlace(fd: number, isNeeded: boolean): void {
-  // A new file gets the lowest free number. So all below it are taken, and this process may need what has ours.
+  // A new file gets the lowest free descriptor, so `DESCRIPTOR` is already in use and must not be replaced.
   if (fd > DESCRIPTOR) {
     throw new CellError(
       "RESOURCE_EXHAUSTED",
@@ -85,7 +86,7 @@ function putInPlace(fd: number, isNeeded: boolean): void {
   try {
     redirect(fd, DESCRIPTOR);
   } catch (error) {
-    // The limit is lower. Where the file has nothing to say, the runtime does without.
+    // The open-file limit is below `DESCRIPTOR`. Without options, the runtime does not need the file.
     if (!isNeeded) return;
     throw new CellError(
       "RESOURCE_EXHAUSTED",
@@ -95,7 +96,7 @@ function putInPlace(fd: number, isNeeded: boolean): void {
   }
 }
 
-/** A tsconfig.json that says nothing else. */
+/** Returns the text of a tsconfig.json with only these options. */
 export function tsconfigText(options: BunTsconfigOptions): string {
   return JSON.stringify({ compilerOptions: options });
 }

@@ -3,7 +3,7 @@ import { dirname, resolve } from "node:path";
 import { textIfReadable } from "../../host/sys/mod.ts";
 import { isCalledName } from "../federation/mod.ts";
 
-/** A service with more files of its own than this has the rest looked at by the compiler only. */
+/** The maximum number of files scanned. Only the compiler sees the rest. */
 const FILES_MAX = 500;
 
 /** A specifier, and the type behind it: `with { type: "text" }`, also as an option of `import()`. */
@@ -11,25 +11,25 @@ const IMPORTS =
   /(?:\bfrom|\bimport)\s*\(?\s*["']([^"'\n]+)["'](?:\s*(?:with|,\s*\{\s*with\s*:)\s*\{\s*["']?type["']?\s*:\s*["'](\w+)["'])?/g;
 const EXTENSIONS = ["", ".ts", ".tsx", ".mts", ".js", "/index.ts"];
 
-/** What a file and the files that it imports by relative paths import from us. */
+/** The imports of a file, and of the files that it imports by relative paths. */
 export interface ScannedImports {
   /** The names of all `cell:NAME`, types included. */
   readonly services: ReadonlySet<string>;
   /** Whether the file itself imports "cell" or "cell:NAME". */
   readonly isDirect: boolean;
-  /** The file itself and those that were looked at. */
+  /** The scanned files, including the entry. */
   readonly files: ReadonlySet<string>;
-  /** Those that are imported with a type, such as "text". */
+  /** The files that are imported with a type attribute such as "text", and that type. */
   readonly types: ReadonlyMap<string, string>;
-  /** Where imported files were looked for that are not there. */
+  /** The paths that were tried for imports that could not be found. */
   readonly missing: ReadonlySet<string>;
   /** The imports that were not followed, such as those of packages. */
   readonly names: ReadonlySet<string>;
 }
 
 /**
- * Which services a file refers to, found by looking at the text: this is done at every start, where the compiler is not
- * loaded. A mention in a comment is found too and does no harm.
+ * Finds a file's imports by scanning its text, since this runs at every start without the compiler. It also finds
+ * mentions in comments, which is harmless.
  */
 export function scanImports(entry: string): ScannedImports {
   const services = new Set<string>();
@@ -59,7 +59,7 @@ export function scanImports(entry: string): ScannedImports {
   return { services, isDirect, files, types, missing, names };
 }
 
-/** Where a file may be that is imported by a path; "./part.js" may be part.ts. */
+/** Returns the candidate files for a relative import. "./part.js" may be part.ts. */
 function pathsOf(path: string): string[] {
   const written = path.replace(/\.([cm]?)js$/, ".$1ts");
   return [...EXTENSIONS.map((extension) => path + extension), ...(written === path ? [] : [written])];

@@ -5,7 +5,7 @@ const SCRIPT = /\.[cm]?[jt]sx?$/;
 const NAMED_IMPORTS = /\b(?:import|export)\s*\{([^{}]*)\}\s*from\s*["']cell:([^"'\n]+)["']/g;
 const STAR_EXPORTS = /\bexport\s*\*\s*from\s*["']cell:([^"'\n]+)["']/g;
 const REQUIRES = /require\d*\s*\(\s*["']cell:([^"'\n]+)["']/g;
-/** In a list of imports: the name that the module has to export. */
+/** Matches each imported name in an import list. */
 const IMPORTED_NAME = /(?:^|,)\s*([\p{ID_Continue}$]+)/gu;
 
 /** How the code of a package imports other services. */
@@ -40,7 +40,7 @@ export function scanPackageImports(folder: string): PackageImports {
   return { names, reexported, required };
 }
 
-/** Links are not followed: they lead to other places in the package. */
+/** Yields all scripts in a folder. It skips symlinks, which point to other places in the package. */
 function* scriptsIn(folder: string): Generator<string, void, void> {
   for (const entry of readdirSync(folder, { withFileTypes: true })) {
     if (entry.isDirectory()) yield* scriptsIn(join(folder, entry.name));

@@ -2,12 +2,11 @@ import { readFileSync } from "node:fs";
 import { CellError, decodeText, textEncodingOf } from "../../base/mod.ts";
 import type { ScannedImports } from "./scan_imports.ts";
 
-/** Without it the runtime takes UTF-16 for something else. */
+/** The byte order mark, without which the runtime does not recognize UTF-16. */
 const UTF16_MARK = 0xfeff;
 
 /**
- * Throws INVALID_ARGUMENT if a file that is imported as text is in an encoding that the runtime does not read: it would
- * garble the text without a word.
+ * Throws INVALID_ARGUMENT if a file that is imported as text has an encoding that the runtime would silently garble.
  */
 export function assertTextsReadable({ files, types }: Pick<ScannedImports, "files" | "types">): void {
   for (const path of files) {

@@ -16,24 +16,25 @@ import { openNamespace } from "./open_namespace.ts";
 import { type PackageImports, scanPackageImports } from "./scan_package_imports.ts";
 import { ownStage } from "../../host/home/mod.ts";
 
-/** What "cell" and "cell:NAME" mean to the modules that are loaded from now on. */
+/** Configures the virtual modules "cell" and "cell:NAME". */
 export interface ModulesOptions {
   /** The SDK's module namespace: what user code gets for `import ... from "cell"`. */
   sdk: object;
   /**
-   * The file that is run: the recorded schemas of its project are looked for. Without it they are not: a package has
-   * brought its own.
+   * The file that is run, whose project is searched for recorded schemas. Absent for a package, which brings its own.
    */
   source?: string;
   /** Schemas that need not be asked for, by service: that of the file itself, which does not serve yet, and recorded ones. */
   schemas?: ReadonlyMap<string, Schema>;
-  /** By service, the names that the file and what it imports use: enough to make functions of while it does not run. */
+  /**
+   * The names that the code imports from each service. They are enough to create its functions while it is not running.
+   */
   importedNames?: { readonly [service: string]: readonly string[] };
   /** The folder of the package that is run. Its code is searched for the imports that `importedNames` lacks. */
   packageFolder?: string;
   /** The names that the package has to export. They may come through an `export *` of a service that is away. */
   exportedNames?: readonly string[];
-  /** The names on this node of the services that installed code calls by other names. */
+  /** Maps each service name that installed code imports to that service's name on this node. */
   aliases?: { readonly [imported: string]: string } | undefined;
   /** The types that the source gives the events that it publishes. */
   publishes?: ServiceEvents["publishes"] | undefined;
@@ -50,7 +51,7 @@ export function installModules(options: ModulesOptions): void {
   const isInstalled = current !== undefined;
   current = options;
   if (isInstalled) return;
-  // What the binary was built with is not for programs that user code starts.
+  // Programs that user code starts must not inherit the binary's built-in runtime flags.
   process.execArgv.length = 0;
   Bun.plugin({
     name: "cell",
@@ -61,7 +62,7 @@ export function installModules(options: ModulesOptions): void {
   });
 }
 
-/** What `installModules` was given last. */
+/** Returns the options of the last `installModules` call. */
 export function installedModules(): ModulesOptions | undefined {
   return current;
 }
@@ -72,7 +73,7 @@ export function aliasOf(name: string): string {
   return Object.hasOwn(aliases, name) ? aliases[name]! : name;
 }
 
-/** Answers at once where it can: `require` does not accept a promise. */
+/** Builds the module "cell:SERVICE", synchronously if possible, because `require` does not accept a promise. */
 function loadService(service: string): OnLoadResult | Promise<OnLoadResult> {
   assertCalledName(service);
   const { source, schemas, importedNames, packageFolder } = current!;

@@ -6,9 +6,9 @@ import { installedModules, installModules, type ModulesOptions } from "./virtual
 import { compileByOptions, offerOptionsToThread, runtimeOptions } from "./runtime_tsconfig.ts";
 import { callerRouting, type ServiceRouting, setCallerRouting } from "../client/mod.ts";
 
-/** Under this name a thread finds what the thread that started it has passed on. */
+/** The key of the environment data that passes the settings to a new thread. */
 const SETTINGS_KEY = "cell: modules";
-/** A file that has none of these starts no thread of `node:worker_threads`, and gives no file to a package that does. */
+/** Matches code that may start a thread of `node:worker_threads`, or pass a file to a package that does. */
 const MAY_START_THREADS = /worker_threads|\bimport\.meta\.(?!main|env)|\b__(?:dirname|filename)\b/;
 
 interface ThreadSettings {
@@ -31,7 +31,7 @@ export function passModulesToThreads(preload: string, files: Iterable<string> | 
   runForksInRuntime();
   const targets: unknown[] = [globalThis];
   if (files === undefined || [...files].some((file) => MAY_START_THREADS.test(readFileSync(file, "latin1")))) {
-    // Not by an import: after one, user code would get the module as it was then.
+    // Do not import it, or user code would get a snapshot of the unpatched module.
     targets.push(process.getBuiltinModule("node:worker_threads"));
   }
   for (const target of targets as { Worker: WorkerClass }[]) {
@@ -48,7 +48,7 @@ export function passModulesToThreads(preload: string, files: Iterable<string> | 
         };
         process.getBuiltinModule("node:worker_threads").setEnvironmentData(SETTINGS_KEY, settings);
         const waitUntilRead = offerOptionsToThread();
-        // Behind the others: the refusal of foreign code has to come first.
+        // Preload this module last, because the check that refuses foreign code must come first.
         super(url, { ...options, preload: [...[options.preload ?? []].flat(), preload] });
         waitUntilRead();
       }
@@ -56,7 +56,7 @@ export function passModulesToThreads(preload: string, files: Iterable<string> | 
   }
 }
 
-/** The new thread's part of `passModulesToThreads`. With a result, the thread needs an output gate. */
+/** The new thread's part of `passModulesToThreads`. If it returns a `DataOwner`, the thread needs an output gate. */
 export function initializeThread(sdk: object, preload: string): DataOwner | undefined {
   const settings = process.getBuiltinModule("node:worker_threads").getEnvironmentData(SETTINGS_KEY) as ThreadSettings;
   setOwnService(settings.service, settings.instance);

@@ -14,38 +14,38 @@ import { type InstanceDialer, remoteEndpoint } from "./remote_endpoint.ts";
 import { routesOf } from "./dial_routes.ts";
 import { ReconnectingStream } from "./reconnecting_stream.ts";
 
-/** An agent that knows the instances answers before; after so long, what sleeps on this machine is started as well. */
+/** How long to wait for the agent to name remote instances before a sleeping local service is started too. */
 export const HEAD_START_MS = 20 * MS;
 /** How long a listing waits for the first update from the cluster; later listings have it. */
 export const FIRST_UPDATE_MS_MAX = 1 * SECOND;
-/** Of a service with more instances than this the rest gets no calls from this client. */
+/** The maximum number of instances of a service that one client calls. */
 export const ENDPOINTS_MAX = 4_096;
-/** The agent is gone, going, or does not answer. */
+/** The error codes that mean that the agent is absent or does not answer. */
 const ABSENT: ReadonlySet<Code> = new Set(["UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED"]);
 /** Nodes in these states cannot be asked, and may be back in a moment. */
 const SILENT: ReadonlySet<string> = new Set(["suspect", "failed"]);
 
-/** What runs on this machine. */
+/** The directory of this machine's instances. */
 export interface MachineDirectory extends Directory {
   /** The instances that accept connections at this moment; nobody is asked and nothing started. */
   ready(service: string): Endpoint[];
 }
 
-/** What a directory of the cluster is made of. */
+/** The dependencies and options of `ClusterDirectory`. */
 export interface ClusterDirectoryOptions {
   readonly local: MachineDirectory;
   readonly agent: NodeAgent;
   readonly dialer: InstanceDialer;
-  /** Whether only connections over the network will do, to instances of this machine too. */
+  /** Whether all connections must use the network, even those to instances on this machine. */
   readonly isInsisting: boolean;
 }
 
-/** What the other nodes have of a service, or what is told to a caller that finds it nowhere. */
+/** The result of looking a service up on the other nodes. */
 interface Answer {
   readonly endpoints: Endpoint[];
-  /** What keeps the one that has it from starting it. */
+  /** Why a node that has the service cannot start it. */
   readonly error?: CellError;
-  /** Why nobody has said who has it. */
+  /** Why the agent did not answer the lookup. */
   readonly silence?: CellError;
 }
 
@@ -56,14 +56,14 @@ interface Answer {
 export class ClusterDirectory implements Directory {
   #self: OwnNode | undefined;
   #watch: ReconnectingStream<CatalogInstance[]> | undefined;
-  /** What the agent last said; kept while it is away. */
+  /** The agent's last list of instances. It is kept while the agent is down. */
   #known: readonly CatalogInstance[] | undefined;
   readonly #firstUpdate = Promise.withResolvers<void>();
   #onChange: () => void = () => {};
 
   constructor(private readonly options: ClusterDirectoryOptions) {}
 
-  /** Whoever lists goes on calling: from then on it hears what changes in the cluster, until it is closed. */
+  /** Lists a service's instances, and subscribes to changes in the cluster until the directory is closed. */
   async list(service: string): Promise<readonly Endpoint[]> {
     const { local, isInsisting } = this.options;
     const here = isInsisting ? [] : await local.list(service);
@@ -79,7 +79,7 @@ export class ClusterDirectory implements Directory {
     if (known.length > 0 && reach === "near") return known;
     const state = agent.state();
     if (state === "online") return isInsisting ? await this.#insist(service) : await this.#ask(service, here);
-    // What was known before the agent ended is as good as before.
+    // The instances that were known before the agent stopped are still usable.
     if (known.length > 0) return known;
     if (isInsisting) throw offlineError(service, state);
     return await local.find(service, reach).catch((thrown: unknown) => {
@@ -119,7 +119,7 @@ export class ClusterDirectory implements Directory {
     return await this.#startHere(service, asked);
   }
 
-  /** What this machine does or can be made to, else what the others have. */
+  /** Finds or starts a local instance, and falls back to the other nodes' instances. */
   async #startHere(service: string, asked: Promise<Answer>): Promise<Endpoint[]> {
     try {
       return await this.options.local.find(service, "everywhere");
@@ -133,7 +133,7 @@ export class ClusterDirectory implements Directory {
     }
   }
 
-  /** Over the network only. What sleeps here is started, and found by the next attempt when it listens. */
+  /** Finds instances over the network only. A sleeping local service is started, and the next attempt finds it. */
   async #insist(service: string): Promise<Endpoint[]> {
     const { agent } = this.options;
     const running = await this.#endpointsOf(agent.discover(service)).catch((thrown: unknown) => {
@@ -155,9 +155,9 @@ export class ClusterDirectory implements Directory {
       return { endpoints: await this.#endpointsOf(this.options.agent.lookup(service)) };
     } catch (thrown) {
       const error = toCellError(thrown);
-      // An agent that does not answer has not said that there is no such service, nor anything else of it.
+      // No answer from the agent does not mean that the service does not exist.
       if (ABSENT.has(error.code)) return { endpoints: [], silence: error };
-      // One of an older version has no such method.
+      // An older agent lacks the method, and answers NOT_FOUND.
       return error.code === "NOT_FOUND" ? { endpoints: [] } : { endpoints: [], error: notStarted(error) };
     }
   }
@@ -175,12 +175,15 @@ export class ClusterDirectory implements Directory {
 
   #elsewhere(): Endpoint[] {
     if (this.#self === undefined || this.#known === undefined) return [];
-    // A node that has left its cluster has nothing to do with what it knew; one whose agent is away has.
+    // Drop the known instances if the node has left its cluster, but keep them while the agent is only down.
     if (this.options.agent.state() === "offline") return [];
     return this.#endpoints(this.#known, this.#self);
   }
 
-  /** What runs on this very node is known better by its locks. */
+  /**
+   * Converts catalog entries to endpoints. This node's instances are normally skipped, since their locks are more
+   * current.
+   */
   #endpoints(known: readonly CatalogInstance[], self: OwnNode): Endpoint[] {
     const { dialer, isInsisting } = this.options;
     const wanted = known.filter(({ nodeId, endpoints }) =>
@@ -231,7 +234,7 @@ export class ClusterDirectory implements Directory {
   }
 }
 
-/** The error for a service that is not here where nobody has said whether it is elsewhere. */
+/** The error for a service that is not local, when the agent did not answer whether another node has it. */
 function unasked(here: CellError, silence: CellError): CellError {
   const message = `${here.message} Whether another node has it the node agent does not say: ${silence.message}`;
   return new CellError("UNAVAILABLE", message, { retryable: true, data: { started: false }, cause: silence });

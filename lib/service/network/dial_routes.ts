@@ -1,14 +1,16 @@
 import { MINUTE, PORT_MAX } from "../../base/mod.ts";
 import type { DialCandidate } from "../../net/mod.ts";
 
-/** One way to an instance: directly, through the agent of its node, or through that of another node. */
+/** One route to an instance: directly, through the agent of its node, or through that of another node. */
 export type Route = DialCandidate;
 
-/** For so long the transport that worked for a node is tried first; then the better ones have their turn again. */
+/** How long the transport that worked for a node is tried first. Then the preferred ones are tried again. */
 export const REMEMBERED_MS = 10 * MINUTE;
-/** The same for a relay, which is also the first to get through when a machine is busy for a moment. */
+/**
+ * Like `REMEMBERED_MS`, for a relay. It is shorter, because a relay may win only because a machine was briefly busy.
+ */
 export const RELAY_REMEMBERED_MS = 1 * MINUTE;
-/** Of more nodes than this all is forgotten; it is found out again. */
+/** The maximum number of nodes remembered. Beyond it the cache is cleared. */
 export const REMEMBERED_NODES_MAX = 1_024;
 
 const ROUTE =
@@ -24,14 +26,14 @@ export function parseRoute(text: string): Route | undefined {
   return transport === "relay" ? { ...route, through } : undefined;
 }
 
-/** The ways that an instance is known by which `choice` allows, in the order in which they are known. */
+/** Parses an instance's endpoints, and returns the routes that `choice` allows, in their original order. */
 export function routesOf(endpoints: readonly string[], choice: "auto" | "quic" | "tls"): Route[] {
   const isAllowed = ({ transport }: Route): boolean =>
     choice === "auto" || (choice === "quic" ? transport === "quic" : transport !== "quic");
   return endpoints.flatMap((text) => parseRoute(text) ?? []).filter(isAllowed);
 }
 
-/** Which transport worked for a node: where UDP is blocked it is blocked for all of its instances. */
+/** Remembers which transport worked for each node. If UDP is blocked, it is blocked for all of the node's instances. */
 export class RememberedRoutes {
   readonly #known = new Map<string, { readonly transport: Route["transport"]; readonly untilMs: number }>();
 
@@ -43,7 +45,7 @@ export class RememberedRoutes {
     this.#known.set(node, { transport, untilMs: performance.now() + rememberedMs });
   }
 
-  /** `routes` with those first that worked of late. */
+  /** Returns `routes` with those of the remembered transport first. */
   inOrder(node: string, routes: readonly Route[]): Route[] {
     const known = this.#known.get(node);
     if (known === undefined || performance.now() >= known.untilMs) return [...routes];

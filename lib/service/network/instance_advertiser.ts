@@ -9,39 +9,39 @@ import type { NetworkListener } from "./transports.ts";
 
 /** The first wait while the agent is starting; each further one is twice as long, up to `POLL_MS`. */
 export const POLL_FIRST_MS = 250 * MS;
-/** So often it is looked whether there is an agent with a network, and tried again to listen where that failed. */
+/** The interval for checking whether an agent with a network runs, and for retrying a failed listen. */
 export const POLL_MS = 5 * SECOND;
 
-/** An instance that wants to be reached by other nodes. */
+/** The options of `InstanceAdvertiser`. */
 export interface InstanceAdvertiserOptions {
   readonly agent: NodeAgent;
   readonly advertisement: Omit<Advertisement, "quicPort" | "tlsPort">;
-  /** Which other clusters are let in. @default none */
+  /** Decides whether another cluster may connect. @default none may */
   readonly admitsCluster?: ((clusterKey: string) => boolean) | undefined;
   onLink(link: Link): void;
-  /** Hears of connections that were not let in, and of what keeps the instance from listening. */
+  /** Called for each refused connection, and when the instance cannot listen. */
   onRefused(error: CellError): void;
 }
 
-/** What an instance has while there is a network. */
+/** An instance's listener and advertisement while the network is on. */
 interface Listening {
   readonly listener: NetworkListener;
-  /** The authority that it was begun with. */
+  /** The authority certificate with which the listener was started. */
   readonly authority: string;
   readonly advertising: ReconnectingStream<boolean>;
 }
 
 /**
- * Lets other nodes reach an instance: while there is an agent with a network it listens and is in the catalog. When the agent
- * goes, connections live on, and the instance is announced again as soon as there is one. Until there was a network once it
- * checks a lock every `POLL_MS`, beside an agent every `OFFLINE_POLL_MS`, and loads nothing.
+ * Makes an instance reachable from other nodes: while an agent with a network runs, it listens and is in the catalog.
+ * Connections survive the agent, and the instance is advertised again to the next one. Until the network is first on,
+ * it loads nothing and only checks a lock: every `POLL_MS` without an agent, and every `OFFLINE_POLL_MS` with one.
  */
 export class InstanceAdvertiser {
   #timer: ReturnType<typeof setTimeout> | undefined;
   #hold: CredentialsHold | undefined;
   #stopListening = (): void => {};
   #listening: Listening | undefined;
-  /** What changes comes one after the other. */
+  /** Serializes starting and stopping the listener. */
   #queue: Promise<void> = Promise.resolve();
   #isClosed = false;
   #waitMs = POLL_FIRST_MS;
@@ -51,12 +51,12 @@ export class InstanceAdvertiser {
     this.#poll();
   }
 
-  /** Where it listens now; undefined while it does not. */
+  /** The ports on which the instance listens; undefined while it does not. */
   get ports(): Pick<NetworkListener, "quicPort" | "tlsPort"> | undefined {
     return this.#listening?.listener;
   }
 
-  /** Is announced no longer and accepts no more. Connections that exist are the server's. */
+  /** Stops advertising and accepting. The server keeps its existing connections. */
   async close(): Promise<void> {
     if (this.#isClosed) return await this.#queue;
     this.#isClosed = true;
@@ -65,12 +65,12 @@ export class InstanceAdvertiser {
     this.#listening?.advertising.close();
     await this.#enqueue(async () => {
       await this.#stop();
-      // Connections that are drained go on with what they have; nothing new is certified.
+      // Draining connections keep their certificate, which is no longer renewed.
       this.#hold?.release();
     });
   }
 
-  /** Nothing is begun before there is a network; from then on the streams of the agent say what happens. */
+  /** Polls until the network is on. From then on, the agent's streams report changes. */
   #poll(): void {
     if (this.#isClosed) return;
     const state = this.options.agent.state();
@@ -102,7 +102,7 @@ export class InstanceAdvertiser {
     });
   }
 
-  /** Listens, with the authority that there is now. */
+  /** Starts listening, or restarts the listener if the authority has changed. */
   async #start(credentials: ProcessCredentials): Promise<void> {
     const authority = credentials.certificate!.certification.authority;
     if (this.#isClosed || this.#listening?.authority === authority) return;
@@ -135,7 +135,7 @@ export class InstanceAdvertiser {
     await listening?.listener.close();
   }
 
-  /** What stays wrong is told once; that the agent is away is its own affair. */
+  /** Reports an error, unless it repeats the last one or only means that the agent is down. */
   #tell(error: CellError): void {
     if (error.code === "UNAVAILABLE" || error.code === "CANCELLED" || error.message === this.#lastTold) return;
     this.#lastTold = error.message;

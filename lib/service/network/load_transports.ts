@@ -1,9 +1,9 @@
-/** The ways to other nodes. The `mod.ts` of this module must not load them for processes that have no network. */
+/** Loads the network transports lazily, so that a process without a network does not pay for them. */
 export function loadTransports(): Promise<typeof import("./transports.ts")> {
   return import("./transports.ts");
 }
 
-/** Pipes through relays, likewise. */
+/** Loads the code for relayed pipes lazily. */
 export function loadRelay(): Promise<typeof import("./relayed_pipe.ts")> {
   return import("./relayed_pipe.ts");
 }

@@ -14,12 +14,12 @@ import { dialUnix, type Link } from "../../net/mod.ts";
 import { createClient, outsideCalls, type RpcClient } from "../../rpc/mod.ts";
 import { ownService } from "../process/mod.ts";
 
-/** An agent that does not answer within this time is treated like one that knows nothing. */
+/** The timeout for the agent's answers. */
 export const ANSWER_MS_MAX = 2 * SECOND;
-/** The agent asks the other nodes for at most 500 ms, and whoever wakes a service for a caller waits until it runs. */
+/** The timeout of a lookup. Asking the other nodes takes at most 500 ms, but waking a service takes until it runs. */
 export const LOOKUP_MS_MAX = 60 * SECOND;
 
-/** Where this machine is. */
+/** The identity and location of this node. */
 export interface OwnNode {
   readonly id: string;
   readonly name: string;
@@ -27,33 +27,36 @@ export interface OwnNode {
   readonly zone: string;
 }
 
-/** Whether an agent runs here, and whether it has a network; one that is starting has yet to say. */
+/** Whether an agent runs here, and whether its network is on. A starting agent has not published that yet. */
 export type AgentState = "absent" | "starting" | "offline" | "online";
 
-/** What the agent says for as long as it is listened to. It is iterated over once. */
+/** A stream of items from the agent. It can be iterated only once. */
 export interface AgentStream<T> extends AsyncIterable<T> {
-  /** Listens no longer. Whoever waits for an item then may get an error. */
+  /** Ends the stream. A pending read may fail. */
   close(): void;
 }
 
 /** The agent's methods that give an answer and no stream. */
 type Questions = Pick<AgentMethods, "discover" | "lookup" | "members" | "services" | "speciesSchema">;
 
-/** What a process asks its node's agent about the network. Every method but `state` throws UNAVAILABLE when there is none. */
+/**
+ * A process's interface to its node's agent for networking. Every method but `state` throws UNAVAILABLE if no agent
+ * runs.
+ */
 export interface NodeAgent extends Questions {
-  /** Costs some microseconds: the agent is not asked. */
+  /** Reads the agent's state from its lock file, which takes microseconds and makes no call. */
   state(): AgentState;
-  /** This machine. */
+  /** Returns this node's identity and location. */
   self(): Promise<OwnNode>;
-  /** What `discover` says, at once and whenever it changes. */
+  /** Streams the result of `discover`: at once, and after each change. */
   watch(service: string): AgentStream<CatalogInstance[]>;
-  /** Who the process is, at once, and again before it expires and when a node was removed. */
+  /** Streams the process's credentials: at once, before they expire, and after a node was removed. */
   credentials(request: CredentialsRequest): AgentStream<IssuedCredentials>;
-  /** The instance is known to others until the stream is closed. */
+  /** Lists the instance in the catalog until the stream is closed. */
   advertise(advertisement: Advertisement): AgentStream<boolean>;
 }
 
-/** The agent of this home. Streams never keep the process alive, questions do until they are answered. */
+/** The client of this home's agent. Pending calls keep the process alive; streams never do. */
 export class LocalAgent implements NodeAgent {
   #client: RpcClient | undefined;
   #self: { readonly client: RpcClient; readonly node: Promise<OwnNode> } | undefined;
@@ -109,11 +112,11 @@ export class LocalAgent implements NodeAgent {
 
   async #ask<T>(method: keyof Questions, args: unknown[], timeoutMs = ANSWER_MS_MAX): Promise<T> {
     const client = await this.#connected();
-    // Several callers wait for one answer: it is part of none of their calls.
+    // Several callers may share this request, so it must not belong to any of their calls.
     return await outsideCalls(() => client.call(method, args, { timeoutMs })) as T;
   }
 
-  /** One connection for all questions. It lets the process end as soon as nothing is asked. */
+  /** Returns the connection that all calls share. It does not keep the process alive while it is idle. */
   async #connected(): Promise<RpcClient> {
     if (this.#client === undefined || this.#client.draining) this.#client = await connect();
     return this.#client;

@@ -2,7 +2,7 @@ import { CellError, toCellError } from "../../base/mod.ts";
 import { abbreviatedList, type Directory, type Endpoint, type KeptSpecies } from "../../rpc/routing/mod.ts";
 import type { NodeAgent } from "./local_agent_client.ts";
 
-/** What a directory of this machine only is made of. */
+/** The dependencies and options of `LocalOnlyDirectory`. */
 export interface LocalOnlyDirectoryOptions {
   readonly local: Directory;
   readonly agent: NodeAgent;
@@ -10,8 +10,8 @@ export interface LocalOnlyDirectoryOptions {
 }
 
 /**
- * This machine, for who insists on a transport that reaches no other: says so where a service runs elsewhere. The agent is
- * asked only when nothing is found here.
+ * The directory for a client that requires a local transport. If the service runs only on other nodes, its error says
+ * so. The agent is asked only if nothing is found here.
  */
 export class LocalOnlyDirectory implements Directory {
   constructor(private readonly options: LocalOnlyDirectoryOptions) {}

@@ -9,7 +9,7 @@ import { type CredentialsHold, holdCredentials } from "./shared_credentials.ts";
 import type { CertificateSubject, ProcessCredentials } from "./process_credentials.ts";
 import { RememberedRoutes, type Route, routesOf } from "./dial_routes.ts";
 
-/** Of all clients of this process. */
+/** The routes that worked, shared by all clients of this process. */
 const remembered = new RememberedRoutes();
 
 /** Connects to instances of other nodes for one client, with the credentials of this process. */
@@ -18,19 +18,19 @@ export class NetworkDialer {
   #stopListening: Promise<() => void> | undefined;
   #isClosed = false;
 
-  /** `who` is the instance that calls. @default the one that this process is */
+  /** `who` is the calling instance. @default this process's instance */
   constructor(private readonly agent: NodeAgent, private readonly who?: CertificateSubject) {}
 
   /**
-   * Throws UNAVAILABLE when it cannot be reached or there are no credentials, UNAUTHENTICATED when one side does not believe
-   * the other; each says what was tried.
+   * Connects to an instance. Throws UNAVAILABLE if it is unreachable or there are no credentials, and UNAUTHENTICATED
+   * if either side rejects the other. The error lists what was tried.
    */
   async dial(known: CatalogInstance, choice: TransportChoice): Promise<Link> {
     const { dialRoute } = await import("./transports.ts");
     const credentials = await this.credentials();
     await credentials.ready();
     const routes = routesOf(known.endpoints, choice === "quic" || choice === "tls" ? choice : "auto");
-    // A way that won under the other order says nothing of this one.
+    // Remember each dialing order separately, since the winner depends on the order.
     const path = `${known.nodeId} ${known.isTlsFaster === true}`;
     let isDecidedAtOnce = false;
     const { link, route } = await staggeredDial(
@@ -50,13 +50,13 @@ export class NetworkDialer {
       },
       { target: `${known.instance} of node ${known.node}`, isFinal: hasEnded },
     );
-    // A relay is worth remembering where direct ways are blocked in silence. Where one answers or refuses, the process was busy, or had
-    // other ports than was known, as one has whose node has just come back.
+    // Remember a relay only if the direct routes were silently blocked. If one answered or refused, the process was
+    // just busy or had new ports, as after its node's restart.
     if (route.transport !== "relay" || !isDecidedAtOnce) remembered.note(path, route);
     return link;
   }
 
-  /** The schema that an instance has, from whichever node has told ours. Throws NOT_FOUND, UNAVAILABLE. */
+  /** Fetches an instance's schema through the agent. Throws NOT_FOUND or UNAVAILABLE. */
   async schemaOf({ species, instance }: CatalogInstance): Promise<Schema> {
     const schema = parseSchema(JSON.parse(await this.agent.speciesSchema(species)));
     if (schema.species === species) return schema;
@@ -72,7 +72,7 @@ export class NetworkDialer {
     void this.#stopListening?.then((stop) => stop());
   }
 
-  /** Those of this process. Connections to nodes that are removed end for as long as the client lives. */
+  /** Returns this process's credentials. Until the dialer is closed, it also closes connections to removed nodes. */
   async credentials(): Promise<ProcessCredentials> {
     if (this.#isClosed) {
       throw new CellError("CANCELLED", "connecting over the network: this client is closed", {
@@ -86,14 +86,14 @@ export class NetworkDialer {
   }
 }
 
-/** A command at a shell, or a script, is known by its process. */
+/** Returns this process's certificate subject. A command or script is identified by its pid. */
 function whoAmI(): CertificateSubject {
   const service = ownService();
   if (service === undefined) return { service: COMMAND_SERVICE, instance: String(process.pid) };
   return { service, instance: ownInstance() ?? service };
 }
 
-/** The agent of its node knows which instances there are: when it has none of that name, blocked ways are not waited for. */
+/** Whether the relaying agent reports that the instance is gone, so that the other routes need not be awaited. */
 function hasEnded({ transport }: Route, { code }: CellError): boolean {
   return transport === "relay" && code === "NOT_FOUND";
 }

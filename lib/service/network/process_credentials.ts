@@ -4,7 +4,7 @@ import type { Credentials, Trust } from "../../net/identity/mod.ts";
 import type { NodeAgent } from "./local_agent_client.ts";
 import { ReconnectingStream } from "./reconnecting_stream.ts";
 
-/** A connection to another machine waits no longer for a certificate. */
+/** How long a connection waits for this process's first certificate. */
 export const CERTIFIED_MS_MAX = 5 * SECOND;
 
 const ABSENT: ReadonlySet<Code> = new Set(["UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED"]);
@@ -17,27 +17,27 @@ export interface CertificateSubject {
   readonly instance: string;
 }
 
-/** A certificate of this process, and what came with it. */
+/** This process's current certificate and trust settings. */
 export interface CurrentCertificate {
   readonly credentials: Credentials;
-  /** Stays the same object while the authority does; follows removals and the list of roots. */
+  /** The trusted roots and revocations. The object is updated in place until the authority changes. */
   readonly trust: Trust;
   readonly certification: IssuedCredentials;
 }
 
-/** Hears of what concerns connections that exist. */
+/** Receives the credential changes that affect existing connections. */
 export interface CredentialsListener {
-  /** There is a first or another certificate. */
+  /** Called with the first certificate and each renewal. */
   onRenewed?(certificate: CurrentCertificate): void;
-  /** These nodes are no longer members. */
+  /** Called with the nodes that were removed from the cluster. */
   onRevoked?(nodes: ReadonlySet<string>): void;
-  /** The node has left its cluster, or turned its network off. */
+  /** Called when the node has left its cluster, or turned its network off. */
   onOffline?(): void;
 }
 
 /**
- * The key of this process and what the node agent certifies it with, for as long as anybody holds it: connections of all
- * clients of a process and of what it serves use the same. The key is made at the first use and never leaves the memory.
+ * This process's key and its certificate, which the node agent renews while they are in use. All clients and servers of
+ * the process share them. The key is generated on first use and never leaves memory.
  */
 export class ProcessCredentials {
   #certificate: CurrentCertificate | undefined;
@@ -72,8 +72,8 @@ export class ProcessCredentials {
   }
 
   /**
-   * Waits for the first certificate, and keeps the process alive meanwhile. Throws UNAVAILABLE when there is none in time,
-   * and at once what the agent has against it.
+   * Waits for the first certificate, and keeps the process alive meanwhile. Throws UNAVAILABLE on timeout, and the
+   * agent's refusal at once.
    */
   async ready(): Promise<CurrentCertificate> {
     if (this.#certificate !== undefined) return this.#certificate;
@@ -85,7 +85,9 @@ export class ProcessCredentials {
     return this.#certificate ?? this.#absent();
   }
 
-  /** Tells `listener` what there is, and everything that comes, until the function that is returned is called. */
+  /**
+   * Registers `listener`, and calls it with the current certificate, if any. Returns a function that unregisters it.
+   */
   listen(listener: CredentialsListener): () => void {
     this.#listeners.add(listener);
     if (this.#certificate !== undefined) listener.onRenewed?.(this.#certificate);
@@ -105,7 +107,10 @@ export class ProcessCredentials {
     throw new CellError(isLate ? "UNAVAILABLE" : error.code, `${WHAT}: ${why}`, options);
   }
 
-  /** Callers that wait hear of a refusal at once. An agent that is gone may be back in a moment, so they go on waiting. */
+  /**
+   * Records an error. A refusal fails the waiting callers at once; they keep waiting for an absent agent, which may
+   * return.
+   */
   #fail(error: CellError): void {
     this.#lastError = error;
     if (!isRefusal(error) || this.#certificate !== undefined) return;
@@ -118,7 +123,7 @@ export class ProcessCredentials {
     const { chain, authority, expiresAt, revoked, roots = NO_ROOTS } = certification;
     const { createCredentials, createTrust } = this.identity;
     const issued = { chainPem: chain, notAfterMs: expiresAt.getTime() };
-    // Throws where others would refuse it; the stream is opened again then.
+    // This throws for a certificate that peers would reject, which reopens the stream.
     const credentials = createCredentials(key, issued, authority, Date.now());
     const before = this.#certificate;
     const isSame = before?.certification.authority === authority;
@@ -138,7 +143,7 @@ export class ProcessCredentials {
   }
 }
 
-/** Whether the agent has said so, and is not just away. */
+/** Whether an error is the agent's refusal, as opposed to its absence. */
 function isRefusal(error: CellError | undefined): boolean {
   return error !== undefined && !ABSENT.has(error.code);
 }

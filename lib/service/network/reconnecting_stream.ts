@@ -2,31 +2,33 @@ import { backoffMs, type CellError, MS, SECOND, toCellError } from "../../base/m
 import { outsideCalls } from "../../rpc/mod.ts";
 import type { AgentStream, NodeAgent } from "./local_agent_client.ts";
 
-/** The wait before a stream that has ended is opened again; each further one is twice as long... */
+/** The first delay before reopening a stream. It doubles up to `REOPEN_MS_MAX`. */
 export const REOPEN_FIRST_MS = 100 * MS;
-/** ...up to this. So often it is also looked for an agent that has been away for long. */
+/** The maximum delay before reopening a stream, and so the polling interval for an agent that stays down. */
 export const REOPEN_MS_MAX = 5 * SECOND;
 
-/** Where an agent runs, its network may be turned on at any time, by somebody who waits for what follows. */
+/**
+ * The polling interval while the agent's network is off. It is short, because a user who turns the network on is
+ * waiting.
+ */
 export const OFFLINE_POLL_MS = 1 * SECOND;
 
-/** A stream of the agent that is reopened for as long as its items are wanted. */
+/** The options of `ReconnectingStream`. */
 export interface ReconnectingStreamOptions<T> {
   readonly agent: Pick<NodeAgent, "state">;
   /** Opens the stream. */
   open(): AgentStream<T>;
   onItem(item: T): void;
-  /** It could not be opened, or has failed. It is opened again. */
+  /** Called when the stream fails or cannot be opened. It is then reopened. */
   onError?(error: CellError): void;
-  /** The agent says that its network is off. Called at each poll for as long as it does. */
+  /** Called at each poll while the agent's network is off. */
   onOffline?(): void;
 }
 
 /**
- * Opens a stream of the agent, and again when it has ended, until it is closed: after growing waits, whatever became of the
- * agent, which holds no lock for a moment when its program is replaced. It is part of no call and does not keep the process
- * alive; it checks a lock every `REOPEN_MS_MAX` when there has been no agent for long, and every `OFFLINE_POLL_MS`
- * beside one without a network.
+ * Opens a stream of the agent, and reopens it with back-off until it is closed. It retries even if no agent holds the
+ * lock, as happens briefly during an upgrade. It belongs to no call and does not keep the process alive. It checks the
+ * lock every `REOPEN_MS_MAX` while the agent stays down, and every `OFFLINE_POLL_MS` while the network is off.
  */
 export class ReconnectingStream<T> {
   #items: AgentStream<T> | undefined;
@@ -38,7 +40,7 @@ export class ReconnectingStream<T> {
     this.#open();
   }
 
-  /** Takes no further item. What was opened is given back to the agent. */
+  /** Closes the stream, and stops reopening it. */
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -71,7 +73,7 @@ export class ReconnectingStream<T> {
   }
 
   #openSoon(): void {
-    // All processes of a node lose their streams at the same moment.
+    // Add jitter, because all processes of a node lose their streams at the same moment.
     this.#openLater(backoffMs(++this.#failures, REOPEN_FIRST_MS, REOPEN_MS_MAX) * (0.5 + Math.random() / 2));
   }
 

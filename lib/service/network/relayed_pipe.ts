@@ -5,12 +5,12 @@ import { bytePipe } from "../../net/tls/mod.ts";
 import { createClient } from "../../rpc/mod.ts";
 import { finishSchema, type Schema, type Type } from "../../schema/mod.ts";
 
-/** No piece of a relayed pipe is longer. */
+/** The maximum size of one chunk in a relayed pipe. */
 export const PIECE_BYTES_MAX = 256 * KIB;
-/** As the agent declares it. */
+/** The maximum length of an instance name, as in the agent's schema. */
 const INSTANCE_LENGTH_MAX = 128;
 
-/** A pipe through the agent of another node, which sees only what is encrypted. */
+/** A pipe through the agent of another node, which sees only encrypted bytes. */
 export interface RelayedPipe {
   readonly pipe: ReturnType<typeof bytePipe>;
   /** Keeps the process alive, which the pipe by itself does not. */
@@ -27,7 +27,8 @@ export interface RelayedPipe {
 export function relayedPipe(relayLink: Link, node: string, instance: string, onward?: string): RelayedPipe {
   const ref = relayLink.ref.bind(relayLink);
   const unref = relayLink.unref.bind(relayLink);
-  // The relaying call is in flight for as long as the connection lives: whether the process has to is up to what it carries.
+  // The relay call stays in flight for the life of the connection, so only the calls inside it may keep the process
+  // alive.
   const held = Object.assign(relayLink, { ref: () => {}, unref: () => {} });
   const { promise: stopping, resolve: onDraining } = Promise.withResolvers<CellError>();
   const [method, target] = onward === undefined
@@ -49,7 +50,7 @@ async function* inPieces(source: AsyncIterable<Uint8Array>): AsyncGenerator<Uint
   }
 }
 
-/** What is asked of the agent of another node. */
+/** Returns the schema of the relay method of another node's agent. */
 export function relaySchema(method: "relay" | "pass" = "relay"): Schema {
   const name: Type = { kind: "string", maxLength: INSTANCE_LENGTH_MAX };
   const piece: Type = { kind: "bytes", maxLength: PIECE_BYTES_MAX };

@@ -4,15 +4,15 @@ import type { Schema } from "../../schema/mod.ts";
 import type { Endpoint, TransportChoice } from "../../rpc/routing/mod.ts";
 import type { OwnNode } from "./local_agent_client.ts";
 
-/** Connects to instances on whatever node. */
+/** Connects to instances on any node. */
 export interface InstanceDialer {
   dial(known: CatalogInstance, transport: TransportChoice): Promise<Link>;
   schemaOf(known: CatalogInstance): Promise<Schema>;
-  /** No further connection is made; those that exist live on. */
+  /** Stops making connections. Existing ones stay open. */
   close(): void;
 }
 
-/** An instance of another node as a place to call. */
+/** Returns the `Endpoint` for an instance on another node. */
 export function remoteEndpoint(known: CatalogInstance, self: OwnNode, dialer: InstanceDialer): Endpoint {
   return {
     id: `${known.nodeId}/${known.instance}`,
@@ -32,8 +32,8 @@ export function remoteEndpoint(known: CatalogInstance, self: OwnNode, dialer: In
 }
 
 /**
- * Its ports: each process takes its own. A node that moves to other addresses takes its instances along. After a restart of this node's
- * router the instance counts as another one, so that callers leave their old connections.
+ * Identifies an instance's process by its ports, which stay the same when its node changes addresses. A restart of this
+ * node's router changes the result, so that callers drop their old connections.
  */
 function placeOf({ endpoints, remappings }: CatalogInstance): string {
   const own = endpoints.filter((endpoint) => !endpoint.startsWith("relay:"));
@@ -41,7 +41,10 @@ function placeOf({ endpoints, remappings }: CatalogInstance): string {
   return remappings === undefined ? ports : `${ports} ${remappings}`;
 }
 
-/** Zones have names within their region. */
+/**
+ * Returns 0 for this node, 1 for its zone, 2 for its region, and 3 otherwise. Zone names are unique only within a
+ * region.
+ */
 export function distanceOf({ nodeId, region, zone }: CatalogInstance, self: OwnNode): Endpoint["distance"] {
   if (nodeId === self.id) return 0;
   if (region !== self.region) return 3;

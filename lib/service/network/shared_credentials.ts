@@ -1,7 +1,7 @@
 import type { NodeAgent } from "./local_agent_client.ts";
 import { type CertificateSubject, ProcessCredentials } from "./process_credentials.ts";
 
-/** Credentials that somebody uses, and how many do. */
+/** Credentials with their reference count. */
 interface Held {
   readonly credentials: Promise<ProcessCredentials>;
   count: number;
@@ -9,14 +9,14 @@ interface Held {
 
 const heldOf = new WeakMap<NodeAgent, Map<string, Held>>();
 
-/** A share in the credentials of this process. */
+/** A counted reference to this process's credentials. */
 export interface CredentialsHold {
   readonly credentials: Promise<ProcessCredentials>;
-  /** The last one who releases them ends them. */
+  /** Drops the reference. The last release closes the credentials. */
   release(): void;
 }
 
-/** The credentials of this process as `who`: one key for all that hold them at the same time. */
+/** Takes a reference to this process's credentials for the subject `who`. Concurrent users share one key. */
 export function holdCredentials(agent: NodeAgent, who: CertificateSubject): CredentialsHold {
   const held = heldOf.get(agent) ?? new Map<string, Held>();
   heldOf.set(agent, held);

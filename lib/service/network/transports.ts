@@ -9,15 +9,15 @@ import type { CurrentCertificate, ProcessCredentials } from "./process_credentia
 import { relayedPipe } from "./relayed_pipe.ts";
 import { RememberedRoutes, type Route } from "./dial_routes.ts";
 
-/** Loaded where there is a network only: what is imported here takes 20 ms and some megabytes. */
+/** This file is loaded only when the network is on, because its imports cost 20 ms and several megabytes. */
 
 /** The TLS connections that this process has made, so that those to a node that was removed can be ended. */
 const dialed = new LinkRegistry();
 
-/** How agents were reached that relay. */
+/** The transports that worked for relaying agents. */
 const remembered = new RememberedRoutes();
 
-/** Whom a connection must reach. */
+/** The identity that the peer of a connection must have. */
 type Expected = Pick<RemotePeer, "node" | "service"> & { readonly instance?: string };
 
 /** Connects to an instance by one of its routes; see `Dial` for `onAnswer`. Throws like `dialQuic` and `dialTls`. */
@@ -90,25 +90,25 @@ export async function dialAgentAt(
   );
 }
 
-/** What an instance listens at. */
+/** The QUIC and TLS listeners of an instance. */
 export interface NetworkListener {
   readonly quicPort: number;
   readonly tlsPort: number;
   /** Ends connections that were accepted from these nodes. */
   closeOf(nodes: ReadonlySet<string>): void;
-  /** Accepts no more; connections that exist live on. */
+  /** Stops accepting. Existing connections stay open. */
   close(): Promise<void>;
 }
 
-/** Who hears of connections. */
+/** The callbacks of `listenToNetwork`. */
 export interface NetworkListenerOptions {
   onLink(link: Link): void;
   onRefused(error: CellError): void;
-  /** Which other clusters are let in, over TLS. @default none */
+  /** Decides whether another cluster may connect, over TLS. @default none may */
   readonly admitsCluster?: ((clusterKey: string) => boolean) | undefined;
 }
 
-/** Listens for others by QUIC and TLS. Throws what both throw when neither can be listened at. */
+/** Listens on QUIC and TLS. Throws only if both fail. */
 export async function listenToNetwork(
   own: ProcessCredentials,
   options: NetworkListenerOptions,
@@ -133,7 +133,10 @@ export async function listenToNetwork(
   };
 }
 
-/** A sandbox without a network has no ports, so other nodes take the route through its agent. */
+/**
+ * Listens only for relayed connections. A sandbox without a network has no ports, so other nodes connect through its
+ * agent.
+ */
 async function listenToRelay(options: ListenTlsOptions): Promise<NetworkListener> {
   const listener = await listenTls(options);
   return {

@@ -1,7 +1,10 @@
 import type { Server } from "node:http";
 import { MS } from "../../base/mod.ts";
 
-/** The runtime keeps connections without a request open for seconds after `close`; Node closes them. */
+/**
+ * How often a closing server's idle connections are closed. Unlike Node, the runtime keeps them open for seconds after
+ * `close`.
+ */
 const IDLE_CHECK_MS = 50 * MS;
 
 /** Servers that were closed since `followClosingServers`. */
@@ -9,8 +12,8 @@ const closing: Promise<void>[] = [];
 let isFollowing = false;
 
 /**
- * From now on `closedServers` knows which HTTP servers of `node:http` user code closes. Most programs write
- * `server.close(() => process.exit())` and return no promise that says when the last request is answered.
+ * Starts tracking the `node:http` servers that user code closes, for `closedServers`. Most programs write
+ * `server.close(() => process.exit())`, and return no promise for the last request.
  */
 export function followClosingServers(): void {
   if (isFollowing) return;

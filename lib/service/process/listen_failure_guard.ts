@@ -4,10 +4,13 @@ import { listenFailureOf, portOwner, thrownText, withoutPackagePath } from "../e
 
 /** Exit code of a process that could not begin to serve. */
 const EXIT_FAILED = 1;
-/** A server that a module opens later, after its database for instance, belongs to its start for so long. */
+/**
+ * For this long after the start, a failed listen still ends the process. A module may open its server late, such as
+ * after its database.
+ */
 export const OPENING_MS = 30 * SECOND;
 
-/** How a process that cannot begin to serve ends. */
+/** Ends a process whose service fails to start. */
 export interface StartGuard {
   /** Logs why, and ends the process. */
   readonly fail: (error: unknown) => never;
@@ -16,12 +19,12 @@ export interface StartGuard {
 }
 
 /**
- * Ends this process when its code cannot listen at an address, outside of what is awaited: in a timer, a promise, the event
- * of a server. The service would go on without its server. An error that is thrown in a call ends nothing; of a promise
- * the runtime does not say whose it was.
+ * Ends this process if its code fails to listen in a timer, an unawaited promise or a server event, since the service
+ * would otherwise run without its server. An error thrown in a call ends nothing, but the runtime does not reveal which
+ * call a rejected promise belongs to.
  *
- * `whileLoading` says what any other forgotten failure does until the service is up. The module may await what has failed,
- * for ever: the agent, which starts it again, wants to know at once.
+ * `whileLoading` sets the effect of any other unhandled error before the service is up. The module may wait forever for
+ * the failed operation, so under the agent, which restarts it, it should exit at once.
  */
 export function guardStart(
   instance: string,
@@ -51,12 +54,12 @@ export function guardStart(
   };
 }
 
-/** How the log's line begins that says why an instance could not begin to serve. */
+/** Returns the prefix of the log line that gives the reason for a failed start. */
 export function failedStart(instance: string): string {
   return `${instance} did not start: `;
 }
 
-/** Our errors say everything; others are told with their stacks, and with what caused them. */
+/** Describes a failure: a `CellError` by its message, and any other error with its stack and causes. */
 export function describeFailure(error: unknown): string {
   if (error instanceof CellError) return withoutPackagePath(error.message);
   return [thrownText(error), ...portOwner(error)].join("\n");

@@ -6,12 +6,12 @@ export function ownService(): string | undefined {
   return own;
 }
 
-/** The instance that this process is, such as "hello@2"; the service's name of one that was not deployed. */
+/** Returns this process's instance name, such as "hello@2"; only the service's name if it was not deployed. */
 export function ownInstance(): string | undefined {
   return ownInstanceId;
 }
 
-/** Says which service this process serves, and as which instance: calls that it makes carry that. */
+/** Sets this process's service and instance, which its outgoing calls carry. */
 export function setOwnService(name: string | undefined, instance: string | undefined = name): void {
   own = name;
   ownInstanceId = instance;
@@ -26,12 +26,12 @@ export interface DataOwner {
 
 let owner: DataOwner | undefined;
 
-/** Undefined in all other processes. */
+/** Returns the `DataOwner` in the worker of a service with `[cell.data]`; undefined in all other processes. */
 export function dataOwner(): DataOwner | undefined {
   return owner;
 }
 
-/** Threads that are started from now on get an output gate. */
+/** Marks this process as a data owner. Threads that are started from now on get an output gate. */
 export function setDataOwner(value: DataOwner): void {
   owner = value;
 }

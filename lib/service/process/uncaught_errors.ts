@@ -1,9 +1,8 @@
 import { thrownText } from "../errors/mod.ts";
 
 /**
- * Keeps a service alive when its code forgets a failure: a promise that nobody awaits, a timer that throws. It is logged
- * and the other calls go on, since they have nothing to do with it. Scripts and modules that are being loaded are not
- * protected: there the failure is the result. Returns how to stop.
+ * Logs unhandled rejections and uncaught exceptions instead of exiting, so that unrelated calls continue. It is not
+ * used for scripts and loading modules, which should fail. Returns a function that removes the handlers.
  */
 export function logUncaughtErrors(log: (line: string) => void): () => void {
   const onRejection = (reason: unknown) =>

@@ -5,9 +5,9 @@ import { thrownText } from "../errors/mod.ts";
 /** Signals that ask a process to end. */
 const ENDING: ReadonlySet<unknown> = new Set(["SIGTERM", "SIGINT"]);
 /**
- * Handlers have at least so long after the last call, whatever the calls have left of the time. So long may also go on what
- * a handler without a promise has begun, such as a server that closes its connections. Most often it is a server or a timer
- * that nobody thought of, and a successor that needs the same port waits as long.
+ * The minimum time that handlers get after the last call. It also limits work that a handler started without returning
+ * a promise. It is short, because such work is usually a forgotten server or timer, and a successor may be waiting for
+ * the port.
  */
 const HANDLER_MS_MIN = 1 * SECOND;
 const ADVICE = "A handler that needs time returns a promise, or calls process.exit() when it is done.";
@@ -16,7 +16,7 @@ const REMOVING = ["off", "removeListener"] as const;
 
 type Handler = (...args: unknown[]) => unknown;
 type Change = (this: unknown, event: string | symbol, handler: Handler) => unknown;
-/** What became of a handler. One that returned no promise may go on with what nobody else knows of: it is open. */
+/** The result of a signal handler. "open" means that it returned no promise, so it may still have work in progress. */
 type Outcome = "done" | "failed" | "open";
 
 /** Handlers of user code that were called, or will be when the service has stopped. */
@@ -28,8 +28,8 @@ let askedAtMs = 0;
 let serviceStopped: Promise<void> | undefined;
 
 /**
- * From now on it is known what user code does when this process is asked to end: `endProcess` gives it time. Called before
- * user code is loaded.
+ * Starts tracking the SIGTERM and SIGINT handlers of user code, so that `endProcess` can wait for them. Call it before
+ * loading user code.
  */
 export function watchSignalHandlers(log: (line: string) => void): void {
   const watched = new WeakMap<Handler, Handler>();
@@ -58,25 +58,24 @@ export function watchSignalHandlers(log: (line: string) => void): void {
   for (const name of REMOVING) replace(name, (_event, handler) => watched.get(handler) ?? handler);
 }
 
-/** Calls `handle` with every such signal, before any handler of user code hears of it. */
+/** Calls `handle` for each `signal`, before any handler of user code. */
 export function onEndingSignal(signal: "SIGTERM" | "SIGINT", handle: () => void): void {
   prependListener(signal, handle);
 }
 
 /**
- * From now on handlers of user code are called when the service has stopped. Most of them close what calls use, such as a
- * pool of connections, and calls in flight would fail. A handler that closes an HTTP server is called as late. The server
- * answers until then, which loses no request.
+ * Defers the signal handlers of user code until the service has stopped. Most of them close resources that calls in
+ * flight need, such as a connection pool. An HTTP server that a handler closes keeps answering until then, so no
+ * request is lost.
  */
 export function callHandlersAfter(stopped: Promise<void>): void {
   serviceStopped = stopped;
 }
 
 /**
- * Ends this process after its service has stopped. Handlers of user code have what is left of `graceMs` since the signal. One
- * that returned a promise is done with that, and one that closes an HTTP server when the last request is answered. What
- * any other has begun nobody knows: the process exits, has nothing left to wait for and ends after this has returned, or
- * is ended after `HANDLER_MS_MIN`.
+ * Ends this process after its service has stopped. User handlers get the rest of `graceMs` since the signal. It waits
+ * for a handler's promise, and for the last request of an HTTP server that a handler closes. After any other handler,
+ * the process exits by itself or is ended after `HANDLER_MS_MIN`.
  */
 export async function endProcess(graceMs: number, log: (line: string) => void): Promise<void> {
   if (called.length === 0) process.exit(0);
@@ -99,7 +98,7 @@ async function outcomeOf(handle: () => unknown, what: string, log: (line: string
   followClosingServers();
   try {
     const result = handle();
-    // Libraries have promises of their own.
+    // Accept any thenable, since libraries have their own promise classes.
     if (typeof (result as PromiseLike<unknown> | undefined)?.then !== "function") return "open";
     await result;
     return "done";

@@ -4,15 +4,18 @@ import { type ProcessTree, type TreeWatcher } from "../../host/sys/mod.ts";
 import { findProgram, searchPath } from "./command_line.ts";
 
 const POLL_MS = 20 * MS;
-/** A process that SIGKILL has not ended by then waits in the kernel. The agent goes on waiting for it. */
+/**
+ * How long to wait after SIGKILL. A process that is still there is blocked in the kernel, and the agent keeps waiting
+ * for it.
+ */
 const KILLED_MS_MAX = 1 * SECOND;
 
-/** When this process exits without `stop`, as after a failed start, the program has so long to clean up. */
+/** How long the program gets to clean up when this process exits without `stop`, as after a failed start. */
 const EXIT_WAIT_MS = 700 * MS;
 
 /** How a child is started. */
 export interface ChildOptions {
-  /** Without placeholders. */
+  /** The command, with its placeholders already replaced. */
   readonly command: readonly string[];
   readonly stopSignal: NodeJS.Signals;
   readonly filesFolder: string;
@@ -25,14 +28,14 @@ export interface ChildOptions {
 
 /** The foreign program. It leads a session, so that its process group can get a signal that this process does not get. */
 export class ChildProgram {
-  /** Resolves to how it has ended, in words. */
+  /** Resolves to a description of the program's exit. */
   readonly ended: Promise<string>;
   readonly #name: string;
   readonly #process: Bun.Subprocess;
   #wasAsked = false;
   readonly #onExit = (): void => this.#stopAtExit();
 
-  /** Starts it with the variables of this process. Throws FAILED_PRECONDITION if that fails. */
+  /** Starts the program with this process's environment. Throws FAILED_PRECONDITION if that fails. */
   constructor(private readonly options: ChildOptions) {
     const { command: [word = "", ...args], filesFolder, workingFolder, watcher } = options;
     this.#name = basename(word);
@@ -64,13 +67,13 @@ export class ChildProgram {
     return this.#process.exitCode === 0;
   }
 
-  /** Its exit code, if it has ended with one that says that it failed. Those above 127 stand for signals. */
+  /** The exit code, if the program has exited with 1 to 127. Higher codes stand for signals. */
   get failureCode(): number | undefined {
     const { exitCode } = this.#process;
     return exitCode !== null && exitCode > 0 && exitCode < 128 ? exitCode : undefined;
   }
 
-  /** What may help a user whose program has ended at its start. Empty if nothing is known. */
+  /** Advice for a program that exited during its start; may be empty. */
   get advice(): string {
     return this.#process.exitCode === 0 ? ". A service has to keep running, and to stay in the foreground" : "";
   }
@@ -81,7 +84,10 @@ export class ChildProgram {
     this.#wasAsked = true;
   }
 
-  /** Asks it to stop, and kills the tree once its group has ended or `timeoutMs` have passed. False in the second case. */
+  /**
+   * Asks the program to stop, and kills its process tree once its group has exited or `timeoutMs` has passed. Returns
+   * false on timeout.
+   */
   async stop(timeoutMs: number): Promise<boolean> {
     const { pid } = this.#process;
     this.askToStop();
@@ -95,7 +101,10 @@ export class ChildProgram {
     return hasEnded;
   }
 
-  /** A database that is killed while it makes its first files leaves half of them. */
+  /**
+   * Gives the program a moment to stop when this process exits. A database that is killed during setup leaves
+   * incomplete files.
+   */
   #stopAtExit(): void {
     if (this.#wasAsked || !this.#isGroupAlive()) return;
     this.askToStop();

@@ -4,7 +4,7 @@ import { CellError, MS } from "../../base/mod.ts";
 import { HERE_SUFFIX } from "../../host/home/mod.ts";
 import { tryLockExclusive } from "../../host/sys/mod.ts";
 
-/** The folder itself is not locked, because some databases do that. */
+/** The lock file in a data folder. The folder itself is not locked, because some databases do that. */
 const LOCK_FILE = `.running${HERE_SUFFIX}`;
 const POLL_MS = 50 * MS;
 

@@ -7,9 +7,9 @@ const CHECK_MS_MAX = 5 * SECOND;
 /** The pause between checks of a healthy program, and of one whose last check has failed. */
 const HEALTHY_PAUSE_MS = 5 * SECOND;
 const FAILING_PAUSE_MS = 1 * SECOND;
-/** So many failed checks in a row take an instance out of the balancing. */
+/** The number of consecutive failed checks that takes an instance out of load balancing. */
 const FAILURES_UNTIL_OUT = 2;
-/** An instance ends when it has been out for so long. */
+/** An instance exits after this long out of load balancing. */
 export const OUT_MS_MAX: number = 20 * SECOND;
 /** Replaces `OUT_MS_MAX` while checks time out and a request is unanswered: a server with one thread may be busy with it. */
 export const BUSY_MS_MAX: number = 5 * MINUTE;
@@ -30,13 +30,13 @@ export async function awaitHealth(
     if (problem === undefined) return undefined;
     const nowMs = performance.now();
     const pauseMs = Math.min(Math.max((nowMs - startedAtMs) / 10, START_PAUSE_MS.min), START_PAUSE_MS.max);
-    // A check in the last moments would only say that it had no time.
+    // Skip a check just before the deadline, whose timeout would hide the real reason.
     if (signal.aborted || nowMs + 2 * pauseMs >= untilMs) return problem;
     await Bun.sleep(pauseMs);
   }
 }
 
-/** What the checks of a running program have found. */
+/** Tracks the health checks of a running program. */
 export class HealthState {
   /** Why the instance is out of the balancing; undefined while it is in. */
   problem: string | undefined;
@@ -45,7 +45,7 @@ export class HealthState {
   /** When it was taken out, or was last found busy. */
   #unexcusedSinceMs = 0;
 
-  /** Takes the result of a check, and says what has changed. */
+  /** Records the result of a check, and returns the resulting change of state. */
   record(problem: string | undefined, nowMs: number, isBusy = false): "nothing" | "out" | "back" | "given up" {
     const wasOut = this.problem !== undefined;
     this.#failures = problem === undefined ? 0 : this.#failures + 1;

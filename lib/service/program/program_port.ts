@@ -5,7 +5,7 @@ import { type ProcessTree, socketsOf, type TcpListener, tcpListeners } from "../
 export const HOST = "127.0.0.1";
 const REACHED_HOSTS: readonly string[] = [HOST, "0.0.0.0", "::", "::ffff:7f00:1"];
 
-/** The port of a program, and what the kernel shows of its listeners. Only Linux shows them. */
+/** A program's assigned port, and checks of where it really listens. The checks work only on Linux. */
 export class ProgramPort {
   readonly port: number;
   /** The listeners that this process had before the program started. */
@@ -24,7 +24,10 @@ export class ProgramPort {
     return there.some(({ inode }) => !own.has(inode)) && !this.tree.hasHiddenFiles();
   }
 
-  /** Says where the program listens, unless that is its port. Undefined then, and where the kernel does not tell. */
+  /**
+   * Describes the problem if the program does not listen on its port. Undefined if it does, or if that cannot be
+   * determined.
+   */
   mistake(): string | undefined {
     if (process.platform !== "linux") return undefined;
     const own = this.#listeners().filter(({ inode }) => !this.#earlier.has(inode));
@@ -70,7 +73,7 @@ function addressOf({ host, port }: TcpListener): string {
   return formatAddress(host, port);
 }
 
-/** The kernel's tables have an address of IPv4 in a socket of IPv6 as ::ffff:7f00:1. */
+/** Whether a host is loopback, including the IPv4-mapped form ::ffff:7f00:1 of the kernel's tables. */
 function isLoopback(host: string): boolean {
   return /^(?:127\.|::1$|::ffff:7f[0-9a-f]{2}:)/.test(host);
 }

@@ -14,15 +14,18 @@ const EXPOSURE_KEPT_MS = 10 * SECOND;
 
 /** A service with a program. */
 export interface ServedProgram {
-  /** It has stopped when the program has. After a failure of the program, this process ends instead. */
+  /** The running service, which stops only after the program has. If the program fails, this process exits instead. */
   readonly service: RunningService;
-  /** Of the typed methods and the proxy methods. */
+  /** The handlers of the typed methods and the proxy methods. */
   readonly handlers: Record<string, Handler>;
   /** The port at which the program listens, if the proxy methods lead to one. */
   readonly port: number | undefined;
 }
 
-/** Like `serve`, after it has started the program. `schema` has the proxy methods. Throws why the program is not ready. */
+/**
+ * Starts the program, then serves like `serve`. `schema` includes the proxy methods. Throws if the program does not
+ * become ready.
+ */
 export async function serveProgram(
   schema: Schema,
   claim: Claim,

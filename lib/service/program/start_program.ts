@@ -12,9 +12,9 @@ import { scheduledProgram } from "./scheduled_program.ts";
 import { awaitHealth, type HealthCheck } from "./health_checks.ts";
 import { HOST, ProgramPort, throwWithoutPort } from "./program_port.ts";
 
-/** A program without a port is ready when it has run for so long. */
+/** A program without a port counts as ready after running for this long. */
 const SETTLE_MS = 1 * SECOND;
-/** An entry that needs no server of its own has none if it does not listen so long after it was loaded. */
+/** How long to wait after loading an entry to see whether it opens an optional server. */
 const LISTEN_MS_MAX = 100 * MS;
 
 /** The TypeScript entry of a service. */
@@ -24,10 +24,10 @@ export interface ProgramEntry {
   readonly handlersOf: ((exports: Exports) => Record<string, Handler>) | undefined;
 }
 
-/** What is started, and where. */
+/** The options of `startProgram`. */
 export interface ProgramOptions {
   readonly settings: ProgramSettings;
-  /** Undefined for a foreign program and for a site. */
+  /** The TypeScript entry; undefined for a foreign program and for a static site. */
   readonly entry: ProgramEntry | undefined;
   /** Where the command and the static files are found. */
   readonly filesFolder: string;
@@ -47,13 +47,13 @@ export interface ProgramOptions {
   flushOutput(): void;
 }
 
-/** What answers the proxy methods. */
+/** The handlers of the proxy methods, and their health check. */
 interface Front {
   readonly handlers: Record<string, Handler>;
   readonly check?: HealthCheck;
   /** Whether a client waits for an answer to begin. */
   readonly isAwaited?: () => boolean;
-  /** Whether it leads to the port. */
+  /** Whether the handlers forward to the program's port. */
   readonly usesPort?: boolean;
   close?(): void;
 }
@@ -131,7 +131,10 @@ export async function openTunnels(
   }
 }
 
-/** An entry without methods may await at its top level for as long as it runs. It has no exports then. */
+/**
+ * Waits until an entry has loaded or listens. An entry without methods may await forever at its top level, and then has
+ * no exports.
+ */
 async function untilLoadedOrListening(loaded: Promise<Exports>, port: ProgramPort | undefined): Promise<Exports> {
   // A later failure is an unhandled rejection, as any other of the entry.
   const forget = (): Exports => (void loaded.then(() => {}), {});

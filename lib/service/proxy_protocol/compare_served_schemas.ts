@@ -6,7 +6,7 @@ const TABLES = [
   { path: "[cell.tcp]", method: PROXY_METHODS.tcp, traffic: "TCP connections" },
 ] as const;
 
-/** `compareSchemas` for people: the proxy methods that come or go count as one change of their table. */
+/** Like `compareSchemas`, but reports added or removed proxy methods as one change of `[cell.http]` or `[cell.tcp]`. */
 export function compareServedSchemas(old: Schema, current: Schema): Change[] {
   const ofTables = TABLES.flatMap(({ path, method, traffic }) => {
     const [had, has] = [Object.hasOwn(old.methods, method), Object.hasOwn(current.methods, method)];

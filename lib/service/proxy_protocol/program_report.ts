@@ -1,9 +1,11 @@
 import { SECOND } from "../../base/mod.ts";
 
-/** Even with a short `drain_timeout`, a database has so long for a clean stop. */
+/**
+ * The minimum time for a program to stop, so that a database can shut down cleanly even with a short `drain_timeout`.
+ */
 const STOP_MS_MIN = 5 * SECOND;
 
-/** What an instance with a program says of it in `hello`, as `routing.program`. */
+/** An instance's report on its program, sent in `hello` as `routing.program`. */
 export interface ProgramReport {
   /** Why its health check fails. It takes no calls meanwhile. */
   readonly problem?: string;

@@ -1,6 +1,6 @@
 /** `[cell.http]` of a `cell.toml`. */
 export interface HttpSettings {
-  /** In lower case and ASCII. One may begin with "*.". */
+  /** The published host names, in lower-case ASCII. A name may begin with "*.". */
   readonly hosts: readonly string[];
   /** The prefix of the paths that belong to the service: "/", or a path without a slash at its end. */
   readonly path: string;
@@ -17,7 +17,7 @@ export interface HttpSettings {
 export interface ProgramSettings {
   readonly command?: readonly string[];
   readonly stopSignal: NodeJS.Signals;
-  /** With it, the command runs to its end at these times. */
+  /** A cron expression. If set, the command runs to completion at these times. */
   readonly cron?: string;
   readonly timeZone?: string;
   readonly runTimeoutMs?: number;
@@ -32,7 +32,9 @@ export interface RequestHead {
   readonly method: string;
   /** The path and the query. */
   readonly target: string;
-  /** Names in lower case and values, in turn. Each character is one byte. `host` is there; hop-by-hop headers are not. */
+  /**
+   * Alternating lower-case names and values. Each character is one byte. Includes `host`, but no hop-by-hop headers.
+   */
   readonly headers: readonly string[];
   /** The client's IP address. */
   readonly address: string;
@@ -47,7 +49,7 @@ export interface ResponseHead {
 
 /** An item of a response. After a response with a status of 500 or more, the call ends with the error UNKNOWN. */
 export interface ResponsePart {
-  /** In the first part, and only there. */
+  /** The response head. Only the first part has it. */
   readonly head?: ResponseHead;
   readonly bytes: Uint8Array;
   /** Whether the body is complete. A call that ends before such a part has a broken response. */
@@ -58,7 +60,7 @@ export interface ResponsePart {
 export interface SocketMessage {
   readonly kind: "text" | "binary" | "close";
   readonly bytes: Uint8Array;
-  /** Of a close that has one. */
+  /** The close code, if this is a close that has one. */
   readonly code?: number;
 }
 

@@ -10,8 +10,8 @@ export interface DeclaredEvents {
 }
 
 /**
- * Where a service's events and those of the others do not fit: its publishers against every handler, and its handlers against
- * every publisher. The releases that it replaces do not count.
+ * Returns the type mismatches between a service's events and those of other services: its publishers against every
+ * handler, and its handlers against every publisher. The releases that it replaces are ignored.
  */
 export function eventIncompatibilities(
   { service, events, eventPlaces }: DeclaredEvents,
@@ -37,8 +37,8 @@ export function eventIncompatibilities(
 }
 
 /**
- * The same for releases that arrive together and have no source here: one line for each handler and publisher that do not fit. The
- * releases that they replace do not count.
+ * Like `eventIncompatibilities`, for releases that arrive together without source files. Returns one line per
+ * mismatched handler and publisher. The releases that they replace are ignored.
  */
 export function incompatibilitiesOfReleases(incoming: readonly Party[], parties: readonly Party[]): string[] {
   const remaining = parties.filter(({ service }) => !incoming.some((release) => release.service === service));

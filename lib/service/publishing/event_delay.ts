@@ -5,7 +5,7 @@ import type { OutgoingDelayedEvent } from "../agent_api/mod.ts";
 export const DELAY_MS_MAX: number = 366 * DAY;
 const OPTIONS = ["after", "at", "key"];
 
-/** When an event is due, and which one it replaces. */
+/** When a delayed event is due, and the key by which it replaces an earlier one. */
 export type Delay = Pick<OutgoingDelayedEvent, "dueAtMs" | "key">;
 
 /** Milliseconds of a duration such as "10m", or of a number of them; undefined for anything else. */

@@ -24,7 +24,7 @@ import { EventOutbox } from "./event_outbox.ts";
 import { codecOf, type KnownEvent, knownEvent, readParties, refusal } from "./known_event_types.ts";
 import { currentStage } from "../../host/home/mod.ts";
 
-/** How a publisher connects to the agent. */
+/** The client options with which a publisher connects to the agent. */
 export const PUBLISHING = { schema: PROCESS_SCHEMA, transport: "uds" } as const;
 /**
  * The cluster's types of an event are asked for at most this often. A handler deployed meanwhile turns an event that
@@ -45,7 +45,7 @@ export function newEventId(): string {
   return Date.now().toString(36) + random!.toString(36).padStart(13, "0");
 }
 
-/** The error with what to do, if it comes from an agent of a version without events; else undefined. */
+/** Returns an error with advice if `error` comes from an agent that is too old for events; otherwise undefined. */
 export function withoutEvents(attempted: string, error: unknown): CellError | undefined {
   if (!(error instanceof CellError) || !error.message.includes("nucleus has no method")) return undefined;
   const message =
@@ -53,7 +53,7 @@ export function withoutEvents(attempted: string, error: unknown): CellError | un
   return new CellError("FAILED_PRECONDITION", message, { cause: error });
 }
 
-/** Takes the events of a process. */
+/** The destination of a process's events, normally the agent. */
 export type EventSender = Pick<EventsApi, "publishEvents" | "delayEvents">;
 
 /** Checks events and hands them to the agent. */

@@ -23,7 +23,10 @@ export interface KnownEvent {
   check(payload: Uint8Array): void;
 }
 
-/** The agent's list, with each release once, on however many nodes it runs. The agent logs the parts that cannot be read. */
+/**
+ * Parses the agent's list, keeping each release once however many nodes run it. The agent logs the parts that cannot be
+ * read.
+ */
 export function readParties(parties: readonly EventParty[]): Party[] {
   const distinct = new Map(parties.map((party) => [`${party.service} ${party.events}`, party]));
   return [...distinct.values()].map(({ service, events }) => ({ service, ...readPeerEvents(events) }));
@@ -45,7 +48,7 @@ export function knownEvent(name: string, parties: readonly Party[]): KnownEvent 
       : undefined;
     const receivers = handlers.filter(({ handling }) => isForHandler(handling, value));
     for (const { codec } of receivers) assertFitsOne([codec], payload);
-    // A key of the wrong type is in nobody's `only`, and must not pass for an event that nobody wants.
+    // A key of the wrong type matches no handler's `only`. Report that instead of silently dropping the event.
     if (receivers.length + publishers.length === 0) assertFitsOne(handlers.map(({ codec }) => codec), payload);
   };
   return { published, taken: handlers.map(({ takes }) => takes), check };
@@ -56,7 +59,7 @@ export function codecOf({ type, types }: EventType): Codec {
   return compileCodec(type, types, "event");
 }
 
-/** A codec's error as the publisher hears it: `protocol: expected string, found number 3`. */
+/** Converts a codec's error for the publisher: `protocol: expected string, found number 3`. */
 export function refusal(thrown: unknown): CellError {
   const { code, message, data } = toCellError(thrown, "INVALID_ARGUMENT");
   return new CellError(code, message.replace(/^event\./, ""), { data, cause: thrown });

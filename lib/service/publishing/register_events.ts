@@ -9,12 +9,12 @@ import { type DeclaredEvents, eventIncompatibilities } from "./event_compatibili
 import { PUBLISHING } from "./event_publisher.ts";
 import { readParties } from "./known_event_types.ts";
 
-/** The service starts without the agent's word after this long. */
+/** How long the service's start waits for the agent to confirm the registration. */
 const REGISTER_MS_MAX = 5 * SECOND;
 
 /**
- * Tells the agent, and each later one, the events of a service that has no manifest. Resolves when events published from now
- * on reach it, or at once without an agent. The registration lasts until it is closed.
+ * Registers the events of a service without a manifest with the agent, and with each later one, until the result is
+ * closed. Resolves when new events will reach the service, or at once without an agent.
  */
 export async function registerEvents(
   { name, instance }: { name: string; instance: string },
@@ -41,7 +41,10 @@ export async function registerEvents(
   return registration;
 }
 
-/** Warns where a file's events do not fit the cluster's. A deploy would be refused; a file that is being worked on may run. */
+/**
+ * Warns if a file's event types do not match the cluster's. A deploy would be refused, but a file in development may
+ * still run.
+ */
 export async function warnOfIncompatibleEvents(declared: DeclaredEvents, log: (line: string) => void): Promise<void> {
   let parties: EventParty[] = [];
   if (localAgent().state() !== "absent") {

@@ -6,17 +6,17 @@ import { type RunningService, serve } from "../server/mod.ts";
 import type { CallTotals } from "../../net/wire/mod.ts";
 import type { Role, RoleHost } from "./role_interface.ts";
 
-/** How long calls that are in flight when a role has stopped may take. */
+/** How long calls in flight may take after a role has stopped. */
 const DRAIN_MS_MAX = 2 * SECOND;
 
 type Part = { readonly [method: string]: Handler["fn"] } & { readonly overrides?: readonly string[] };
 
-/** How a role is hosted. */
+/** The options of `hostRole`. */
 export interface HostOptions {
-  /** What the role answers; its service has the schema's name. */
+  /** The role's schema, whose name is the name of its service. */
   schema: Schema;
   log: (line: string) => void;
-  /** The name when this process holds it already. @default it is claimed */
+  /** The claim on the name, if this process already holds it. @default `hostRole` claims the name */
   claim?: Claim;
   /** See `RoleHost.env`. @default empty */
   env?: RoleHost["env"];
@@ -25,14 +25,14 @@ export interface HostOptions {
 }
 
 /**
- * Plays a role in this process: takes its name, starts it, serves it. Its `drain` stops the role first. Throws
- * ALREADY_EXISTS, which says who holds the name, when another process does.
+ * Runs a role in this process: claims its name, starts it and serves it. The result's `drain` stops the role first.
+ * Throws ALREADY_EXISTS, naming the owner, if another process holds the name.
  */
 export async function hostRole(role: Role, options: HostOptions): Promise<RunningService> {
   const { schema, log, claim: held, env = {}, endPredecessor } = options;
   const claim = held ?? await claimName(schema.name);
   const started = Promise.withResolvers<HostedRole>();
-  // A role may ask for its end while it begins; one that fails to begin has nothing to end.
+  // A role may call `end` during its start, so wait for the start. If that fails, there is nothing to end.
   const end = (lost?: CellError): void => {
     void started.promise.then((hosted) => hosted.end(lost))
       .catch((error: unknown) => log(`error: ${toCellError(error).message}`));
@@ -61,7 +61,7 @@ export async function hostRole(role: Role, options: HostOptions): Promise<Runnin
   return await started.promise;
 }
 
-/** A role that is served: as a service it ends in the role's order. */
+/** A running role. It stops the role before it drains the service. */
 class HostedRole implements RunningService {
   readonly stopped: Promise<void>;
   readonly #stopped = Promise.withResolvers<void>();

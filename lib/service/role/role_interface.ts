@@ -1,13 +1,13 @@
 import type { CellError } from "../../base/mod.ts";
 import type { Claim } from "../../host/home/mod.ts";
 
-/** What a role gets from the process that hosts it. */
+/** The interface of the hosting process to a role. */
 export interface RoleHost {
   /** The role's name, which this process holds now. */
   readonly claim: Claim;
   /**
-   * What the role was started with: `--env` of `cell deploy`, or the environment of `cell ROLE`. Roles read their options
-   * here and not in `process.env`, because several may share one process.
+   * The role's variables: `--env` of `cell deploy`, or the environment of `cell ROLE`. Roles read their options here
+   * instead of `process.env`, because several may share one process.
    */
   readonly env: { readonly [name: string]: string | undefined };
   /**
@@ -16,11 +16,11 @@ export interface RoleHost {
    */
   readonly endPredecessor?: (() => Promise<void>) | undefined;
   log(line: string): void;
-  /** Ends the role, as a caller of it or a signal may ask for: `stop` is called, then its service drains. */
+  /** Ends the role, as on a request or a signal: `stop` is called, then its service drains. */
   end(): void;
 }
 
-/** A part that a node plays: an object with a beginning and an end whose methods are called as a service. */
+/** A built-in service: an object that is started and stopped, and whose methods are served by RPC. */
 export interface Role {
   /**
    * Whether `start` is called beside the old process in spite of `swap: "after"`; see `RoleHost.endPredecessor`. Then `stop`
@@ -33,20 +33,22 @@ export interface Role {
   /** The methods that sandboxed workers of this machine may call. @default all */
   readonly forSandboxes?: ReadonlySet<string>;
   /**
-   * Begins: no other process plays this role under this name now. Resolves to the objects whose methods answer the calls of
-   * the role's schema. Two of them may have the same method only if one lists it in a property `overrides`; that one answers.
-   * Throws what keeps it from playing; then nothing of it may be left.
+   * Starts the role, once this process holds its name. Returns the objects that implement the schema's methods. Two of
+   * them may have the same method only if one lists it in its `overrides` property, and that one answers. If it throws,
+   * it must have cleaned up.
    */
   start(host: RoleHost): Promise<readonly object[]>;
-  /** The service answers calls from now on. */
+  /** Called when the service begins to answer calls. */
   serving?(): void;
   /**
-   * Ends what was begun, within a bound of its own. Calls are answered meanwhile. `lost` says why when nobody will find the
-   * role again: ALREADY_EXISTS when another process plays it in this home.
+   * Stops the role, within its own timeout. Calls are still answered meanwhile. `lost` is set if callers can no longer
+   * find the role: ALREADY_EXISTS if another process runs it in this home.
    */
   stop(lost?: CellError): Promise<void>;
-  /** Callers were told to go elsewhere, after `stop`. Calls that came before are still answered. */
+  /** Called after `stop`, once callers were told to go elsewhere. Calls in flight are still answered. */
   draining?(): void;
-  /** The last call has ended after `stop`: closes what calls need. @default `stop` has done everything */
+  /**
+   * Called after the last call has ended, to close the resources that calls need. @default `stop` has done everything
+   */
   drained?(): Promise<void>;
 }

@@ -8,12 +8,12 @@ import { oncePerEvent } from "../server/mod.ts";
 import { methodOptionsOf } from "./method_options.ts";
 import { currentStage } from "../../host/home/mod.ts";
 
-/** What of a service's types says which export, or which member of the default class, a method is. */
+/** The part of a service's type information that maps each method to an export, or to a member of the default class. */
 export type HandlersSource = Pick<ReadResult, "schema" | "origins" | "defaultClass" | "events">;
 
 /**
- * The function behind each method: an export of the module, or a member of the one instance of its default-exported class.
- * What `method(...)` was told about a function is written into the schema.
+ * Returns the handler of each method: an export of the module, or a member of the single instance of its
+ * default-exported class. Also writes the options from `method(...)` into the schema.
  */
 export function handlersOf(
   path: string,
@@ -47,7 +47,7 @@ export function handlersOf(
   return handlers;
 }
 
-/** The function's own options over those that were read from the source, which a wrapping decorator may have hidden. */
+/** Merges a function's runtime options over those read from the source, which a wrapping decorator may have hidden. */
 function servedOptions(
   what: string,
   given: WrittenOptions | undefined,

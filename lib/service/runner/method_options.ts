@@ -4,8 +4,8 @@ import { optionProblems, type WrittenOptions } from "../../schema/mod.ts";
 const optionsOf = new WeakMap<object, WrittenOptions>();
 
 /**
- * Remembers what a function's types cannot say. The function itself stays as it is, so that it can be called as before.
- * Throws INVALID_ARGUMENT for options that are unknown or out of their bounds, and for a function that has some already.
+ * Attaches method options to a function without changing the function. Throws INVALID_ARGUMENT for unknown or
+ * out-of-range options, and if the function already has options.
  */
 export function setMethodOptions(fn: object, options: WrittenOptions): void {
   if (typeof fn !== "function") {

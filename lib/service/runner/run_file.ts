@@ -19,14 +19,14 @@ import { withProxyMethods } from "../proxy_protocol/mod.ts";
 import { type RunningService, serve, type ServeOptions } from "../server/mod.ts";
 import { keyWarnings, type ServiceRouting, setCallerRouting } from "../client/mod.ts";
 
-/** What a file is called while it is read when its own name is not valid: only a script gets away with that. */
+/** The service name used to read a file whose own name is not a valid one. Only a script may have such a name. */
 const NAMELESS = "script";
 
-/** How a file is run. */
+/** The options of `runFile`. */
 export interface RunOptions {
-  /** @default serviceNameOf(file) */
+  /** The service's name. @default serviceNameOf(file) */
   name?: string;
-  /** Takes our own lines (not the user's output), each without a newline at its end. */
+  /** Receives Cell's own log lines, without newlines. The user's output does not go here. */
   log: (line: string) => void;
   /** The SDK's module namespace: what user code gets for `import ... from "cell"`. */
   sdk: object;
@@ -36,7 +36,7 @@ export interface RunOptions {
   allow?: readonly string[] | undefined;
   /** `[cell] public` in `cell.toml`. @default false */
   isPublic?: boolean | undefined;
-  /** What `[cell.routing]` in `cell.toml` says. @default nothing */
+  /** `[cell.routing]` in `cell.toml`. @default none */
   routing?: ServiceRouting | undefined;
   /** `[cell] drain_timeout` in `cell.toml`. @default 8_000 */
   drainTimeoutMs?: number | undefined;
@@ -48,24 +48,27 @@ export interface RunOptions {
    */
   schemaCommand?: readonly string[];
   /**
-   * Brings the declarations of macros up to date, and tells whether they were not. It is called only for a file that may
-   * have tags or cannot be read, so other files do not pay for it.
+   * Updates the declarations of macros, and returns whether they changed. It is called only for a file that may have
+   * tags or cannot be read, so other files do not pay for it.
    */
   expand?: (path: string) => Promise<boolean>;
-  /** Called once the service answers. Whoever is told so may stop it at once: signals are to be handled from here on. */
+  /**
+   * Called once the service answers. Install signal handlers here, since a user who sees that it is ready may stop it
+   * at once.
+   */
   onReady?: (service: RunningService, programPort: number | undefined) => void | Promise<void>;
-  /** Of a service that has `uses`, `[cell.http]` or `[cell.tcp]`. */
+  /** Returns the program options of a service that has `uses`, `[cell.http]` or `[cell.tcp]`. */
   program?: ((service: string) => Omit<ProgramOptions, "entry">) | undefined;
 }
 
 type Served = Pick<ServedProgram, "service" | "port">;
 
-/** What became of the file: a service that answers now, or a script whose module has been run. */
+/** The result of `runFile`: a running service, or a script whose module has been evaluated. */
 export type RunOutcome = { kind: "service"; service: RunningService } | { kind: "script" };
 
 /**
- * Runs a TypeScript file: as a service when it exports functions, else as a script: a program without
- * methods. A script has run when this resolves; what it left pending goes on.
+ * Runs a TypeScript file as a service if it exports functions, and otherwise as a script. When this resolves, a
+ * script's top level has run, and its pending work continues.
  */
 export async function runFile(file: string, options: RunOptions): Promise<RunOutcome> {
   if (options.name !== undefined) assertUserServiceName(options.name);
@@ -96,8 +99,8 @@ export async function runFile(file: string, options: RunOptions): Promise<RunOut
 }
 
 /**
- * The schema of a file's service, with a line for everything that its comments demand and nothing enforces. Throws what
- * is wrong with the file; one that exports nothing callable has no methods. For `schemaCommand` see `RunOptions`.
+ * Returns the schema of a file, with a warning for each constraint in its comments that is not enforced. Throws the
+ * file's errors. A file that exports nothing callable has no methods. For `schemaCommand` see `RunOptions`.
  */
 export async function readSchema(
   file: string,
@@ -132,7 +135,7 @@ async function runScript(path: string, source: ReadResult, options: RunOptions):
   serveDefaultExport(await importFile(path, { log: () => {} }), options.log);
 }
 
-/** The name is taken before the file is run: a second start of the same service does nothing but say so. */
+/** Serves a file. It claims the name first, so that a second start fails before it runs any user code. */
 async function runService(
   path: string,
   name: string,
@@ -141,11 +144,11 @@ async function runService(
   options: RunOptions,
 ): Promise<Served> {
   const claim = options.claim ?? await claimName(name);
-  // Whoever ends this process, user code included, leaves nothing behind.
+  // Release the name however the process exits, even if user code ends it.
   const release = () => claim.release();
   process.once("exit", release);
   const guard = guardStart(name, (line) => options.log(`error: ${line}`), "ends nothing");
-  // When the service is up, it does that itself.
+  // Needed only until the service is up, when `serve` logs uncaught errors itself.
   const stopLoggingErrors = logUncaughtErrors(options.log);
   try {
     setOwnService(name);

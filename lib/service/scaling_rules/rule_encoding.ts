@@ -5,7 +5,7 @@ import { formatHours, parseHours } from "./scheduled_minimum.ts";
 /** The scaling of a kept service, as its size record holds it. */
 export interface KeptRules {
   readonly rules: ScalingRules;
-  /** The number of `keep` before `cell scale` fixed another one. */
+  /** The `keep` count from before `cell scale` fixed the count. */
   readonly fixedAfter?: number | undefined;
 }
 
@@ -21,7 +21,7 @@ const NUMBERS = [
 const TEXT_BYTES_MAX = 64;
 const NOT_FIXED = 0xffff;
 
-/** The bytes of checked rules: under 200 with `METRIC_BYTES_MAX` and `SPANS_MAX`. Empty without rules. */
+/** Encodes validated rules. `METRIC_BYTES_MAX` and `SPANS_MAX` keep the result under 200 bytes. Empty without rules. */
 export function encodeRules({ rules, fixedAfter = NOT_FIXED }: KeptRules): Uint8Array {
   if (Object.keys(rules).length === 0) return new Uint8Array();
   const writer = new ByteWriter().uint16(fixedAfter);
@@ -43,7 +43,7 @@ export function encodeRules({ rules, fixedAfter = NOT_FIXED }: KeptRules): Uint8
   return writer.finish();
 }
 
-/** No rules for bytes that hold none that can be used. Later versions may append fields. */
+/** Decodes rules. Malformed or invalid input gives no rules. Later versions may append fields. */
 export function decodeRules(bytes: Uint8Array): KeptRules {
   const found = bytes.length === 0 ? undefined : ifWellFormed(() => read(new ByteReader(bytes)));
   return found === undefined || ruleFlaw(found.rules) !== undefined ? { rules: {} } : found;

@@ -3,38 +3,38 @@ import { isTimeZone, parseHours } from "./scheduled_minimum.ts";
 
 /** The keys of `cell.toml` that scale a service by its load and by its callers. Each target is per instance. */
 export interface ScalingRules {
-  /** Share of one core, 0.6 for 60 %. */
+  /** The CPU target as a fraction of one core: 0.6 is 60 %. */
   cpuTarget?: number;
-  /** Calls at once. */
+  /** The target for concurrent calls. */
   inFlightTarget?: number;
-  /** Calls a second. */
+  /** The target for calls per second. */
   rpsTarget?: number;
   p99TargetMs?: number;
   memoryTargetBytes?: number;
-  /** An exported method `() => number`. */
+  /** The name of an exported method `() => number` that returns a custom metric. */
   metric?: string;
   metricTarget?: number;
   /** Demand has to stay low for this long before instances end. */
   cooldownMs?: number;
   /** Higher minimums for spans of the week, such as "Mon-Fri 08:00-18:00". */
   minReplicasAt?: { [hours: string]: number };
-  /** Of `minReplicasAt`; UTC without it. */
+  /** The time zone of `minReplicasAt`; UTC by default. */
   timeZone?: string;
   /** Callers should have an instance within this round trip. Only for kept services. */
   nearMs?: number;
 }
 
-/** A core has 100 %, and a service may use several. */
+/** The maximum CPU target, in cores. A service may use several. */
 export const CPU_TARGET_MAX = 64;
-/** An empty worker has more private memory than this. */
+/** The minimum memory target. Even an empty worker uses more. */
 const MEMORY_TARGET_MIN = 8 * MIB;
 const COOLDOWN_MS_MAX = 24 * 60 * MINUTE;
-/** The rules of a kept service travel in 200 bytes. */
+/** The maximum number of entries in `minReplicasAt`. A kept service's rules must fit into 200 bytes. */
 const SPANS_MAX = 8;
 const METRIC_BYTES_MAX = 40;
 const MINIMUM_MAX = 1000;
 
-/** The name of a rule in `cell.toml`, its values for people, and its test. */
+/** A rule's key in `cell.toml`, the description of its valid values, and its validator. */
 interface Rule<Value> {
   readonly key: string;
   readonly expected: string;
@@ -43,7 +43,7 @@ interface Rule<Value> {
 
 const isPositive = (value: number): boolean => value > 0 && value < Infinity;
 
-/** Every rule. */
+/** The definition of every scaling rule. */
 export const RULES: { readonly [Name in keyof Required<ScalingRules>]: Rule<NonNullable<ScalingRules[Name]>> } = {
   cpuTarget: {
     key: "cpu_target",
@@ -128,7 +128,7 @@ export function hasLoadRule(rules: ScalingRules): boolean {
   return hasTarget(rules) || Object.keys(rules.minReplicasAt ?? {}).length > 0;
 }
 
-/** Whether the rules set the number: by the load, or by the callers. */
+/** Whether the rules control the instance count, by load or by the callers' location. */
 export function isScaling(rules: ScalingRules): boolean {
   return hasLoadRule(rules) || rules.nearMs !== undefined;
 }
@@ -142,7 +142,10 @@ export function rulesAfter(before: ScalingRules, given: ScalingRules): ScalingRu
   return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
 }
 
-/** The rules after a deploy. `scaling` replaces all of them, also by none. `cpuTarget` is older, and has a field of its own. */
+/**
+ * Returns the rules after a deploy. `scaling` replaces all of them, even if it is empty. The older `cpuTarget` has its
+ * own field.
+ */
 export function rulesAfterDeploy(
   before: ScalingRules,
   { cpuTarget, scaling }: { cpuTarget?: number; scaling?: ScalingRules },

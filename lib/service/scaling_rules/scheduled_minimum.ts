@@ -4,7 +4,7 @@ import { succeeds } from "../../base/mod.ts";
 export interface Hours {
   /** The days on which it begins; Monday is 0. */
   readonly days: ReadonlySet<number>;
-  /** Minutes of the day. An end that is not after the beginning lies in the next day. */
+  /** The start, in minutes since midnight. If `until` is not later, the span ends on the next day. */
   readonly from: number;
   readonly until: number;
 }

@@ -2,7 +2,7 @@ import { CellError } from "../../base/mod.ts";
 import type { ServerLogEntry } from "../../rpc/mod.ts";
 import { errorDetails } from "../errors/mod.ts";
 
-/** What messages say of our own errors, where it matters. */
+/** The properties of Cell's own errors that the log omits, because the message covers them where they matter. */
 const TOLD = ["code", "retryable"];
 
 /** A log entry as text: one line, then what explains its error. Undefined for entries that are for debugging. */

@@ -28,13 +28,13 @@ import { isProxyMethod, type ProgramReport } from "../proxy_protocol/mod.ts";
 import { logUncaughtErrors } from "../process/mod.ts";
 import { DEV_VARIABLE } from "../agent_api/mod.ts";
 
-/** Container runtimes kill 10 s after they asked: a drain is over before. */
+/** The default drain timeout. It is below the 10 s after which container runtimes kill a process. */
 export const DRAIN_GRACE_MS = 8 * SECOND;
 
 /** A service that this process serves. */
 export interface RunningService {
   readonly name: string;
-  /** "hello@2" of an instance that was deployed, the service's own name otherwise. */
+  /** The instance name, such as "hello@2"; only the service's name if it was not deployed. */
   readonly instance: string;
   readonly schema: Schema;
   readonly socket: string;
@@ -42,7 +42,7 @@ export interface RunningService {
   readonly inFlight: number;
   /** How long its calls may take to finish when it has to end. */
   readonly drainTimeoutMs: number;
-  /** What it has done so far. */
+  /** Returns the server's call statistics. */
   stats(): ServerStats;
   /** The durations of the calls that have ended. */
   totals(): CallTotals;
@@ -51,53 +51,59 @@ export interface RunningService {
   /** See `RpcServer.reconnectSocketClients`. */
   reconnectSocketClients(why: string): void;
   /**
-   * Gives the name up at once, so that a successor can start; refuses new calls in a way that callers make them again;
-   * lets running ones finish for at most `graceMs`, then closes. See `RpcServer.drain` for `mayGoOn`.
+   * Releases the name at once, so that a successor can start, and refuses new calls with a retryable error. Lets
+   * running calls finish for at most `graceMs`, then closes. See `RpcServer.drain` for `mayGoOn`.
    *
    * @default graceMs `drainTimeoutMs`
    */
   drain(graceMs?: number, mayGoOn?: () => Promise<boolean>): Promise<void>;
   /** Resolves when the service has stopped. */
   readonly stopped: Promise<void>;
-  /** Why it stopped by itself: nobody could find it any more. */
+  /** Set if the service stopped by itself because callers could no longer find it. */
   readonly lost: CellError | undefined;
 }
 
-/** What few services need. */
+/** The options of `serve`. */
 export interface ServeOptions {
   /** Which services may call, as `[cell.access] allow` in `cell.toml` says it. @default all */
   allow?: readonly string[] | undefined;
   /** The methods that sandboxed workers of this machine may call. @default all */
   forSandboxes?: ReadonlySet<string> | undefined;
-  /** Whether other clusters can find it. Those whose keys are in `allow` can call it. @default false */
+  /** Whether other clusters can find the service. Clusters whose keys are in `allow` can call it. @default false */
   isPublic?: boolean | undefined;
-  /** What its cell.toml says of routing. @default nothing */
+  /** `[cell.routing]` in `cell.toml`. @default none */
   routing?: ServiceRouting | undefined;
   /** `[cell] drain_timeout` in `cell.toml`. @default 8_000 */
   drainTimeoutMs?: number | undefined;
-  /** Whether it protects itself from overload, unless `routing` says no. Roles have limits of their own. @default false */
+  /**
+   * Whether the service sheds load when overloaded, unless `routing` turns that off. Roles have their own limits.
+   * @default false
+   */
   shedsLoad?: boolean;
   /** Whether it records traces for the dashboard, and sends traces where the environment names a collector. @default false */
   isTraced?: boolean;
   /** The share of calls that it asks for while an older release runs beside it. @default no canary */
   canary?: Canary | undefined;
-  /** Who certifies and announces the instance to other nodes. @default the agent of this home */
+  /** The agent that certifies the instance and announces it to other nodes. @default the agent of this home */
   agent?: NodeAgent;
-  /** Files without which it cannot go on. @default none */
+  /** Files without which the service cannot continue. @default none */
   needs?: readonly string[];
-  /** Hears that nobody will find the service again; the name's fate is the error's code. @default it drains */
+  /**
+   * Called when callers can no longer find the service. The error's code tells what happened to its name. @default the
+   * service drains
+   */
   onLost?: (error: CellError) => void;
-  /** Hears that callers were told to go elsewhere. Calls that came before are still answered. */
+  /** Called once callers were told to go elsewhere. Calls in flight are still answered. */
   onDraining?: () => void;
   /** The program behind the proxy methods. @default none */
   program?: ProgramHooks;
 }
 
-/** What a service asks of its program. */
+/** The hooks through which a service controls its program. */
 export interface ProgramHooks {
   /** Called before the server takes connections. */
   attach(server: RpcServer): void;
-  /** Says what speaks against a call now. */
+  /** Returns the error with which to refuse a call now, if any. */
   refusal(): CellError | undefined;
   report(): ProgramReport;
   /** Called when the calls have drained. The service has stopped when it resolves. */
@@ -105,8 +111,9 @@ export interface ProgramHooks {
 }
 
 /**
- * Serves `handlers` under a claimed name until it is drained. The claim is given up with it, or when the process ends. Other
- * nodes reach the service while there is an agent with a network. Throws INVALID_ARGUMENT for an access list that cannot be.
+ * Serves `handlers` under a claimed name until the service is drained. The claim is released then, or when the process
+ * exits. Other nodes can reach the service while an agent with a network runs. Throws INVALID_ARGUMENT for an invalid
+ * access list.
  */
 export async function serve(
   schema: Schema,
@@ -157,7 +164,7 @@ export async function serve(
   return new Served({ schema, claim, server, listen, listener, presence, announcer, tracer, log, options });
 }
 
-/** The agent itself is known to other nodes as their equal. */
+/** Advertises the instance to other nodes. Returns undefined for the agent, which they already know as a member. */
 function presenceOf(
   { species }: Schema,
   { name: service, instance, origin }: Claim,
@@ -176,7 +183,7 @@ function presenceOf(
   });
 }
 
-/** What a service consists of. */
+/** The components of a running service. */
 interface Parts {
   readonly schema: Schema;
   readonly claim: Claim;
@@ -195,7 +202,7 @@ class Served implements RunningService {
   readonly #resolveStopped: () => void;
   readonly #stopLoggingErrors: () => void;
   readonly #nameWatcher: ClaimMonitor;
-  /** Another one after somebody has removed the socket. */
+  /** The local listener. It is replaced if its socket file is removed. */
   #listener: Listener | undefined;
   #listening: Promise<void> = Promise.resolve();
   #lost: CellError | undefined;
@@ -268,7 +275,7 @@ class Served implements RunningService {
 
   #listenAgain(): Promise<void> {
     return this.#listening = (async () => {
-      // The old socket goes first: the new one's file may get its number.
+      // Close the old socket first, since the new file may get the same inode number.
       await this.#listener?.close();
       this.#listener = undefined;
       this.#listener = await this.parts.listen();
@@ -283,7 +290,7 @@ class Served implements RunningService {
 
   async #stop(graceMs: number, mayGoOn?: () => Promise<boolean>): Promise<void> {
     this.#nameWatcher.close();
-    // Nobody is sent here any more, then nobody is let in.
+    // Stop advertising first, then stop accepting.
     this.parts.announcer?.close();
     await this.parts.presence?.close();
     await this.#listening.catch(() => {});

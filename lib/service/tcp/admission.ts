@@ -4,7 +4,7 @@ import { orElse } from "../../base/mod.ts";
 import { effectiveUserId, namesIfReadable, type ProcessTree } from "../../host/sys/mod.ts";
 import { type ClientSocket, clientSocketOf } from "../../host/sys/tcp_clients/mod.ts";
 
-/** Says why the client of a loopback connection is refused; undefined admits it. */
+/** Returns why the client of a loopback connection is refused, or undefined to admit it. */
 export type Admission = (socket: Socket) => string | undefined;
 
 /** Admits the processes of this process's user. */
@@ -14,9 +14,9 @@ export function ownUser(): Admission {
 
 /** Admits the processes of a tree, and its root. */
 export function ownProcesses(tree: ProcessTree): Admission {
-  /** The sockets that the last search has passed. A burst of connections costs one search. */
+  /** The sockets that the last search found, so that a burst of connections needs only one search. */
   const seen = new Set<string>();
-  // A client often makes one connection after the other.
+  // The process of the last connection is searched first, because a client often connects repeatedly.
   let lastPid: number | undefined;
   return byClient(({ inode }) => {
     const wanted = `socket:[${inode}]`;
@@ -33,7 +33,10 @@ export function ownProcesses(tree: ProcessTree): Admission {
   });
 }
 
-/** Only Linux tells whose a TCP socket is. Other systems admit every client on loopback. */
+/**
+ * Builds an `Admission` from a check of the client's socket. Only Linux reveals its owner; other systems admit every
+ * loopback client.
+ */
 function byClient(judge: (client: ClientSocket) => string | undefined): Admission {
   return ({ remoteAddress, remotePort, localPort }) => {
     if (process.platform !== "linux") return undefined;
@@ -44,7 +47,7 @@ function byClient(judge: (client: ClientSocket) => string | undefined): Admissio
   };
 }
 
-/** A new socket usually has one of the highest descriptors, so those come first. */
+/** Yields a process's open files, highest descriptor first, where a new socket usually is. */
 function* openFiles(pid: number): Generator<string> {
   for (const fd of namesIfReadable(`/proc/${pid}/fd`).map(Number).sort((one, other) => other - one)) {
     yield orElse(() => readlinkSync(`/proc/${pid}/fd/${fd}`), "");

@@ -5,7 +5,7 @@ export function received(socket: Socket): AsyncIterableIterator<Uint8Array> {
   return socket.iterator({ destroyOnReturn: false });
 }
 
-/** Writes bytes, or closes the direction for none. Resolves when the socket takes more, or is closed. */
+/** Writes bytes, or half-closes the socket if they are empty. Resolves when the socket can take more, or is closed. */
 export async function send(socket: Socket, bytes: Uint8Array): Promise<void> {
   if (!socket.writable) return;
   if (bytes.length === 0) return void socket.end();

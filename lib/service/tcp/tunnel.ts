@@ -9,20 +9,23 @@ import { PROXY_METHODS } from "../proxy_protocol/mod.ts";
 import type { Admission } from "./admission.ts";
 import { received, reset, send } from "./socket_streams.ts";
 
-/** A client queues the calls that its connection has no room for, and an open TCP connection may never make room. */
+/**
+ * The maximum number of TCP connections per RPC client. Beyond its limit a client queues calls, possibly forever behind
+ * long-lived connections.
+ */
 const CALLS_PER_CLIENT_MAX = DEFAULT_LIMITS.connectionCallsMax - 24;
-/** A call that no instance has started is repeated with the same bytes, up to so many. */
+/** The maximum number of bytes kept for retrying a call that no instance has started. */
 const REPLAY_BYTES_MAX = 512 * KIB;
 const ATTEMPTS_MAX = 4;
-/** The same warning is repeated after this time. */
+/** The minimum interval between identical warnings. */
 const QUIET_MS = 10 * SECOND;
 
-/** Where a tunnel leads, and for whom. */
+/** The options of `Tunnel`. */
 export interface TunnelOptions {
   /** Makes a client of the service. */
   readonly open: () => RemoteService;
   readonly admit: Admission;
-  /** Hears why a connection was refused, or broke. */
+  /** Called when a connection is refused or breaks. */
   readonly warn: (message: string) => void;
 }
 
@@ -121,7 +124,7 @@ class ReplayableInput {
     return this.#reads !== undefined && this.#reads.length > 0;
   }
 
-  /** An instance has started the call. */
+  /** Drops the kept bytes, once an instance has started the call. */
   forget(): void {
     this.#reads = undefined;
   }

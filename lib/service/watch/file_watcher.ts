@@ -3,27 +3,27 @@ import { dirname, join, resolve } from "node:path";
 import { errorCode, MS, orElse, SECOND } from "../../base/mod.ts";
 import { watchLimitMessage } from "./watch_limit_message.ts";
 
-/** Saving all files of an editor, or checking out a branch, is one change. */
+/** Changes within this time count as one, as when an editor saves all files or a branch is checked out. */
 const SETTLE_MS = 50 * MS;
-/** Folders that tell of changes at once; files in further ones are looked at like all others. */
+/** The maximum number of watched folders. Files in further folders are only polled. */
 const FOLDERS_MAX = 256;
-/** How often all files are looked at, unless that took more than a hundredth of the time. */
+/** The interval for polling all files. It grows if polling would take more than 1 % of the time. */
 const POLL_MS = 1 * SECOND;
 const POLL_SHARE_MAX = 0.01;
 
 /**
- * Tells when one of a set of files changes, appears or goes. The set may be replaced at any time. A folder in the
- * set changes when it gains or loses an entry.
+ * Reports when one of a set of files changes, appears or disappears. The set may be replaced at any time. A folder in
+ * the set changes when it gains or loses an entry.
  *
- * The system tells of changes in a folder at once, but not reliably: a folder that was replaced, moved or away is another
- * one for it, shared folders of virtual machines and networks tell nothing, and there may be no watches left. So all files
- * are looked at every second as well, and folders are watched anew after each change.
+ * The system's folder watches are immediate but unreliable: they miss a folder that was replaced, moved or absent, they
+ * do not work on VM and network shares, and their number is limited. So all files are also polled every second, and the
+ * watches are renewed after each change.
  */
 export class FileWatcher implements Disposable {
   readonly #onChange: () => void;
   readonly #log: (line: string) => void;
   readonly #watchers = new Map<string, FSWatcher>();
-  /** What each file was when it was last looked at. */
+  /** The `fileState` of each file at its last check. */
   #seen = new Map<string, string>();
   #settling: Timer | undefined;
   #pollTimer: Timer | undefined;
@@ -59,7 +59,7 @@ export class FileWatcher implements Disposable {
     for (const folder of [...this.#watchers.keys()]) this.#closeFolder(folder);
   }
 
-  /** What a file was before is kept: a change since then is still to be told. */
+  /** Adds files to the set. A known file keeps its earlier state, so that a change since then is still reported. */
   #see(files: Iterable<string>, before: ReadonlyMap<string, string>): void {
     for (const file of files) {
       const path = resolve(file);
@@ -81,7 +81,7 @@ export class FileWatcher implements Disposable {
       watcher.on("error", () => this.#closeFolder(folder));
       this.#watchers.set(folder, watcher);
     } catch (error) {
-      // Looking at the files goes on. A folder that is not there, or not ours to read, is nothing to speak of.
+      // Polling continues. A missing or unreadable folder is not worth a message.
       const limit = watchLimitMessage(errorCode(error));
       if (limit !== undefined && !this.#hasToldLimit) this.#log(limit);
       this.#hasToldLimit ||= limit !== undefined;
@@ -112,7 +112,7 @@ export class FileWatcher implements Disposable {
   }
 }
 
-/** Differs when a file was written or replaced, as far as the file system keeps the time. */
+/** Returns a value that changes when a file is written or replaced, within the precision of its mtime. */
 export function fileState(file: string): string {
   const stats = orElse(() => statSync(file), undefined);
   return stats === undefined ? "away" : `${stats.dev} ${stats.ino} ${stats.size} ${stats.mtimeMs}`;

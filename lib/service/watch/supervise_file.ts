@@ -4,30 +4,30 @@ import { expansionFileOf, isExpansionFile } from "../../schema/typescript/mod.ts
 import { readSourceSchema, resolveSourceFile, scanImports } from "../loader/mod.ts";
 import { FileWatcher } from "./file_watcher.ts";
 
-/** How long calls in flight hold up a restart: whoever edits does not want to wait for a stream that never ends. */
+/** How long calls in flight may delay a restart. A developer should not have to wait for an endless stream. */
 const DRAIN_MS_MAX = 3 * SECOND;
-/** Where a child finds the lock: the first descriptor behind stdin, stdout and stderr. */
+/** The child's descriptor of the name lock: the first after stdin, stdout and stderr. */
 const LOCK_FD = 3;
-/** Where a child finds a pipe that ends when this process does, however it ends. */
+/** The child's descriptor of a pipe that closes when this process exits in any way. */
 const PARENT_FD = 4;
-/** The shell's exit code of a process that a signal ended, less the signal's number. */
+/** A shell's exit code for a process that a signal killed is this plus the signal's number. */
 const SIGNAL_EXIT_BASE = 128;
 const SIGNAL_NUMBERS = { SIGINT: 2, SIGTERM: 15 } as const;
 
-/** How a file is supervised. */
+/** The options of `superviseFile`. */
 export interface SuperviseOptions {
   /** The service's name, held until the end. */
   name: string;
-  /** Serves when FILE NAME LOCK_FD PARENT_FD ARG... are appended. */
+  /** The command that serves the file. FILE NAME LOCK_FD PARENT_FD ARG... are appended. */
   serveCommand: readonly string[];
-  /** Calls `cacheSchema` when FILE NAME are appended. */
+  /** The command that calls `cacheSchema`. FILE NAME are appended. */
   schemaCommand: readonly string[];
   /** Brings the declarations of macros up to date. */
   expand: (path: string) => Promise<unknown>;
   /** Arguments of a script. */
   args: readonly string[];
   log: (line: string) => void;
-  /** Takes what is wrong with the file. */
+  /** Called with each error in the file. */
   report: (error: unknown) => void;
 }
 
@@ -62,7 +62,7 @@ class Supervisor {
     const onInterrupt = (): void => this.#emit("SIGINT");
     process.on("SIGTERM", onTerminate).on("SIGINT", onInterrupt);
     try {
-      // Watched from the beginning: a first version that has a mistake is corrected, too.
+      // Watch before the first start, so that fixing a broken first version also triggers a restart.
       watcher.watch([this.file]);
       await this.#renew(watcher);
       for (;;) {
@@ -78,7 +78,7 @@ class Supervisor {
     }
   }
 
-  /** Serves what is on the disk now, unless that has a mistake. */
+  /** Restarts the service with the current files, unless they have an error. */
   async #renew(watcher: FileWatcher): Promise<void> {
     // Callers wait for the outcome.
     this.#tellCallers(undefined);
@@ -92,7 +92,7 @@ class Supervisor {
     }
   }
 
-  /** Says in the lock why nothing serves until the next change; undefined when something may. */
+  /** Writes into the lock file why the service is down until the next change. Undefined clears the reason. */
   #tellCallers(why: string | undefined): void {
     try {
       this.claim.setBroken(why);
@@ -103,13 +103,13 @@ class Supervisor {
     }
   }
 
-  /** Reads the schema of what is on the disk now; false when that has a mistake, which has been reported. */
+  /** Reads the schema of the current files. Reports any error and returns false. */
   async #tryChange(watcher: FileWatcher): Promise<boolean> {
     const { name, schemaCommand, report } = this.options;
     try {
       const path = resolveSourceFile(this.file);
-      // Until the file can be read as types, what its text refers to is watched as well: there the mistake may be, or a
-      // file be missing.
+      // Until the types can be read, also watch the scanned imports, since one of them may have the error or be
+      // missing.
       const { files: found, missing } = scanImports(path);
       watcher.add([...found, ...missing]);
       await this.#expand(path, found, watcher);
@@ -122,7 +122,10 @@ class Supervisor {
     }
   }
 
-  /** The declarations that this writes are no change. Those that `cell expand` writes later are one, also after a failure. */
+  /**
+   * Expands macros without treating the written declarations as a change. Later writes by `cell expand` do count, even
+   * after a failure.
+   */
   async #expand(path: string, sources: Iterable<string>, watcher: FileWatcher): Promise<void> {
     watcher.drop(isExpansionFile);
     try {
@@ -144,7 +147,7 @@ class Supervisor {
     this.#child = child;
   }
 
-  /** Ends the child; after some seconds its calls end with it. */
+  /** Drains the child, and kills it after `DRAIN_MS_MAX`. */
   async #drain(): Promise<void> {
     const child = this.#child;
     this.#child = undefined;
@@ -166,8 +169,8 @@ class Supervisor {
   }
 
   /**
-   * Lets the child drain and takes over its exit code; a second signal ends both at once. A child hears of Ctrl-C from the
-   * terminal as well and ignores it: what it obeys is the SIGTERM from here.
+   * Lets the child drain, and returns its exit code. A second signal ends both at once. The child ignores the
+   * terminal's Ctrl-C, and obeys only the SIGTERM from here.
    */
   async #stop(signal: keyof typeof SIGNAL_NUMBERS): Promise<number> {
     const child = this.#child;

@@ -7,7 +7,7 @@ const SETTINGS: { [code: string]: string } = {
   EMFILE: "max_user_instances",
 };
 
-/** What to tell when watching a folder failed with `code` because a limit is reached; undefined for other errors. */
+/** Returns the message for a watch that failed with `code` because of a system limit; undefined for other errors. */
 export function watchLimitMessage(code: string | undefined): string | undefined {
   const setting = SETTINGS[code ?? ""];
   if (setting === undefined) return undefined;
@@ -19,7 +19,7 @@ export function watchLimitMessage(code: string | undefined): string | undefined 
     `second or so. For more: sudo sysctl fs.inotify.${setting}=${Math.max(1024, 4 * found)}`;
 }
 
-/** Undefined where there is no such setting. */
+/** Reads an inotify setting; undefined if the system has none. */
 function valueOf(setting: string): number | undefined {
   return orElse(() => Number(readFileSync(`/proc/sys/fs/inotify/${setting}`, "utf8")), undefined);
 }
