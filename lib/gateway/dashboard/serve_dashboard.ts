@@ -12,9 +12,9 @@ import { BATCH_MS, LogFeed } from "./log_feed.ts";
 import type { LiveLine, Overview } from "./overview_types.ts";
 import { ServiceHistory, STEP_MS } from "./service_history.ts";
 
-/** Each open page has two. */
+/** The maximum number of open dashboard streams. Each page uses two. */
 const STREAMS_MAX = 64;
-/** One token leaves room for the others. */
+/** The maximum number of streams per token, so that one token cannot use them all. */
 const STREAMS_PER_GRANT_MAX = 32;
 const SHARED_MS = SECOND / 2;
 const MATCH_LENGTH_MAX = 200;
@@ -25,7 +25,7 @@ const TYPES: { readonly [extension: string]: string } = {
   ".css": "text/css",
   ".html": "text/html",
 };
-/** Nothing from outside, no script or style in the text, no HTML from strings, no frame around it. */
+/** The Content-Security-Policy: no external resources, inline scripts or styles, HTML from strings, or framing. */
 const POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; " +
   "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
 
@@ -52,7 +52,7 @@ export function serveDashboard({ routes, view, requests, stopping }: Gateway, po
     return jsonLinesStream({ next: source.next, [Symbol.dispose]: dispose }, everyMs, [grant.revoked, stopping]);
   };
 
-  // Pages with one token share an overview: making one holds up the gateway's calls.
+  // Pages with the same token share an overview, because building one blocks the gateway's calls.
   const overviews = new WeakMap<Grant, { overview: Overview; atMs: number }>();
   const overviewFor = (grant: Grant): Overview => {
     const known = overviews.get(grant);
