@@ -17,10 +17,10 @@ const CATCH_UP_MS_MAX = 5 * MINUTE;
 /** A copy that is out of sync before the run gets this long. Its node may be off. */
 const FIRST_CATCH_UP_MS_MAX = 30 * SECOND;
 
-/** An agent that is too old has no status. */
+/** A node's upgrade status, which is undefined if its agent is too old. */
 type Survey = NodeAnswer<UpgradeStatus | undefined>;
 
-/** Where a node stands after a run. */
+/** The outcome of an upgrade run for one node. */
 export interface NodeResult {
   readonly node: string;
   readonly result: "upgraded" | "current" | "skipped";
@@ -63,7 +63,10 @@ async function upgradeOne({ member, value }: Survey, host: string, target: Targe
   }
 }
 
-/** Only a service's owner knows that the copy on a restarted node lags. The restart of a second copy could then fail writes. */
+/**
+ * Waits until the data copies are in sync again, since restarting a second copy too early could fail writes. Only a
+ * service's owner knows that a copy lags.
+ */
 async function untilCopiesInSync(members: readonly Member[], before: readonly string[]): Promise<void> {
   const deadlineMs = performance.now() + CATCH_UP_MS_MAX;
   for (let polls = 0;; polls++, await Bun.sleep(SECOND)) {
@@ -79,7 +82,10 @@ async function untilCopiesInSync(members: readonly Member[], before: readonly st
   }
 }
 
-/** The copies that are out of sync whatever this run does. An interrupted run may have left one that is about to catch up. */
+/**
+ * Returns the copies that are already out of sync before this run. It waits briefly, since a copy may still be catching
+ * up after an interrupted run.
+ */
 async function lastingLacks(members: readonly Member[]): Promise<string[]> {
   const deadlineMs = performance.now() + FIRST_CATCH_UP_MS_MAX;
   for (let polls = 0;; polls++, await Bun.sleep(SECOND)) {
@@ -95,7 +101,10 @@ async function lackingCopies(members: readonly Member[]): Promise<string[]> {
   return answers.flatMap(({ value }) => value?.problems.filter(lacksCopies) ?? []);
 }
 
-/** The store's leader is last, so that leadership moves once. Two runs have the same order, and meet at one node's lock. */
+/**
+ * Returns the members in upgrade order. The store's leader is last, so that leadership moves only once. Concurrent runs
+ * use the same order, and so contend for the same node's lock.
+ */
 async function membersInOrder(program: Program): Promise<Member[]> {
   await using agent = await connectToAgent();
   // A key that may only deploy is refused here.
@@ -126,7 +135,9 @@ async function survey(members: readonly Member[]): Promise<Survey[]> {
   }
 }
 
-/** The nodes that were shut down in order. The list of members loses them when its agent restarts. */
+/**
+ * Returns results for nodes that were shut down cleanly. The agent drops them from its member list when it restarts.
+ */
 function forgottenNodes(nodes: readonly Survey[]): NodeResult[] {
   const remembered = nodes.find(({ member }) => member.isSelf)?.value?.rememberedNodes ?? [];
   const names = remembered.filter(({ id, name }) =>

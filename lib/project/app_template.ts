@@ -1,6 +1,6 @@
 /** The files of `cell new --app`. They import no npm package, so they run without an install. */
 
-/** The names of the services begin with so much of the application's name. That leaves room for the name of a stage. */
+/** The maximum length of the application's name as a prefix of its service names. It leaves room for a stage's name. */
 const PREFIX_LENGTH_MAX = 32;
 
 const NOTES = `import { Database } from "bun:sqlite";
@@ -121,7 +121,7 @@ export const APP_MAIN_FILE = "web/web.ts";
 
 /** The texts of a new application's files, by relative path. */
 export function appFiles(name: string): Record<string, string> {
-  // A cluster has each name once, also among several applications.
+  // Service names are unique in a cluster, even across applications.
   const prefix = name.slice(0, PREFIX_LENGTH_MAX).replace(/-+$/, "");
   const [notes, web] = [`${prefix}-notes`, `${prefix}-web`];
   return {

@@ -9,11 +9,20 @@ import { type Author, ignoreDamage, type Repository } from "./repository.ts";
 import { SegmentWriter } from "./segment_writer.ts";
 import { writeSnapshot } from "./write_snapshot.ts";
 
-/** Each upload is a request that costs money. This leaves one about 4 of the 10 s that a backup may be behind. */
+/**
+ * The interval between uploads, each of which is a billed request. It leaves an upload about 4 s of the 10 s that a
+ * backup may lag.
+ */
 const UPLOAD_MS = 4.5 * SECOND;
-/** A restore replays at most so much, or four times the snapshot. */
+/**
+ * The amount of changes after which a new generation begins, or four times the snapshot's size. This bounds what a
+ * restore replays.
+ */
 const GENERATION_BYTES = 256 * MIB;
-/** The first trial restore of a larger snapshot waits, so that a series of restarts does not download it each time. */
+/**
+ * For snapshots above this size, the first trial restore is delayed, so that repeated restarts do not download the
+ * snapshot each time.
+ */
 const SMALL_BYTES = 64 * MIB;
 const FIRST_TRIAL_MS = 10 * MINUTE;
 const CLOCK_STEP_MS = 5 * SECOND;
@@ -21,14 +30,14 @@ const CLOCK_STEP_MS = 5 * SECOND;
 /** The data that is backed up. */
 export interface BackupSource extends Author {
   readonly capture: Pick<Capture, "reader">;
-  /** From then on the folder is not read. What has been read can still be stored. */
+  /** Aborts when the folder must no longer be read. Changes that were already read can still be stored. */
   readonly ended: AbortSignal;
   keepMs(): number;
-  /** False while a command may be reading an old state. */
+  /** Whether old generations may be deleted. False while a command may be reading an old state. */
   mayPrune(): boolean;
 }
 
-/** One owner's continuous backup to one place. No method throws: `problem` tells of failures. */
+/** One owner's continuous backup to one destination. No method throws; `problem` reports failures. */
 export class Backup implements Disposable {
   /** The backup has all writes from before this time. */
   completeAtMs: number | undefined;
@@ -54,7 +63,7 @@ export class Backup implements Disposable {
     this.#jobs.prune.dueMs = Infinity;
   }
 
-  /** A warning for the operator, in words that follow "its backup". */
+  /** A warning for the operator, phrased to follow "its backup". Undefined if the backup is healthy. */
   get problem(): string | undefined {
     const { snapshot, upload, read, check, trial, prune } = this.#jobs;
     const error = snapshot.error ?? upload.error ?? read.error ?? check.error;
@@ -73,7 +82,7 @@ export class Backup implements Disposable {
     if (this.#needsGeneration()) snapshot.startIfDue();
     if (this.source.keepMs() < this.#keepMs && (snapshot.error ?? upload.error) !== undefined) trial.dueMs = 0;
     this.#keepMs = this.source.keepMs();
-    // A full place takes no snapshot until it is pruned.
+    // A full destination accepts no snapshot until it is pruned.
     const withoutWriter = snapshot.error === undefined ? [] : [trial, prune];
     for (const job of this.#writer === undefined ? withoutWriter : [upload, read, check, trial, prune]) {
       if (job !== prune || this.source.mayPrune()) job.startIfDue();
@@ -114,7 +123,7 @@ export class Backup implements Disposable {
       this.#writer.markedMs - snapshot.timeMs > Math.min(DAY, this.source.keepMs());
   }
 
-  /** The generation before goes on meanwhile, so a long snapshot leaves no gap. */
+  /** Writes a new snapshot. The previous generation continues meanwhile, so a slow snapshot leaves no gap. */
   async #beginGeneration(): Promise<void> {
     const [startMs, damage] = [Date.now(), this.#damage];
     const signal = AbortSignal.any([this.#closed.signal, this.source.ended]);
@@ -188,7 +197,7 @@ export class Backup implements Disposable {
     }
   }
 
-  /** It runs once after each trial restore that has succeeded. */
+  /** Prunes old generations, once after each successful trial restore. */
   async #prune(): Promise<void> {
     await prune(this.repository, this.source, this.source.keepMs(), this.#closed.signal);
     this.#jobs.prune.dueMs = Infinity;

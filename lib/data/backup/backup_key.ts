@@ -2,7 +2,7 @@ import { createCipheriv, createDecipheriv, createHmac, randomBytes, scrypt } fro
 import { orElse } from "../../base/mod.ts";
 
 const FORMAT = 1;
-/** The format, and a random salt. */
+/** The size of an object's header: a format byte and a random salt. */
 const HEADER_BYTES = 1 + 24;
 const TAG_BYTES = 16;
 /** Each key encrypts one object, so the nonce can be constant. */
@@ -12,7 +12,7 @@ const NONCE = new Uint8Array(12);
 export class BackupKey {
   private constructor(private readonly master: Uint8Array) {}
 
-  /** A user may have chosen the secret, so scrypt stretches it. */
+  /** Derives the key from a secret. It uses scrypt, because a user may have chosen the secret. */
   static derive(secret: string): Promise<BackupKey> {
     return new Promise((resolve, reject) =>
       scrypt(
@@ -25,7 +25,7 @@ export class BackupKey {
     );
   }
 
-  /** Eight hexadecimal digits that tell a wrong key from a damaged object. */
+  /** The key's id: eight hexadecimal digits, which distinguish a wrong key from a damaged object. */
   get id(): string {
     return this.#hmac("id", "").toString("hex", 0, 4);
   }
@@ -41,7 +41,7 @@ export class BackupKey {
     return Buffer.concat([header, cipher.update(await Bun.zstdCompress(content)), cipher.final(), cipher.getAuthTag()]);
   }
 
-  /** Undefined unless `seal` has made these bytes for this name. */
+  /** Decrypts and decompresses an object. Returns undefined unless `seal` produced these bytes for this name. */
   async open(name: string, sealed: Uint8Array): Promise<Uint8Array | undefined> {
     if (sealed.length < HEADER_BYTES + TAG_BYTES) return undefined;
     const cipher = createDecipheriv(

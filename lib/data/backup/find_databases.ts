@@ -9,14 +9,14 @@ export function openToRead(path: string): Disposable & { readonly fd: number } {
   return { fd, [Symbol.dispose]: () => closeSync(fd) };
 }
 
-/** The bytes past the file's end are zeros. */
+/** Reads a range of a file. Bytes past the end of the file are zeros. */
 export function bytesAt(fd: number, offset: number, length: number): Buffer {
   const bytes = Buffer.alloc(length);
   readSync(fd, bytes, 0, length, offset);
   return bytes;
 }
 
-/** The SQLite databases below a folder, the upper ones first. It stops at `untilMs` of the monotonic clock. */
+/** Yields the SQLite databases below a folder, breadth first. Stops at `untilMs` on the monotonic clock. */
 export function* findDatabases(folder: string, untilMs = Infinity): Generator<{ path: string; header: Buffer }> {
   const parents = [""];
   for (const parent of parents) {

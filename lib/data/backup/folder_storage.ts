@@ -4,7 +4,10 @@ import { CellError, errorCode, KeyedMutex } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import type { Storage, StoredObject } from "./storage.ts";
 
-/** A network disk that hangs must not take all threads of the pool, which the copies need too. */
+/**
+ * Allows one file system call at a time, so that a hung network disk cannot occupy the whole thread pool, which
+ * replication needs too.
+ */
 const ONE_CALL = new KeyedMutex();
 
 /** A backup in a folder. The folder is never created: it may be missing because its disk is not mounted. */

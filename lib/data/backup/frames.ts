@@ -19,7 +19,7 @@ export function endFrame({ checksum }: FileTable): Frame {
   return { changes: new Uint8Array(), mark: { timeMs: Date.now(), checksum } };
 }
 
-/** A reader's next batch. */
+/** Yields the frames of a reader's next batch. */
 export async function* readFrames(reader: ChangeReader): AsyncGenerator<Frame, void, void> {
   for await (const group of reader.read()) {
     const changes = encodeChanges(group);
@@ -29,14 +29,14 @@ export async function* readFrames(reader: ChangeReader): AsyncGenerator<Frame, v
   yield endFrame(reader.table);
 }
 
-/** The content of a segment. */
+/** Encodes frames as the content of a segment. */
 export function encodeFrames(frames: readonly Frame[]): Uint8Array {
   const writer = new ByteWriter();
   for (const { changes, mark } of frames) writer.block(changes).uint53(mark?.timeMs ?? 0).ascii(mark?.checksum ?? "");
   return writer.finish();
 }
 
-/** Throws MalformedError. */
+/** Decodes the content of a segment. Throws MalformedError. */
 export function decodeFrames(bytes: Uint8Array): Frame[] {
   const frames: Frame[] = [];
   for (const reader = new ByteReader(bytes); reader.left > 0;) {
@@ -47,7 +47,7 @@ export function decodeFrames(bytes: Uint8Array): Frame[] {
   return frames;
 }
 
-/** The state that frames have led to. */
+/** A summary of the folder after frames were replayed. */
 export interface Replayed {
   readonly time: Date;
   readonly fileCount: number;

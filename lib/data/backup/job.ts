@@ -1,12 +1,12 @@
 import { backoffMs, SECOND, toCellError } from "../../base/mod.ts";
 
-/** Background work of which one run is under way at most, with a back-off after failures. */
+/** A periodic background task. At most one run is active at a time, and failures cause a back-off. */
 export class Job {
   /** Why the last run has failed. */
   error: string | undefined;
-  /** It never rejects. */
+  /** The current run, if any. The promise never rejects. */
   running: Promise<void> | undefined;
-  /** On the monotonic clock. */
+  /** The time of the next run, on the monotonic clock. */
   dueMs = 0;
   #failures = 0;
 

@@ -1,4 +1,4 @@
-/** So many requests hide the storage's latency. Each holds an object of up to 2.5 MiB. */
+/** The number of concurrent requests, which hides the storage's latency. Each holds an object of up to 2.5 MiB. */
 const AHEAD_MAX = 4;
 
 /** The results of `work` in the order of the items. It works on a few items at once. */

@@ -1,19 +1,23 @@
 /**
- * The continuous backup of a data folder, and the transfers that replace one. `docs/operating/data-backups.md` is the manual.
+ * The continuous backup of a data folder, and the transfers that replace such a folder.
+ * `docs/operating/data-backups.md` is the manual.
  *
- * A backup is a series of *generations*. Each has one writer, and consists of a snapshot and the batches that followed it.
+ * A backup is a series of *generations*. Each has one writer, and consists of a snapshot and the batches that followed
+ * it.
  *
  * | object                                          | content                                                        |
  * | ----------------------------------------------- | -------------------------------------------------------------- |
- * | `generations/NUMBER-EPOCH-TIME-DATA-KEY-RANDOM` | the names of the snapshot's chunks; written after them         |
- * | `chunks/NUMBER/HASH`                            | changes; later snapshots name it again while it stays the same |
- * | `segments/NUMBER/EPOCH-…/INDEX-TIME`            | batches, each closed by a time and the folder's checksum       |
- * | `adoptions/DATA/HASH`                           | nothing; a restore lets other data continue this backup        |
+ * | `generations/NUMBER-EPOCH-TIME-DATA-KEY-RANDOM` | the names of the snapshot's chunks; written after the chunks   |
+ * | `chunks/NUMBER/HASH`                            | changes; later snapshots reuse a chunk that has not changed    |
+ * | `segments/NUMBER/EPOCH-…/INDEX-TIME`            | batches, each ending with a time and the folder's checksum     |
+ * | `adoptions/DATA/HASH`                           | empty; a restore writes it so other data may continue a backup |
  *
- * **A name never gets another content**, so two owners at once, and requests that arrive late, need no lock and no conditional write.
- * A snapshot reuses only the chunks of the newest generation, and pruning never touches those or any with a later number.
+ * **Objects are immutable.** So two concurrent owners, and requests that arrive late, need no lock and no conditional
+ * write. A snapshot reuses only the chunks of the newest generation. Pruning never deletes those chunks, or any with a
+ * later number.
  *
- * Turned down: a new owner that continues the last generation. It would have to trust a tail that the owner before may still be writing.
+ * Turned down: letting a new owner continue the last generation. It would have to trust segments that the previous
+ * owner may still be writing.
  */
 export { Backup } from "./backup.ts";
 export { type Frame, readFrames, type Replayed, replayFrames } from "./frames.ts";

@@ -2,7 +2,10 @@ import { dirname } from "node:path";
 import { mapAhead } from "./map_ahead.ts";
 import { type Author, ignoreDamage, type Repository, segmentFolder } from "./repository.ts";
 
-/** Only names that Cell gives are removed. The number is that of the generation which has written the object. */
+/**
+ * Matches the names of Cell's own objects, which are the only ones pruned. Captures the number of the generation that
+ * wrote the object.
+ */
 const PRUNED_NAME = /^(?:chunks\/(\d+)\/[0-9a-f]{32}|segments\/(\d+)\/\d+-\d+-[0-9a-f]{32}-)/;
 
 /**

@@ -6,7 +6,7 @@ import { type Generation, ignoreDamage, type Repository, segmentFolder } from ".
 interface Segment {
   readonly name: string;
   readonly index: number;
-  /** NaN if no batch ends in it. */
+  /** The time of the segment's first mark, or NaN if no batch ends in the segment. */
   readonly firstMarkMs: number;
 }
 
@@ -112,7 +112,7 @@ async function lostSuccessorMs(
   if (all.some((other) => other.number === number + 1)) return undefined;
   for await (const { name } of storage.list(`segments/${number + 1}`)) {
     const [, , rest = ""] = name.split("/");
-    // The generation may have begun since `all` was listed.
+    // The generation may have begun after `all` was listed.
     return await storage.get(`generations/${number + 1}-${rest}`) ? undefined : Number(rest.split("-")[1]);
   }
   return undefined;

@@ -28,7 +28,7 @@ import { isCellFile } from "../changes/mod.ts";
 import { databaseOf, PathFilter } from "../watch/mod.ts";
 
 const INCOMING = ".incoming.here";
-/** The old files, for as long as they are hard links to those in use. */
+/** The folder that holds the old files while they are still hard links to the files in use. */
 const OUTGOING = "outgoing";
 const PLAN_FILE = "replacement.json";
 
@@ -44,8 +44,8 @@ export interface CopyFolders {
 }
 
 /**
- * Gives a folder that no program is using the files of `staged`. Excluded files stay, unless a new one takes their place. Returns the
- * folder with the files from before; null if there were none.
+ * Replaces the files of a folder that no program is using with those of `staged`. Excluded files stay, unless a new
+ * file has their path. Returns the folder that holds the old files, or null if there were none.
  */
 export async function replaceFolder(
   folders: CopyFolders,
@@ -82,7 +82,10 @@ export async function replaceFolder(
   return old.length > 0 ? join(metaFolder, keptName) : null;
 }
 
-/** A plan that fails after its first deletion would leave the folder unusable, so what would stop it is found first. */
+/**
+ * Ensures in advance that the paths can be deleted. A plan that failed after its first deletion would leave the folder
+ * unusable.
+ */
 function makeDeletable(folder: string, paths: readonly string[]): void {
   const disk = statSync(folder).dev;
   for (const path of paths) {
@@ -139,7 +142,7 @@ function* moveInto(source: string, target: string): Generator<void> {
   rmdirSync(source);
 }
 
-/** Without Cell's own files. A folder comes before its contents. */
+/** Lists the paths below `root`, except Cell's own files. A folder comes before its contents. */
 async function listPaths(root: string, includes: (path: string, isFolder: boolean) => boolean): Promise<string[]> {
   const [paths, parents] = [[] as string[], [""]];
   for (const parent of parents) {
@@ -153,7 +156,7 @@ async function listPaths(root: string, includes: (path: string, isFolder: boolea
   return paths;
 }
 
-/** Makes `target` durably, with hard links where the disks allow them. */
+/** Copies the paths durably into `target`, using hard links where possible. */
 async function duplicate(source: string, paths: readonly string[], target: string): Promise<void> {
   await rm(target, { recursive: true, force: true });
   mkdirSync(target, 0o700);

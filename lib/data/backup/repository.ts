@@ -8,7 +8,7 @@ import type { Storage } from "./storage.ts";
 const KEY_LENGTH_MIN = 16;
 const GENERATION_NAME = /^generations\/((\d+)-(\d+)-(\d+)-([0-9a-f]{32})-([0-9a-f]{8})-[0-9a-f]{8})$/;
 
-/** The data and the owner that write a backup. */
+/** Identifies the writer of a backup by the data's id and the owner's epoch. */
 export interface Author {
   readonly dataId: string;
   readonly epoch: number;
@@ -37,7 +37,9 @@ export interface Snapshot {
 export class Repository {
   constructor(readonly storage: Storage, readonly key: BackupKey) {}
 
-  /** Contacts nobody. Throws FAILED_PRECONDITION if the key or the credentials are missing. */
+  /**
+   * Opens a backup without making any request. Throws FAILED_PRECONDITION if the key or the credentials are missing.
+   */
   static async open(place: string, variables: Variables): Promise<Repository> {
     const secret = variables[BACKUP_KEY_SECRET] ?? "";
     if (secret.trim().length < KEY_LENGTH_MIN) {
@@ -54,7 +56,7 @@ export class Repository {
     await this.storage.put(name, await this.key.seal(name, content));
   }
 
-  /** Throws DATA_LOSS. */
+  /** Reads and decrypts an object. Throws DATA_LOSS if it is missing or damaged. */
   async read(name: string): Promise<Uint8Array> {
     const sealed = await this.storage.get(name);
     const content = sealed && await this.key.open(name, sealed);
@@ -64,7 +66,7 @@ export class Repository {
     return content;
   }
 
-  /** The oldest comes first. Throws FAILED_PRECONDITION if the newest has another key. */
+  /** Lists the generations, oldest first. Throws FAILED_PRECONDITION if the newest was written with another key. */
   async generations(): Promise<Generation[]> {
     const all: Generation[] = [];
     for await (const { name, storedAtMs } of this.storage.list("generations")) {
@@ -96,7 +98,7 @@ export class Repository {
     return id;
   }
 
-  /** Throws DATA_LOSS. */
+  /** Reads a generation's snapshot. Throws DATA_LOSS if it is missing or damaged. */
   async snapshot({ id }: Generation): Promise<Snapshot> {
     return JSON.parse(new TextDecoder().decode(await this.read(`generations/${id}`))) as Snapshot;
   }
@@ -120,7 +122,10 @@ export class Repository {
     );
   }
 
-  /** Lets `author` go on with the backup of other data. False if the backup is its own already. */
+  /**
+   * Allows `author` to continue the backup of other data. Returns false if the backup is empty or already belongs to
+   * `author`.
+   */
   async adopt(author: Author): Promise<boolean> {
     const newest = (await this.generations()).at(-1);
     if (newest === undefined || this.continues(newest, author)) return false;

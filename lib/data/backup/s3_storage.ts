@@ -13,17 +13,23 @@ import {
 import type { Storage, StoredObject } from "./storage.ts";
 
 const ATTEMPTS_MAX = 4;
-/** All attempts together take about a minute. A failed upload is resumed later, but one failed download ends a restore that may have run for hours. */
+/**
+ * The number of attempts at a download, about a minute in total. A failed upload resumes later, but a failed download
+ * ends a restore that may have run for hours.
+ */
 const DOWNLOAD_ATTEMPTS_MAX = 13;
 const ANSWER_MS_MAX = 20 * SECOND;
-/** A request gets more time for its bytes, at this rate. */
+/** The slowest expected transfer rate. A request's timeout grows with its size at this rate. */
 const SLOWEST_BYTES_PER_MS = 16 * KIB / SECOND;
 const LASTING_ERRORS = ["AccessDenied", "InvalidAccessKeyId", "SignatureDoesNotMatch", "NoSuchBucket"];
 
 /** The variables and secrets of a service. */
 export type Variables = Readonly<Record<string, string | undefined>>;
 
-/** The settings of the client that a service's variables give. Bun would take a missing one from the agent's environment. */
+/**
+ * Returns the S3 client's settings from a service's variables. All are set, because Bun would fill in a missing one
+ * from the agent's environment.
+ */
 export function s3Settings(
   variables: Variables,
 ): Record<"accessKeyId" | "secretAccessKey" | "sessionToken" | "region" | "endpoint", string> {
@@ -46,7 +52,7 @@ export class S3Storage implements Storage {
   readonly #client: Bun.S3Client;
   readonly #prefix: string;
 
-  /** Contacts nobody. Throws FAILED_PRECONDITION without credentials. */
+  /** Makes no request. Throws FAILED_PRECONDITION without credentials. */
   constructor(place: string, variables: Variables) {
     const [bucket, ...folders] = place.slice("s3://".length).split("/").filter(Boolean);
     const settings = s3Settings(variables);
@@ -95,7 +101,7 @@ export class S3Storage implements Storage {
 
   async #listPage(query: Bun.S3ListObjectsOptions): Promise<Bun.S3ListObjectsResponse> {
     const answer = await this.#client.list(query);
-    // The page of a proxy must not pass for an empty bucket.
+    // A proxy's error page must not be mistaken for an empty bucket.
     if (answer.isTruncated === false || answer.nextContinuationToken) return answer;
     throw new Error("its answer is no listing of a bucket");
   }

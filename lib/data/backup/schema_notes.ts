@@ -8,19 +8,22 @@ import type { CopyFolders } from "./replace_folder.ts";
 
 const NOTES_FILE = "schemas.json";
 const NOTES_MAX = 16;
-/** The agent does nothing else meanwhile. Of very many databases, the first ones stand for all. */
+/**
+ * The time limit of the search for databases, which blocks the agent. With very many databases, only the first are
+ * checked.
+ */
 const SEARCH_MS_MAX = 100 * MS;
 /** https://sqlite.org/fileformat.html */
 const [COOKIE_AT, LOG_HEADER_BYTES, FRAME_HEADER_BYTES] = [40, 32, 24];
 
 interface Notes {
-  /** Of the last start on this node. */
+  /** The release and the epoch of the last start on this node. */
   readonly release: number;
   readonly epoch: number;
   readonly ends: readonly { readonly release: number; readonly atMs: number; readonly cookies: [string, number][] }[];
 }
 
-/** To be called before a worker starts. */
+/** Records the schema cookies if the release has changed. Call it before a worker starts. */
 export function noteReleaseStart({ folder, metaFolder }: CopyFolders, release: number, epoch: number): void {
   const last = jsonIfReadable(join(metaFolder, NOTES_FILE), (notes: Notes) => notes);
   if (last?.release === release && last.epoch === epoch) return;

@@ -10,17 +10,17 @@ const SEGMENT_BYTES = 2 * MIB;
 export class SegmentWriter implements Disposable {
   /** The size of the changes since the snapshot. */
   bytes = 0;
-  /** The times of the last marks that were read, and that are stored. */
+  /** The time of the last mark that was read, and of the last mark that was stored. */
   markedMs: number;
   storedMs: number;
   #frames: Frame[] = [];
   #frameBytes = 0;
   #count = 0;
-  /** A request that has failed may still arrive, so a segment is only ever sent again unchanged. */
+  /** The segment being uploaded. A failed request may still arrive, so a retry must send the same content. */
   #closed: readonly Frame[] | undefined;
   #upload: Promise<void> | undefined;
 
-  /** It takes over the reader that has made the snapshot. */
+  /** Takes ownership of the reader that produced the snapshot. */
   constructor(
     private readonly repository: Repository,
     private readonly reader: ChangeReader,

@@ -1,18 +1,18 @@
-/** An entry of a listing. */
+/** An object in the storage's listing. */
 export interface StoredObject {
   readonly name: string;
-  /** By the storage's own clock. */
+  /** When the object was stored, by the storage's own clock. */
   readonly storedAtMs: number;
 }
 
-/** The place of a backup. Names are relative paths. Every method throws if the place itself is missing. */
+/** The destination of a backup. Names are relative paths. Every method throws if the destination itself is missing. */
 export interface Storage {
-  /** Durable when it resolves. A reader sees the whole object or none. */
+  /** Stores an object durably. A reader sees the whole object or none of it. */
   put(name: string, bytes: Uint8Array): Promise<void>;
-  /** Undefined if there is no such object. */
+  /** Returns an object, or undefined if it does not exist. */
   get(name: string): Promise<Uint8Array | undefined>;
   /** The objects at any depth below a folder, in no particular order. */
   list(folder: string): AsyncIterable<StoredObject>;
-  /** A missing object is no error. */
+  /** Deletes an object. A missing object is not an error. */
   remove(name: string): Promise<void>;
 }

@@ -12,11 +12,14 @@ const CHUNK_BYTES_MAX = 2 * MIB;
 export interface WrittenSnapshot {
   readonly id: string;
   readonly timeMs: number;
-  /** Before compression, with the chunks that were stored already. */
+  /** The snapshot's size before compression, including reused chunks. */
   readonly bytes: number;
 }
 
-/** Begins a generation with all that a new reader has. Without `reusesChunks` it relies on no stored object. */
+/**
+ * Writes a snapshot from a new reader, which begins a generation. Without `reusesChunks`, it relies on no stored
+ * object.
+ */
 export async function writeSnapshot(
   repository: Repository,
   author: Author,

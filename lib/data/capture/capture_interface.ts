@@ -1,12 +1,13 @@
 import type { Change, FileTable } from "../changes/mod.ts";
 
-/** Follows a folder for one copy. */
+/** Reads the changes of a folder that one copy still lacks. */
 export interface ChangeReader extends Disposable {
   /** The copy's contents after the changes that have been read. */
   readonly table: FileTable;
   /**
-   * One batch, in groups of less than 512 KiB; no group if nothing has changed. After it the copy has every commit, closed file,
-   * rename and deletion from before this call. A reader whose batch has thrown, or was not read to its end, cannot be used again.
+   * Yields one batch in groups of less than 512 KiB, or nothing if nothing has changed. The batch includes every
+   * commit, closed file, rename and deletion from before this call. A reader cannot be reused after a batch that threw
+   * or was not read to its end.
    */
   read(): AsyncIterable<readonly Change[]>;
 }
@@ -29,14 +30,16 @@ export interface CaptureOptions {
   readonly log?: (line: string) => void;
 }
 
-/** The changes that a program makes to its folder. */
+/** Tracks the changes that a program makes to its folder. */
 export interface Capture extends Disposable {
-  /** Those that `exclude` does not name. A reader leaves them as its copy has them. */
+  /**
+   * The files that cannot be copied now, apart from excluded ones. Readers leave the copy's version of them unchanged.
+   */
   readonly unprotected: readonly UnprotectedFile[];
-  /** A reader for a copy with these contents. It takes the table over. */
+  /** Creates a reader for a copy whose contents `table` describes. The reader takes ownership of the table. */
   reader(table: FileTable): ChangeReader;
   /** Makes the changes before this call durable on this machine's disk. The first call covers the whole folder. */
   syncToDisk(): Promise<void>;
-  /** The program has ended for good. Later reads include the files that it had open. */
+  /** Tells the capture that the program has exited for good. Later reads include the files that it had open. */
   onProgramEnd(): Promise<void>;
 }

@@ -4,14 +4,14 @@ import { HERE_SUFFIX } from "../../host/home/mod.ts";
 import { type Change, decodeChanges, encodeChanges, type FileTable } from "../changes/mod.ts";
 import { type ConfinedFolder, readAt } from "./confined_folder.ts";
 
-/** With one more change a group stays below 512 KiB. */
+/** The size at which a group is closed. Even with one more change, a group stays below 512 KiB. */
 const GROUP_BYTES = 224 * KIB;
 const CHANGE_OVERHEAD_BYTES = 40;
 const GROUPS_IN_MEMORY_MAX = 4 * MIB / GROUP_BYTES;
 
 /** The changes that a reader has found and its caller has not taken yet. Those that do not fit in memory wait in a nameless file. */
 export class ChangeQueue implements Disposable {
-  /** No group is given out, so that the reader can overtake a program that is faster than the caller. */
+  /** Whether groups are held back, so that the reader can catch up with a program that is faster than the caller. */
   isHeld = false;
   readonly #groups: Change[][] = [];
   #group: Change[] = [];
@@ -20,7 +20,7 @@ export class ChangeQueue implements Disposable {
 
   constructor(readonly table: FileTable, private readonly folder: ConfinedFolder) {}
 
-  /** Applies a change to the table, after the folders that it needs. */
+  /** Queues a change and applies it to the table, after any missing parent folders. */
   push(change: Change): void {
     const parent = change.path.slice(0, Math.max(0, change.path.lastIndexOf("/")));
     if (parent !== "" && this.table.entries.get(parent)?.kind !== "folder") this.push({ kind: "folder", path: parent });

@@ -22,7 +22,7 @@ export class ConfinedFolder implements Disposable {
     throw new CellError("UNAVAILABLE", `reading ${this.path}: the folder was deleted or replaced`);
   }
 
-  /** The top is "". Throws like `openSync`. */
+  /** Opens a subfolder, or the root for "". Throws like `openSync`. */
   openFolder(path: string): OpenFolder {
     const fd = this.#resolve(path || ".", (location) => openSync(location, O_RDONLY | O_DIRECTORY | O_NOFOLLOW));
     return { fd, location: `/proc/self/fd/${fd}` };
@@ -42,7 +42,7 @@ export class ConfinedFolder implements Disposable {
     return this.at(path, (location) => lstatSync(location, { throwIfNoEntry: false }));
   }
 
-  /** Undefined unless it is a regular file. */
+  /** Opens a regular file and returns its descriptor. Returns undefined for any other path. */
   openFile(path: string, access: number = O_RDONLY): number | undefined {
     return this.at(path, (location) => {
       if (!lstatSync(location, { throwIfNoEntry: false })?.isFile()) return undefined;
@@ -78,7 +78,7 @@ export class ConfinedFolder implements Disposable {
   }
 }
 
-/** The bytes that the file has of this range; none without a file. */
+/** Reads a range of a file. The result is shorter at the end of the file, and empty without a descriptor. */
 export function readAt(
   fd: number | undefined,
   offset: number,

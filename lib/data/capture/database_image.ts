@@ -9,15 +9,17 @@ import { JournalReader } from "./journal_reader.ts";
 import type { Steps } from "./steps.ts";
 import { WalReader } from "./wal_reader.ts";
 
-/** The committed pages of a database, from one gap to the next. */
+/**
+ * The image of a database's committed pages. It is valid until a gap, which is a write that no followed log explains.
+ */
 export class DatabaseImage extends FileImage {
   #wal: WalReader | undefined;
   #journal: JournalReader | undefined;
-  /** So many writes to the main file have brought nothing that the image lacks. */
+  /** The number of writes to the main file that the image already accounts for. */
   #explainedWrites = 0;
-  /** So many writes to the log have been read. */
+  /** The number of writes to the log that have been read. */
   #readWalWrites = -1;
-  /** No hash before this one is unknown. */
+  /** All blocks before this index have known hashes. */
   #knownBlocks = 0;
 
   /** The image of a main file whose contents were known before its first event. */
@@ -27,7 +29,10 @@ export class DatabaseImage extends FileImage {
     return image;
   }
 
-  /** An image without hashes. "plain" if the file is no database, or only the first part of one, as during an upload. */
+  /**
+   * Creates an image without hashes. Returns "plain" if the file is not a database, or is incomplete, as during an
+   * upload.
+   */
   static begin(file: FileAccess): DatabaseImage | "locked" | "plain" {
     const { writes } = file;
     const header = readAt(file.fd(), 0, HEADER.length);
@@ -53,7 +58,7 @@ export class DatabaseImage extends FileImage {
     this.#knownBlocks = Math.min(this.#knownBlocks, this.blockCount);
   }
 
-  /** Takes in all commits from before this call. False after a gap, which ends the image. */
+  /** Applies all commits from before this call. Returns false after a gap, which invalidates the image. */
   *update(): Steps<boolean> {
     // A page that is overwritten while it is hashed here is in the log, which then corrects the hash.
     for (let startMs = performance.now(); yield* this.#followLogs(); startMs = performance.now()) {
@@ -81,7 +86,7 @@ export class DatabaseImage extends FileImage {
     return bytes;
   }
 
-  /** False if all hashes are known. */
+  /** Hashes the next run of unknown blocks. Returns false if all hashes are known. */
   #hashUnknownRun(): boolean {
     const { hashes, blockCount } = this;
     let first = this.#knownBlocks;
@@ -140,7 +145,10 @@ export class DatabaseImage extends FileImage {
     return wal?.pageBytes === this.blockBytes ? wal : undefined;
   }
 
-  /** With `locking_mode=EXCLUSIVE` the lock stays between transactions, and so does the log or an emptied journal. */
+  /**
+   * Whether a write transaction may be open. With `locking_mode=EXCLUSIVE`, the lock persists between transactions, as
+   * does the log or an emptied journal.
+   */
   #mayBeInTransaction(): boolean {
     const { file } = this;
     if (lockOn(file.fd(), DATABASE_LOCK) !== "exclusive") return false;

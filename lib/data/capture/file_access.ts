@@ -6,7 +6,7 @@ import { usesWal } from "./database_file.ts";
 
 /** The events after which a name stands for another file, or for none. */
 export const NAME_EVENTS: number = IN.CREATE | IN.DELETE | IN.MOVED_FROM | IN.MOVED_TO;
-/** Each has up to three descriptors. */
+/** The maximum number of files kept open. Each has up to three descriptors. */
 const OPEN_FILES_MAX = 64;
 
 type Suffix = "" | "-wal" | "-journal";
@@ -26,7 +26,7 @@ export interface FileContext {
   log(line: string): void;
 }
 
-/** A file's counts at the removal of its log. */
+/** A database's write counts at the moment its log was removed. */
 export interface WalRemoval {
   readonly writes: number;
   readonly walWrites: number;
@@ -39,11 +39,14 @@ export class FileReplaced extends Error {}
 
 /** The descriptors of a file and of its logs, and counts of their events. A descriptor is valid only within one step. */
 export class FileAccess {
-  /** Its events no longer arrive here. */
+  /** Whether the file was replaced or removed, so that this object no longer receives its events. */
   isReplaced = false;
-  /** SQLite in WebAssembly locks by making NAME.lock, and cannot open a database with WAL. */
+  /**
+   * Whether the program locks by creating the folder NAME.lock, as SQLite in WebAssembly does. It then cannot open a
+   * database in WAL mode.
+   */
   locksByFolder = false;
-  /** A journal or a lock has been seen. Otherwise the program may only store the bytes of a database here. */
+  /** Whether a journal or a lock has been seen. If not, the program may only be storing a database's bytes here. */
   isUsedBySqlite = false;
   /** The number of hashes that its image has memory for. */
   blocks = 0;
@@ -61,7 +64,7 @@ export class FileAccess {
 
   constructor(readonly context: FileContext, readonly path: string) {}
 
-  /** Throws FileReplaced. */
+  /** Returns the main file's descriptor, opening it if needed. Throws FileReplaced. */
   fd(): number {
     if (this.#fds[""] !== undefined) return this.#fds[""];
     const fd = this.#open("");
@@ -97,7 +100,10 @@ export class FileAccess {
     if (this.isReplaced) throw new FileReplaced();
   }
 
-  /** Takes an event of a file beside this one. Returns whether the database has to be looked at. */
+  /**
+   * Handles an event of the database's `-wal`, `-shm` or `-journal` file. Returns whether the database has to be
+   * checked.
+   */
   onSideEvent(suffix: string, mask: number): boolean {
     if (suffix === "-journal") this.isUsedBySqlite = true;
     if (suffix === "-journal" && mask & NAME_EVENTS) this.#close(suffix);
@@ -112,7 +118,7 @@ export class FileAccess {
     return true;
   }
 
-  /** Sets its share of the folder's blocks. A replaced file has none. */
+  /** Sets how many blocks this file counts towards the folder's limit. A replaced file counts none. */
   charge(blocks: number): void {
     this.context.blocks -= this.blocks;
     this.blocks = this.isReplaced ? 0 : blocks;

@@ -3,7 +3,7 @@ import { readAt } from "./confined_folder.ts";
 import type { FileAccess } from "./file_access.ts";
 
 const GROWTH = 1.125;
-/** A reader that is further behind compares all hashes. */
+/** The number of recent block changes to remember. A reader that is further behind compares all hashes. */
 const RECENT_MAX = 4096;
 const scratch = Buffer.allocUnsafeSlow(WRITE_BYTES_MAX);
 
@@ -13,7 +13,7 @@ export const UNKNOWN = 0n;
 /** The hashes of a file's blocks. */
 export type Contents = Pick<FileEntry, "size" | "blockBytes" | "hashes">;
 
-/** With this file the folder has more blocks than a table takes. */
+/** Thrown if a file would take the folder beyond the maximum number of blocks. */
 export class FileTooLarge extends Error {}
 
 /** One state of a file, as hashes. The bytes stay in the file, where the program may overwrite them. */
@@ -22,7 +22,7 @@ export class FileImage implements Contents {
   hashes: BigUint64Array = new BigUint64Array(0);
   /** Counts the changes of hashes. */
   version = 0;
-  /** The blocks of the latest versions. */
+  /** The indexes of the most recently changed blocks, one for each version. */
   #recent: number[] = [];
 
   constructor(protected readonly file: FileAccess, readonly blockBytes: number) {}
@@ -36,7 +36,7 @@ export class FileImage implements Contents {
     return WRITE_BYTES_MAX / this.blockBytes;
   }
 
-  /** New blocks are `UNKNOWN`. Throws FileTooLarge. */
+  /** Sets the file's size. New blocks are `UNKNOWN`. Throws FileTooLarge. */
   resize(size: number): void {
     const count = Math.ceil(size / this.blockBytes);
     // A file that shrinks keeps its memory.

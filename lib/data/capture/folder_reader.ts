@@ -6,13 +6,17 @@ import { PathCopier } from "./path_copier.ts";
 import { type Steps, TimeSlice } from "./steps.ts";
 import type { PathListener, TrackedFolder } from "./tracked_folder.ts";
 
-/** So often a batch takes all changed paths, in the hope of a moment at which the copy equals the whole folder. */
+/**
+ * The number of rounds that read all changed paths, in the hope of reaching a moment at which the copy equals the whole
+ * folder.
+ */
 const FULL_ROUNDS = 3;
 const ROUNDS_MAX = 1000;
 
 /**
- * Reads in rounds, until nothing has changed during one. Beside a program that never pauses, one more round takes only the plain
- * files, so that they are no older than the rows that name them. The last rounds follow the files that were renamed meanwhile.
+ * Reads a batch in rounds, until nothing changes during a round. If the program never pauses, one more round reads only
+ * the plain files, so that they are no older than the database rows that refer to them. The last rounds follow files
+ * that were renamed meanwhile.
  */
 export class FolderReader implements ChangeReader, PathListener {
   readonly #queue: ChangeQueue;
@@ -20,7 +24,7 @@ export class FolderReader implements ChangeReader, PathListener {
   #changed = new Set<string>();
   /** The paths of the running round. */
   #round = new Set<string>();
-  /** Their new names. */
+  /** The new names of the running round's paths that were renamed. */
   readonly #renamed = new Set<string>();
   /** The old names of what was renamed during this batch. */
   readonly #sources = new Set<string>();

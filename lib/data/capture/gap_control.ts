@@ -10,7 +10,7 @@ import type { Steps } from "./steps.ts";
 /** https://sqlite.org/walformat.html#wal_locks */
 const BACKFILL_LOCK: ByteRange = [123, 1];
 const LEASE = "lease";
-/** Hashing a smaller database takes less time than a commit. */
+/** The database size from which gaps count as costly. Hashing a smaller database is faster than a commit. */
 const COSTLY_BYTES_MIN = 256 * KIB;
 const COSTLY_TOTAL_BYTES = 16 * MIB;
 const GAPS_MIN = 4;
@@ -19,7 +19,9 @@ const STARVED_ATTEMPTS = 16;
 /** The time for the readers to copy the pages that have been hashed. */
 const HOLD_AFTER_HASH_MS = 50;
 const LEASE_TRY_MS = 20;
-/** A worker that blocks for much longer counts as hung. */
+/**
+ * The maximum time to hold a file lease, which blocks the program. A worker that blocks for much longer counts as hung.
+ */
 const LEASE_MS_MAX = 3 * SECOND;
 /** After a lease that was too short, the program runs undisturbed for this long. */
 const LEASE_PAUSE_MS = 30 * SECOND;
@@ -35,12 +37,12 @@ const RECONNECT_MS = 2 * SECOND;
  * - If logs still end before they are read, checkpoints and new connections wait until the file has been hashed.
  */
 export class GapControl {
-  /** Defined once Cell has switched the database to WAL. */
+  /** Tracks the database's log. Set once Cell has switched the database to WAL. */
   orphanedLog: OrphanedLog | undefined;
-  /** Of the gaps in the present journal mode. */
+  /** The accumulated cost of gaps in the current journal mode. */
   #cost = { gaps: 0, bytes: 0, walRemovals: 0 };
   #wasWal = false;
-  /** The program sets the journal mode back, which fails beside another connection. */
+  /** Whether the program has switched back from WAL mode. That switch fails while another connection is open. */
   #hasLeftWal = false;
   readonly #locks = new Map<ByteRange | typeof LEASE, number>();
   #walRemovals = 0;
@@ -52,7 +54,10 @@ export class GapControl {
 
   constructor(private readonly file: FileAccess) {}
 
-  /** `failures` counts the attempts since the image was last complete. */
+  /**
+   * Records a gap, and takes countermeasures if needed. `failures` counts the attempts since the image was last
+   * complete.
+   */
   *onGap(size: number, failures: number): Steps {
     const { file } = this;
     if (file.context.hasProgramEnded || !isDatabase(file.fd())) return;
@@ -79,7 +84,7 @@ export class GapControl {
     }
   }
 
-  /** The attempts to hash the file have ended. */
+  /** Records that the attempts to hash the file have ended. */
   onHashed(): void {
     this.#hashedAtMs = Math.min(this.#hashedAtMs, performance.now());
   }
@@ -103,7 +108,10 @@ export class GapControl {
     for (const lock of this.#locks.keys()) this.#unlock(lock);
   }
 
-  /** The kernel grants the lease between two connections. The next one then waits in `open`, and gets no SQLITE_BUSY. */
+  /**
+   * Takes a file lease, which the kernel grants between two connections. The next connection then waits in `open` and
+   * gets no SQLITE_BUSY.
+   */
   *#delayConnections(): Steps {
     if (this.#locks.has(LEASE) || performance.now() - this.#leaseExpiredAtMs < LEASE_PAUSE_MS) return;
     this.#leasedAtMs = performance.now();

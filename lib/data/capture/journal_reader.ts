@@ -30,7 +30,7 @@ export class JournalReader {
     this.#sectorBytes = header.readUInt32BE(HEADER.sectorBytes);
   }
 
-  /** Undefined if SQLite would roll nothing back. */
+  /** Opens a rollback journal. Returns undefined if SQLite would roll nothing back. */
   static open(fd: () => number | undefined): JournalReader | undefined {
     const header = headerAt(fd(), 0);
     if (header === undefined || lacksSuperJournal(fd()!)) return undefined;
@@ -70,7 +70,10 @@ function headerAt(fd: number | undefined, offset: number): Buffer | undefined {
   return header.length === HEADER.length && header.readBigUInt64BE(0) === MAGIC ? header : undefined;
 }
 
-/** A transaction over several databases commits by deleting a file that each of their journals names. */
+/**
+ * Whether the journal names a super-journal that no longer exists. A transaction over several databases commits by
+ * deleting that file.
+ */
 function lacksSuperJournal(fd: number): boolean {
   const trailerAt = Math.max(0, fstatSync(fd).size - TRAILER_BYTES);
   const trailer = readAt(fd, trailerAt, TRAILER_BYTES);

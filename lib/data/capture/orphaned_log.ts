@@ -15,20 +15,23 @@ export class OrphanedLog {
 
   constructor(private readonly folder: ConfinedFolder, private readonly path: string) {}
 
-  /** To be called after writes, while the database has its name. */
+  /** Records the status of the database and its log. Call it after writes, while the database still has its name. */
   observe(): void {
     this.#seenLog = this.folder.stat(`${this.path}-wal`);
     this.#seenDatabase = this.folder.stat(this.path);
   }
 
-  /** SQLite would apply the log to the next file of this name. */
+  /** Deletes the orphaned log, which SQLite would otherwise apply to the next file of this name. */
   remove(): void {
     this.#ifOrphaned(() => {
       for (const suffix of SUFFIXES) this.folder.at(this.path + suffix, unlinkSync);
     });
   }
 
-  /** Throws if the database was used under its new name already: the log then no longer fits it. */
+  /**
+   * Moves the log to the database's new name. Throws if the database was already used under that name, since the log
+   * then no longer matches.
+   */
   moveTo(target: string): void {
     const { folder, path } = this;
     this.#ifOrphaned((log) => {
@@ -43,7 +46,10 @@ export class OrphanedLog {
     });
   }
 
-  /** If another file has the name, a log that has changed or is in use may be that file's. The lease keeps connections out. */
+  /**
+   * Runs `work` if the log is orphaned. If another file has the database's name, a changed or open log may belong to
+   * that file. A file lease keeps connections out meanwhile.
+   */
   #ifOrphaned(work: (log: Stats) => void): void {
     const [{ folder, path }, seen] = [this, this.#seenLog];
     const log = folder.stat(`${path}-wal`);

@@ -10,7 +10,7 @@ import { PAUSE, type Steps } from "./steps.ts";
 import { CHANGED_IN_PLACE, type TrackedFile } from "./tracked_file.ts";
 import type { TrackedFolder } from "./tracked_folder.ts";
 
-/** So much is read in one step. It grows with each pass that the program has outrun. */
+/** The amount read in one step. It grows after each pass that the program has outrun. */
 const STEP_BYTES = MIB;
 const STEP_BYTES_MAX = 8 * MIB;
 const PASSES_MAX = 1000;
@@ -21,12 +21,15 @@ const DELETION_PAUSE_MS = 50;
 export class PathCopier {
   /** The image that an entry of the table is equal to. Each change of a file makes a new entry. */
   readonly #versions = new WeakMap<FileImage, { readonly entry: TableEntry | undefined; readonly version: number }>();
-  /** The copy has a part of the present file's changes. */
+  /** Whether the copy has received only part of the current file's changes. */
   #isTorn = false;
 
   constructor(private readonly tracked: TrackedFolder, private readonly queue: ChangeQueue) {}
 
-  /** Throws if a file became unreadable after a part of the copy's version was replaced. */
+  /**
+   * Queues the changes that bring one path up to date. Throws if the file becomes unreadable after part of the copy's
+   * version was replaced.
+   */
   *copy(path: string): Steps {
     const hadFile = this.#entry(path) !== undefined;
     while (isInnerPath(path) && !(yield* this.#attempt(path))) {
@@ -41,7 +44,7 @@ export class PathCopier {
     this.#replace({ kind: "remove", path });
   }
 
-  /** False if the file was replaced meanwhile. */
+  /** Tries once to copy a path. Returns false if the file was replaced meanwhile. */
   *#attempt(path: string): Steps<boolean> {
     const { tracked } = this;
     if (tracked.watch.unwatched.size > 0 && !tracked.hasProgramEnded) {
@@ -135,7 +138,10 @@ export class PathCopier {
     );
   }
 
-  /** If the program is overwriting a version that the copy should get, this waits for the next one. */
+  /**
+   * Returns the file's image. If the program is overwriting a version that the copy should get, waits for the next
+   * version.
+   */
   *#imageOf(file: TrackedFile): Steps<FileImage | undefined> {
     for (;; yield PAUSE) {
       const image = yield* file.current();

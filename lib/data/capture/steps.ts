@@ -1,7 +1,10 @@
-/** Work in short synchronous steps. A step yields `PAUSE` if it waits for the program. Unlike an `await`, a step costs no turn. */
+/**
+ * A task that runs in short synchronous steps. A step yields `PAUSE` to wait for the program. Unlike an `await`, a step
+ * costs no turn of the event loop.
+ */
 export type Steps<Result = void> = Generator<typeof PAUSE | undefined, Result, void>;
 
-/** See `Steps`. */
+/** The value that a step yields to wait briefly for the program. */
 export const PAUSE = "pause";
 const SLICE_MS = 2;
 

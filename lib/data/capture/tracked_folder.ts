@@ -10,14 +10,14 @@ import { TrackedFile } from "./tracked_file.ts";
 
 /** The times of files lag behind the clock by up to one tick of the kernel. */
 const CLOCK_TICK_MS = 10;
-/** So much is listed before the program can start. */
+/** The number of listing steps that run before the program can start. */
 const FIRST_LISTING_STEPS = 200;
 const CONCURRENT_RENAMES_MAX = 64;
 
-/** Hears of the paths that may have changed. */
+/** Receives the paths that may have changed. */
 export interface PathListener {
   onChange(path: string): void;
-  /** The path was added to its folder, or taken from it. */
+  /** Called when a path was added to its folder or removed from it. */
   onNameChange?(path: string): void;
   onRename?(from: string, to: string, isFolder: boolean): void;
 }
@@ -114,7 +114,9 @@ export class TrackedFolder implements FileContext, Disposable {
     if (!file.isReplaced) this.unsettled.add(file);
   }
 
-  /** A write has an event for only one of a file's hard links. This passes it on to the others. */
+  /**
+   * Records a file's inode, so that write events reach all its hard links. inotify reports a write for only one link.
+   */
   noteInode(file: TrackedFile, inode: number): void {
     if (file.inode !== undefined || file.isReplaced) return;
     const links = this.#byInode.get(file.inode = inode) ?? [];

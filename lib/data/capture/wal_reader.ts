@@ -8,7 +8,7 @@ import type { Steps } from "./steps.ts";
 const MAGIC = 0x377f0682;
 const HEADER = { pageBytes: 8, salts: 16, sum: 24, length: 32 };
 const FRAME = { pageCount: 4, salts: 8, sum: 16, page: 24 };
-/** A longer transaction is read only once its commit is there. */
+/** A transaction with more frames than this is read only after it has committed. */
 const UNCOMMITTED_FRAMES_MAX = 256;
 const scratch = Buffer.allocUnsafeSlow(256 * KIB);
 const scratchView = new DataView(scratch.buffer, scratch.byteOffset, scratch.length);
@@ -16,7 +16,7 @@ const scratchWords = new Int32Array(scratch.buffer, scratch.byteOffset, scratch.
 
 type Checksum = readonly [number, number];
 
-/** Hears of the committed state that a log or journal describes. Pages count from 0. */
+/** Receives the committed state that a log or journal describes. Page indexes start at 0. */
 export interface PageListener {
   resize(size: number): void;
   setHash(index: number, hash: bigint): void;
@@ -44,7 +44,7 @@ export class WalReader {
     this.#sum = [header.readInt32BE(HEADER.sum), header.readInt32BE(HEADER.sum + 4)];
   }
 
-  /** Undefined if SQLite would take the log as empty. */
+  /** Opens a write-ahead log. Returns undefined if SQLite would treat it as empty. */
   static open(fd: () => number | undefined): WalReader | undefined {
     const header = readAt(fd(), 0, HEADER.length, scratch);
     if (header.length < HEADER.length || header.readUInt32BE(0) >>> 1 !== MAGIC >>> 1) return undefined;
@@ -64,12 +64,15 @@ export class WalReader {
     return (yield* this.#readCommits(listener)) && this.size !== undefined && this.#hasLastCommit();
   }
 
-  /** Each restart adds one to the first salt. */
+  /** Returns the number of log restarts since `earlier`. Each restart increments the first salt. */
   restartsSince(earlier: WalReader): number {
     return this.header.readUInt32BE(HEADER.salts) - earlier.header.readUInt32BE(HEADER.salts) >>> 0;
   }
 
-  /** True if it has ended at an invalid frame. The end of the file proves less, because `journal_size_limit` cuts logs off. */
+  /**
+   * Reads new commits, and returns true if it stopped at an invalid frame. Reaching the end of the file proves less,
+   * because `journal_size_limit` truncates logs.
+   */
   *#readCommits(listener: PageListener | undefined): Steps<boolean> {
     const frameBytes = this.#frameBytes;
     let pending: { index: number; hash: bigint }[] = [];

@@ -1,13 +1,19 @@
 import { SECOND } from "../../base/mod.ts";
 import { IN, isOpenForWriting } from "../../host/sys/file_events/mod.ts";
 
-/** A file that is written again so soon after a close is probably closed again, and asking the kernel could disturb the next open. */
+/**
+ * For this long after a close, the kernel is not asked about writers. A rewritten file is probably closed again soon,
+ * and the query could disturb the next open.
+ */
 const REOPEN_MS = 50;
 /** A new file, such as an upload, may be open for so long before it counts as unprotected. */
 const NEW_FILE_OPEN_MS_MAX = 10 * SECOND;
 const OPEN_MS_MAX = 2 * SECOND;
 
-/** Whether a plain file is being written. Events mostly tell, but no close follows `truncate` and `link`: then the kernel is asked. */
+/**
+ * Tracks whether a plain file is open for writing. Events usually show this, but `truncate` and `link` cause no close
+ * event, so then the kernel is asked.
+ */
 export class WriterState {
   closes = 0;
   /** The file was created under this name or an earlier one, and has not been complete since. */
@@ -21,7 +27,7 @@ export class WriterState {
     return this.#state === "closed";
   }
 
-  /** Its last writer may close it under another name. */
+  /** Whether the file is open, and its last writer may close it under another name. */
   get isOpenElsewhere(): boolean {
     return this.#state === "open" && !this.#hasUnclosedWrite;
   }
@@ -45,7 +51,7 @@ export class WriterState {
     }
   }
 
-  /** "soon" if it is better to ask again in a moment. */
+  /** Returns whether the file is open for writing, or "soon" if the caller should ask again in a moment. */
   check(fd: number): "closed" | "open" | "soon" {
     if (this.#state === "closed") return "closed";
     const isJustClosed = performance.now() - this.#closedAtMs < REOPEN_MS;

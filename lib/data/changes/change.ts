@@ -1,6 +1,6 @@
 import { ByteReader, ByteWriter, KIB, MalformedError } from "../../base/mod.ts";
 
-/** The longest `bytes` of one change. */
+/** The maximum length of `bytes` in one change. */
 export const WRITE_BYTES_MAX = 256 * KIB;
 const PATH_BYTES_MAX = 3 * KIB;
 const BLOCK_BYTES_MIN = 512;
@@ -31,7 +31,7 @@ export function isInnerPath(path: string): boolean {
   return !/(?:^|\/)\.{0,2}(?:\/|$)|\0/.test(path) && Buffer.byteLength(path) <= PATH_BYTES_MAX;
 }
 
-/** Encodings can be joined. */
+/** Encodes changes. Several encodings can be concatenated and decoded as one. */
 export function encodeChanges(changes: readonly Change[]): Uint8Array {
   const writer = new ByteWriter();
   for (const change of changes) {
@@ -47,7 +47,9 @@ export function encodeChanges(changes: readonly Change[]): Uint8Array {
   return writer.finish();
 }
 
-/** The writes are views of `bytes`. Throws MalformedError, also for a path that leaves the folder. */
+/**
+ * Decodes changes, whose writes are views of `bytes`. Throws MalformedError, also for a path that leaves the folder.
+ */
 export function decodeChanges(bytes: Uint8Array): Change[] {
   const reader = new ByteReader(bytes);
   const changes: Change[] = [];

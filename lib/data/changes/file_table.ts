@@ -1,16 +1,22 @@
 import { ByteReader, ByteWriter, KIB, MalformedError } from "../../base/mod.ts";
 import { type Change, decodeChanges, encodeChanges } from "./change.ts";
 
-/** The block of a file that is no database. It is larger than any page, so the size of its blocks tells a database. */
+/**
+ * The block size of files that are not databases. It exceeds every page size, so the block size shows whether a file is
+ * a database.
+ */
 export const PLAIN_BLOCK_BYTES = 128 * KIB;
-/** Of one table: 128 GiB of databases with the usual pages, and 256 MiB of memory. */
+/**
+ * The maximum number of blocks in a table. That covers 128 GiB of databases with the usual page size, in 256 MiB of
+ * memory.
+ */
 export const BLOCKS_MAX = 2 ** 25;
 const PIECE_BYTES = 256 * KIB;
 const SQLITE_MAGIC = "SQLite format 3\0";
 
 /** A file, and a hash of each of its blocks. */
 export interface FileEntry extends Extract<Change, { kind: "file" }> {
-  /** It may be longer than the file needs. A block that was not written has 0. */
+  /** The hash of each block, or 0 for a block that was not written. The array may be longer than the file needs. */
   readonly hashes: BigUint64Array;
   /** The exclusive or of `hashes`. */
   sum: bigint;
@@ -53,17 +59,17 @@ export class FileTable {
     return table;
   }
 
-  /** A folder comes before its contents. */
+  /** The entries by path. A folder comes before its contents. */
   get entries(): ReadonlyMap<string, TableEntry> {
     return this.#entries;
   }
 
-  /** It covers paths, kinds and contents, and neither modes nor times. */
+  /** The folder's checksum. It covers paths, kinds and contents, but not modes or times. */
   get checksum(): string {
     return this.#checksum.toString(16);
   }
 
-  /** Throws MalformedError for a change that does not fit the table. */
+  /** Applies a change. Throws MalformedError if it does not fit the table. */
   apply(change: Change): void {
     const { path } = change;
     const before = this.#entries.get(path);
@@ -77,7 +83,7 @@ export class FileTable {
     else if (change.kind === "folder") this.set({ kind: "folder", path });
   }
 
-  /** Takes an entry, which must not be in use in another table. */
+  /** Adds or replaces an entry, which must not be in use in another table. */
   set(entry: TableEntry): void {
     const before = this.#entries.get(entry.path);
     this.#checksum ^= (before === undefined ? 0n : hashEntry(before)) ^ hashEntry(entry);
@@ -93,7 +99,7 @@ export class FileTable {
     return table;
   }
 
-  /** Pieces of at most 256 KiB. */
+  /** Encodes the table in pieces of at most 256 KiB. */
   encode(): Uint8Array[] {
     const writer = new ByteWriter();
     for (const entry of this.#entries.values()) {

@@ -24,7 +24,7 @@ import { syncPath } from "../../host/sys/mod.ts";
 import type { Change } from "./change.ts";
 
 const { O_CREAT, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY } = constants;
-/** A later change has to be able to open the file. */
+/** The permissions that every file gets, so that a later change can open it. */
 const OWNER_READS_AND_WRITES = 0o600;
 
 /** Applies changes to a folder that no program is using. It follows no link, so no change reaches a file outside of the folder. */
@@ -36,7 +36,7 @@ export class FolderWriter implements Disposable {
 
   constructor(private readonly folder: string) {}
 
-  /** Throws the errors of the file system, and MalformedError for a write without its "file". */
+  /** Applies a change. Throws file system errors, and MalformedError for a "write" that no "file" change preceded. */
   apply(change: Change): void {
     const { path } = change;
     if (change.kind === "write") {
@@ -59,7 +59,7 @@ export class FolderWriter implements Disposable {
     }
   }
 
-  /** To be called after each batch. */
+  /** Closes the open file and resets the batch's state. Call it after each batch. */
   endBatch(): void {
     this.#close();
     this.#modifiedMs.clear();
@@ -100,7 +100,10 @@ export class FolderWriter implements Disposable {
     return this.#open.fd;
   }
 
-  /** The service may have made hard links on this node. A change of one name must not change the others. */
+  /**
+   * Replaces a hard link with a copy. The service may have made links on this node, and a change must affect only one
+   * name.
+   */
   #separate(path: string): void {
     const draft = join(this.folder, `.draft${HERE_SUFFIX}`);
     rmSync(draft, { recursive: true, force: true });

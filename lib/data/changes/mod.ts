@@ -1,6 +1,7 @@
 /**
- * A *batch* is a sequence of changes that takes a folder from one consistent state to the next. The states within a batch are not
- * consistent. Applying batches again, from any earlier one on, gives the same folder, so a journal needs no undo.
+ * Changes of files as values. A *batch* is a sequence of changes that takes a folder from one consistent state to the
+ * next. The states within a batch are not consistent. Replaying the batches from any earlier batch onwards gives the
+ * same folder, so a journal needs no undo.
  *
  * A database appears as one file with its committed pages, without `-wal`, `-shm` and `-journal`.
  */

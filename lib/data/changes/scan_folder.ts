@@ -6,14 +6,17 @@ import { isLinkIntoPackage } from "../../project/package/mod.ts";
 import { isInnerPath, WRITE_BYTES_MAX } from "./change.ts";
 import { blockBytesOf, type FileEntry, FileTable, hashBlock } from "./file_table.ts";
 
-/** Whether Cell itself has put this into a data folder. Each node makes its own. */
+/** Whether Cell itself created this file in a data folder. Each node creates its own. */
 export function isCellFile(absolutePath: string, isLink: boolean): boolean {
   const name = basename(absolutePath);
   return (name.startsWith(".") && name.endsWith(HERE_SUFFIX)) || /^\.draft-\d+$/.test(name) ||
     (isLink && isLinkIntoPackage(absolutePath));
 }
 
-/** The table of a folder that nobody changes meanwhile. Files that `known` has are not read; it gives up their entries. */
+/**
+ * Builds the table of a folder, which must not change meanwhile. Files in `known` are not read; their entries move to
+ * the result.
+ */
 export async function scanFolder(folder: string, known?: FileTable): Promise<FileTable> {
   const table = new FileTable();
   const buffer = new Uint8Array(WRITE_BYTES_MAX);
@@ -23,7 +26,7 @@ export async function scanFolder(folder: string, known?: FileTable): Promise<Fil
     // A name that is no UTF-8 is not found under its decoded form.
     const found = isInnerPath(path) ? lstatSync(absolute, { throwIfNoEntry: false }) : undefined;
     if (found === undefined || isCellFile(absolute, found.isSymbolicLink())) continue;
-    // Such as lost+found of a disk that is mounted here.
+    // Skip unreadable entries, such as the lost+found of a disk that is mounted here.
     if (!found.isSymbolicLink() && !succeeds(() => accessSync(absolute, constants.R_OK))) continue;
     const entry = known?.entries.get(path);
     if (found.isSymbolicLink()) table.apply({ kind: "link", path, target: readlinkSync(absolute) });

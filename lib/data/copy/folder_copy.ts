@@ -9,10 +9,10 @@ import { Journal } from "./journal.ts";
 import { newSetAsideName, setAside, setAsideFolders } from "./set_aside.ts";
 import { ID_FILE, idIn, readCopyState, type StoredCopy, writeCopyState } from "./state_file.ts";
 
-/** A released owner trusts its last table for so long, which covers a move. Later a user may have changed the files. */
+/** How long a released owner trusts its last table. That covers a move; later, a user may have changed the files. */
 const RELEASED_TABLE_MS = 10 * SECOND;
 
-/** The places and dependencies of a copy. */
+/** The folders and dependencies of a `FolderCopy`. */
 export interface FolderCopyOptions {
   readonly folder: string;
   readonly metaFolder: string;
@@ -56,12 +56,15 @@ export class FolderCopy implements CopyDisk {
     return this.#stored !== undefined && idIn(this.options.folder) === this.#stored.id;
   }
 
-  /** How far a follower is; undefined for any other copy, and for one that is incomplete or damaged. */
+  /** Returns a follower's replication position. Undefined for other roles, and for an incomplete or damaged copy. */
   position(): Promise<Position | undefined> {
     return this.#exclusively(async () => (await this.#load())?.position);
   }
 
-  /** The service is about to run here without copies. Only the files of a released owner remain its data; others are no copy any more. */
+  /**
+   * Prepares for the service to run here without replication. Only a released owner's files still count as its data;
+   * any other folder stops being a copy.
+   */
   detach(): void {
     this.#released = undefined;
     if (this.isIntact() && this.#stored!.role === "released") {
@@ -207,7 +210,9 @@ export class FolderCopy implements CopyDisk {
     this.#stored = undefined;
   }
 
-  /** After a failure the memory may differ from the disk, so the next call loads the copy again. */
+  /**
+   * Runs `work` under the mutex. After a failure, memory may differ from the disk, so the next call reloads the copy.
+   */
   #exclusively<T>(work: () => T | Promise<T>): Promise<T> {
     return this.#mutex.run("", async () => {
       try {

@@ -6,7 +6,7 @@ import type { Position } from "../replication/mod.ts";
 
 /** A journal is emptied when it has reached this size. Its file stays, because overwriting syncs faster than appending. */
 const JOURNAL_BYTES = 16 * MIB;
-/** For the same reason, zeros are written ahead of the frames. */
+/** The amount of zeros written ahead of the frames, because overwriting syncs faster than appending. */
 const GROWTH_BYTES = 256 * KIB;
 /** A frame begins with three u32: its CRC-32, and the lengths of its changes and of its position in JSON. */
 const HEAD_BYTES = 12;
@@ -42,7 +42,7 @@ export class Journal implements Disposable {
     return this.#end.offset >= JOURNAL_BYTES;
   }
 
-  /** Finds the whole batches that the file has. */
+  /** Finds the complete batches in the journal's file. */
   async recover(): Promise<void> {
     for (let frame = this.#read(this.#taken); frame !== undefined; frame = this.#read(frame.end)) {
       if (frame.position === undefined) await new Promise(setImmediate);
@@ -52,7 +52,7 @@ export class Journal implements Disposable {
     await this.#sync();
   }
 
-  /** The last piece of a batch is synced. */
+  /** Appends a frame, and syncs the journal if the frame ends a batch. */
   async append({ changes, position }: Frame): Promise<void> {
     const frame = Buffer.concat([
       Buffer.alloc(HEAD_BYTES),
@@ -73,7 +73,7 @@ export class Journal implements Disposable {
     this.#committed = this.#end;
   }
 
-  /** The pieces of the whole batches that no earlier call has given. */
+  /** Yields the frames of the complete batches that no earlier call has yielded. */
   *take(): Generator<Frame, void, void> {
     while (this.#taken.offset < this.#committed.offset) {
       const frame = this.#read(this.#taken);
@@ -87,7 +87,7 @@ export class Journal implements Disposable {
     this.#end = this.#committed;
   }
 
-  /** Empties it. The caller has stored the new salt. */
+  /** Empties the journal. The caller must have stored the new salt. */
   restart(salt: number): void {
     if (this.isFull) ftruncateSync(this.#fd, JOURNAL_BYTES);
     this.#taken = this.#committed = this.#end = { offset: 0, crc: salt };

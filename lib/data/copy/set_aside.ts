@@ -5,7 +5,10 @@ import { orElse } from "../../base/mod.ts";
 import { syncPath } from "../../host/sys/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 
-/** "tail": a former owner's files, whose further writes were never answered. "diverged": files that may have answered writes. */
+/**
+ * Why files were set aside. "tail": a former owner's files, whose extra writes were never acknowledged. "diverged":
+ * files that may contain acknowledged writes.
+ */
 export type SetAsideKind = "tail" | "diverged";
 
 /** The folders of a copy's files that were set aside. */
@@ -15,7 +18,7 @@ export function setAsideFolders(metaFolder: string): string[] {
   ) => join(metaFolder, name));
 }
 
-/** The name for a new folder. Each crash may leave a tail, so only the last one is kept. */
+/** Returns the name for a new set-aside folder. A new "tail" deletes earlier tails, since each crash may leave one. */
 export function newSetAsideName(metaFolder: string, kind: SetAsideKind): string {
   for (const folder of kind === "tail" ? setAsideFolders(metaFolder) : []) {
     if (folder.startsWith(join(metaFolder, kind))) rmSync(folder, { recursive: true, force: true });

@@ -5,20 +5,25 @@ import { HERE_SUFFIX, readJson, writeJson } from "../../host/home/mod.ts";
 import { replaceFile, syncPath } from "../../host/sys/mod.ts";
 import type { CopyState, Position } from "../replication/mod.ts";
 
-/** Holds the copy's id in the data folder. No backup has it, and it goes when the folder is deleted. */
+/**
+ * The file in the data folder that holds the copy's id. Backups exclude it, and it disappears if the folder is deleted.
+ */
 export const ID_FILE = `.copy${HERE_SUFFIX}`;
 const FORMAT = 1;
 
 /** The content of `state.json`. */
 export interface StoredCopy extends CopyState {
-  /** Of a follower's synced files, before its journal. Undefined while they are no consistent state. */
+  /** The position of a follower's synced files, without its journal. Undefined while the files are inconsistent. */
   readonly position?: Position | undefined;
   readonly journalSalt?: number;
-  /** The name of the folder that gets the files which the next batch changes. */
+  /** The folder in which to set aside the files that the next batch changes. */
   readonly setAsideIn?: string | undefined;
 }
 
-/** Undefined if the file is missing or damaged: the folder then is no copy, and its files are set aside before they change. */
+/**
+ * Reads `state.json`. Returns undefined if it is missing or damaged. The folder then does not count as a copy, and its
+ * files are set aside before they change.
+ */
 export function readCopyState(metaFolder: string): StoredCopy | undefined {
   return readJson(
     join(metaFolder, "state.json"),
@@ -27,7 +32,10 @@ export function readCopyState(metaFolder: string): StoredCopy | undefined {
   );
 }
 
-/** A crash between the two files leaves ids that differ, and so a copy that is out of sync. */
+/**
+ * Writes the id file and `state.json`. After a crash between the two, their ids differ and the copy counts as out of
+ * sync.
+ */
 export function writeCopyState(metaFolder: string, dataFolder: string, state: StoredCopy): void {
   if (mkdirSync(metaFolder, { recursive: true, mode: 0o700 }) !== undefined) {
     for (const folder of [dirname(metaFolder), dirname(dirname(metaFolder))]) syncPath(folder);
@@ -40,7 +48,7 @@ export function writeCopyState(metaFolder: string, dataFolder: string, state: St
   writeJson(join(metaFolder, "state.json"), { format: FORMAT, ...state });
 }
 
-/** The id that a data folder has. Its service may have put anything in the file's place. */
+/** Reads the copy's id from a data folder. It allows for a service that has replaced the file with anything else. */
 export function idIn(dataFolder: string): string | undefined {
   return orElse(() => {
     const fd = openSync(join(dataFolder, ID_FILE), constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);

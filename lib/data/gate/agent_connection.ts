@@ -7,9 +7,12 @@ import { PROCESS_SCHEMA } from "../../service/agent_api/mod.ts";
 import { dialLocal } from "../../shm/mod.ts";
 
 const RETRY_MS = 20 * MS;
-/** Long enough for a slow copy to be taken out. A worker that blocks for much longer misses its heartbeats and its lease. */
+/**
+ * The timeout of a blocking sync. It allows for a slow copy to leave the in-sync set. A worker that blocks much longer
+ * misses its heartbeats and its lease.
+ */
 const BLOCKING_MS_MAX = 3 * SECOND;
-/** The agent is gone, going or frozen. */
+/** The transient error codes, which mean that the agent is absent, stopping or frozen. */
 const PASSING: ReadonlySet<Code> = new Set(["UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED"]);
 
 /** The gate's connection to the agent. It waits for an absent agent without a limit: the lease ends the worker in time. */
@@ -30,7 +33,7 @@ export class AgentConnection {
     }
   }
 
-  /** Throws UNAVAILABLE while the agent is away, since connecting takes the event loop. */
+  /** Makes a blocking call. Throws UNAVAILABLE while the agent is absent, because connecting needs the event loop. */
   callSync(method: string, args: readonly unknown[]): void {
     const client = this.#client;
     if (client === undefined) throw new CellError("UNAVAILABLE", "callSync cannot wait for the agent to start");

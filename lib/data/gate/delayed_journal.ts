@@ -6,14 +6,14 @@ import { type JournalPorts, openJournal, PAGE_BYTES_MAX, PAGE_EVENTS_MAX } from 
 
 const SWEEP_MS = 2 * SECOND;
 const SWEPT_EVENTS_MAX = 50_000;
-/** A table of its own, because a worker of an earlier version would publish the rows of `events` at once. */
+/** Delayed events have their own table, because an older worker would publish the rows of `events` at once. */
 const TABLE = `
   CREATE TABLE IF NOT EXISTS delayed (
     row INTEGER PRIMARY KEY AUTOINCREMENT, event, id UNIQUE, key, dueAtMs, publishedAtMs, payload
   );
   CREATE INDEX IF NOT EXISTS delayed_by_key ON delayed (event, key);
   CREATE INDEX IF NOT EXISTS delayed_by_time ON delayed (dueAtMs)`;
-/** Deletes the events that the rows from a given one on have replaced. */
+/** Deletes the events that were replaced by a given row or a later one. */
 const DELETE_REPLACED = `DELETE FROM delayed WHERE row IN (
   SELECT earlier.row FROM delayed later CROSS JOIN delayed earlier USING (event, key)
   WHERE later.row >= ? AND earlier.row < later.row AND earlier.dueAtMs > later.publishedAtMs)`;
@@ -24,11 +24,11 @@ export type DelayedPorts = Omit<JournalPorts, "publishEvents"> & Pick<EventsApi,
 /** Does for delayed events what `EventJournal` does for others. It asks the agent about an event only once that is due. */
 export class DelayedJournal {
   #database: Database | undefined;
-  /** The agent lacks the rows of earlier workers after `#replayedRow`, up to `#inheritedRow`. */
+  /** The inherited rows after `#replayedRow`, up to `#inheritedRow`, have not been sent to the agent yet. */
   #replayedRow = 0;
   #inheritedRow = 0;
   #replaying: Promise<void> | undefined;
-  /** The rows that this journal has published lie up to here. */
+  /** The last row that this journal has published. */
   #publishedRow = 0;
   #timer: Timer | undefined;
   #warning = "";
@@ -59,7 +59,7 @@ export class DelayedJournal {
       return outcomes = await this.ports.delayEvents(events.map((event) => ({ ...event, journal })));
     } finally {
       const ids = events.map(({ id }) => id);
-      // A refused event replaces none, and one without handlers does.
+      // A refused event does not replace an earlier one with its key, but an event without handlers does.
       this.#delete(ids.filter((_, index) => outcomes[index]?.error !== null));
       this.#all(DELETE_REPLACED, rows[0]!);
       this.#delete(ids.filter((_, index) => outcomes[index]?.handlers.length === 0));

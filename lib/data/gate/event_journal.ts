@@ -9,7 +9,7 @@ const SWEEP_MS_PER_EVENT = 0.1 * MS;
 /** One call to the agent has at most this many inherited events, and bytes of them. */
 export const PAGE_EVENTS_MAX = 1024;
 export const PAGE_BYTES_MAX = 4 * MIB;
-/** Other threads of the worker may be writing. */
+/** SQLite's busy timeout. Other threads of the worker may be writing. */
 const BUSY_MS_MAX = 5 * SECOND;
 
 /** The dependencies of `EventJournal`. */

@@ -5,7 +5,7 @@ import { outsideCalls } from "../../rpc/mod.ts";
 import { endingFrames, frameAt, revealsNoData } from "./held_frames.ts";
 import type { OutputGate, SyncRound } from "./output_gate.ts";
 
-/** Frames in a row that wait for the same sync, or only for the frames before them. */
+/** Consecutive frames that wait for the same sync, or only for the frames before them. */
 interface Batch {
   readonly round: SyncRound | undefined;
   frames: Frame[];
@@ -20,7 +20,9 @@ export class GatedLink implements Link, LinkReceiver {
   #receiver!: LinkReceiver;
   #held: Batch[] = [];
   #heldBytes = 0;
-  /** They count as sent. Otherwise a later request that has arrived could be taken for one that has not. */
+  /**
+   * The bytes of dropped frames. They count as sent, or else a later request that has arrived could seem not to have.
+   */
   #droppedBytes = 0;
   #closing: { readonly error: CellError | undefined } | undefined;
 

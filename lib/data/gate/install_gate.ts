@@ -11,12 +11,15 @@ import { DelayedJournal, type DelayedPorts } from "./delayed_journal.ts";
 import { EventJournal, type JournalPorts } from "./event_journal.ts";
 import { type GatePorts, OutputGate } from "./output_gate.ts";
 
-/** It has no extension, so that an `exclude` of "*.db" does not match it. */
+/** The file name of the event journal. It has no extension, so that an `exclude` of "*.db" does not match it. */
 const EVENTS_FILE = ".cell-events";
-/** The last sweep only saves second deliveries, so an absent agent must not delay the end. */
+/**
+ * The time limit of the final sweep. That sweep only avoids redeliveries, so an absent agent must not delay the
+ * shutdown.
+ */
 const LAST_SWEEP_MS_MAX = 200 * MS;
 
-/** The worker that gets a gate. */
+/** The options of `installGate`. */
 export interface GateOptions extends Omit<DataOwner, "folder"> {
   /** `[cell.data] exclude` */
   readonly exclude: readonly string[];
@@ -25,8 +28,8 @@ export interface GateOptions extends Omit<DataOwner, "folder"> {
 }
 
 /**
- * Puts the gate in front of this worker's output. To be awaited before any code of the service runs. The result is for the end of
- * the drain: it waits for the outputs that are still held.
+ * Puts the output gate in front of this worker's output. Await it before any service code runs. Call the returned
+ * function at the end of the drain, to wait for outputs that are still held.
  */
 export async function installGate(
   { service, fence, exclude, hasLease, log }: GateOptions,

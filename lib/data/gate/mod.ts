@@ -1,13 +1,16 @@
 /**
- * The output gate of a worker: nothing leaves through Cell while the copies lack a write that came before it.
+ * The output gate of a worker: no output leaves through Cell until the copies have every write that preceded it.
  *
- * **It holds frames.** Answers, stream items, HTTP, TCP, nested calls and acknowledgements are all frames on a link, so one
- * wrapper (`GatedLink`) covers every kind of output and every transport. A frame is encoded before the check, so user code cannot
- * change it afterwards. Turned down: wrapping handlers, which costs each call a promise and misses getters that run during encoding.
+ * **The gate holds frames.** Answers, stream items, HTTP, TCP, nested calls and acknowledgements are all frames on a
+ * link, so one wrapper (`GatedLink`) covers every kind of output and every transport. A frame is encoded before the
+ * check, so user code cannot change it afterwards. Turned down: wrapping handlers, which costs each call a promise and
+ * misses getters that run during encoding.
  *
- * **The invariant.** A frame leaves only after a sync has succeeded that began after the last write before the frame, and only
- * within the lease. Later writes do not delay it. A failed sync ends the calls of all held frames, and the next output starts another.
+ * **The invariant.** A frame leaves only while the node has the lease, and only after a successful sync. That sync must
+ * have begun after the last write that preceded the frame. Later writes do not delay the frame. A failed sync fails the
+ * calls of all held frames, and the next output starts a new sync.
  *
- * **Events** go to the agent, whose links have no gate. `EventJournal` holds them, and keeps them for the next owner.
+ * **Events** go to the agent, whose links have no gate. `EventJournal` holds them back instead, and stores them for the
+ * next owner.
  */
 export { installGate, installThreadGate } from "./install_gate.ts";

@@ -21,7 +21,7 @@ export class SyncRound {
   /** Resolves when there is an outcome. */
   readonly ended: Promise<void> = this.#ended.promise;
 
-  /** The first outcome counts. */
+  /** Sets the outcome. Later calls have no effect. */
   end(outcome: "synced" | CellError): void {
     this.outcome ??= outcome;
     this.#ended.resolve();
@@ -30,7 +30,10 @@ export class SyncRound {
 
 /** Decides which sync an output has to wait for. One sync runs at a time, and the outputs of later writes share the next one. */
 export class OutputGate implements OutputHold {
-  /** No sync that has begun covers the last write. The folder may have such a write from an earlier process. */
+  /**
+   * Whether there is a write that no started sync covers. Initially true, because an earlier process may have left such
+   * a write.
+   */
   #isDirty = true;
   #running: SyncRound | undefined;
   #next: SyncRound | undefined;
@@ -97,7 +100,7 @@ export class OutputGate implements OutputHold {
     }
   }
 
-  /** The sync covers the writes so far, so their events are discarded. */
+  /** Marks the start of a sync. It covers all writes so far, so their file events are discarded. */
   #beginSync(): void {
     this.ports.hasChanged();
     this.#isDirty = false;

@@ -1,4 +1,7 @@
-/** The ways in which a copy changes the store's record while no owner runs on its node. All throw like the store and the disk. */
+/**
+ * The operations with which a copy changes the store's record while no owner runs on its node. All pass on the errors
+ * of the store and the disk.
+ */
 import { CellError } from "../../base/mod.ts";
 import { type CopyState, firstRecord, type OwnerRecord, type StoredRecord, takenOver } from "./owner_record.ts";
 import type { ReplicaPorts } from "./ports.ts";
@@ -11,7 +14,9 @@ export interface Claim {
   readonly revision: number | undefined;
 }
 
-/** Raises the epoch, or founds the data with this node's files. `whyNoOwner` has to allow it. */
+/**
+ * Claims ownership by raising the epoch, or by making this node's files the initial data. `whyNoOwner` must allow it.
+ */
 export async function claim(ports: ReplicaPorts, stored: StoredRecord): Promise<Claim> {
   const { disk, nodeId } = ports;
   if (stored.record !== undefined && stored.record.phase !== "detached") {
@@ -76,7 +81,10 @@ export async function recordDetachment(ports: ReplicaPorts, stored: StoredRecord
   });
 }
 
-/** Copies that are away may have counted on. So a new history skips many epochs, and begins at the time if that is more. */
+/**
+ * Returns the first epoch of a new history. Unreachable copies may have advanced, so it skips many epochs, or uses the
+ * current time if that is larger.
+ */
 function firstEpoch({ disk, clock }: ReplicaPorts, known: number): number {
   return Math.max(Math.max(known, disk.state?.epoch ?? 0) + SKIPPED_EPOCHS, Math.floor(clock.wallMs()));
 }

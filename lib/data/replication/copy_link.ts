@@ -3,21 +3,21 @@ import type { Capture, ChangeReader } from "../capture/mod.ts";
 import { encodeChanges, type FileTable } from "../changes/mod.ts";
 import type { CopyPeer, ReplicaPorts, SessionHeader } from "./ports.ts";
 
-/** A follower that takes longer for a batch, or does not answer for so long, is taken out of the in-sync set. */
+/** A follower that needs longer than this for a batch, or is silent this long, is removed from the in-sync set. */
 export const SLOW_MS = 2 * SECOND;
 /** An idle link is tested this often. */
 export const HEARTBEAT_MS = 4 * SECOND;
-/** A write waits so long for a copy that makes no progress. */
+/** The maximum time that a write waits for a copy that makes no progress. */
 export const SYNC_MS_MAX = 10 * SECOND;
 const PIECE_BYTES = 256 * KIB;
-/** A batch with removals waits so long. It goes on waiting while each such time brings many more, up to a limit. */
+/** The delay of a batch with removals. It is extended, up to a limit, while each delay brings many more removals. */
 const REMOVAL_DELAY_MS = 20 * MS;
 const MASS_REMOVALS = 16;
 const REMOVAL_MS_MAX = 5 * SECOND;
 const RETRY_MS_MIN = 100 * MS;
 const RETRY_MS_MAX = 2 * SECOND;
 
-/** The owner, as its links need it. */
+/** The part of `Owner` that a `CopyLink` uses. */
 export interface LinkOwner {
   readonly ports: ReplicaPorts;
   readonly capture: Capture;
@@ -25,7 +25,7 @@ export interface LinkOwner {
   /** The last ticket that was given out. */
   readonly ticket: number;
   isInSync(id: string): boolean;
-  /** The copy has every write from before this ticket. */
+  /** Called when the copy `id` has every write from before `ticket`. */
   onSynced(id: string, ticket: number): void;
   onLaterEpoch(): void;
 }
@@ -69,7 +69,7 @@ export class CopyLink {
     return this.error === undefined && this.#nowMs() < this.#progressUntilMs;
   }
 
-  /** Whether the follower is so near that writes can wait for it. */
+  /** Whether the follower has caught up far enough that writes can wait for it. */
   get hasCaughtUp(): boolean {
     const isQuick = this.#synced === this.owner.ticket || this.#lastBatchMs < SLOW_MS / 2;
     return this.#synced > 0 && isQuick && this.lagMs < SLOW_MS / 2;
@@ -80,7 +80,7 @@ export class CopyLink {
     return this.#synced === this.owner.ticket ? this.#reader?.table : undefined;
   }
 
-  /** To be called for each ticket, and now and then for heartbeats. */
+  /** Wakes the send loop. Call it for each ticket, and periodically for heartbeats. */
   wake(): void {
     this.#woken.notify();
   }
@@ -170,7 +170,10 @@ export class CopyLink {
     owner.onSynced(this.id!, counter);
   }
 
-  /** `rm -r` of the owner's folder or home must not reach the copies. It removes the copy's id a moment before or after the files. */
+  /**
+   * Throws if the owner's folder is being deleted, so that `rm -r` does not reach the copies. Such a command removes
+   * the copy's id shortly before or after the files.
+   */
   async #assertFolderStays(): Promise<void> {
     const { clock, disk } = this.owner.ports;
     await clock.wait(REMOVAL_DELAY_MS, this.#closed, 0);

@@ -3,7 +3,7 @@ import type { FileTable } from "../changes/mod.ts";
 import { HEARTBEAT_MS, SLOW_MS } from "./copy_link.ts";
 import type { CopyMessage, CopyPeer, ReplicaPorts, SessionHeader } from "./ports.ts";
 
-/** Answers the owner. */
+/** The follower's side of replication: it accepts sessions and batches from the owner. */
 export class Follower implements CopyPeer {
   /** Whether the owner has said in this session that the copy is in sync. */
   #isInSync = false;
@@ -12,7 +12,7 @@ export class Follower implements CopyPeer {
   #isPaused = false;
   readonly #mutex = new KeyedMutex();
 
-  /** `onOwner` hears of each owner of the same or a later epoch, and `onStatus` of each change of `isInSync`. */
+  /** `onOwner` is called for each owner of the same or a later epoch, and `onStatus` whenever `isInSync` changes. */
   constructor(
     private readonly ports: ReplicaPorts,
     private readonly onOwner: () => void,

@@ -4,8 +4,9 @@ import type { CopyName, OwnerRecord } from "./owner_record.ts";
 type Link = Pick<CopyLink, "id" | "node" | "lagMs" | "hasCaughtUp" | "answeredAtMs">;
 
 /**
- * The copies that should be in sync. Those that have caught up join. A slow or lost one leaves, unless fewer than `minCopies` would
- * be left: no write counts then anyway, and the copy may still take over. One that is not wanted leaves when all wanted ones are in.
+ * Computes the next in-sync set. Copies that have caught up join it. A slow or lost copy leaves, unless fewer than
+ * `minCopies` would remain: then no write is confirmed anyway, and the copy may still take over. An unwanted copy
+ * leaves once all wanted copies are in the set.
  */
 export function nextInSync(
   record: OwnerRecord,

@@ -1,19 +1,23 @@
 /**
- * Primary-backup replication with a set of in-sync copies, as in PacificA and Kafka. The Raft store holds only that set; no write
- * passes through it. The store, the disk, the network and the clock come in as `ports.ts`, so the simulator runs this code.
+ * Primary-backup replication with a set of in-sync copies, as in PacificA and Kafka. The Raft store holds only that
+ * set; no write passes through it. The store, the disk, the network and the clock are injected through `ports.ts`, so
+ * the simulator can run this code.
  *
- * **A write counts when all in-sync copies have it** (`owner.ts`). The worker's gate asks for a *ticket*. Each `CopyLink` sends a
- * batch that was read after the ticket was given, and the ticket is confirmed when every copy has synced its batch.
+ * **A write is confirmed when all in-sync copies have it** (`owner.ts`). The worker's gate asks for a *ticket*. Each
+ * `CopyLink` sends a batch that was read after the ticket was issued, and the ticket is confirmed when every copy has
+ * synced its batch.
  *
- * **The set changes by compare-and-swap** (`owner_record.ts`). The owner waits for a new copy before it adds it, and for a lost one
- * until it has removed it. While the outcome of a swap is unknown, it waits for the copies of both sets.
+ * **The set changes by compare-and-swap** (`owner_record.ts`). Writes wait for a new copy even before the owner adds
+ * it, and for a lost copy until the owner has removed it. While the outcome of a swap is unknown, writes wait for the
+ * copies of both sets.
  *
- * **Only an in-sync copy takes over** (`replica.ts`). It first stops accepting batches, so the old owner can confirm nothing more.
- * Then it raises the epoch. The lease keeps the old owner from answering reads.
+ * **Only an in-sync copy takes over** (`replica.ts`). It first stops accepting batches, so the old owner can confirm
+ * nothing more. Then it raises the epoch. The lease keeps the old owner from answering reads.
  *
  * **Invariants.**
- * - Each copy in the store's set has every confirmed write on its disk. The exception is the owner while it has two other copies:
- *   it then skips its own sync. So after a crash it does not go on, and catches up as a follower.
+ * - Each copy in the store's set has every confirmed write on its disk. The exception is an owner with two other
+ *   copies, which skips its own disk sync. So after a crash it does not resume as the owner, and catches up as a
+ *   follower.
  * - A copy accepts no batch of an epoch below the highest that it has seen.
  * - Files that may hold writes which the owner lacks are set aside before a batch changes them.
  */

@@ -1,25 +1,34 @@
 /** The store's record of a service's data, and the rules for who may own it. These functions are pure. */
 import type { DataSettings } from "../../project/package/mod.ts";
 
-/** A copy has a random id. One that is restored or damaged gets another, and so is no longer in sync. */
+/**
+ * Identifies a copy by a random id and its node. A restored or damaged copy gets a new id, and so leaves the in-sync
+ * set.
+ */
 export interface CopyName {
   readonly id: string;
   readonly node: string;
 }
 
-/** The value in the store. */
+/** The store's record of a service's data: its owner, its epoch and its in-sync copies. */
 export interface OwnerRecord {
-  /** The store in which it was written. In any other store it has come from a snapshot, and may be outdated. */
+  /**
+   * The id of the store that the record was written in. In any other store, it came from a snapshot and may be
+   * outdated.
+   */
   readonly store: string;
   /** Names the data for its backup. It is random, and never changes. */
   readonly dataId: string;
-  /** The epoch in which the data was founded, or was taken over by hand. Copies of another history may have answered writes. */
+  /**
+   * The epoch in which the data was created or manually taken over. Copies of another history may contain acknowledged
+   * writes.
+   */
   readonly history: number;
   readonly epoch: number;
   /** The id of the owner's copy. */
   readonly owner: string;
   readonly inSync: readonly CopyName[];
-  /** Why one copy is enough until there have been more. */
+  /** The reason why writes need only one copy until more have been in sync, or null. */
   readonly waiver: "new" | "takeover" | null;
   /** Whether all wanted copies are in sync, so that any other may be deleted. */
   readonly isComplete: boolean;
@@ -36,7 +45,10 @@ export interface StoredRecord {
   readonly revision: number;
 }
 
-/** How far a follower is. `counter` is the owner's last ticket before the batch, and `checksum` that of the whole folder. */
+/**
+ * A follower's replication position. `counter` is the owner's last ticket before the batch, and `checksum` covers the
+ * whole folder.
+ */
 export interface Position {
   readonly epoch: number;
   readonly counter: number;
@@ -46,13 +58,16 @@ export interface Position {
 /** The stored state of a node's own copy. */
 export interface CopyState extends Pick<OwnerRecord, "dataId" | "history" | "epoch"> {
   readonly id: string;
-  /** The highest fence of the lease that it knows. */
+  /** The highest fencing token of the lease that this copy has seen. */
   readonly fence: number;
   /** "owner" without a running owner means that the node has crashed. A "released" owner has synced its files. */
   readonly role: "follower" | "owner" | "released" | "detached";
-  /** Whether a user has made it the owner, and the store does not say so yet. */
+  /** Whether a user has forced this copy to be the owner, and the store has not recorded that yet. */
   readonly isForced: boolean;
-  /** Of an owner: whether it may have writes that no follower has. A takeover by hand then prefers it, also after a crash. */
+  /**
+   * For an owner, whether it may have writes that no follower has. A manual takeover then prefers this copy, even after
+   * a crash.
+   */
   readonly isIrreplaceable?: boolean;
 }
 
@@ -70,7 +85,7 @@ export function needsOwnSync({ inSync, hasUnprotected }: OwnerRecord): boolean {
   return inSync.length < 3 || hasUnprotected;
 }
 
-/** Whether the owner answers writes that no follower has. */
+/** Whether the owner acknowledges writes that no follower has. */
 export function isIrreplaceable({ inSync, hasUnprotected }: OwnerRecord): boolean {
   return inSync.length === 1 || hasUnprotected;
 }

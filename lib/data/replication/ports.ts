@@ -4,7 +4,7 @@ import type { Capture } from "../capture/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 import type { CopyState, OwnerRecord, Position, StoredRecord } from "./owner_record.ts";
 
-/** The time of a replica. */
+/** The clocks and the timer that a replica uses. */
 export interface Clock {
   steadyMs(): number;
   wallMs(): number;
@@ -21,7 +21,7 @@ export interface RecordStore {
 
 /** The first message of an owner to a follower. */
 export interface SessionHeader extends Pick<CopyState, "dataId" | "history" | "epoch" | "fence"> {
-  /** Random. A new session drops the unfinished batch of the one before. */
+  /** A random session id. A new session drops the previous session's unfinished batch. */
   readonly session: string;
   /** The checksum of the owner's copy when it took over; empty if it is not known. */
   readonly startChecksum: string;
@@ -32,15 +32,15 @@ export interface CopyMessage {
   readonly session: string;
   readonly changes: Uint8Array;
   readonly counter: number;
-  /** Empty but in the last piece. */
+  /** The folder's checksum in the last piece of a batch. Empty in the other pieces. */
   readonly checksum: string;
   readonly isInSync: boolean;
 }
 
-/** A follower as its owner calls it. `open` throws ABORTED if the follower knows a later epoch. */
+/** The interface through which an owner calls a follower. `open` throws ABORTED if the follower knows a later epoch. */
 export interface CopyPeer {
   open(header: SessionHeader): Promise<{ id: string; table: FileTable }>;
-  /** For the last piece of a batch, it resolves when the batch is durable. */
+  /** Sends a piece of a batch. For the last piece, it resolves when the batch is durable. */
   send(message: CopyMessage): Promise<void>;
 }
 
@@ -49,20 +49,23 @@ export interface CopyDisk {
   readonly state: CopyState | undefined;
   /** False if the folder is not the one that `state` describes: it was deleted or replaced, or its disk is away. */
   isIntact(): boolean;
-  /** Makes the folder the copy with this state, and changes no other file. */
+  /** Stores the copy's state, without changing any other file. */
   save(state: CopyState): Promise<void>;
   /**
    * Becomes a follower, and drops an unfinished batch. Unless the copy has the checksum `setAsideUnless`, its next batch sets aside
    * the files that it changes. A damaged copy gets a new id.
    */
   follow(state: CopyState, setAsideUnless: string | undefined): Promise<FileTable>;
-  /** `position` ends the batch. */
+  /** Stores a piece of a batch. The last piece has a `position`. */
   receive(changes: Uint8Array, position: Position | undefined): Promise<void>;
   /** Compares a follower's files with their checksums, while batches go on. A damaged copy gets a new id. */
   verify(): Promise<void>;
-  /** Becomes the owner's folder. `checksum` is empty unless it was a follower's. Throws if the copy turns out to be damaged. */
+  /**
+   * Makes the folder the owner's, and starts capturing its changes. `checksum` is empty unless the copy was a follower.
+   * Throws if the copy is damaged.
+   */
   own(state: CopyState, onChange: () => void): Promise<{ capture: Capture; checksum: string }>;
-  /** Ends an ownership whose files are synced. `table` describes it, if that is known. */
+  /** Ends the ownership after the files were synced. `table` describes the files, if known. */
   release(table: FileTable | undefined): Promise<void>;
   /** Deletes the copy, or sets its files aside. */
   discard(keepsFiles: boolean): Promise<void>;
@@ -76,11 +79,11 @@ export interface ReplicaPorts {
   nodeId(): string;
   nodeName(id: string): string;
   peer(node: string): CopyPeer;
-  /** Undefined while this node has no release with the table. */
+  /** Returns the service's `[cell.data]` settings, or undefined while no release on this node has them. */
   settings(): Pick<DataSettings, "copies" | "minCopies"> | undefined;
   /** The nodes that should have a copy, this one included. */
   wantedNodes(count: number, current: readonly string[]): readonly string[];
-  /** Whether a node lives, and says that its copy is current. */
+  /** Whether a node is alive and reports that its copy is current. */
   hasLiveCopy(node: string): boolean;
   /** The fence of the lease, while this node has it. */
   fence(): number | undefined;
@@ -88,9 +91,12 @@ export interface ReplicaPorts {
   isLeaseIdle(): boolean;
   /** Whether a process of the service lives on this node. */
   isRunning(): boolean;
-  /** An owner has begun. The result is called when it ends, after the program's last write, and must not throw. */
+  /**
+   * Called when this node becomes the owner. The returned function is called when that ends, after the program's last
+   * write, and must not throw.
+   */
   onOwner(capture: Capture, record: OwnerRecord): () => Promise<void>;
-  /** One of the replica's public fields may have changed. */
+  /** Called when one of the replica's public fields may have changed. */
   onChange(): void;
   randomId(): string;
   log(line: string): void;

@@ -6,19 +6,24 @@ import { notOwner, Owner } from "./owner.ts";
 import { type CopyState, isIrreplaceable, type StoredRecord, whyNoOwner } from "./owner_record.ts";
 import type { ReplicaPorts } from "./ports.ts";
 
-/** The pauses between two steps: of a chosen node, of one with an owner or a service, and of one whose service is removed. */
+/**
+ * The intervals of the replica's loop: on the chosen node, on a node with an owner or a service, and after the service
+ * was removed.
+ */
 const CHOSEN_STEP_MS = 250 * MS;
 const STEP_MS = 2 * SECOND;
 const UNUSED_STEP_MS = 15 * SECOND;
 const PROCESS_POLL_MS = 10 * MS;
 /** A follower compares its files with their checksums this often, and whenever it is chosen. */
 const VERIFY_MS = 1 * DAY;
-/** Sending a whole folder may take so long. */
+/** The timeout for sending a whole folder. */
 const TRANSFER_MS_MAX = 1 * HOUR;
 /** After a restart of the agent, a write waits so long for the store and for the reading of the folder. */
 const RESUME_MS_MAX = 5 * MINUTE;
 
-/** The placement of a service on this node. "unused": no release has the table any more. */
+/**
+ * Whether placement has chosen this node for the service. "unused" means that no release has `[cell.data]` any more.
+ */
 export type Placement = "chosen" | "elsewhere" | "unused";
 
 /**
@@ -38,11 +43,11 @@ export class Replica {
   #placement: Placement;
   /** Whether the folder is that of an owner, and may have lost writes that were not synced. */
   #hasCrashed: boolean;
-  /** The fence of the worker that the agent before this one has left, for as long as an owner may still confirm its writes. */
+  /** The fence of a worker adopted from the previous agent, for as long as an owner may still confirm its writes. */
   #resumedFence: number | undefined;
   #isVerified = false;
   #verifiedAtMs: number;
-  /** The epoch in which another copy has told of a later one. The store may not know of that yet. */
+  /** The epoch during which another copy reported a later epoch. The store may not know the later one yet. */
   #supersededEpoch = -1;
   /** Work on the folder that waits until no owner runs. */
   #task: (() => Promise<void>) | undefined;
@@ -50,7 +55,7 @@ export class Replica {
   readonly #woken = new Notifier();
   readonly #stepped = new Notifier();
 
-  /** `isResumed`: the worker of the agent before this one still runs, so the machine has not crashed. */
+  /** `isResumed` means that the previous agent's worker still runs, so the machine has not crashed. */
   constructor(private readonly ports: ReplicaPorts, isResumed: boolean) {
     const wasOwner = ports.disk.state?.role === "owner";
     this.wantsLease = this.mayRun = wasOwner && isResumed;
@@ -135,7 +140,7 @@ export class Replica {
     await this.owner.sync(TRANSFER_MS_MAX);
   }
 
-  /** Makes this copy the owner on a user's word. See `force`. */
+  /** Makes this copy the owner at a user's request. See `force`. */
   takeOver(known: Pick<CopyState, "epoch" | "fence">): Promise<void> {
     return this.#withoutOwner(async () => {
       await this.#giveLeaseBack();
@@ -144,7 +149,7 @@ export class Replica {
     });
   }
 
-  /** Resolves when the data is released, or after `timeoutMs`. */
+  /** Gives up ownership. Resolves when the data is released, or after `timeoutMs`. */
   async leave(timeoutMs: number): Promise<void> {
     this.place("elsewhere");
     await this.#until(() => this.owner === undefined, timeoutMs);
@@ -158,7 +163,7 @@ export class Replica {
     this.wake();
   }
 
-  /** Whether the worker of the agent before this one still runs, and waits for this node to own the data again. */
+  /** Whether the previous agent's worker still runs, and waits for this node to own the data again. */
   get #isResuming(): boolean {
     return this.#resumedFence !== undefined && this.#placement === "chosen" && this.wantsLease;
   }
@@ -238,7 +243,10 @@ export class Replica {
     return this.problem === undefined && this.#placement === "chosen";
   }
 
-  /** The fence, if nothing but the claim is missing. A process from before has to end first, unless it was resumed. */
+  /**
+   * Returns the fence if this node is ready to claim the data. An earlier process has to exit first, unless it was
+   * resumed.
+   */
   #fenceToOwn(): number | undefined {
     this.#publish();
     const fence = this.wantsLease ? this.ports.fence() : undefined;

@@ -3,7 +3,7 @@ import { CellError, errorCode, orElse, toCellError } from "../../base/mod.ts";
 import { folderEntries, IN, Inotify } from "../../host/sys/file_events/mod.ts";
 import { CACHE_TAG, databaseOf, type PathFilter } from "./path_filter.ts";
 
-/** In the place of an event's bits: the path was found in the listing of a folder. */
+/** A synthetic event mask for a path that was found by listing a folder. */
 export const FOUND = 0x1_0000;
 
 /** A folder's descriptor, and a path that leads to it. */
@@ -18,7 +18,9 @@ export function isGone(error: unknown): boolean {
   return code === "ENOENT" || code === "ENOTDIR" || code === "ELOOP";
 }
 
-/** Events of a folder and all below it. Paths are relative, and the top is "". A new folder is watched first and then listed. */
+/**
+ * Watches a folder recursively. Paths are relative, and the root is "". A new folder is first watched and then listed.
+ */
 export class FolderWatch implements Disposable {
   /** The folders whose events are missed, each with the reason. */
   readonly unwatched = new Map<string, string>();
@@ -82,7 +84,9 @@ export class FolderWatch implements Disposable {
     this.onEvent(path, mask, cookie);
   }
 
-  /** A log counts if its database does, whatever the patterns say of its own name. */
+  /**
+   * Whether a file is excluded. A database's log follows the database, whatever the patterns say of the log's own name.
+   */
   #ignoresFile(path: string): boolean {
     const database = databaseOf(path);
     if (!this.filter.ignores(database ?? path, false)) return false;

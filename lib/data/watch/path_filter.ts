@@ -11,7 +11,7 @@ const CELL_FILE_OR_CACHE =
   /(?:^|\/)(?:(?:(?:\.[^/]*)?\.here|\.draft-\d+|__pycache__)(?:\/|$)|\.cache\/)|^\.bun\/install\/cache\//;
 /** The gate's journal of events, which no pattern of the user excludes. */
 const EVENT_JOURNAL = /^\.cell-events(?:-wal|-journal|-shm)?$/;
-/** The matcher remembers each path, so it is made anew after so many. */
+/** The number of lookups after which the matcher is recreated, because it caches every path. */
 const MATCHES_MAX = 10_000;
 
 /** The database that a file would belong to, by its name. */

@@ -7,9 +7,9 @@ import { databaseOf, PathFilter } from "./path_filter.ts";
 const CLOSED_FILES_MAX = 4096;
 const RETRY_MS = 10 * SECOND;
 
-/** Whether a program has written to its folder. */
+/** Detects whether a program has written to its folder. */
 export class WriteWatch implements Disposable {
-  /** Undefined at the system's limit of inotify instances. */
+  /** The folder watch, or undefined if the system's limit of inotify instances is reached. */
   readonly #watch: FolderWatch | undefined;
   /** The change time of files at their last close, if no write has followed. */
   readonly #closed = new Map<string, number>();

@@ -3,11 +3,11 @@
 /** The dependencies of a service on the other services. */
 export interface ServiceLinks {
   readonly name: string;
-  /** The services that it imports, or names in `uses`. */
+  /** The services that this service imports, or names in `uses`. */
   readonly calls: readonly string[];
   readonly publishes: readonly string[];
   readonly handles: readonly string[];
-  /** The services that have its hosts so far. */
+  /** The services that currently serve this service's hosts. */
   readonly hostOwners?: readonly string[];
 }
 
@@ -20,7 +20,10 @@ export interface AppPlan {
   readonly left: string[];
 }
 
-/** Puts callees before their callers, and handlers before their publishers, so that no call or event finds nobody. */
+/**
+ * Orders a deploy with callees before their callers and handlers before their publishers, so that every call and event
+ * has a receiver.
+ */
 export function planDeploy(
   services: readonly ServiceLinks[],
   changed: ReadonlySet<string>,
@@ -41,7 +44,10 @@ export function planDeploy(
   };
 }
 
-/** Sorts `chosen` into steps. A name comes after all that it needs, also through other names. A cycle shares one step. */
+/**
+ * Sorts `chosen` topologically into steps. A name comes after its direct and indirect dependencies. The names of a
+ * cycle share one step.
+ */
 export function stepsOf(needs: ReadonlyMap<string, readonly string[]>, chosen: Iterable<string>): string[][] {
   const waiting = new Map([...chosen].map((name) => [name, reachableFrom(name, needs)]));
   const steps: string[][] = [];

@@ -18,7 +18,7 @@ import { readStageTables, type StageTables } from "./stage_tables.ts";
 /** One service of an application. */
 export interface AppService {
   readonly name: string;
-  /** Absolute. */
+  /** The absolute path of the service's folder. */
   readonly folder: string;
   /** Its own `cell.toml`, without the overrides of a stage. */
   readonly config: ServiceConfig;
@@ -27,11 +27,11 @@ export interface AppService {
 /** An application as its folder describes it. */
 export interface App {
   readonly name: string;
-  /** Absolute. */
+  /** The absolute path of the application's folder. */
   readonly folder: string;
   /** The services of production that every stage uses, too. */
   readonly shared: readonly string[];
-  /** Sorted by name. */
+  /** The application's services, sorted by name. */
   readonly services: readonly AppService[];
   readonly stages: StageTables;
 }
@@ -78,7 +78,10 @@ function readServices(root: string): AppService[] {
   return [...services.values()].sort((a, b) => a.name < b.name ? -1 : 1);
 }
 
-/** Nobody names the services, so another user must not be able to add one. */
+/**
+ * Returns the path of a folder's `cell.toml`, and throws if another user could have written it. Services are discovered
+ * automatically, so that user could otherwise add one.
+ */
 function trustedConfigFile(root: string, folder: string): string {
   const file = configFile(folder);
   const objection = inspectPath(file, usersThatCount(root))?.objection;

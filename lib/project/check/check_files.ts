@@ -22,16 +22,16 @@ import { explainMissing } from "./explain_missing_service.ts";
 import { excerptOf, type Problem, sortedProblems } from "./problem.ts";
 import { typeCheck } from "./type_check.ts";
 
-/** A service that runs answers within this time. */
+/** The timeout for connecting to a running service. */
 const CONNECT_TIMEOUT_MS = 10 * SECOND;
-/** What a file is called whose own name is not valid: a script need not have one. */
+/** The fallback name for a file whose name is not a valid service name, which a script does not need. */
 const NAMELESS = "script";
 /** Import types whose default export is text: the content of a file, or the path of its copy. */
 const TEXTS: ReadonlySet<string> = new Set(["text", "file"]);
 
-/** How files are checked. */
+/** The options of `checkFiles`. */
 export interface CheckOptions {
-  /** Against the schemas in `.cell/types` instead of those of running services. @default false */
+  /** Checks against the schemas in `.cell/types` instead of those of running services. @default false */
   offline?: boolean;
   /** The schemas of a file's dependencies, which need not run to be checked against. @default none */
   dependenciesOf?: (file: string) => Promise<ReadonlyMap<string, Schema>>;
@@ -39,15 +39,15 @@ export interface CheckOptions {
   expand?: (files: readonly string[]) => Promise<readonly string[]>;
 }
 
-/** What a check found. */
+/** The result of `checkFiles`. */
 export interface CheckReport {
-  /** Absolute paths of what was asked for. */
+  /** The absolute paths of the checked files. */
   files: string[];
   /** The services that the files call, as far as a schema of them was found. */
   services: { name: string; species: string }[];
-  /** Sorted by place. */
+  /** The problems, sorted by file and position. */
   problems: Problem[];
-  /** What comments demand and nothing enforces, a line for each. */
+  /** A warning for each constraint in a comment that is not enforced. */
   warnings: string[];
 }
 
@@ -143,7 +143,7 @@ function recordedSchema(project: string, name: string): Schema {
   throw new CellError("NOT_FOUND", `${project}/.cell/types has no schema of ${name}`);
 }
 
-/** What keeps the file's exports from crossing the wire, and what is worth saying besides. */
+/** Returns the problems that prevent the file's exports from being serialized, and any warnings. */
 async function readExports(
   file: string,
   schemas: ReadonlyMap<string, Schema>,
@@ -162,7 +162,7 @@ async function readExports(
   } catch (error) {
     if (!(error instanceof SchemaErrors)) throw error;
     const follows = (hint: string): boolean => [...missing.keys()].some((name) => hint.includes(`"cell:${name}"`));
-    // What is unknown because a service is unknown is said once, where the service is imported.
+    // Drop the problems caused by an unknown service. It is reported once, at its import.
     const own = error.problems.filter(({ hint }) => !follows(hint));
     // The reader of services does not know the module of tests. The type check does.
     return { problems: own.filter(({ message }) => !message.endsWith('"cell/test"')).map(problemOf), warnings: [] };
@@ -191,8 +191,9 @@ function withExcerpt(problem: Problem): Problem {
 }
 
 /**
- * The files that sources, and what they import by relative paths, import with a `type`: the type of the default export by
- * file name. A type checker knows no such file. One that is not there is left out, so that the checker reports it.
+ * Finds the files that the sources and their relative imports import with a `type` attribute, which the type checker
+ * cannot resolve. Returns the type of each default export by file name. Missing files are omitted, so that the checker
+ * reports them.
  */
 function importedFiles(sources: readonly string[]): Map<string, "string" | "any"> {
   const types = sources.flatMap((source) => [...scanImports(source).types]);

@@ -3,7 +3,10 @@ import { textIfReadable } from "../../host/sys/mod.ts";
 import { installedPackages, type ProjectConfig } from "../editor_setup/mod.ts";
 import type { Problem } from "./problem.ts";
 
-/** Options about output, which a check has none of, and options that TypeScript 7 has removed. */
+/**
+ * The compiler options to unset: output options, which a check does not need, and options that TypeScript 7 has
+ * removed.
+ */
 const UNSET = [
   "baseUrl",
   "composite",
@@ -23,7 +26,7 @@ const UNSET = [
   "allowSyntheticDefaultImports",
   "esModuleInterop",
 ];
-/** What the checker says of options and values that TypeScript 5 knows. */
+/** Matches the checker's errors about options that only TypeScript 5 knows. */
 const OUTDATED = new RegExp(
   "^Unknown compiler option '(?:charset|importsNotUsedAsValues|keyofStringsOnly|noImplicitUseStrict|" +
     "noStrictGenericChecks|out|preserveValueImports|suppress(?:ExcessProperty|ImplicitAnyIndex)Errors)'",
@@ -32,8 +35,8 @@ const OUTDATED = new RegExp(
 const UNNAMED = { target: 0, module: 0 };
 
 /**
- * What a check puts over the options of a project, so that the checker, which is TypeScript 7, takes a tsconfig.json that was
- * written for TypeScript 5 in its old meaning. Null takes an option back. `source` is a file of the project.
+ * Returns overrides for a project's compiler options, so that the checker (TypeScript 7) reads a tsconfig.json for
+ * TypeScript 5 with its old meaning. Null unsets an option. `source` is a file of the project.
  */
 export function checkerOptions({ compiler, options }: ProjectConfig, source: string): Record<string, unknown> {
   const { ModuleKind, ModuleResolutionKind, ScriptTarget } = compiler;
@@ -67,7 +70,10 @@ export function isOutdatedOption({ message }: Problem, { options }: ProjectConfi
   return OUTDATED.test(message) || (name !== undefined && options[name] === UNNAMED[name as keyof typeof UNNAMED]);
 }
 
-/** Whether the project has a TypeScript in which `strict` is off, and all installed types count, unless it says otherwise. */
+/**
+ * Whether the project uses TypeScript 5 or older, where by default `strict` is off and all installed types are
+ * included.
+ */
 export function usesTypeScript5(source: string): boolean {
   const manifests = installedPackages(source).flatMap((path) =>
     textIfReadable(join(path, "typescript/package.json")) ?? []

@@ -1,7 +1,10 @@
 import type { CellError } from "../../base/mod.ts";
 import type { Problem } from "./problem.ts";
 
-/** Says why the type checker found no "cell:NAME": it is the one who knows which mentions of it are imports. */
+/**
+ * Adds the reason to the type checker's error about a missing "cell:NAME". Only the checker knows which mentions of the
+ * name are imports.
+ */
 export function explainMissing(
   problem: Problem,
   missing: ReadonlyMap<string, CellError>,

@@ -1,23 +1,25 @@
 import { compareText } from "../../base/mod.ts";
 
-/** Something wrong in a file, where an editor would underline it. */
+/** An error that a check found, with its position. */
 export interface Problem {
-  /** Absolute; undefined for what concerns no file, such as a broken configuration. */
+  /** The file's absolute path. Undefined if the problem has no file, as with a broken configuration. */
   file: string | undefined;
-  /** From 1. */
+  /** The line number, starting at 1. */
   line: number;
-  /** From 1. */
+  /** The column number, starting at 1. */
   column: number;
-  /** Such as TS2345; undefined for what Cell itself found. */
+  /** The TypeScript error code, such as TS2345. Undefined for problems that Cell itself found. */
   code: string | undefined;
   message: string;
-  /** What to write instead. */
+  /** A suggested fix. */
   hint: string | undefined;
   /** The line of the source with a mark below it. */
   excerpt: string | undefined;
 }
 
-/** By file and place; of several at one place only the first, since the others follow from it. */
+/**
+ * Sorts problems by file and position. Keeps only the first problem at each position, since the others follow from it.
+ */
 export function sortedProblems(problems: readonly Problem[]): Problem[] {
   const seen = new Set<string>();
   return problems

@@ -13,7 +13,7 @@ import {
 } from "../editor_setup/mod.ts";
 import type { Problem } from "./problem.ts";
 
-/** What a file is checked with that lies in no project: what `cell new` writes. */
+/** The compiler options for a file outside any project. `cell new` writes the same options. */
 export const DEFAULT_COMPILER_OPTIONS = {
   target: "ESNext",
   module: "Preserve",
@@ -33,8 +33,8 @@ const LOCATED = /^(.+?)\((\d+),(\d+)\): error (TS\d+): (.*)$/;
 const UNLOCATED = /^error (TS\d+): (.*)$/;
 
 /**
- * Runs the embedded type checker over source files of a project. The declarations of the modules that they use have to be
- * named: nothing imports them by path, and one of a service that has gone would hide that it has.
+ * Runs the embedded type checker on a project's source files. `declarations` must list the declaration files of the
+ * modules that they use: nothing imports those by path, and a stale declaration would hide that its service is gone.
  */
 export async function typeCheck(
   project: string,
@@ -64,7 +64,10 @@ function runChecker(configuration: string, project: string) {
   return runChild(command, { cwd: project, env: { ...environment, BUN_BE_BUN: "1", NO_COLOR: "1" } });
 }
 
-/** The configuration lies in `.cell`, so that packages are found as from the project's own. */
+/**
+ * Builds the checker's tsconfig. It is written to `.cell`, so that packages resolve as they do from the project's own
+ * tsconfig.
+ */
 async function configurationFor(
   project: string,
   config: ProjectConfig | undefined,
@@ -72,7 +75,7 @@ async function configurationFor(
   declarations: readonly string[],
 ): Promise<object> {
   const folder = join(project, ".cell");
-  // They are of one project.
+  // All sources belong to the same project.
   const source = sources[0]!;
   const compilerOptions: Record<string, unknown> = {
     ...(config === undefined ? DEFAULT_COMPILER_OPTIONS : checkerOptions(config, source)),
@@ -107,7 +110,7 @@ function inConfig(problem: Problem, { path }: ProjectConfig): Problem {
   return { ...problem, file: path, line: index + 1, column: lines[index]!.indexOf(name) + 1 };
 }
 
-/** The problems in the checker's output. Lines that are indented go on where the line above ended. */
+/** Parses the checker's output. An indented line continues the previous problem. */
 export function parseProblems(output: string, project: string): Problem[] {
   const problems: Problem[] = [];
   for (const line of output.split("\n")) {

@@ -5,7 +5,7 @@ import { negotiationHead, negotiationTail } from "./negotiation_payload.ts";
 import { type Constraints, ShapeTable } from "./shapes_from_types.ts";
 import { cyclicSlots, partsFirst } from "./recursive_type_cycles.ts";
 
-/** The model of a schema. */
+/** Builds the generators' model from a schema. */
 export function modelOf(schema: Schema): Model {
   const table = new ShapeTable(schema.types);
   const methods = Object.keys(schema.methods).sort()
@@ -42,7 +42,10 @@ function declarationsOf(table: ShapeTable): Pick<Model, "declarations" | "buildO
   return { declarations, buildOrder: partsFirst(declarations) };
 }
 
-/** The compiler may list the members of an inferred union in another order. */
+/**
+ * Returns a key for comparing types. It sorts union members, because the compiler may order an inferred union
+ * differently.
+ */
 function comparable(type: Type): string {
   return JSON.stringify(type.kind === "union" ? type.members.map(comparable).sort() : type);
 }

@@ -10,13 +10,16 @@ import { rustModels } from "./rust/mod.ts";
 
 /** A macro that comes with the binary. */
 export interface BuiltInMacro {
-  /** 16 hex digits that change when its output changes. */
+  /** A fingerprint of 16 hex digits that changes when the macro's output changes. */
   readonly gene: string;
   /** Throws INVALID_ARGUMENT for a wrong option, and for a type that the language cannot express. */
   expand(input: MacroInput): MacroAnswer;
 }
 
-/** A gene is the hash of the macro's output for the sample types. `test/project/macros/built_in.test.ts` names the new one. */
+/**
+ * The built-in macros. A gene is the hash of the macro's output for the sample types. When it changes,
+ * `test/project/macros/built_in.test.ts` prints the new gene.
+ */
 const MACROS: ReadonlyMap<string, { language: MacroTargetLanguage; gene: string }> = new Map([
   ["c", { language: cModels, gene: "2e2006f76d3d0784" }],
   ["dataclass", { language: dataclassModels, gene: "180bdd3beff2adbe" }],
@@ -53,7 +56,7 @@ function expand(name: string, language: MacroTargetLanguage, input: MacroInput):
   return { files: { [path]: header + language.generate(input, path) } };
 }
 
-/** `out` names the file, or with a slash at its end the folder. */
+/** Returns the output path. The option `out` names a file, or a folder if it ends with a slash. */
 function pathOf(language: MacroTargetLanguage, { name, options: { out } }: MacroInput): string {
   const usual = language.defaultFileName(name);
   if (out === undefined || out.endsWith("/")) return (out ?? "") + usual;

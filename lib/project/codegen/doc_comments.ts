@@ -6,7 +6,7 @@ const LINE_END = /\r\n|[\n\r\u0085\u2028\u2029]/;
 /** Go refuses a byte order mark inside a file. */
 const UNPRINTABLE = new RegExp(`[${CONTROLS}\\ufeff]`, "gu");
 
-/** The description of something, with the constraints of its type. */
+/** Builds a doc comment from a description and the constraints of its type. */
 export function docOf({ deprecated, ...about }: Annotations & { doc?: string }, type?: Type): Doc {
   const lines = documentation(about, type).flatMap(printableLines);
   return deprecated === undefined ? { lines } : { lines, deprecated: printableLines(deprecated).join(" ") };

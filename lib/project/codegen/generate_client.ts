@@ -11,7 +11,7 @@ export interface GeneratedClient {
   readonly requiredFileName: string | undefined;
 }
 
-/** The client of a schema. Throws INVALID_ARGUMENT for a package name that the language does not allow. */
+/** Generates the client of a schema. Throws INVALID_ARGUMENT for a package name that the language does not allow. */
 export function generateClient(schema: Schema, language: Language, packageName?: string): GeneratedClient {
   const model = modelOf(schema);
   const warnings = new Set<string>();

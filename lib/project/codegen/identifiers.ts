@@ -1,6 +1,9 @@
 import { jsonText } from "../../base/mod.ts";
 
-/** Words for signs. Without them the literal `"-name"` would take the identifier of `"name"` when it is added. */
+/**
+ * The words that replace punctuation in identifiers. Without them, adding the literal `"-name"` would take the
+ * identifier of `"name"`.
+ */
 const SIGNS: Readonly<Record<string, string>> = {
   "!": "not",
   "#": "hash",
@@ -25,7 +28,10 @@ const SIGNS: Readonly<Record<string, string>> = {
   "~": "tilde",
 };
 
-/** Letters and digits that all six languages take in identifiers. U+2E2F is a letter, but not to Python and Rust. */
+/**
+ * Matches everything but the letters and digits that all six languages allow in identifiers. Python and Rust reject the
+ * letter U+2E2F.
+ */
 const OTHER_CHARACTERS = /[^\p{L}\p{Nd}]+|\u2e2f/u;
 
 /** Signs that only join two words, as in `content-type`, or that end a phrase, as in `Yes, please!`. */
@@ -35,8 +41,8 @@ const PUNCTUATION = /(?<=[\p{L}\p{Nd}])(?:[-_.,:/]+(?=[\p{L}\p{Nd}])|[.,:!?](?= 
 const HUMPS = /(?<=[\p{Ll}\p{Nd}])(?=\p{Lu})|(?<=\p{Lu})(?=\p{Lu}\p{Ll})/u;
 
 /**
- * The words of any text, at least one. The first does not begin with a digit. They depend on no other name, so a name
- * keeps its identifier when the schema grows.
+ * Splits any text into at least one word. The first word does not begin with a digit. The result does not depend on
+ * other names, so a name keeps its identifier when the schema grows.
  */
 function wordsOf(name: string): string[] {
   // Python and Rust take names that differ only in their normal form for the same.
@@ -61,29 +67,32 @@ function capitalized(word: string): string {
   return word.toLowerCase().replace(/^./u, (first) => first.toUpperCase());
 }
 
-/** `MyService` of `my-service`. A letter without case stays as it is, so the result need not begin with a capital. */
+/**
+ * Converts `my-service` to `MyService`. Letters without case are unchanged, so the result need not begin with a
+ * capital.
+ */
 export function pascalCase(name: string): string {
   return cased(name, "", capitalized);
 }
 
-/** `myService` of `my-service`. */
+/** Converts `my-service` to `myService`. */
 export function camelCase(name: string): string {
   return cased(name, "", (word, index) => index === 0 ? word.toLowerCase() : capitalized(word));
 }
 
-/** `my_service` of `myService`. */
+/** Converts `myService` to `my_service`. */
 export function snakeCase(name: string): string {
   return cased(name, "_", (word) => word.toLowerCase());
 }
 
-/** `MY_SERVICE` of `myService`. */
+/** Converts `myService` to `MY_SERVICE`. */
 export function upperSnakeCase(name: string): string {
   return cased(name, "_", (word) => word.toUpperCase());
 }
 
 /**
- * `Order_Item` of `Item` or `OrderItem`, for a language in which the files of several types share one scope. The underscore
- * keeps it apart from the file of a type `OrderItem`.
+ * Prefixes an identifier with its root type: in `Order`, both `Item` and `OrderItem` become `Order_Item`. This is for
+ * languages whose files share one scope. The underscore avoids a clash with the file of a type `OrderItem`.
  */
 export function nameWithin(root: string, identifier: string): string {
   if (identifier === root) return root;

@@ -9,13 +9,13 @@ export interface Model {
   readonly name: string;
   readonly species: string;
   readonly doc: Doc;
-  /** In the order of their indexes on the wire. */
+  /** The methods, in the order of their wire indexes. */
   readonly methods: readonly Operation[];
   /** Every shape that a method reaches, once, at the index `id`. Shapes may form cycles. */
   readonly shapes: readonly Shape[];
   /** The shapes with a name, in the order in which to claim names: those of the source first. */
   readonly declarations: readonly Declaration[];
-  /** The same, each after those that it holds by value. Lists, maps and indirect slots do not count. */
+  /** The declarations, each after those that it contains by value. Lists, maps and indirect slots do not count. */
   readonly buildOrder: readonly Declaration[];
   /** The end of every `negotiate` payload: the schema's named types as MessagePack. */
   readonly negotiationTail: Uint8Array;
@@ -35,21 +35,21 @@ export type Declarations = Model | TypeModel;
 export interface Doc {
   /** The description, then constraints and defaults as tags: `@minLength 3`. */
   readonly lines: readonly string[];
-  /** What to use instead, on one line; empty if the source does not say. */
+  /** The deprecation note, on one line. Empty if the source gives none. */
   readonly deprecated?: string;
 }
 
-/** A method. */
+/** A method of the service. */
 export interface Operation {
-  /** Its name on the wire. */
+  /** The method's name on the wire. */
   readonly name: string;
   readonly doc: Doc;
-  /** Its index at a server of the same species. */
+  /** The method's index on a server of the same species. */
   readonly index: number;
-  /** 16 hex digits. */
+  /** The fingerprint of the method's signature, as 16 hex digits. */
   readonly gene: string;
   readonly params: readonly Parameter[];
-  /** Of the result, or of one item of it. A method without result has `nil`. */
+  /** The shape of the result, or of one item of a streamed result. `nil` if the method returns nothing. */
   readonly result: Shape;
   readonly isResultStream: boolean;
   readonly isIdempotent: boolean;
@@ -68,11 +68,14 @@ export interface Slot {
   readonly doc: Doc;
   readonly shape: Shape;
   readonly isOptional: boolean;
-  /** The shape holds the slot's owner by value: Rust needs a box here, C and Go a pointer. */
+  /** Whether the shape contains the slot's owner by value. Rust then needs a box, and C and Go need a pointer. */
   readonly isIndirect: boolean;
 }
 
-/** The shape of a rest or stream parameter is that of one element. The place of a stream holds nil on the wire. */
+/**
+ * A method's parameter. For a rest or stream parameter, the shape is that of one element. On the wire, a stream's
+ * argument is nil.
+ */
 export interface Parameter extends Slot {
   readonly form: "single" | "rest" | "stream";
 }
@@ -92,16 +95,18 @@ export type Shape = ScalarShape | ConstantShape | ListShape | MapShape | Nullabl
 export type Declaration = ObjectShape | TupleShape | EnumShape | UnionShape | RecursiveShape;
 
 interface Identified {
-  /** Its index in `Model.shapes`. */
+  /** The shape's index in `Model.shapes`. */
   readonly id: number;
-  /** How messages call it, after "expected". */
+  /** The type's name in error messages, after "expected". */
   readonly text: string;
   /** The type with its constraints. Only a model that keeps constraints has it. */
   readonly source?: ResolvedType;
 }
 
 interface Named extends Identified {
-  /** The name in the source, or words for its place: `greet result`. Two may be equal. */
+  /**
+   * The name in the source, or a description of where the type occurs, such as `greet result`. It need not be unique.
+   */
   readonly name: string;
   readonly doc: Doc;
 }
@@ -141,13 +146,13 @@ export interface NullableShape extends Identified {
 /** An object with declared properties, or without any. */
 export interface ObjectShape extends Named {
   readonly kind: "object";
-  /** In the order in which they are written. */
+  /** The properties, in the order in which they are written. */
   readonly fields: readonly Slot[];
   /** The shape of all other properties. Without it, a reader skips them. */
   readonly index?: Shape;
 }
 
-/** A tuple. Absent elements are left out at the end, and nil before others. */
+/** A tuple. Absent elements are omitted at the end, and encoded as nil elsewhere. */
 export interface TupleShape extends Named {
   readonly kind: "tuple";
   readonly fields: readonly Slot[];
@@ -184,13 +189,13 @@ export interface UnionShape extends Named {
   /** Indexes of variants, for each of `ROWS`. */
   readonly byRow: readonly (readonly number[])[];
   readonly mapTests: readonly PlaceTest<string>[];
-  /** By ascending index. */
+  /** The tests of list elements, by ascending index. */
   readonly listTests: readonly PlaceTest<number>[];
 }
 
 /** A member of a union. */
 export interface Variant {
-  /** Words for it: its tag, its type's name or its kind. */
+  /** The basis of the variant's identifier: its tag, its type's name or its kind. */
   readonly name: string;
   readonly shape: Shape;
 }
@@ -213,10 +218,10 @@ export const ROWS = [
   "map",
 ] as const;
 
-/** Looks at one property or element of a value. */
+/** A test of one property or element of a value, which narrows down the variants of a union. */
 export interface PlaceTest<Place extends string | number = string | number> {
   readonly at: Place;
-  /** For messages. */
+  /** The expected value, as error messages describe it. */
   readonly expected: string;
   /** The outcome for a value of the row `string` or `number` that equals one of these. */
   readonly literals: readonly ({ readonly value: string | number } & Outcome)[];
@@ -224,11 +229,11 @@ export interface PlaceTest<Place extends string | number = string | number> {
   readonly rows: readonly Outcome[];
 }
 
-/** Indexes of variants, ascending. */
+/** The variants that remain after a `PlaceTest`, as ascending indexes. */
 export interface Outcome {
-  /** The variants that can have what is there. */
+  /** The variants that allow the tested value. */
   readonly possible: readonly number[];
-  /** The variants that declare it. The others would lose it. */
+  /** The variants that declare the tested property or element. The others would drop it. */
   readonly keeping: readonly number[];
 }
 

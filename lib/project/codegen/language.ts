@@ -2,15 +2,15 @@ import type { Model } from "./intermediate_model.ts";
 
 /** A language that clients are generated in. Its folder exports one, and `languages.ts` lists it. */
 export interface Language {
-  /** As `--language` takes it. */
+  /** The value of `--language`. */
   readonly name: string;
   /** Other spellings that `--language` takes, in lower case. */
   readonly aliases: readonly string[];
-  /** Of its files, with the dot. */
+  /** The file extension, with the dot. */
   readonly extension: string;
-  /** What begins a comment that ends with its line. */
+  /** The prefix of a line comment. */
   readonly lineComment: string;
-  /** Whether `--package` means something in it. */
+  /** Whether the language supports `--package`. */
   readonly hasPackages?: true;
   /** The name that the file must have, if the compiler demands one. */
   requiredFileName?(model: Model): string;
@@ -25,10 +25,10 @@ export interface Language {
   generate(model: Model, options: LanguageOptions): string;
 }
 
-/** What a language gets beside the model. */
+/** The options of `Language.generate`. */
 export interface LanguageOptions {
-  /** From `--package`. */
+  /** The value of `--package`. */
   readonly packageName?: string;
-  /** Tells the user something, such as that a name got a number. */
+  /** Reports a warning, such as that a clashing name was numbered. */
   readonly warn: (message: string) => void;
 }

@@ -1,25 +1,27 @@
 /**
- * Clients of a service in other languages: one file each, typed, with nothing to install.
+ * Generates clients of a service in other languages. Each is one typed file, with nothing to install.
  *
- * **A client is a runtime and a few declarations.** The runtime speaks the protocol. It is ordinary source in its own
- * language, checked by that language's tools and embedded as text. The generator adds what depends on the schema. Turned
- * down: a runtime package per language, because generated code and the installed runtime drift apart.
+ * **A client is a runtime and a few declarations.** The runtime implements the protocol. It is ordinary source in its
+ * own language, checked by that language's tools and embedded as text. The generator adds the code that depends on the
+ * schema. Turned down: a runtime package per language, because generated code and the installed runtime drift apart.
  *
- * **The hard decisions are made once.** `modelOf` turns a schema into a `Model` (`intermediate_model.ts`). It follows references,
- * names the types that have no name, finds the cycles that need a pointer, and turns the server's own plan for each
- * union into tables. A language only spells that model; it never looks at a union's members to tell them apart.
+ * **The hard decisions are made once.** `modelOf` turns a schema into a `Model` (`intermediate_model.ts`). It resolves
+ * references, names anonymous types, finds the cycles that need a pointer, and turns the server's own decoding plan for
+ * each union into tables. A language's generator only prints that model; it never works out how to distinguish a
+ * union's members.
  *
- * **Constraints are left to the server.** Patterns and lengths are JavaScript's, and six imitations would disagree. A
- * client checks that a value is of its type.
+ * **The server checks constraints.** Patterns and lengths have JavaScript's semantics, and six imitations would
+ * disagree. A client checks only that a value has the right type.
  *
- * **Schemas come from outside.** No name, literal or description can end the construct that it stands in: names pass
- * through `identifiers.ts`, and each language quotes its literals and escapes its comments.
+ * **Schemas are untrusted input.** No name, literal or description can inject code: names pass through
+ * `identifiers.ts`, and each language quotes its literals and escapes its comments.
  *
- * **The macros `codegen.*` write the types alone** (`built_in_macros.ts`), from the same model by the same printers. Only
- * Pydantic's model keeps constraints, because checking them is the purpose of that library.
+ * **The macros `codegen.*` generate only the types** (`built_in_macros.ts`), with the same model and the same printers.
+ * Only the Pydantic models keep constraints, because checking them is the purpose of that library.
  *
- * **Adding a language** is a folder that exports a `Language`, a line in `languages.ts`, and a program for the suite in
- * `test/project/clients`, which all languages pass. The suite also runs its example in `docs/services/clients.md`.
+ * **To add a language**, add a folder that exports a `Language`, a line in `languages.ts`, and a program for the suite
+ * in `test/project/clients`, which all languages pass. The suite also runs the language's example in
+ * `docs/services/clients.md`.
  */
 export { builtInMacros, loadBuiltInMacro } from "./built_in_macros.ts";
 export { generateClient, type GeneratedClient } from "./generate_client.ts";

@@ -2,8 +2,8 @@ import { GrowableBuffer } from "../../base/mod.ts";
 import { type Definitions, type Method, type Type, unknownCodec } from "../../schema/mod.ts";
 
 /**
- * The payload of `negotiate` is `[{name, method, types}]`. The types come last and are the same for all methods, so a
- * client holds them once. This is all that stands before them.
+ * Encodes the payload of `negotiate`, `[{name, method, types}]`, up to the types. The types are the same for all
+ * methods, so a client stores them only once.
  */
 export function negotiationHead(name: string, { gene, params, result, resultStream }: Method): Uint8Array {
   const method = {
@@ -22,7 +22,7 @@ export function negotiationHead(name: string, { gene, params, result, resultStre
   return packed([{ name, method, types: {} }]).slice(0, -1);
 }
 
-/** The types of the payload. */
+/** Encodes the types that end every `negotiate` payload. */
 export function negotiationTail(types: Definitions): Uint8Array {
   return packed(mapValues(types, ({ type }) => ({ type: bare(type) })));
 }

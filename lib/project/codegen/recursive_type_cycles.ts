@@ -29,7 +29,7 @@ export function cyclicSlots(declarations: readonly Declaration[]): Slot[] {
   );
 }
 
-/** Each declaration after those that it holds by value. */
+/** Sorts declarations so that each comes after those that it contains by value. */
 export function partsFirst(declarations: readonly Declaration[]): Declaration[] {
   const seen = new Set<Declaration>();
   return declarations.flatMap((root) => postOrder(root, partsOf, seen));

@@ -11,7 +11,7 @@ export function arrayOf(member: string, type: string, items: readonly string[]):
   return items.length > 0 && block(`.${member} = (const ${type}[])`, items.map((item) => `${item},`), "},");
 }
 
-/** The runtime's `cell__type` of each shape that was asked for. */
+/** Generates the runtime's `cell__type` descriptor for each requested shape. */
 export class CTables {
   readonly #types: CTypes;
   readonly #indexes = new Map<Shape, number>();

@@ -9,7 +9,7 @@ export interface CFunction {
   readonly doc: Doc;
   readonly signature: string;
   readonly body: Lines;
-  /** The code that must stand before its declaration, and before its definition. */
+  /** Code to emit before the function's declaration (`typedef`), and before its definition (`helper`). */
   readonly typedef?: string;
   readonly helper?: Lines;
 }
@@ -36,7 +36,7 @@ export function passingOf({ shape, form, isOptional }: Parameter): { passing: Pa
   return { passing: isUnit(shape) ? "omitted" : isLarge ? "pointer" : "value", shape, flag: "0" };
 }
 
-/** The names that a method with a streamed result has beside its own. */
+/** Returns the extra C names of a method with a streamed result: the stream type and its two functions. */
 export function streamNames({ name, index }: Operation, types: CTypes): { type: string; next: string; close: string } {
   return {
     type: types.typeName(`stream ${index}`, `${name} stream`),
@@ -89,7 +89,7 @@ export function clientFunctions({ prefix, clientName }: CTypes): CFunction[] {
   ];
 }
 
-/** The function of a method; with a streamed result, three. */
+/** Returns the C functions of a method: one, or three if its result is a stream. */
 export function methodFunctions(method: Operation, types: CTypes): CFunction[] {
   const { result } = method;
   const { declarations, statements, args, described, helper } = parametersOf(method, types);

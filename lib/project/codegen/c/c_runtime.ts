@@ -19,7 +19,7 @@ import tables from "./runtime/type.h" with { type: "text" };
 import variants from "./runtime/variants.h" with { type: "text" };
 import writer from "./runtime/writer.h" with { type: "text" };
 
-/** Each after those that it includes. */
+/** The runtime's files, each after the files that it includes. */
 const PARTS = [
   system,
   memory,
@@ -42,7 +42,7 @@ const PARTS = [
   call,
 ];
 
-/** Files of the runtime as parts of one file. */
+/** Concatenates runtime files, without their local includes and `#pragma once`. */
 function joined(...files: string[]): string {
   return files.map((file) => file.replace(/^(?:#pragma once|#include ".*")\n/gm, "").trimEnd()).join("\n\n")
     .replace(/\n{3,}/g, "\n\n");

@@ -19,7 +19,7 @@ export interface StructLayout {
   readonly others?: { readonly name: string; readonly shape: Shape };
 }
 
-/** The layout of a shape that is such a struct. */
+/** Returns the struct layout of an object, a tuple or a nullable shape. */
 export function structLayout(
   shape: Extract<Shape, { kind: "object" | "tuple" | "nullable" }>,
   types: CTypes,

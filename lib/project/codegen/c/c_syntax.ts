@@ -14,10 +14,13 @@ export const KEYWORDS: ReadonlySet<string> = new Set(
     "sched_priority st_atime st_ctime st_mtime stderr stdin stdout unix").split(" "),
 );
 
-/** System headers define members of their structs as macros, and each C library has others: `si_pid`, `ifr_name`. */
+/**
+ * Matches member names that system headers may define as macros, such as `si_pid` and `ifr_name`. They vary by C
+ * library.
+ */
 export const MEMBER_MACROS = /^(?:if[acr]|s6|sa|si|sigev|uh|ut)_/;
 
-/** Numbers of an array on one line. */
+/** The number of bytes on each line of an array initializer. */
 const LINE_BYTES = 24;
 
 /** `head {`, the body indented, and `}` or another end. */
@@ -35,7 +38,10 @@ export function declared(type: string, name: string): string {
   return type.endsWith("*") ? type + name : `${type} ${name}`;
 }
 
-/** A string literal of the UTF-8 of a text. An octal escape ends by itself, and two `?` could begin a trigraph. */
+/**
+ * Returns a C string literal in UTF-8. It uses octal escapes, which have a fixed length, and escapes `?` to avoid
+ * trigraphs.
+ */
 export function quoted(text: string): string {
   const signs = Array.from(new TextEncoder().encode(text), (byte) => {
     const sign = String.fromCharCode(byte);
@@ -78,7 +84,7 @@ export function documented({ lines: text, deprecated }: Doc): Lines {
   return ["/**", all.map((line) => ` * ${line}`.trimEnd()), " */"];
 }
 
-/** The body, once in a translation unit. */
+/** Wraps the body in an include guard. */
 export function guarded(macro: string, body: Lines): Lines {
   return [`#ifndef ${macro}`, `#define ${macro}`, "", body, "", "#endif"];
 }

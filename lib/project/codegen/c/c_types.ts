@@ -38,13 +38,13 @@ const SCALAR_TYPES: Readonly<Record<string, string>> = {
 /** The members of a struct that hold a slot. */
 export interface Member {
   readonly slot: Slot;
-  /** Of the value, without its null. */
+  /** The value's shape, without nullability. */
   readonly shape: Shape;
-  /** Undefined if the shape has only one value. */
+  /** The name of the member that holds the value. Undefined if the shape has only one value. */
   readonly value: string | undefined;
-  /** The flag of what is optional or may be null. A pointer needs none. */
+  /** The name of the presence flag of an optional or nullable slot. A pointer needs no flag. */
   readonly has: string | undefined;
-  /** The second flag of what is both. */
+  /** The name of the null flag of a slot that is both optional and nullable. */
   readonly isNull: string | undefined;
 }
 
@@ -52,7 +52,7 @@ export interface Member {
 export class CTypes {
   readonly prefix: string;
   readonly clientName: string;
-  /** The structs without a name in the model, as far as they were asked for: lists, maps and nullable values. */
+  /** The requested structs that have no name in the model: lists, maps and nullable values. */
   readonly containers = new Map<string, { readonly name: string; readonly shape: Shape }>();
   /** In the file of one type, that type's name. All other names begin with it, in place of the prefix. */
   readonly #root: string | undefined;
@@ -77,7 +77,7 @@ export class CTypes {
     for (const declaration of model.declarations) this.typeName(declaration, declaration.name);
   }
 
-  /** The same key gives the same name again. */
+  /** Allocates a global identifier. The same key always returns the same name. */
   #global(key: unknown, wanted: string, words: string): string {
     let name = this.#names.get(key);
     if (name === undefined) {
@@ -103,7 +103,7 @@ export class CTypes {
     return this.#global(member, parts.join("_"), `${owner.name} ${member.name}`);
   }
 
-  /** Different identifiers for parameters or members. None hides a type that a later one needs. */
+  /** Returns unique identifiers for parameters or members. None shadows a type that a later one needs. */
   localNames(named: readonly { name: string }[], taken: readonly string[]): string[] {
     const scope = new Scope(new Set([...KEYWORDS, ...taken]), this.#warn);
     return named.map(({ name }) => {

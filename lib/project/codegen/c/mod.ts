@@ -1,13 +1,16 @@
 /**
  * Clients in C11: one header, with its implementation behind the macro `PREFIX_IMPLEMENTATION`.
  *
- * **Tables instead of code.** The generator describes each struct by its offsets, and one encoder and one decoder of the
- * runtime follow these tables. So the code that handles foreign bytes is the same for every schema, and is checked once.
+ * **Tables instead of code.** The generator describes each struct by its offsets, and the runtime's one encoder and one
+ * decoder follow these tables. So the code that parses untrusted bytes is the same for every schema, and is checked
+ * once.
  *
- * **A result is one arena**, which `cell_free` frees at once. Arguments are only read, and only during the function.
+ * **A result lives in one arena**, which `cell_free` frees as a whole. Arguments are only read, and only during the
+ * call.
  *
- * **Clients fit into one program.** Public names begin with the service's name, or with `--package`. The runtime is
- * static, and stands once in a file that implements several clients. The types that begin with `cell_` are shared.
+ * **Several clients fit into one program.** Public names begin with the service's name, or with `--package`. The
+ * runtime is static, and is compiled once in a file that implements several clients. The types that begin with `cell_`
+ * are shared.
  */
 import { CellError, jsonText } from "../../../base/mod.ts";
 import type { Language } from "../language.ts";
@@ -27,7 +30,7 @@ export { type CTypes, isUnit } from "./c_types.ts";
 
 const PREFIX = /^[a-z][a-z0-9]*(?:_[a-z0-9]+)*$/;
 
-/** C. */
+/** The generator of C clients. */
 export const c: Language = {
   name: "c",
   aliases: ["c11", "h"],
@@ -117,7 +120,10 @@ function declarationOf({ doc, signature, typedef }: CFunction): Lines {
   ];
 }
 
-/** The tables of a client fit only the runtime that it came with. */
+/**
+ * Returns the runtime inside a guard that checks its version, since a client's tables fit only the runtime generated
+ * with them.
+ */
 function runtimeOnce(): Lines {
   const runtime = cRuntime();
   const version = `0x${Bun.hash.crc32(runtime).toString(16)}`;

@@ -83,7 +83,7 @@ function parameterType(form: Parameter["form"], type: string): string {
   return form === "stream" ? `iter.Seq2[${type}, error]` : form === "rest" ? `...${type}` : type;
 }
 
-/** What the runtime needs to know of the methods. */
+/** Generates the tables that describe the methods to the runtime. */
 export function methodTables(model: Model, names: GoNames): Lines[] {
   const tableOf = (method: Operation): Lines => [
     `var ${names.internal("method", method)} = &method{`,

@@ -33,7 +33,10 @@ function refusedTypes(declaration: Declaration, names: GoNames): string[] {
   }
 }
 
-/** A declared type inside has a method of its own. */
+/**
+ * Whether a shape contains a map whose keys `encoding/json` rejects. Declared types are skipped, since they have their
+ * own method.
+ */
 function holdsRefusedMap(shape: Shape): boolean {
   if (isDeclaration(shape)) return false;
   if (shape.kind === "list") return holdsRefusedMap(shape.items);
@@ -41,7 +44,7 @@ function holdsRefusedMap(shape: Shape): boolean {
   return shape.kind === "map" && ((isComparable(shape.key) && isRefusedKey(shape.key)) || holdsRefusedMap(shape.value));
 }
 
-/** `encoding/json` takes text and integers. */
+/** Whether `encoding/json` rejects this key type. It accepts only strings and integers. */
 function isRefusedKey(key: Shape): boolean {
   if (key.kind === "enum") return /float|bool/.test(underlyingType(key) ?? "int");
   if (key.kind === "constant") return /float|bool/.test(literalType(key.value));

@@ -20,13 +20,13 @@ import { exportedName, KEYWORDS, withInitialisms } from "./go_syntax.ts";
 const RESERVED_METHODS = ("Close Connect GobDecode GobEncode MarshalJSON MarshalXML ReadByte ReadRune UnmarshalJSON " +
   "UnmarshalXML UnreadByte UnreadRune WriteByte").split(" ");
 
-/** What the body of a client's method says, beside the names of the package. */
+/** The identifiers that the body of a generated method uses, apart from the package's names. */
 const RESERVED_PARAMETERS = "c ctx args elements nil true false int8 int16 int32 uint8 uint16 uint32".split(" ");
 
 /** The types that a model's declarations use, and their constructors. */
 export const SUPPORT: readonly string[] = ["Maybe", "MapEntry", "Some", "Null", ...Object.keys(CONTAINERS)];
 
-/** A required property or element of which there is only one value needs no field. */
+/** Whether a slot needs a struct field. A required slot with only one possible value does not. */
 export function hasField({ isOptional, shape }: Slot): boolean {
   return isOptional || (shape.kind !== "constant" && shape.kind !== "nil");
 }
@@ -34,7 +34,7 @@ export function hasField({ isOptional, shape }: Slot): boolean {
 /** The identifiers of a Go client, or of one type's file. Several such files share a package, so their names begin with the type's. */
 export class GoNames {
   readonly client: string;
-  /** Stands before the names of `SUPPORT`. */
+  /** The prefix of the names in `SUPPORT`. */
   readonly prefix: string;
   readonly isClient: boolean;
   readonly #warn: (message: string) => void;
@@ -84,17 +84,17 @@ export class GoNames {
     return fields.filter((slot) => hasField(slot) || (!this.isClient && slot.shape.kind === "constant"));
   }
 
-  /** Of a type, a field, a method, a constant, or a variant that needs a type of its own. */
+  /** Returns the identifier of a type, a field, a method, a constant, or a variant that needs its own type. */
   of(what: Declaration | Slot | Operation | Variant | EnumShape["members"][number]): string {
     return this.#names.get(what)!;
   }
 
-  /** Of an unexported function or table that belongs to a type or a method: `decodePerson`. */
+  /** Returns the name of an unexported function or table for a type or a method, such as `decodePerson`. */
   internal(role: "decode" | "layout" | "enum" | "union" | "method", what: Declaration | Operation): string {
     return this.#internal(role + this.of(what));
   }
 
-  /** Of the table that reads and writes a literal. */
+  /** Returns the name of the table that reads and writes a literal. */
   constant({ id }: ConstantShape): string {
     return this.#internal(`constantNo${id}`);
   }
@@ -109,7 +109,7 @@ export class GoNames {
     return name;
   }
 
-  /** Of a method's parameters. Call it after the names that its body uses have been asked for. */
+  /** Returns the names of a method's parameters. Call it after requesting the names that the method's body uses. */
   parameters({ params }: Operation): string[] {
     const scope = new Scope(new Set([...KEYWORDS, ...RESERVED_PARAMETERS, ...this.#internalNames]), this.#warn);
     return params.map(({ name }) => scope.claim(withInitialisms(camelCase(name)), name));

@@ -22,7 +22,9 @@ import unknown from "./runtime/unknown.go" with { type: "text" };
 import upload from "./runtime/upload.go" with { type: "text" };
 import writer from "./runtime/writer.go" with { type: "text" };
 
-/** What users touch comes first, then calls from top to bottom, then values. */
+/**
+ * The runtime's files in output order: the public API, then the call layers from top to bottom, then the value codecs.
+ */
 const FILES = [
   ...[
     errors,

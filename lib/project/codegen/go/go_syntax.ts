@@ -20,7 +20,9 @@ export function withInitialisms(identifier: string): string {
   return identifier.replace(INITIALISMS, (word) => word.toUpperCase());
 }
 
-/** A name that other packages see. One whose first letter has no capital gets an X, as in Protobuf. */
+/**
+ * Returns an exported Go identifier. A name whose first letter has no capital form gets the prefix X, as in Protobuf.
+ */
 export function exportedName(name: string): string {
   return withInitialisms(pascalCase(name)).replace(/^\P{Lu}/u, "X$&");
 }
@@ -79,7 +81,7 @@ function padded(cells: readonly string[]): string[] {
   return cells.map((cell) => cell + " ".repeat(width - [...cell].length));
 }
 
-/** The tags of neighbours form a column. */
+/** Formats rows with the tags of adjacent rows aligned. */
 function withTags(rows: readonly Row[]): string[] {
   const groups: Row[][] = [];
   for (const row of rows) {
@@ -125,7 +127,7 @@ function prose(line: string): string {
   return line.trim().replaceAll("``", "“").replaceAll("''", "”").replace(/^\+build/, "+ build");
 }
 
-/** gofmt takes a lone line without punctuation for a heading. */
+/** Adds a full stop to a single line without punctuation, which gofmt would turn into a heading. */
 function withoutHeading(paragraph: string[], followsAnother: boolean): string[] {
   const isHeading = followsAnother && paragraph.length === 1 && /^\p{Lu}[^;:!?@]*[\p{L}\p{Nd}]$/u.test(paragraph[0]!);
   return isHeading ? [`${paragraph[0]}.`] : paragraph;

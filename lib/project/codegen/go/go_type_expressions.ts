@@ -68,7 +68,7 @@ export function isRecursiveContainer(shape: Shape, names: GoNames): boolean {
   return !names.isClient && shape.kind === "recursive" && ["list", "map"].includes(shape.of.kind);
 }
 
-/** How a shape is spelled. */
+/** Returns the Go type of a shape, and its read and write functions. */
 export function spell(shape: Shape, names: GoNames): Spelling {
   switch (shape.kind) {
     case "constant": {
@@ -125,7 +125,7 @@ export interface SlotSpelling extends Spelling {
   readonly isThere?: (value: string) => string;
 }
 
-/** How a property, an element or a parameter is spelled. */
+/** Like `spell`, for a property, a tuple element or a parameter. */
 export function spellSlot(slot: Slot, names: GoNames, owner?: Shape): SlotSpelling {
   const { shape, isOptional, isIndirect } = slot;
   if (isOptional && takesNil(shape)) {

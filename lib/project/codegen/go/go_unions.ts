@@ -17,7 +17,7 @@ interface Wrapper {
   readonly underlying: string;
   /** An expression for the value that the wrapper `v` holds. */
   readonly unwrapped: string;
-  /** Statements that read it into `v`. */
+  /** The statements that read the value into `v`. */
   readonly reading: Lines;
 }
 

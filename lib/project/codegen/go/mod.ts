@@ -25,7 +25,7 @@ import { unionCodec, unionType } from "./go_unions.ts";
 
 export { goModels } from "./go_models.ts";
 
-/** Go 1.23 or later. */
+/** The generator of clients for Go 1.23 or later. */
 export const go: Language = {
   name: "go",
   aliases: ["golang"],
@@ -60,7 +60,7 @@ function generate(model: Model, { packageName = defaultPackage(model.name), warn
   return sections.map((section) => lines(section)).filter((text) => text !== "").join("\n\n");
 }
 
-/** `myservice` of `my-service`. No program can import a package called `main` or `init`. */
+/** Derives a package name: `my-service` becomes `myservice`. It avoids `main` and `init`, which cannot be imported. */
 function defaultPackage(service: string): string {
   const name = service.replaceAll("-", "");
   return [...KEYWORDS, "main", "init"].includes(name) ? `${name}_` : name;

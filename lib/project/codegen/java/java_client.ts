@@ -93,7 +93,7 @@ function clientMethods(method: Operation, names: JavaNames): Lines[] {
   ];
 }
 
-/** The class with what the runtime needs to know of the methods. */
+/** Generates the class that describes the methods to the runtime. */
 export function methodTable(model: Model, names: JavaNames): Lines {
   const signatureOf = (method: Operation): Lines => {
     const { boxed, codec } = spell(method.result, names);

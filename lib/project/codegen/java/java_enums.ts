@@ -5,7 +5,10 @@ import { wrapperType } from "./java_records.ts";
 import { type JavaType, spellLiteral } from "./java_type_expressions.ts";
 import { block, javadoc, literalExpression, quoted, spaced } from "./java_syntax.ts";
 
-/** One method makes all constants of an enum, and a method has at most 64 KiB of code. */
+/**
+ * The maximum number of constants in a Java enum. One method creates them all, and a method is limited to 64 KiB of
+ * code.
+ */
 const CONSTANTS_MAX = 2000;
 
 /** The enum of some literals. Too many for an enum become a record around the literal, which the server checks. */

@@ -61,27 +61,30 @@ export class JavaNames {
     }
   }
 
-  /** Of a type, a method, or the type of a variant. */
+  /** Returns the identifier of a type, a method, or a variant's type. */
   of(what: Declaration | Operation | Variant): string {
     return this.#names.get(what)!;
   }
 
-  /** Of the method that returns a future; undefined for a method with a streamed result. */
+  /** Returns the name of the method's form that returns a future. Undefined for a method with a streamed result. */
   asyncOf(method: Operation): string | undefined {
     return this.#asyncNames.get(method);
   }
 
-  /** Of the sealed interfaces that a type implements. */
+  /** Returns the names of the sealed interfaces that a type implements. */
   unionsOf(declaration: Declaration): string[] {
     return [...this.#unions.get(declaration) ?? []].map((union) => this.of(union));
   }
 
-  /** Of the components of a record. `others` is the one for undeclared properties or further elements. */
+  /**
+   * Returns the names of a record's components. `others` names the component for undeclared properties or extra
+   * elements.
+   */
   components(slots: readonly Slot[], others: string | undefined): string[] {
     return this.#variables(slots, [...OBJECT_METHODS, ...others === undefined ? [] : [others]]);
   }
 
-  /** Of a method's parameters. */
+  /** Returns the names of a method's parameters. */
   parameters({ params }: Operation): string[] {
     return this.#variables(params, []);
   }
@@ -91,7 +94,7 @@ export class JavaNames {
     return slots.map(({ name }) => scope.claim(camelCase(name), name));
   }
 
-  /** Of an enum's constants. */
+  /** Returns the names of an enum's constants. */
   constants({ members }: EnumShape): string[] {
     const scope = new Scope(new Set(), this.#warn);
     return members.map(({ name }) => scope.claim(upperSnakeCase(name), name));

@@ -12,7 +12,7 @@ import {
 } from "./java_type_expressions.ts";
 import { block, javadoc, literalExpression, parenthesized, quoted, spaced } from "./java_syntax.ts";
 
-/** What a constructor takes; a long and a double count twice. */
+/** The maximum number of constructor parameters. A long or a double counts as two. */
 const PARAMETER_SLOTS_MAX = 254;
 
 const UNKNOWN: Shape = { kind: "unknown", id: -1, text: "unknown" };
@@ -22,7 +22,7 @@ interface Component extends SlotSpelling {
   readonly lines: readonly string[];
 }
 
-/** A required property or element of which there is only one value needs no component. */
+/** Whether a slot needs a record component. A required slot with only one possible value does not. */
 function hasComponent({ isOptional, shape }: Slot): boolean {
   return isOptional || (shape.kind !== "constant" && shape.kind !== "nil");
 }

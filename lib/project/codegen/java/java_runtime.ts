@@ -29,7 +29,9 @@ import wireUnion from "./runtime/WireUnion.java" with { type: "text" };
 import wireUnknown from "./runtime/WireUnknown.java" with { type: "text" };
 import wireWriter from "./runtime/WireWriter.java" with { type: "text" };
 
-/** What users touch comes first, then calls from top to bottom, then values. */
+/**
+ * The runtime's files in output order: the public API, then the call layers from top to bottom, then the value codecs.
+ */
 const FILES = [
   ...[cellError, cellOptions, cellStream, maybe],
   ...[cellChannel, cellSignature, cellMethod, cellCall, cellRetries, cellUpload],

@@ -16,7 +16,10 @@ export function inAscii(source: string): string {
   return source.replace(/[\u0080-\uffff]/g, unicodeEscape("\\u"));
 }
 
-/** A class's name is that of a file too, and javac fails on one that the machine's charset lacks. */
+/**
+ * Converts a class name to ASCII. It is also a file name, and javac fails on characters that the machine's charset
+ * lacks.
+ */
 export function fileSafe(identifier: string): string {
   return identifier.replace(/[\u0080-\uffff]/g, unicodeEscape("_u"));
 }
@@ -88,7 +91,7 @@ export function javadoc(doc: Doc, params: readonly ParamDoc[] = []): Lines {
   return [comment, doc.deprecated !== undefined && "@Deprecated"];
 }
 
-/** Text that stays text in a comment: it has no tag, no escape, and no end of the comment. */
+/** Escapes text for Javadoc, so that it cannot form a tag, an escape or the end of the comment. */
 function html(text: string): string {
   const escaped = text.replace(/[&<>@\\]|(?<=\*)\/|^\//gm, (sign) => `&#${sign.charCodeAt(0)};`);
   return escaped.replace(/(?<!`)`([^`\n]+)`(?!`)/g, "<code>$1</code>");

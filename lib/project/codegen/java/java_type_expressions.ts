@@ -48,7 +48,7 @@ export function codecField(type: string): string {
   return `codec${type}`;
 }
 
-/** How a shape is spelled. */
+/** Returns the Java type and the codec of a shape. */
 export function spell(shape: Shape, names: JavaNames): Spelling {
   switch (shape.kind) {
     case "constant": {
@@ -86,11 +86,11 @@ export function spell(shape: Shape, names: JavaNames): Spelling {
 export interface SlotSpelling {
   readonly type: string;
   readonly field: string;
-  /** What stands for an absent value; undefined if the slot is required. */
+  /** The expression for an absent value. Undefined if the slot is required. */
   readonly absent?: string;
 }
 
-/** How a slot is spelled. */
+/** Like `spell`, for a property, a tuple element or a parameter. */
 export function spellSlot({ name, shape, isOptional }: Slot, names: JavaNames): SlotSpelling {
   const { type, boxed, codec } = spell(shape, names);
   const field = (form: string): string => `WireField.${form}(${quoted(name)}, ${codec})`;
@@ -107,7 +107,7 @@ export interface JavaType {
   readonly codec: Lines;
 }
 
-/** What stands behind a type's name if it is a variant of unions. */
+/** Returns the `implements` clause of a type that is a variant of these unions. */
 export function implementing(unions: readonly string[]): string {
   return unions.length === 0 ? "" : ` implements ${unions.join(", ")}`;
 }

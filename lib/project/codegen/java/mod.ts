@@ -22,7 +22,7 @@ import { block, inAscii, isPackageName, javadoc, spaced } from "./java_syntax.ts
 
 export { javaModels } from "./java_models.ts";
 
-/** Java 17 or later. */
+/** The generator of clients for Java 17 or later. */
 export const java: Language = {
   name: "java",
   aliases: [],

@@ -230,7 +230,10 @@ function textSchema({ pattern, minLength, maxLength, checks }: Kind<"string">): 
   };
 }
 
-/** Tools in Python and Go refuse a whole document for a pattern that only JavaScript reads. Undefined if it has no other form. */
+/**
+ * Rewrites a pattern without JavaScript-only syntax, or returns undefined if that is impossible. Tools in Python and Go
+ * would reject the whole document.
+ */
 function portablePattern(pattern: string): string | undefined {
   let isPortable = true;
   const portable = pattern.replace(/\\.\{?|\[(?:\\.|[^\]\\])*\]|\(\?<[^=!>][^>]*>/gs, (part) => {

@@ -6,7 +6,7 @@ import { join } from "node:path";
 
 const root = join(import.meta.dir, "../../../..");
 
-/** What Node 20 lacks. The bundle gets functions of its own for these, and leaves the globals of its host alone. */
+/** Polyfills for the functions that Node 20 lacks. They are local to the bundle, and leave the host's globals alone. */
 const LATER_FUNCTIONS = {
   "Promise.withResolvers": `() => {
   const made = {};

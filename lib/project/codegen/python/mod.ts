@@ -23,11 +23,11 @@ import { PythonTypes } from "./python_types.ts";
 export { dataclassModels } from "./dataclass_models.ts";
 export { pydanticModels } from "./pydantic_models.ts";
 
-/** What the generated part takes from `typing`, beyond the runtime's imports. */
+/** The names that generated code imports from `typing`, in addition to the runtime's imports. */
 const TYPING = ["Literal", "NotRequired", "TypeAlias", "TypedDict", "Union"];
 const EXPORTED = ["CellError", "Stream", "AsyncStream", "Missing", "MISSING"];
 
-/** Python. */
+/** The generator of Python clients. */
 export const python: Language = {
   name: "python",
   aliases: ["py", "python3"],

@@ -1,6 +1,6 @@
 import type { Literal, ObjectShape, Shape, UnionShape } from "../intermediate_model.ts";
 
-/** For each object of a union that could lose properties, those that only the objects which overlap with it declare. */
+/** Maps each object of a union to the properties that it would drop: those that only overlapping objects declare. */
 export function otherMemberProperties({ variants }: UnionShape): Map<ObjectShape, string[]> {
   const objects = variants.map(({ shape }) => shape).filter((shape) => shape.kind === "object");
   const foreign = new Map<ObjectShape, string[]>();

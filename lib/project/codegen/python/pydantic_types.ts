@@ -24,7 +24,7 @@ const BASE_MODEL_NAMES = `
   schema schema_json update_forward_refs validate
 `.trim().split(/\s+/);
 
-/** JSON writes these as text or a number. A union tries them after all others, in the order in which `cell call` does. */
+/** The kinds that JSON encodes as a string or a number. A union tries them last, in the same order as `cell call`. */
 const CONVERTED = ["i64", "u64", "bigint", "date", "bytes"];
 
 /** The annotations of a Python client, with constraints, and with conversions from and to the JSON of `cell call`. */

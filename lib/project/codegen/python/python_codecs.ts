@@ -121,7 +121,10 @@ export function methodObject({ index }: Operation): string {
   return `_M${index}`;
 }
 
-/** The statement that makes that object. `result` is the annotation of its result. */
+/**
+ * Returns the statement that creates the runtime's object for a method. `result` is the annotation of the method's
+ * result.
+ */
 export function methodStatement(method: Operation, result: string): string {
   const { params } = method;
   const [rest, items] = (["rest", "stream"] as const).map((form) => params.find((param) => param.form === form));

@@ -22,7 +22,7 @@ interface Signature {
   /** The name of the stream parameter. */
   readonly items?: string | undefined;
   readonly described: (readonly [name: string, slot: Slot])[];
-  /** Entries of a dict: the keyword for each name on the wire that cannot be one. */
+  /** Dict entries that give the keyword argument for each wire name that is not valid as one. */
   readonly renamed?: string[];
 }
 

@@ -13,7 +13,7 @@ import sockets from "./runtime/sockets.py" with { type: "text" };
 import unions from "./runtime/unions.py" with { type: "text" };
 import unpacking from "./runtime/unpacking.py" with { type: "text" };
 
-/** Each after those that it imports. */
+/** The runtime's files, each after the files that it imports. */
 const FILES = [
   ...[errors, packing, unpacking, scalars, containers, unions, methods],
   ...[frames, connection, sockets, channel, client, blocking, asynchronous],

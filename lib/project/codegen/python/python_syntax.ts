@@ -32,7 +32,10 @@ export function docstring({ lines, deprecated }: Doc, ...more: (readonly string[
   return safe === "" ? [] : [`"""${safe}${safe.includes("\n") ? "\n" : ""}"""`];
 }
 
-/** Items between two texts: on one line if that is short enough at this depth, else one a line. */
+/**
+ * Joins items between a prefix and a suffix: on one line if it fits at this indentation, and otherwise one item per
+ * line.
+ */
 export function listed(before: string, items: readonly string[], after: string, depth = 0): string {
   const line = `${before}${items.join(", ")}${after}`;
   if (!line.includes("\n") && line.length + depth * INDENT.length <= LINE_LENGTH_MAX) return line;

@@ -29,7 +29,7 @@ export class PythonTypes {
     for (const shape of model.declarations) this.names.set(shape, scope.claim(pascalCase(shape.name), shape.name));
   }
 
-  /** The annotation of a shape. `hidden` are the names of builtins that mean something else where it stands. */
+  /** Returns a shape's type annotation. `hidden` lists the builtins that are shadowed where it is used. */
   annotation(shape: Shape, hidden: ReadonlySet<string> = new Set()): string {
     const builtin = (name: string): string => hidden.has(name) ? `_builtins.${name}` : name;
     if (isDeclaration(shape)) return this.names.get(shape)!;
@@ -143,7 +143,7 @@ export class PythonTypes {
   }
 }
 
-/** `Literal` takes no float. */
+/** Whether a literal is a float, which Python's `Literal` does not accept. */
 export function isFraction(value: Literal): boolean {
   return typeof value === "number" && !/^-?\d+$/.test(String(value));
 }

@@ -21,7 +21,7 @@ export { rustMethodNames } from "./rust_client.ts";
 export { rustModels } from "./rust_models.ts";
 export { isCopied, type RustTypes } from "./rust_types.ts";
 
-/** Rust. */
+/** The generator of Rust clients. */
 export const rust: Language = {
   name: "rust",
   aliases: ["rs"],

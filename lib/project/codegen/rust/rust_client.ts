@@ -80,7 +80,7 @@ function methodCode(method: Operation, name: string, types: RustTypes): Lines {
   ];
 }
 
-/** A method borrows what is not `Copy`. */
+/** Returns the type with which a method takes a value: borrowed, unless it is `Copy`. */
 function borrowed(shape: Shape, types: RustTypes): string {
   if (shape.kind === "nullable") return `Option<${borrowed(shape.of, types)}>`;
   const type = types.type(shape);
@@ -105,7 +105,7 @@ function argumentCode({ shape, form, isOptional }: Parameter, name: string, type
   })`;
 }
 
-/** What the runtime has to know of the service and its methods. */
+/** Generates the tables that describe the service and its methods to the runtime. */
 export function serviceTables({ name, species, methods, negotiationTail }: Model): string {
   const rows = methods.map((method) =>
     block("rt::Method", [

@@ -7,7 +7,7 @@ import { unionDeclaration } from "./rust_union.ts";
 
 /** The code for a named shape. */
 export interface RustDeclaration {
-  /** What users see. */
+  /** The public declaration of the type. */
   readonly type: string;
   /** The bodies of `Codec::write`, which has `w` and `value`, and of `Codec::read`, which has `r`. */
   readonly write: Lines;
@@ -34,14 +34,14 @@ export function declarationOf(shape: NamedShape, types: RustTypes): RustDeclarat
   }
 }
 
-/** What a type without floats and allocations derives. */
+/** The traits that a type without floats or allocations derives. */
 const PLAIN = "Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash";
 
 function derived(hasDefault: boolean): string {
   return `#[derive(Clone, Debug, ${hasDefault ? "Default, " : ""}PartialEq)]`;
 }
 
-/** A struct. */
+/** Declares an object as a struct. */
 function objectDeclaration(shape: ObjectShape, types: RustTypes): RustDeclaration {
   const [name, object] = [types.name(shape), new RustObject(shape, types)];
   return {
@@ -126,7 +126,7 @@ function enumDeclaration(shape: EnumShape, types: RustTypes): RustDeclaration {
   };
 }
 
-/** A struct without fields. */
+/** Declares a literal as a struct without fields. */
 function constantDeclaration(shape: ConstantShape, types: RustTypes): RustDeclaration {
   const literal = literalCode(shape.value);
   const spelled = typeof shape.value === "string" ? quoted(shape.value) : String(shape.value);

@@ -46,8 +46,8 @@ export function literalCode(value: Literal | null): string {
 const BEYOND_PROSE = /```|~~~|\s{3}|\t|</;
 
 /**
- * `cargo test` runs the blocks of code in a doc comment, and `cargo doc` keeps its HTML. So all from the first line that
- * is more than prose stands in one block of text. Its fence is longer than any inside, so no line can end it.
+ * Keeps `cargo test` from running code in a doc comment, and `cargo doc` from rendering its HTML. Everything from the
+ * first non-prose line goes into one text block, whose fence is longer than any fence inside it.
  */
 function inertMarkdown(text: readonly string[]): readonly string[] {
   const first = text.findIndex((line) => BEYOND_PROSE.test(line));
@@ -66,8 +66,11 @@ export function documented({ lines: text, deprecated }: Doc): Lines {
   ];
 }
 
-/** A program uses a part of its client only, and `cargo fmt` must leave the file as `--check` expects it. */
+/**
+ * The lints to allow in generated code, of which a program uses only a part. `cargo fmt` must leave the file as
+ * `--check` expects it.
+ */
 export const ALLOWED = "dead_code, unused_imports, unreachable_pub, clippy::all, clippy::pedantic, clippy::nursery";
-/** Names, descriptions and deprecations are the schema's. */
+/** The lints to allow because names, descriptions and deprecations come from the schema. */
 export const ALLOWED_OF_SCHEMA =
   "deprecated, missing_docs, non_camel_case_types, non_snake_case, unused_variables, rustdoc::all";

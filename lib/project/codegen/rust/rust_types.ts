@@ -11,7 +11,7 @@ import {
 import { literalName } from "../variant_names.ts";
 import { KEYWORDS } from "./rust_syntax.ts";
 
-/** What the runtime exports, and what generated code and its users need of the prelude. */
+/** The reserved type names: the runtime's exports, and the prelude names that generated code and its users need. */
 const TAKEN_TYPES = ("Call CellError ClientOptions Code Stream Value BTreeMap Box Default Duration Err IntoIterator " +
   "Clone Copy Drop From Into Iterator None Ok Option Result Self Send Some String Sync SystemTime Vec METHODS SERVICE")
   .split(" ");
@@ -37,7 +37,10 @@ export class RustTypes {
   readonly clientName: string;
   /** The shapes to declare. It grows while their declarations are written. */
   readonly used = new Set<NamedShape>();
-  /** A parameter may not have the name of a tuple struct. In a script without case the two can be equal. */
+  /**
+   * The names of the tuple structs, which parameters must avoid. In a script without letter case, the two could be
+   * equal.
+   */
   readonly constructors: string[] = [];
   readonly #model: Declarations;
   readonly #warn: (message: string) => void;
@@ -79,13 +82,13 @@ export class RustTypes {
     return name;
   }
 
-  /** Different identifiers for fields, parameters or methods. */
+  /** Returns unique identifiers for fields, parameters or methods. */
   snakeNames(named: readonly { name: string }[], taken: readonly string[] = []): string[] {
     const scope = new Scope(new Set([...KEYWORDS, ...taken]), this.#warn);
     return named.map(({ name }) => scope.claim(snakeCase(name), name));
   }
 
-  /** Different identifiers for the variants of an enum. */
+  /** Returns unique identifiers for the variants of an enum. */
   variantNames(named: readonly { name: string }[]): string[] {
     const scope = new Scope(KEYWORDS, this.#warn);
     return named.map(({ name }) => scope.claim(pascalCase(name), name));
@@ -120,7 +123,9 @@ export class RustTypes {
     return isOptional ? `Option<${this.type(shape, isIndirect)}>` : this.type(shape, isIndirect);
   }
 
-  /** The codec that reads a slot, and what makes the slot's value of an `Option` of its result. */
+  /**
+   * Returns the codec that reads a slot, and the suffix that converts an `Option` of its result to the slot's value.
+   */
   slotReader({ shape, isOptional, isIndirect }: Slot): { codec: string; suffix: string } {
     const codec = this.codec(shape, isIndirect);
     const isNilAbsent = isOptional && !takesNil(shape);

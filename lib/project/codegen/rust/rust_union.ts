@@ -5,7 +5,9 @@ import { RustObject } from "./rust_object.ts";
 import { block, documented, literalCode, quoted } from "./rust_syntax.ts";
 import { isOrdered, type RustTypes } from "./rust_types.ts";
 
-/** An enum. An object without a name in the source is a variant with fields, and a literal is one without. */
+/**
+ * Declares a union as an enum. An anonymous object becomes a variant with fields, and a literal becomes a unit variant.
+ */
 export function unionDeclaration(shape: UnionShape, types: RustTypes): RustDeclaration {
   const [name, names] = [types.name(shape), types.variantNames(shape.variants)];
   const variants = shape.variants.map((variant, index) => variantCode(name, names[index]!, variant.shape, types));
