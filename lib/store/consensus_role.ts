@@ -8,11 +8,14 @@ import { type ExitKind, StoreMember } from "./member/mod.ts";
 import { AUTOMATIC, AutomaticMembers, GroupMembership, type SendPackage } from "./membership/mod.ts";
 import { nodeOfMember, wantedInstances } from "./identity/mod.ts";
 
-/** A member that cannot leave in this time ends without: its process would be killed. */
+/** The time allowed for leaving the group. After it, the member exits without leaving, before its process is killed. */
 const LEAVE_MS_MAX = 4 * SECOND;
-/** How often a leader checks whether another member has to lead: its node has left the cluster, or its disk is nearly full. */
+/**
+ * How often a leader checks whether to hand over leadership, because its node has left the cluster or its disk is
+ * nearly full.
+ */
 const LEADER_CHECK_MS = 5 * SECOND;
-/** So long a leader that ends waits for another one. */
+/** How long a stopping leader waits for another member to take over. */
 const HAND_OVER_MS_MAX = 3 * SECOND;
 /** How long a member that is being stopped waits for the commands that are under way. */
 const SETTLE_MS_MAX = 2 * SECOND;
@@ -54,7 +57,9 @@ export class ConsensusRole implements Role {
     return [new StagedStoreService(member), new AdminAndPeerService(name, member, membership, isAutomatic)];
   }
 
-  /** A member that is stopped stays one. One that its node shall not have any more leaves the group first. */
+  /**
+   * Prepares to stop. The member stays in the group, unless its node was scaled down, in which case it leaves first.
+   */
   async stop(): Promise<void> {
     const { host: { claim }, member, membership } = this.#begun!;
     clearInterval(this.#timer);
@@ -65,7 +70,7 @@ export class ConsensusRole implements Role {
     member.commands.pause();
     await answerWithin(member.commands.settled(), SETTLE_MS_MAX);
     if (wanted !== undefined && wanted < member.countHere()) this.#exitKind = await this.#leave(wanted);
-    // Else the others would have to miss their leader first.
+    // Hand over leadership, or the other members would have to wait for an election timeout.
     if (this.#exitKind === "stays") {
       const handingOver = membership.handOver().catch((error) => this.#warnOnce("handing over leadership", error));
       await answerWithin(handingOver, HAND_OVER_MS_MAX);
@@ -89,7 +94,7 @@ export class ConsensusRole implements Role {
     this.#lastWarning = line;
   }
 
-  /** `wanted` is the number of members that this node keeps. */
+  /** Tries to leave the group. `wanted` is the number of members that this node keeps. */
   async #leave(wanted: number): Promise<ExitKind> {
     const { host: { log }, member, membership } = this.#begun!;
     if (member.id === undefined || !member.hasReplica) return "stays";

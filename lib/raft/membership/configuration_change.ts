@@ -3,11 +3,11 @@ import { type Configuration, isJoint, membersOf } from "./configuration.ts";
 import { MEMBERS_MAX } from "./membership_limits.ts";
 import { checkMemberId, type MemberId } from "./member_id.ts";
 
-/** One step of a change; a member that is already so stays so. */
+/** A change of one member's role. It has no effect if the member already has that role. */
 export interface Change {
   /**
-   * "voter": it decides from now on. "learner": it holds the log without a vote. "join": a learner that becomes a voter
-   * when it has caught up. "remove": it is no member any more.
+   * The member's new role. "voter": it votes. "learner": it replicates the log without a vote. "join": a learner that
+   * becomes a voter once it has caught up. "remove": it leaves the group.
    */
   readonly kind: "voter" | "learner" | "join" | "remove";
   readonly id: MemberId;
@@ -27,8 +27,8 @@ export function changeSimply(configuration: Configuration, changes: readonly Cha
 }
 
 /**
- * The joint configuration that leads to these changes: the voters of now decide together with those to come. Throws
- * FAILED_PRECONDITION when a change is under way or no voter is left.
+ * Returns the joint configuration for these changes, in which both the current and the future voters must agree. Throws
+ * FAILED_PRECONDITION if a change is under way or no voter would be left.
  */
 export function enterJoint(
   configuration: Configuration,
@@ -74,7 +74,7 @@ function applyChange(before: Configuration, { kind, id }: Change): Configuration
     case "join":
     case "learner": {
       const joining = kind === "join" ? withId(after.joining, id) : after.joining;
-      // A voter of the old half has its vote until that half is gone: nobody is voter and learner at once.
+      // An outgoing voter keeps its vote until the joint configuration ends, since no member is both voter and learner.
       return before.outgoing.includes(id)
         ? { ...after, joining, learnersNext: withId(after.learnersNext, id) }
         : { ...after, joining, learners: withId(after.learners, id) };

@@ -10,8 +10,8 @@ const LISTS = Object.keys(BITS) as ListName[];
 const BITS_END = 32;
 
 /**
- * A configuration as an entry of the log carries it: version u8 (1), autoLeave u8, count u8, and for each member, in
- * order, its id behind its length (u8) and a byte of what it is.
+ * Encodes a configuration for a log entry: version u8 (1), autoLeave u8, count u8, and for each member, in order, its
+ * id prefixed by its length (u8) and a byte of role bits.
  */
 export function encodeConfiguration(configuration: Configuration): Uint8Array {
   const members = membersOf(configuration);

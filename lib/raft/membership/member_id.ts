@@ -2,8 +2,8 @@ import { CellError } from "../../base/mod.ts";
 import { MEMBER_ID_BYTES_MAX } from "./membership_limits.ts";
 
 /**
- * The name of a member: of one machine with one log. A machine that lost its log needs a new one. Printable ASCII
- * without spaces.
+ * The id of a Raft member, in printable ASCII without spaces. It identifies one log, so a machine that loses its log
+ * needs a new id.
  */
 export type MemberId = string;
 

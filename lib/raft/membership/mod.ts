@@ -1,18 +1,18 @@
 /**
- * How the members of a group change without a moment in which two majorities exist that know nothing of each other.
+ * Changes the members of a Raft group so that two disjoint majorities never exist.
  *
- * **One voter at a time needs no ceremony**: any majority before the change shares a member with any majority after it.
- * **More than one** go through a joint configuration, in which the old and the new voters decide together (section 4.3
- * of "Consensus: Bridging Theory and Practice", Ongaro 2014). `planChange` chooses. **A new member learns first**: with
- * a vote and without the log it would make the group weaker, not stronger. A `join` makes it a learner and notes that
- * it is to become a voter; the note stands in the configuration itself, so whoever leads when it has caught up keeps
- * the promise.
+ * **A change of one voter is applied directly**, because any majority before the change overlaps any majority after it.
+ * **A change of several voters** goes through a joint configuration, in which both the old and the new voters must
+ * agree (section 4.3 of "Consensus: Bridging Theory and Practice", Ongaro 2014). `planChange` chooses between the two.
+ * **A new member starts as a learner**, because a voter without the log would reduce the group's availability. A `join`
+ * adds a learner and marks it for promotion. The mark is part of the configuration, so whichever member leads when the
+ * learner has caught up promotes it.
  *
- * Configurations are values: a change gives the next one or throws, and nothing here has state. That changes come one
- * at a time, each after the last one is committed, is the leader's business (lib/raft/core).
+ * Configurations are immutable values: a change returns the next configuration or throws, and nothing here has state.
+ * The leader (lib/raft/core) ensures that each change starts only after the previous change is committed.
  *
- * Turned down: only ever one voter at a time, as the first version of the thesis proposed. Replacing a machine then
- * passes through a group of even size that a single failure can stop.
+ * Allowing only single-voter changes, as the first version of the thesis proposed, was rejected. Replacing a machine
+ * would then pass through a group of even size that a single failure can stop.
  */
 export { type Change, changeSimply, enterJoint, leaveJoint, planChange } from "./configuration_change.ts";
 export {

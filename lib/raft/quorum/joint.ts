@@ -1,18 +1,18 @@
 import { majorityReached, majorityVote, type VoteResult } from "./majority.ts";
 
-/** The voters that decide: those of the configuration and, while it is being left, of the old one. */
+/** The voters of a configuration and, during a joint configuration, the voters of the previous one. */
 export interface Voters<Id> {
   readonly voters: readonly Id[];
-  /** Empty unless the configuration is joint. */
+  /** The voters of the previous configuration; empty unless the configuration is joint. */
   readonly outgoing: readonly Id[];
 }
 
-/** The highest number that a majority of each half has reached. */
+/** Returns the highest number that both a majority of `voters` and a majority of `outgoing` have reached. */
 export function quorumReached<Id>({ voters, outgoing }: Voters<Id>, reachedBy: (voter: Id) => number): number {
   return Math.min(majorityReached(voters, reachedBy), majorityReached(outgoing, reachedBy));
 }
 
-/** How a vote stands that both halves have to win. */
+/** Returns the result of a vote that needs a majority of both `voters` and `outgoing`. */
 export function quorumVote<Id>(
   { voters, outgoing }: Voters<Id>,
   voteOf: (voter: Id) => boolean | undefined,

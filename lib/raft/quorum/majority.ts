@@ -1,7 +1,7 @@
-/** How a vote stands: "pending" while the answers that are missing can still change it. */
+/** The result of a vote. It is "pending" while the missing answers can still change it. */
 export type VoteResult = "won" | "lost" | "pending";
 
-/** How many of so many voters are a majority. */
+/** Returns the size of a majority of `voterCount` voters. */
 export function majorityOf(voterCount: number): number {
   return Math.floor(voterCount / 2) + 1;
 }
@@ -16,7 +16,10 @@ export function majorityReached<Id>(voters: readonly Id[], reachedBy: (voter: Id
   return reached[majorityOf(voters.length) - 1]!;
 }
 
-/** How a vote among the voters stands; `voteOf` gives undefined for one that has not answered. Won without voters. */
+/**
+ * Returns the result of a majority vote. `voteOf` returns undefined for a voter that has not answered. With no voters,
+ * the vote is won.
+ */
 export function majorityVote<Id>(voters: readonly Id[], voteOf: (voter: Id) => boolean | undefined): VoteResult {
   let granted = 0;
   let missing = 0;

@@ -2,11 +2,14 @@ import { CellError, MS } from "../../base/mod.ts";
 import type { Condition, Item, Operation, OperationResult } from "../role_api.ts";
 import type { StoreClient } from "./store_client.ts";
 
-/** Clients that were in each other's way try again after a random part of this, which grows with each time. */
+/**
+ * The initial backoff after a conflict with another client. The client waits a random fraction of it, and it grows with
+ * each attempt.
+ */
 const PAUSE_MS = 5 * MS;
 const PAUSE_MS_MAX = 200 * MS;
 
-/** Adds to the whole number that a key has as text; one that does not exist counts as 0. */
+/** An operation that adds to the integer that a key stores as text. A missing key counts as 0. */
 export interface Addition {
   op: "add";
   key: string;
@@ -15,7 +18,7 @@ export interface Addition {
 
 export type CountingOperation = Operation | Addition;
 
-/** What became of a transaction. `sums` has the new number of each key that was added to. */
+/** The result of `runCounterTransaction`. `sums` has the new value of each key that was added to. */
 export interface Counted {
   succeeded: boolean;
   revision: number;
@@ -23,7 +26,7 @@ export interface Counted {
   sums: ReadonlyMap<string, bigint>;
 }
 
-/** A transaction that may add to numbers; then it has no `else`. */
+/** A transaction that may contain additions. If it does, `else` must be empty. */
 export interface CountingTxn {
   if: readonly Condition[];
   then: readonly CountingOperation[];
@@ -31,8 +34,8 @@ export interface CountingTxn {
 }
 
 /**
- * Does a transaction, of which some operations may add to numbers, in one revision. Throws FAILED_PRECONDITION if the value
- * of a key that is added to is no whole number.
+ * Runs a transaction that may contain additions, atomically in one revision. Throws FAILED_PRECONDITION if a key to add
+ * to does not hold an integer.
  */
 export async function runCounterTransaction(client: StoreClient, txn: CountingTxn): Promise<Counted> {
   const { if: conditions, then: operations } = txn;
@@ -59,7 +62,7 @@ export async function runCounterTransaction(client: StoreClient, txn: CountingTx
     if (succeeded || keys.length === 0) return { succeeded, revision, results, sums };
     const now = results.map(({ items: [item] = [] }) => item ?? null);
     const isUnchanged = now.every((item, index) => revisionOf(item) === revisionOf(items[index]));
-    // Then it was one of the caller's conditions.
+    // If no counter has changed, it was one of the caller's conditions that failed.
     if (isUnchanged) return { succeeded, revision, results: [], sums: new Map() };
     items = now;
     await Bun.sleep(Math.random() * pauseMs);

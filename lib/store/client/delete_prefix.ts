@@ -1,11 +1,13 @@
 import type { StoreClient } from "./store_client.ts";
 
-/** Fewer keys than the store deletes in one step: others may write some more meanwhile. */
+/**
+ * The number of keys deleted per request. It is below the store's limit, since other clients may add keys meanwhile.
+ */
 const PART = 500;
 
 /**
- * Deletes all keys with a prefix, however many. Many go in several steps, in order, so that the store can do something else
- * in between.
+ * Deletes all keys with a prefix. Large ranges are deleted in several requests, in key order, so that the store is not
+ * blocked.
  */
 export async function deletePrefix(client: StoreClient, prefix: string): Promise<{ count: number; revision: number }> {
   let count = 0;

@@ -4,17 +4,17 @@ import type { Directory, Endpoint } from "../../rpc/routing/mod.ts";
 import { chooseDirectory, plainStoreAnswer, stagedStoreArguments } from "../../service/mod.ts";
 import { currentStage } from "../../host/home/mod.ts";
 
-/** One member may hang, and nobody knows which: of two, the other one answers. */
+/** The number of members asked in parallel. If one of the two hangs, the other answers. */
 const ASKED_AT_ONCE = 2;
 
-/** Makes calls: a single member, or the client of a service, which chooses one. */
+/** A target for store calls: a single member, or the service's client, which chooses a member. */
 export interface MemberCalls {
   call(method: string, args: readonly unknown[], options?: { timeoutMs?: number }): Promise<unknown>;
 }
 
 /**
- * Connections to members that are chosen here. The client of a service gives all calls to the nearest instance, also while
- * that hangs.
+ * Direct connections to individual store members. They are needed because the service's client sends all calls to the
+ * nearest instance, even if it hangs.
  */
 export class FallbackMembers {
   readonly #directory: Directory;
@@ -26,15 +26,15 @@ export class FallbackMembers {
     this.#directory = chooseDirectory(schema.name, "auto");
   }
 
-  /** The members that are to be asked now; others than the last time, if there are enough. */
+  /** Returns the next members to ask, rotating through all members. */
   async next(): Promise<readonly MemberCalls[]> {
-    // The nearest one was asked first, and comes last.
+    // The nearest member has already been asked, so sort it last.
     const endpoints = (await this.#directory.list(this.schema.name)).toSorted((a, b) => b.distance - a.distance);
     const count = Math.min(ASKED_AT_ONCE, endpoints.length);
     return Array.from({ length: count }, () => this.#callsOf(endpoints[this.#nextIndex++ % endpoints.length]!));
   }
 
-  /** Nobody waits for those that are still being connected to: they may hang. */
+  /** Closes the connections without waiting for pending connects, which may hang. */
   close(): void {
     this.#directory.close?.();
     for (const client of this.#clients.values()) void client.then((connected) => connected.close(), () => {});

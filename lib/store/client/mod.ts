@@ -1,29 +1,29 @@
 /**
- * The client of the replicated store (`lib/store`), for the commands `cell kv`, `cell lock` and `cell consensus`.
- * The store answers calls like any service. The client hides the failure of a member, because a shell sees only one exit
+ * The client of the replicated store (`lib/store`), for the commands `cell kv`, `cell lock` and `cell consensus`. The
+ * store answers calls like any service. The client hides the failure of a member, because a shell sees only one exit
  * code.
  *
- * **A write happens once** (`StoreClient`). When the member that was called dies, nobody knows whether it has passed
- * the write on. So a client opens a session with its first write and numbers its requests. It repeats a request that
- * was not answered on another member, and the store gives the first answer again. That is one round trip more than the
- * write alone. Turned down: a condition on the key's revision instead of a session. When it does not hold after a
- * repetition, the client's own write may have changed the key, and another client's write looks the same. Turned down
- * as well: a session that begins with the first write, under a number that the client has chosen, which would save that
- * round trip. The store ends the oldest session when there are too many. A write that is repeated after that must be
- * refused, but it would look like the first one of a new session, and be done twice.
+ * **A write is applied exactly once** (`StoreClient`). If the called member dies, the client cannot know whether the
+ * write was forwarded. So the client opens a session before its first write, and numbers its requests. It repeats an
+ * unanswered request on another member, and the store returns the original answer. The session costs one extra round
+ * trip. A condition on the key's revision was rejected as an alternative: if it fails on a retry, the client cannot
+ * tell its own write from another client's. An implicit session with a client-chosen id, which would save the round
+ * trip, was rejected too. The store evicts the oldest session when there are too many, and a write retried after that
+ * would look like the start of a new session and be applied twice.
  *
- * **A member that hangs is left alone** (`FallbackMembers`). A service's client gives its calls to the nearest instance, and a
- * frozen process looks like a slow one. So after half a second of silence the store's client asks two other members, and
- * stays with the one that answers.
+ * **A hanging member is bypassed** (`FallbackMembers`). A service's client sends its calls to the nearest instance, and
+ * a frozen process looks like a slow one. So after half a second without an answer, the store's client asks two other
+ * members, and stays with the member that answers.
  *
- * **A watch has no gaps** (store_watch.ts). It knows the revision that it has come to, and goes on from there on another
- * member. One revision may have several changes, so it also counts those that it has given of the last one.
+ * **A watch has no gaps** (store_watch.ts). It tracks the last revision that it delivered, and resumes from there on
+ * another member. A revision may have several changes, so the watch also counts how many of them it has delivered.
  *
- * **Counters** (counter_transaction.ts). The store knows no arithmetic. A client reads the number, and writes the sum
- * if nobody has changed the key meanwhile, else it begins anew.
+ * **Counters** (counter_transaction.ts). The store has no arithmetic. A client reads the number, and writes the sum on
+ * condition that the key is unchanged; otherwise it retries.
  *
- * **A lease is given up early** (`RenewingLease`). Its holder may rely on four fifths of the time since it last asked. After
- * three fifths without an answer it is told to stop, so that it has the rest to do so.
+ * **A lease is given up early** (`RenewingLease`). Its owner may rely on four fifths of the TTL, counted from its last
+ * successful request. After three fifths without a renewal, the owner is signalled to stop, which leaves it one fifth
+ * to do so.
  */
 export { type CountingOperation, runCounterTransaction } from "./counter_transaction.ts";
 export { deletePrefix } from "./delete_prefix.ts";

@@ -1,10 +1,13 @@
 import { CellError, SECOND, toCellError } from "../../base/mod.ts";
 import { isSilence, STORE_TIMEOUT_MS, type StoreClient } from "./store_client.ts";
 
-/** Of the time of a lease: when it is asked for anew, and when its holder is told to stop if nobody has answered. */
+/** The fractions of the TTL after which a lease is renewed, and after which it counts as lost without a renewal. */
 const RENEWAL_SHARE = 0.2;
 const LOSS_SHARE = 0.6;
-/** What its holder has from then on to stop: four fifths are certain, counted from when it has asked. */
+/**
+ * The fraction of the TTL that the owner has to stop after a loss. Four fifths of the TTL are guaranteed, counted from
+ * the request.
+ */
 const GRACE_SHARE = 0.2;
 /** The maximum number of leases that `get` asks for while the store grants them too slowly. */
 const ATTEMPTS_MAX = 5;
@@ -46,12 +49,12 @@ export class RenewingLease {
     return this.#loss.signal;
   }
 
-  /** From the loss on its holder has so long to stop. */
+  /** The time that the owner has to stop after `lost` is aborted. */
   get graceMs(): number {
     return this.ttlMs * GRACE_SHARE;
   }
 
-  /** Ends the lease, and its keys go. Where the store does not answer they go by themselves, later. */
+  /** Revokes the lease, which deletes its keys. If the store does not answer, the lease expires by itself. */
   async release(): Promise<void> {
     this.#isReleased = true;
     this.#stop();
@@ -61,7 +64,10 @@ export class RenewingLease {
     });
   }
 
-  /** Ends a lease that was lost, so that its keys keep nobody waiting. Throws if the store stays silent. */
+  /**
+   * Revokes a lost lease, so that other clients need not wait for its keys to expire. Throws if the store does not
+   * answer.
+   */
   async revoke(): Promise<void> {
     await this.client.ask("revoke", { lease: this.lease }).catch((error) => {
       if (isSilence(error) || toCellError(error).code !== "NOT_FOUND") throw error;
@@ -82,7 +88,7 @@ export class RenewingLease {
       await this.client.ask("keep_alive", { lease: this.lease }, this.ttlMs);
       if (!this.#isReleased && !this.lost.aborted) this.#renewed(askedAtMs);
     } catch (error) {
-      // `#end` knows what silence means.
+      // Ignore a missing answer here; the `#end` timer handles that.
       if (!this.#isReleased && !isSilence(error)) this.#lose(toCellError(error).message);
     }
   }

@@ -36,7 +36,7 @@ export async function saveSnapshot(client: StoreClient, path: string, consistenc
   }
 }
 
-/** Gives a file of `saveSnapshot` to `restore`, which makes a store of it. */
+/** Streams a file written by `saveSnapshot` to the function `restore`, and returns its result. */
 export async function restoreSnapshot<T>(
   path: string,
   restore: (snapshot: AsyncIterable<Uint8Array>) => Promise<T>,
@@ -52,7 +52,7 @@ export async function restoreSnapshot<T>(
 
 function failedFile(attempt: string, file: string, error: unknown): unknown {
   if (error instanceof CellError || errorCode(error) === undefined) return error;
-  // The system's words go on with a path, which may be that of a temporary file.
+  // Cut the path off the system's message, since it may be a temporary file's.
   const [why] = (error as Error).message.split(", ");
   return new CellError("FAILED_PRECONDITION", `${attempt} ${file}: ${why}`, { cause: error });
 }

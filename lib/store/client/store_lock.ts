@@ -3,21 +3,21 @@ import { RenewingLease } from "./renewing_lease.ts";
 import { isSilence, type StoreClient } from "./store_client.ts";
 import { watchKeys } from "./store_watch.ts";
 
-/** Who wants a lock, and for how long. */
+/** The options of `takeLock`. */
 export interface LockOptions {
-  /** The TTL of the lease that the lock goes with. */
+  /** The TTL of the lease to which the lock is attached. */
   ttlMs: number;
-  /** What others are told who holds the lock. */
+  /** A description of this client, shown to other clients that wait for the lock. */
   owner: string;
   /** Ends the waiting: `takeLock` throws its reason. */
   signal: AbortSignal;
-  /** Called while somebody else is before this one, with what that one has said of itself. */
+  /** Called while another client is ahead in the queue, with that client's `owner` text. */
   onWait(owner: string): void;
 }
 
 /** A lock that was taken. Its owner releases the lease. */
 export interface HeldLock {
-  /** Grows with each owner. */
+  /** The fencing token, which increases with each owner of the lock. */
   readonly fence: number;
   readonly lease: RenewingLease;
 }
@@ -59,7 +59,10 @@ async function queue(
   }
 }
 
-/** The keys of a lock. No name may begin with another one and a slash: the second lock would wait for the first. */
+/**
+ * Returns the key prefix of a lock. Slashes are escaped, or the locks "a" and "a/b" would share keys and wait for each
+ * other.
+ */
 export function lockPrefix(name: string): string {
   return `lock/${name.replaceAll("%", "%25").replaceAll("/", "%2F")}/`;
 }

@@ -2,12 +2,15 @@ import { backoffMs, MS, SECOND } from "../../base/mod.ts";
 import type { Change, Keys } from "../role_api.ts";
 import { isSilence, type StoreClient } from "./store_client.ts";
 
-/** Before another member is asked. */
+/** The delay before a broken watch is resumed on another member. */
 const PAUSE_MS = 200 * MS;
-/** The pause doubles up to here until there is a change: thousands of watches would keep a store busy that has no leader. */
+/**
+ * The maximum retry delay. It doubles until a change arrives, so that thousands of watches do not overload a store
+ * without a leader.
+ */
 const PAUSE_MS_MAX = 2 * SECOND;
 
-/** Which changes a watch gives. */
+/** The options of `watchKeys`. */
 export interface WatchOptions {
   /** The first revision. @default the next one */
   fromRevision?: number | undefined;
@@ -16,7 +19,7 @@ export interface WatchOptions {
 }
 
 /**
- * The changes of some keys, each once and without gaps, also when the member that tells them dies. Throws OUT_OF_RANGE if
+ * Yields the changes of some keys, each once and without gaps, even if the serving member dies. Throws OUT_OF_RANGE if
  * the changes since `fromRevision` are no longer kept.
  */
 export async function* watchKeys(
@@ -25,7 +28,7 @@ export async function* watchKeys(
   { fromRevision, signal }: WatchOptions = {},
 ): AsyncGenerator<Change, void, void> {
   let revision = fromRevision ?? (await client.range({ ...keys, limit: 0 })).revision + 1;
-  /** So many changes of `revision` were given. */
+  /** The number of changes of `revision` that have already been yielded. */
   let given = 0;
   const isOver = () => signal?.aborted === true;
   let failures = 0;

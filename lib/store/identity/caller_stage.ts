@@ -7,10 +7,10 @@ import { connectToAgent, isTooOld } from "../../service/agent_client/mod.ts";
 
 const ASK_MS_MAX = 5 * SECOND;
 
-/** Asks the agent of a node about a service; undefined is this node. */
+/** Asks a node's agent about a service. Without `node`, asks the local agent. */
 export type AskAgent = (service: string, node?: string) => Promise<Pick<Whereabouts, "stage" | "deployedOn">>;
 
-/** Only certain answers are cached. Undefined is production. */
+/** The cached stage of each connection; undefined means production. Only definite answers are cached. */
 const stages = new WeakMap<Peer, string | undefined>();
 
 /**
@@ -35,7 +35,8 @@ export async function stageOfCaller(
     stages.set(peer, stage);
     return stage;
   } catch (error) {
-    // An agent from before stages runs none. A service of production goes on while its agent is down or does not obey this node.
+    // Assume production if the agent predates stages, or if the service is known to be deployed there and its agent is
+    // down or refuses this node.
     if (isTooOld(error) || isDeployed) return undefined;
     const { message } = toCellError(error);
     throw new CellError("UNAVAILABLE", `asking the agent for the stage of ${service}: ${message}; nothing was done`);

@@ -1,12 +1,15 @@
 /**
- * Names a new store after the cluster that it is made in and the time: "CLUSTER.UUID", where the UUID is of version 7. A machine
- * that is in no cluster has the id of the one that it would make.
+ * Returns the id for a new store: "CLUSTER.UUID", with a time-ordered version 7 UUID. A standalone machine uses the id
+ * of the cluster that it would found.
  */
 export function newGroupName(cluster: string | undefined): string {
   return `${cluster ?? "none"}.${Bun.randomUUIDv7()}`;
 }
 
-/** How a successor began: from a copy that an operator has chosen, or by a deploy, which takes a restored backup or no keys. */
+/**
+ * How a replacement store was created: "recovered" from a copy that an operator chose, or "deployed", from a restored
+ * backup or empty.
+ */
 export type Succession = "recovered" | "deployed";
 
 /**
@@ -30,8 +33,9 @@ export function isRecoveryOf(chosen: string, earlier: string): boolean {
 }
 
 /**
- * The store that the clients of a cluster use if there are several: one that was made in this cluster, before those that machines
- * have brought with them; of these, the latest successor, else the oldest. All nodes come to the same. Undefined if there is none.
+ * Chooses the store that clients use if a cluster has several. Stores created in this cluster win over stores that
+ * joining machines brought along; then the latest successor wins, or else the oldest store. All nodes choose the same.
+ * Undefined if there is none.
  */
 export function chosenGroup(groups: readonly string[], cluster: string | undefined): string | undefined {
   const isOwn = (group: string) => cluster !== undefined && group.startsWith(`${cluster}.`);

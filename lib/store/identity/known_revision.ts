@@ -4,7 +4,10 @@ import { tolerating } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
 
-/** No store makes a revision in each microsecond, so its revisions stay behind a clock that counts microseconds. */
+/**
+ * Converts time to revisions. No store writes once per microsecond, so its revisions never overtake a microsecond
+ * clock.
+ */
 const REVISIONS_PER_MS = 1_000;
 /** A clock that shows an earlier year than 2020 was never set, as on a board without a battery. */
 const CLOCK_MS_MIN = Date.UTC(2020, 0);
@@ -12,14 +15,14 @@ const CLOCK_MS_MIN = Date.UTC(2020, 0);
 const CLOCK_MS_MAX = Date.UTC(2200, 0);
 /** The clock counts only if it is this far ahead of the known revision: one second. */
 const CLOCK_LEAD_MIN = 1_000_000;
-/** The step where the clock is of no use. In a hundred years a store does not make so many revisions. */
+/** The jump in revisions if the clock is unusable. It exceeds what a store writes in a hundred years. */
 const STEP = 2 ** 40;
-/** The file is written again when the revision has grown by so much, which is far less than `STEP`. */
+/** The growth of the revision after which the file is rewritten. It is far less than `STEP`. */
 const NOTE_EVERY = 2 ** 30;
 
 /**
- * A revision that a store of this name has had; undefined if this machine has never met one. The file lies outside the folder of
- * the store, which an operator may move away.
+ * Returns a revision that a store of this name is known to have reached; undefined if this machine has never seen such
+ * a store. The file is outside the store's folder, which an operator may move away.
  */
 export function knownRevision(service: string): number | undefined {
   const text = tolerating(["ENOENT"], () => readFileSync(pathOf(service), "utf8"));
@@ -39,8 +42,8 @@ export function successorRevision(service: string, copied: number): number {
 }
 
 /**
- * A revision above all that earlier stores have given, of which only `known` is certain. It is the time in microseconds, so it is
- * also above those of stores that this machine has never heard of.
+ * Returns a revision above all revisions of earlier stores, of which only `known` is certain. It is normally the time
+ * in microseconds, so it also exceeds those of stores unknown to this machine.
  */
 export function revisionAbove(known: number, nowMs: number): number {
   const byClock = nowMs * REVISIONS_PER_MS;

@@ -11,9 +11,9 @@ import { localAgent } from "../../service/network/mod.ts";
 /** The node agent remembers its cluster in this file. */
 const CLUSTER_FILE = "cluster.json";
 
-/** What the agent says of a membership that has ended. */
+/** The network states that mean that this node is no longer in its cluster. */
 const ENDED: ReadonlySet<NetworkState> = new Set(["left", "removed"]);
-/** An instance that ends does not wait longer for its agent. */
+/** How long a stopping instance waits for its agent's answer. */
 const ASK_MS_MAX = 1 * SECOND;
 /** Within this time after its start, an agent has heard of all nodes that it can reach, and of their instances. */
 const HEARING_MS = 5 * SECOND;
@@ -25,14 +25,14 @@ export async function nodeId(): Promise<string | undefined> {
     : await localAgent().self().then(({ id }) => id, () => undefined);
 }
 
-/** Stands for the node where no agent runs: the same for all processes of this home. */
+/** Returns a substitute for the node id when no agent runs. It is the same for all processes with this Cell home. */
 export function machineName(): string {
   return createHash("sha256").update(`${hostname()} ${home()}`).digest("hex");
 }
 
 /**
- * The nodes of the cluster, this one and those that have left included; only this one, or none without an agent, where there is no cluster. Undefined
- * if nobody can tell now.
+ * Returns the cluster's nodes, including this node and nodes that have left. Without a cluster, returns only this node,
+ * or no node if no agent runs. Undefined if the answer is unavailable now.
  */
 export async function nodes(): Promise<Node[] | undefined> {
   if (localAgent().state() === "absent") return existsSync(join(keysDirectory(), CLUSTER_FILE)) ? undefined : [];
@@ -52,7 +52,10 @@ export async function hasHeardCluster(): Promise<boolean> {
   return (await nodes())?.some(({ isSelf, sinceMs }) => isSelf && sinceMs > HEARING_MS) === true;
 }
 
-/** The cluster of this machine, or the one that it would make if it were asked to. Undefined if nobody can tell now. */
+/**
+ * Returns the id of this machine's cluster, or of the cluster that it would found. Undefined if the agent does not
+ * answer.
+ */
 export async function clusterId(): Promise<string | undefined> {
   try {
     await using agent = await connectToAgent();
@@ -63,8 +66,8 @@ export async function clusterId(): Promise<string | undefined> {
 }
 
 /**
- * Whether this machine belongs to no cluster. False if nobody can tell now. Which nodes are known does not matter: after a start it
- * takes a while until the others are heard of.
+ * Reports whether this machine belongs to no cluster; false if that is unknown. It does not use the member list, which
+ * is incomplete for a while after a start.
  */
 export async function isAlone(): Promise<boolean> {
   if (localAgent().state() === "absent") return !existsSync(join(keysDirectory(), CLUSTER_FILE));
@@ -77,7 +80,7 @@ export async function isAlone(): Promise<boolean> {
   }
 }
 
-/** Whether this node was one of a cluster, and is none any more. */
+/** Reports whether this node has left its cluster or was removed from it. */
 export async function hasLeftCluster(): Promise<boolean> {
   try {
     await using agent = await connectToAgent();

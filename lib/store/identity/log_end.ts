@@ -1,8 +1,8 @@
 import type { Position } from "../../raft/mod.ts";
 
 /**
- * No log has so many entries that were never decided. A log that is further ahead is better whatever its term: it may be that of
- * a successor, whose terms began anew.
+ * An upper bound on a log's uncommitted entries. A log that is further ahead than this wins regardless of its term,
+ * since it may belong to a successor store, whose terms restarted.
  */
 const UNDECIDED_MAX = 1_000_000;
 

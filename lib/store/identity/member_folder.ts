@@ -6,17 +6,17 @@ import { createFile, replaceFile } from "../../host/sys/mod.ts";
 import { FolderDisk, LOCK_FILE } from "../storage/mod.ts";
 import { readStoreRecord, replaceStore } from "./store_id_file.ts";
 
-/** No backup has this file: a log without it is an old copy. */
+/** The file with the member's id. Backups exclude it, so a log without it is a restored copy. */
 const ID_FILE = `id${HERE_SUFFIX}`;
-/** Names the store of the folder. A folder without it belongs to the store of the machine's record. */
+/** The file with the id of the store that the folder belongs to. Without it, the machine's store record applies. */
 const GROUP_FILE = `group${HERE_SUFFIX}`;
 const NAME = /^member-(\d+)$/;
-/** More than a machine has instances. */
+/** The maximum number of member folders, which exceeds the instances that a machine can have. */
 const FOLDERS_MAX = 1_000;
 
 /**
- * The folder of one member, in that of its service. The processes of a machine share the latter: each takes the first
- * folder that no other process has, so a member does not depend on the number of its instance.
+ * One store member's data folder, inside the service's folder. Each process locks the first folder that is free, so a
+ * member's identity does not depend on its instance number.
  */
 export class MemberFolder {
   private constructor(readonly path: string, readonly number: number, readonly disk: FolderDisk) {}
@@ -59,8 +59,8 @@ export class MemberFolder {
   }
 
   /**
-   * The member that lives here. One whose log is gone has forgotten what it promised, so `make` names another, unless it is
-   * the founder, which has not promised anything yet.
+   * Returns the id of this folder's member. A member whose log is gone has forgotten its votes, so it gets a new id
+   * from `make`, unless it is the founder and has not voted yet.
    */
   memberId(founder: string | undefined, make: () => string): string {
     const known = this.#readId();
@@ -70,20 +70,20 @@ export class MemberFolder {
     return id;
   }
 
-  /** Removes what a member has begun and not finished. */
+  /** Deletes the files of an unfinished start, keeping only the id and the lock. */
   clear(): void {
     const kept = new Set([ID_FILE, LOCK_FILE]);
     for (const name of readdirSync(this.path)) if (!kept.has(name)) rmSync(join(this.path, name));
   }
 
-  /** Puts everything aside, for people. Gives the new place. */
+  /** Renames the folder, to keep it for an operator. Returns the new path. */
   putAside(reason: "damaged" | "ended" | "replaced"): string {
     const place = `${this.path}-${reason}-${new Date().toISOString().replace(/[:.]/g, "-")}`;
     renameSync(this.path, place);
     return place;
   }
 
-  /** Forgets the member. */
+  /** Deletes the member's folder. */
   remove(): void {
     rmSync(this.path, { recursive: true, force: true });
   }
@@ -94,8 +94,8 @@ export class MemberFolder {
 }
 
 /**
- * Makes this machine belong to the store `group`. One rename decides it: the folders of the store before are marked first, so that
- * no member takes their logs for those of the new one.
+ * Switches this machine to the store `group`, atomically by one rename. The previous store's folders are marked first,
+ * so that no member mistakes their logs for the new store's.
  */
 export function switchStore(parent: string, group: string): void {
   const before = readStoreRecord(parent)?.group;
@@ -116,7 +116,10 @@ export function memberFolders(parent: string): string[] {
   return numbersIn(parent).map((number) => pathOf(parent, number));
 }
 
-/** The folders in `parent` that a backup has brought back. No member may go on in them: it has forgotten what it promised. */
+/**
+ * Returns the folders in `parent` that were restored from a backup. No member may resume from them, since they lack its
+ * later votes and entries.
+ */
 export function restoredFolders(parent: string): string[] {
   return memberFolders(parent).filter(isCopy);
 }
@@ -135,8 +138,9 @@ function pathOf(parent: string, number: number): string {
 }
 
 /**
- * A member names itself before it writes anything else, and the file with its name has another one until it is whole. The log may
- * be missing in a copy: it was removed while the backup was made, and a saved state of the store is there.
+ * Reports whether a folder is a restored copy: it has data but no id file. A member writes its id first, through a
+ * temporary file. Any data counts, since a copy may have a checkpoint but no log if the log was deleted during the
+ * backup.
  */
 function isCopy(path: string): boolean {
   try {

@@ -1,15 +1,15 @@
 /**
- * Says which member a process is and which store it belongs to. `member_name.ts` and `group_name.ts` make the names,
- * `member_folder.ts` and `store_id_file.ts` keep them on disk, and `local_agent_queries.ts` asks the agent about this
- * node and its cluster.
+ * Determines which store member a process is, and which store it belongs to. `member_name.ts` and `group_name.ts`
+ * create the names, `member_folder.ts` and `store_id_file.ts` keep them on disk, and `local_agent_queries.ts` asks the
+ * agent about this node and its cluster.
  *
- * **A member is its log.** Its name has its node, its folder and a random part. When the log is gone or damaged, the
- * folder begins anew under another name, learns from the others, and takes the place of the old one. When nobody else
- * has the store, a damaged member waits for an operator: nothing is guessed.
+ * **A member's identity is tied to its log.** Its name consists of its node, its folder and a random part. If the log
+ * is lost or damaged, the process starts again under a new name, catches up from the other members, and replaces the
+ * old member. If no other member has the data, a damaged member waits for an operator.
  *
- * **Fences never fall.** The first store counts its revisions from 0. A store that takes the place of another one, its
- * successor, counts on from the time in microseconds (`known_revision.ts`). Turned down: a fixed step from the revision of the
- * copy, as etcd's `--bump-revision` makes it. Two restores of one snapshot would give the same numbers.
+ * **Fencing tokens never decrease.** The first store counts its revisions from 0. A store that replaces another store,
+ * its successor, continues from the time in microseconds (`known_revision.ts`). A fixed jump from the copy's revision,
+ * like etcd's `--bump-revision`, was rejected: two restores of one snapshot would reuse the same numbers.
  */
 export { chosenGroup, isRecoveryOf, isSuccessor, newGroupName, successorGroupName } from "./group_name.ts";
 export { isRecentSuccessor, knownRevision, noteRevision, successorRevision } from "./known_revision.ts";

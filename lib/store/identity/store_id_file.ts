@@ -5,13 +5,13 @@ import { HERE_SUFFIX } from "../../host/home/mod.ts";
 import { createFile, replaceFile } from "../../host/sys/mod.ts";
 
 /**
- * Which store the members of this machine belong to: a file in the folder of their service. A restored machine has none: the
- * others may have gone on to another store since the backup.
+ * The file in the service's folder that records which store this machine's members belong to. Backups exclude it,
+ * because the cluster may have switched to another store since.
  */
 export interface StoreRecord {
   /** The store's id, made when it was founded. */
   readonly group: string;
-  /** The member that founds it; absent when that is done, and where it was founded elsewhere. */
+  /** The member that is founding the store; absent once that is done, or if it was founded on another machine. */
   readonly founder?: string;
   /** A snapshot is being restored, or that was interrupted: no member may run. */
   readonly isRestoring?: true;
@@ -21,35 +21,35 @@ export interface StoreRecord {
 
 const FILE = `store${HERE_SUFFIX}`;
 
-/** Undefined while they belong to none. */
+/** Reads the store record; undefined if this machine belongs to no store. */
 export function readStoreRecord(folder: string): StoreRecord | undefined {
   return tolerating(["ENOENT"], () => JSON.parse(readFileSync(join(folder, FILE), "utf8")) as StoreRecord);
 }
 
-/** Decides for a store, unless another process of this machine was first: gives the one that counts. */
+/** Creates the store record, unless another process has already done so. Returns the record that is in effect. */
 export function decideStore(folder: string, record: StoreRecord): StoreRecord {
   createFile(join(folder, FILE), textOf(record));
   return readStoreRecord(folder)!;
 }
 
-/** Decides for another store than before. */
+/** Replaces the store record. */
 export function replaceStore(folder: string, record: StoreRecord): void {
   replaceFile(join(folder, FILE), textOf(record));
 }
 
-/** The founder has its log: from now on only that counts. */
+/** Removes `founder` from the record, once the founding member has written its log. */
 export function noteFounded(folder: string, group: string): void {
   replaceStore(folder, { group });
 }
 
-/** Clients use another store than `group` from now on; undefined: that one again. */
+/** Records that clients use the store `replacedBy` instead of `group`. Undefined clears that. */
 export function noteReplacement(folder: string, group: string, replacedBy: string | undefined): void {
   // Another process of this machine has gone over to a successor.
   if (readStoreRecord(folder)?.group !== group) return;
   replaceStore(folder, { group, ...(replacedBy === undefined ? {} : { replacedBy }) });
 }
 
-/** The members of this machine belong to no store any more. */
+/** Deletes the store record, so that this machine belongs to no store. */
 export function forgetStore(folder: string): void {
   rmSync(join(folder, FILE), { force: true });
 }

@@ -2,19 +2,19 @@ import type { Code } from "../../base/mod.ts";
 import type { KeyValue } from "./key_entry.ts";
 import { ENTRY_OVERHEAD_BYTES } from "./store_limits.ts";
 
-/** What a command has led to. */
+/** The result of applying a command to the store. */
 export type Answer =
   | {
     readonly kind: "transaction";
     /** Whether the conditions held. */
     readonly succeeded: boolean;
-    /** The store's revision after the transaction: its own, if it has changed something. */
+    /** The store's revision after the transaction. It is a new revision only if the transaction changed a key. */
     readonly revision: number;
-    /** One for each operation of the branch that was taken. */
+    /** One result for each operation of the branch that ran. */
     readonly results: readonly Result[];
   }
   | { readonly kind: "lease"; readonly lease: number; readonly ttlMs: number }
-  /** The leases that were there, and how many keys went with them. */
+  /** The leases that existed and were ended, and the number of keys deleted with them. */
   | {
     readonly kind: "leases_ended";
     readonly leases: readonly number[];
@@ -23,25 +23,25 @@ export type Answer =
   }
   | { readonly kind: "session"; readonly session: number }
   | { readonly kind: "done" }
-  /** Nothing was changed. */
+  /** The command was rejected, and changed nothing. */
   | { readonly kind: "refused"; readonly code: Code; readonly message: string };
 
 export type Result =
   | { readonly kind: "put" }
-  /** How many keys were there. */
+  /** The result of a delete: the number of keys deleted. */
   | { readonly kind: "delete"; readonly count: number }
   | ({ readonly kind: "range" } & Page);
 
-/** A part of a range. */
+/** One page of a range query's result. */
 export interface Page {
   readonly items: readonly KeyValue[];
-  /** All selected keys, on this page or not. */
+  /** The total number of selected keys, on this page or not. */
   readonly count: number;
-  /** Whether there are more keys behind the last one. */
+  /** Whether more keys follow this page. */
   readonly hasMore: boolean;
 }
 
-/** The size of an answer in every limit that is given in bytes: about what it takes in memory. */
+/** Returns an answer's approximate size in memory, with which it counts against byte limits. */
 export function answerBytes(answer: Answer): number {
   if (answer.kind === "refused") return ENTRY_OVERHEAD_BYTES + answer.message.length;
   if (answer.kind === "leases_ended") return ENTRY_OVERHEAD_BYTES + 8 * answer.leases.length;

@@ -6,32 +6,32 @@ import { FifoQueue } from "./fifo_queue.ts";
 import { type Bounds, isWithin } from "./key_selection.ts";
 import type { Settings } from "./store_settings.ts";
 
-/** What one revision did to one key. */
+/** The change of one key in one revision. */
 export interface Change {
   readonly revision: number;
   readonly key: StoredKey;
-  /** Undefined if the key was deleted. */
+  /** The key's new entry; undefined if the key was deleted. */
   readonly entry: Entry | undefined;
-  /** Undefined if the key was not there. */
+  /** The key's previous entry; undefined if the key did not exist. */
   readonly previous: Entry | undefined;
 }
 
-/** Changes that a watch is given, and where it goes on. */
+/** A batch of changes for a watch. */
 export interface ChangeBatch {
   readonly changes: readonly Change[];
-  /** Everything before this revision was looked at. */
+  /** The revision at which to continue. All earlier revisions have been scanned. */
   readonly next: number;
 }
 
 /**
- * The last changes, whole revisions only. Old ones go by themselves, at the same moment on every member: what is kept
- * depends on the commands alone.
+ * The store's recent changes, in whole revisions. Trimming depends only on the commands, so every member keeps the same
+ * history.
  */
 export class History {
   #changes = new FifoQueue<Change>();
   #bytes = 0;
 
-  /** Every change from `#firstRevision` on is here. */
+  /** `oldestRevision` is the first revision whose changes are all kept. */
   constructor(private oldestRevision = 1) {}
 
   /** Every change from this revision on is kept. */
@@ -39,7 +39,7 @@ export class History {
     return this.oldestRevision;
   }
 
-  /** Forgets everything up to a revision, which has no change after it yet. */
+  /** Clears the history, so that it starts after `revision`, which must be the store's latest. */
   beginAfter(revision: number): void {
     this.#changes = new FifoQueue();
     this.#bytes = 0;
@@ -70,8 +70,8 @@ export class History {
   }
 
   /**
-   * The changes of some keys from a revision on, whole revisions, some megabytes at a time. `revision` is the last one of
-   * the store. Throws OUT_OF_RANGE if there were changes from then on that are gone.
+   * Returns the changes within `bounds` from revision `from` on, in whole revisions and a few megabytes at a time.
+   * `revision` is the store's current revision. Throws OUT_OF_RANGE if some of those changes are no longer kept.
    */
   read(from: number, revision: number, bounds: Bounds): ChangeBatch {
     this.check(from, revision);
@@ -110,7 +110,7 @@ export class History {
     }
   }
 
-  /** The place of the first change that is not before a revision. */
+  /** Returns the index of the first change at or after `revision`. */
   #indexOf(revision: number): number {
     let [first, end] = [0, this.#changes.length];
     while (first < end) {

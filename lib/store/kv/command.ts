@@ -2,32 +2,29 @@ import type { Selection } from "./key_selection.ts";
 import type { Rule } from "./permissions.ts";
 import type { Settings } from "./store_settings.ts";
 
-/** An entry of the log for this state machine. */
+/** A command for the key-value state machine, as carried by one log entry. */
 export interface Command {
-  /**
-   * The service or node that asks, by the name that its connection has proved; "" is the store itself, which may do
-   * everything.
-   */
+  /** The authenticated name of the calling service or node. "" is the store itself, which has all rights. */
   readonly caller: string;
-  /** Makes the command happen once, however often it is sent. */
+  /** The session and request number, with which the command is applied only once however often it is sent. */
   readonly request?: NumberedRequest | undefined;
   readonly action: Action;
 }
 
-/** A client numbers the requests of its session from 1. */
+/** Identifies a request for deduplication. A client numbers the requests of its session from 1. */
 export interface NumberedRequest {
   readonly session: number;
   readonly number: number;
-  /** The client has the answers of all requests before this one: they need not be kept. */
+  /** The client's lowest unanswered request number. The store may drop the answers to earlier requests. */
   readonly firstOpen: number;
 }
 
 export type Action =
   | Transaction
   | { readonly kind: "grant_lease"; readonly ttlMs: number }
-  /** Ends leases and deletes their keys, all in one revision: for users, and for the leader when their time is over. */
+  /** Ends leases and deletes their keys in one revision. Sent by users, and by the leader when leases expire. */
   | { readonly kind: "end_leases"; readonly leases: readonly number[] }
-  /** A session may depend on a lease and end with it; 0 if it doesn't. */
+  /** Opens a session. It ends with `lease`, unless that is 0. */
   | { readonly kind: "open_session"; readonly lease: number }
   | { readonly kind: "set_rule"; readonly rule: Rule }
   | { readonly kind: "remove_rule"; readonly prefix: string; readonly caller: string }
@@ -41,10 +38,10 @@ export interface Transaction {
   readonly failure: readonly Operation[];
 }
 
-/** Compares one key with something known. Of a key that doesn't exist, all numbers are 0. */
+/** A transaction's test of one key. For a key that does not exist, all numbers are 0. */
 export type Condition =
   | { readonly kind: "exists"; readonly key: string; readonly expected: boolean }
-  /** By bytes. The value of a key that doesn't exist differs from all, and is neither less nor greater. */
+  /** Compares the value bytewise. A missing key is different from every value, and neither less nor greater. */
   | { readonly kind: "value"; readonly key: string; readonly is: Comparison; readonly value: Uint8Array }
   | {
     readonly kind: "version" | "create_revision" | "mod_revision" | "lease";
@@ -62,7 +59,7 @@ export interface PutOperation {
   readonly key: string;
   readonly value: Uint8Array;
   readonly isText: boolean;
-  /** The key goes with this lease; 0: it stays, also when it had a lease before. */
+  /** The lease to attach the key to. 0 makes the key permanent, even if it had a lease before. */
   readonly lease: number;
 }
 
@@ -77,14 +74,14 @@ export interface RangeOperation {
   readonly options: RangeOptions;
 }
 
-/** Which of the selected keys are given, and how. */
+/** The paging and ordering options of a range query. */
 export interface RangeOptions {
-  /** So many at most; 0 only counts. A page may end earlier, by its size. */
+  /** The maximum number of keys to return; 0 only counts them. A page may end earlier at its size limit. */
   readonly limit?: number | undefined;
-  /** The last key first. */
+  /** Whether to return the keys in descending order. */
   readonly isReverse?: boolean | undefined;
-  /** Without values: these are empty. */
+  /** Whether to return empty values instead of the real ones. */
   readonly keysOnly?: boolean | undefined;
-  /** Goes on behind this key: the last one of the page before. */
+  /** The key after which to continue: the last key of the previous page. */
   readonly after?: string | undefined;
 }

@@ -3,16 +3,19 @@ import { type Answer, answerBytes } from "./answer.ts";
 import type { NumberedRequest } from "./command.ts";
 import { ENTRY_OVERHEAD_BYTES, SESSION_BYTES_MAX, SESSION_REQUESTS_MAX, SESSIONS_MAX } from "./store_limits.ts";
 
-/** A client's requests, of which each happens once. Never changed: a new request makes a new session of the same id. */
+/**
+ * A client's session for deduplicating requests. It is immutable: each request replaces it with a new object of the
+ * same id.
+ */
 export interface Session {
   readonly id: number;
   /** Only this caller may use it. */
   readonly caller: string;
   /** The session ends with this lease; 0 if it has none. */
   readonly lease: number;
-  /** The client has the answers of all requests before this one. */
+  /** The client's lowest unanswered request number. */
   readonly firstOpen: number;
-  /** The answers from there on that are known, in the order in which they were given. */
+  /** The stored answers to requests from `firstOpen` on, in the order of execution. */
   readonly answers: readonly StoredAnswer[];
 }
 
@@ -22,22 +25,23 @@ export interface StoredAnswer {
 }
 
 /**
- * The sessions, and the answers that clients may ask for again. Where one cannot go on, it ends for good: a request that
- * was refused once because of that is never done later, when a copy of it arrives.
+ * The open sessions, with the answers that clients may request again. A session that ends never reopens, so a request
+ * refused for that reason is not executed when a duplicate arrives later.
  */
 export class Sessions {
-  /** The longest unused first. */
+  /** The sessions by id, least recently used first. */
   readonly #sessions = new Map<number, SizedSession>();
   #bytes = 0;
 
-  /** All, the longest unused first. */
+  /** Returns all sessions, least recently used first. */
   list(): Session[] {
     return [...this.#sessions.values()].map(({ session }) => session);
   }
 
   /**
-   * Adds a session, new or changed, as the last used one. If there are too many, the longest unused one ends. If their
-   * answers are too large, the session with the largest ones ends: nobody loses a session because of what others read.
+   * Adds or replaces a session as the most recently used. If there are too many sessions, ends the least recently used.
+   * If the stored answers are too large, ends the session with the largest, so that one client's reads cannot evict
+   * other clients.
    */
   use(session: Session): void {
     this.end(session.id);
@@ -56,8 +60,8 @@ export class Sessions {
   }
 
   /**
-   * The answer that a request has had; undefined if it is new. `hasLease` tells whether a lease is there. Throws
-   * FAILED_PRECONDITION if the session has ended, or if the client has said that it has the answer.
+   * Returns the stored answer to a request, or undefined if the request is new. Throws FAILED_PRECONDITION if the
+   * session has ended, or if the client has already acknowledged the answer.
    */
   answerOf(
     { session: id, number, firstOpen }: NumberedRequest,
@@ -104,7 +108,7 @@ interface SizedSession {
   readonly bytes: number;
 }
 
-/** Tells whether a lease is there; it is for 0, which stands for none. */
+/** Reports whether a lease exists. Returns true for 0, which means no lease. */
 export type LeaseCheck = (lease: number) => boolean;
 
 function openAnswers({ answers }: Session, firstOpen: number): StoredAnswer[] {

@@ -11,8 +11,8 @@ import type { State } from "./state.ts";
 import { runTransaction } from "./run_transaction.ts";
 
 /**
- * Does a command, once if it is numbered. Everything that it depends on is in the command and the state. Whatever is
- * wrong becomes an answer that refuses it, and then nothing was changed.
+ * Executes a command deterministically, and only once if it is numbered. Any error becomes a "refused" answer, and the
+ * command then changes nothing.
  */
 export function execute(state: State, index: number, { caller, request, action }: Command): Answer {
   const hasLease = (lease: number) => lease === 0 || state.leases.get(orderedName(lease)) !== undefined;
@@ -21,12 +21,15 @@ export function execute(state: State, index: number, { caller, request, action }
     if (known !== undefined) return known;
   }
   const answer = refusing(() => act(state, index, caller, action));
-  // Refusals too: a client that was refused must not find later that a copy of the request was done.
+  // Store refusals too, so that a duplicate of a refused request cannot succeed later.
   if (request !== undefined) state.sessions.store(request, answer);
   return answer;
 }
 
-/** What `act` gives, or the refusal that it throws. Anything but a refusal is a fault of this program. */
+/**
+ * Returns the result of `act`, or converts its `CellError` into a refusal. Other errors, and INTERNAL, are bugs and are
+ * rethrown.
+ */
 export function refusing<T>(act: () => T): T | Extract<Answer, { kind: "refused" }> {
   try {
     return act();
@@ -84,8 +87,8 @@ function transact(state: State, caller: string, action: Transaction): Answer {
 }
 
 /**
- * Leases end with all their keys, in one revision. Of those that have too many keys for one command, the first ones end:
- * whoever wants the others to end asks again.
+ * Ends leases and deletes their keys in one revision. If that exceeds `CHANGES_MAX`, only the first leases end, and the
+ * caller must ask again for the rest.
  */
 function endLeases(state: State, caller: string, leases: readonly number[]): Answer {
   const there = [...new Set(leases)].filter((lease) => state.leases.get(orderedName(lease)) !== undefined);

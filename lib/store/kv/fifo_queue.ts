@@ -1,7 +1,7 @@
-/** The dropped places at the beginning are given back when there are so many, and as many behind them. */
+/** The array is compacted once this many slots at its start are unused, and they are at least half of it. */
 const DROPPED_MIN = 1_024;
 
-/** Grows at its end and shrinks at its beginning; any place can be read. */
+/** A first-in, first-out queue with random read access. */
 export class FifoQueue<T> {
   #values: (T | undefined)[] = [];
   #start = 0;
@@ -10,7 +10,7 @@ export class FifoQueue<T> {
     return this.#values.length - this.#start;
   }
 
-  /** Of a place that is there. */
+  /** Returns the value at `index`, which must be in range. */
   at(index: number): T {
     return this.#values[this.#start + index]!;
   }
@@ -19,7 +19,7 @@ export class FifoQueue<T> {
     this.#values.push(value);
   }
 
-  /** Drops the first value and gives it. The queue is not empty. */
+  /** Removes and returns the first value. The queue must not be empty. */
   shift(): T {
     const value = this.#values[this.#start]!;
     this.#values[this.#start++] = undefined;
@@ -30,7 +30,7 @@ export class FifoQueue<T> {
     return value;
   }
 
-  /** A copy of the values from a place on. */
+  /** Returns a copy of the values from `index` on. */
   slice(index = 0): T[] {
     return this.#values.slice(this.#start + index) as T[];
   }

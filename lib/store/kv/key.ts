@@ -2,9 +2,9 @@ import { CellError } from "../../base/mod.ts";
 import { KEY_BYTES_MAX } from "./store_limits.ts";
 
 /**
- * A key as the store has it: a string with one character for each byte of the key's UTF-8 form. So `<` compares bytes,
- * a key of ASCII is itself, and no key takes two bytes for a character. Texts of UTF-16 would be in another order:
- * a surrogate pair comes before U+FFFF, and its bytes after.
+ * A key in the store's internal form: a string with one character per byte of its UTF-8 encoding. So `<` compares
+ * bytes, an ASCII key is unchanged, and the runtime needs one byte per character. UTF-16 would sort differently: a
+ * surrogate pair comes before U+FFFF, but its UTF-8 bytes come after.
  */
 export type StoredKey = string;
 
@@ -12,7 +12,7 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 // deno-lint-ignore no-control-regex
 const NOT_ASCII = /[^\x00-\x7f]/;
-/** A character for each byte, in steps: a call takes so many arguments. */
+/** The number of bytes converted per `String.fromCharCode` call, whose argument count is limited. */
 const STEP = 4_096;
 
 /** The stored form of a text. */
@@ -36,7 +36,7 @@ function charactersOf(bytes: Uint8Array): StoredKey {
   return key;
 }
 
-/** The stored form of a key that a value can have. Throws INVALID_ARGUMENT if it is empty or too long. */
+/** Returns the stored form of a key. Throws INVALID_ARGUMENT if the key is empty or too long. */
 export function validKey(text: string): StoredKey {
   const key = storedKey(text);
   if (key.length > 0 && key.length <= KEY_BYTES_MAX) return key;
@@ -44,9 +44,9 @@ export function validKey(text: string): StoredKey {
   throw new CellError("INVALID_ARGUMENT", `a key has 1 to ${KEY_BYTES_MAX} bytes, found ${found}`);
 }
 
-/** The first key behind all that begin with a prefix; undefined if there is none. */
+/** Returns the smallest key that is greater than all keys with this prefix; undefined if there is none. */
 export function endOfPrefix(prefix: StoredKey): StoredKey | undefined {
-  // The last byte that can grow does, and what follows it goes: 0xff is the end of its row.
+  // Increment the last byte that is below 0xff, and drop the bytes after it.
   for (let length = prefix.length; length > 0; length--) {
     const code = prefix.charCodeAt(length - 1);
     if (code < 0xff) return prefix.slice(0, length - 1) + String.fromCharCode(code + 1);
@@ -54,7 +54,7 @@ export function endOfPrefix(prefix: StoredKey): StoredKey | undefined {
   return undefined;
 }
 
-/** The first key behind this one. */
+/** Returns the smallest key that is greater than `key`. */
 export function keyAfter(key: StoredKey): StoredKey {
   return `${key}\0`;
 }

@@ -1,26 +1,26 @@
 import { type StoredKey, textOf } from "./key.ts";
 import { ENTRY_OVERHEAD_BYTES } from "./store_limits.ts";
 
-/** The value of a key and its past. Never changed: a new value is a new entry. */
+/** A key with its value and revisions. It is immutable: a write creates a new entry. */
 export interface Entry {
   readonly key: StoredKey;
   readonly value: Uint8Array;
   /** Whether the value was given as text, so that it is shown as one. */
   readonly isText: boolean;
-  /** The revision since which the key has been there without a break. */
+  /** The revision at which the key was last created. */
   readonly createRevision: number;
-  /** The revision of this value. */
+  /** The revision at which the key was last written. */
   readonly modRevision: number;
-  /** Counts the values since `createRevision`, from 1. */
+  /** The number of values that the key has had since `createRevision`, starting at 1. */
   readonly version: number;
-  /** The key goes when this lease ends; 0 if it has none. */
+  /** The lease whose end deletes the key; 0 for none. */
   readonly lease: number;
 }
 
-/** An entry as users see it: its key is a text. */
+/** An entry whose key is ordinary text instead of a `StoredKey`, as returned to users. */
 export type KeyValue = Entry;
 
-/** The size of an entry in every limit that is given in bytes. */
+/** Returns the size with which an entry counts against all byte limits. */
 export function sizeOf(entry: Entry | undefined): number {
   return entry === undefined ? 0 : ENTRY_OVERHEAD_BYTES + entry.key.length + entry.value.length;
 }

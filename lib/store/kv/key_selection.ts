@@ -1,12 +1,12 @@
 import { endOfPrefix, keyAfter, type StoredKey, storedKey } from "./key.ts";
 
-/** The keys that are meant: one, all that begin with a prefix, or all from `from` on and before `to`. */
+/** A set of keys: a single key, all keys with a prefix, or the range from `from` up to but excluding `to`. */
 export type Selection =
   | { readonly key: string }
   | { readonly prefix: string }
   | { readonly from: string; readonly to?: string | undefined };
 
-/** The same as stored keys: those from `from` on and before `end`, if there is one. */
+/** A range of stored keys, from `from` up to but excluding `end`. An undefined `end` is unbounded. */
 export interface Bounds {
   readonly from: StoredKey;
   readonly end: StoredKey | undefined;

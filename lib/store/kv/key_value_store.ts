@@ -17,13 +17,13 @@ import { boundsOf, type Selection } from "./key_selection.ts";
 import type { Settings } from "./store_settings.ts";
 import { State } from "./state.ts";
 
-/** The command is of a newer version: the member has to stop here, and to be updated. Nothing was done. */
+/** The result for a command in a newer format, which was not applied. The member must stop until it is upgraded. */
 export interface TooNew {
   readonly kind: "too_new";
   readonly version: number;
 }
 
-/** A page, and the revision at which it was read: the next page names it. */
+/** A page with the revision at which it was read. Pass that revision when requesting the next page. */
 export interface RangePage extends Page {
   readonly revision: number;
 }
@@ -36,7 +36,7 @@ export class KeyValueStore {
     this.#past = new PastRevisions(state.keyspace, state.history);
   }
 
-  /** The last entry of the log that was applied. */
+  /** The index of the last log entry applied. */
   get index(): number {
     return this.state.index;
   }
@@ -45,7 +45,7 @@ export class KeyValueStore {
     return this.state.revision;
   }
 
-  /** All keys and values, as `Settings.bytesMax` counts them. */
+  /** The total size of all keys and values, as `Settings.bytesMax` counts it. */
   get bytes(): number {
     return this.state.keyspace.bytes;
   }
@@ -58,7 +58,7 @@ export class KeyValueStore {
     return this.state.permissions.rules;
   }
 
-  /** By id; they change with the store. */
+  /** A live, read-only view of the leases, ordered by id. */
   get leases(): LeasesNow {
     return this.state.leases;
   }
@@ -94,12 +94,12 @@ export class KeyValueStore {
     for (const right of neededRights(action)) this.state.permissions.check(caller, ...right);
   }
 
-  /** The keys that go with a lease, in order. */
+  /** Returns the keys attached to a lease, sorted. */
   keysOf(lease: number): string[] {
     return this.state.keyspace.keysOf(lease).map(textOf);
   }
 
-  /** Applies the next entry of the log, whatever its bytes are. */
+  /** Applies the next log entry. Malformed bytes give a "refused" answer instead of throwing. */
   apply(index: number, command: Uint8Array): Answer | TooNew {
     const version = commandVersionOf(command);
     if (version > COMMAND_VERSION) return { kind: "too_new", version };
@@ -111,7 +111,7 @@ export class KeyValueStore {
     return answer;
   }
 
-  /** The next entry of the log is not for the state machine. */
+  /** Advances past a log entry that is not a command. */
   skip(index: number): void {
     if (index !== this.state.index + 1) {
       throw new CellError("INTERNAL", `entry ${index} of the log is applied after entry ${this.state.index}`);
@@ -120,8 +120,8 @@ export class KeyValueStore {
   }
 
   /**
-   * Reads keys, at `revision` if it is given: the pages of a range fit together then. Throws OUT_OF_RANGE if the revision
-   * is too old or ahead, and PERMISSION_DENIED.
+   * Reads a page of keys. With `revision`, reads at that revision, so that all pages of a range are consistent. Throws
+   * OUT_OF_RANGE if the revision is too old or in the future, and PERMISSION_DENIED.
    */
   range(caller: string, selection: Selection, options: RangeOptions & { readonly revision?: number } = {}): RangePage {
     this.state.permissions.check(caller, selection, "read");
@@ -142,10 +142,10 @@ export class KeyValueStore {
   }
 
   /**
-   * Makes this copy of a store the beginning of another one. Revisions, fences and the ids of leases go on from `revision`,
-   * which has to be above all that the old store may have given. Sessions and leases end, and the keys of leases with them.
-   * A lease whose TTL is over `lastingMs` may still have an owner that relies on it. It gets a new id, so that the owner
-   * cannot renew it, and keeps its keys for one more TTL.
+   * Turns this copy into the initial state of a successor store. Revisions, fencing tokens and lease ids continue from
+   * `revision`, which must exceed any that the old store may have issued. Sessions and leases end, and leased keys are
+   * deleted. The exception is a lease with a TTL above `lastingMs`, whose owner may still rely on it: it keeps its keys
+   * for one more TTL, under a new id so that the owner cannot renew it.
    */
   beginAnew(revision: number, lastingMs = Infinity): void {
     this.state.beginAnew(revision, lastingMs);
@@ -153,8 +153,8 @@ export class KeyValueStore {
   }
 
   /**
-   * The store as it is now, in pieces of PIECE_BYTES_MAX at most. They may be taken at any time later. Stores that have
-   * applied the same log give the same bytes.
+   * Serializes a snapshot of the current state, in pieces of at most PIECE_BYTES_MAX. Later writes do not affect the
+   * pieces. Stores that have applied the same log produce the same bytes.
    */
   checkpoint(): Generator<Uint8Array, void, void> {
     return checkpointOf(this.state.hold());

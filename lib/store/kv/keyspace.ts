@@ -3,20 +3,20 @@ import type { StoredKey } from "./key.ts";
 import type { LeasedKeys } from "./leases.ts";
 import { type OrderedItems, OrderedMap } from "./btree/ordered_map.ts";
 
-/** The keys as they are now, with what follows from them: their size, and which go with which lease. */
+/** The store's current entries, with their total size and an index of keys by lease. */
 export class Keyspace {
   readonly #entries = new OrderedMap<Entry>();
   #bytes = 0;
 
-  /** `leased` is kept up to date. */
+  /** The keyspace keeps the index `leased` up to date. */
   constructor(private readonly leased: LeasedKeys) {}
 
-  /** By `sizeOf`. */
+  /** The total size of all entries, by `sizeOf`. */
   get bytes(): number {
     return this.#bytes;
   }
 
-  /** For reading, at once. */
+  /** A live view of the entries. Finish reading it before the next write, or use `hold`. */
   get entries(): OrderedItems<Entry> {
     return this.#entries;
   }
@@ -25,7 +25,7 @@ export class Keyspace {
     return this.#entries.get(key);
   }
 
-  /** The keys as they are now, whatever comes later. */
+  /** Returns a snapshot of the entries that later writes do not affect. */
   hold(): OrderedItems<Entry> {
     return this.#entries.hold();
   }
@@ -40,7 +40,7 @@ export class Keyspace {
     return this.leased.of(lease);
   }
 
-  /** Takes over the entries of a saved store, in the order of their keys. There must be none yet. */
+  /** Loads a checkpoint's entries, which must be sorted by key. The keyspace must be empty. */
   load(entries: readonly Entry[]): void {
     this.#entries.fill(entries);
     for (const entry of entries) {
@@ -49,7 +49,7 @@ export class Keyspace {
     }
   }
 
-  /** Puts `after` in the place of `before`, the entry that is there; undefined stands for none. */
+  /** Replaces a key's current entry `before` with `after`. Undefined means no entry. */
   replace(key: StoredKey, before: Entry | undefined, after: Entry | undefined): void {
     this.#bytes += sizeOf(after) - sizeOf(before);
     if (after !== undefined) this.#entries.set(after);

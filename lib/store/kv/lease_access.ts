@@ -3,8 +3,8 @@ import { type Lease, noLease, orderedName } from "./leases.ts";
 import type { State } from "./state.ts";
 
 /**
- * Which leases a caller may use, during one command or call: its own, and all if it is an admin of all keys, as everybody
- * is while there are no rules.
+ * Checks which leases a caller may use during one command or call: its own, or all if it is an admin of all keys.
+ * Without rules, every caller is such an admin.
  */
 export class LeaseAccess {
   #isAdmin: boolean | undefined;

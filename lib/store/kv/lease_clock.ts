@@ -4,14 +4,14 @@ import { CHANGES_MAX } from "./store_limits.ts";
 import { OrderedMap } from "./btree/ordered_map.ts";
 import type { Keyed } from "./btree/tree_node.ts";
 
-/** The command that ends a lease may get lost: then it is due again. */
+/** The delay before an expired lease is reported again, in case the command to end it was lost. */
 const RETRY_MS = 1 * SECOND;
-/** So many leases may be remembered that have ended. */
+/** The number of stale deadlines of ended leases that are tolerated before a cleanup. */
 const ENDED_MAX = 1_000;
 
 /**
- * The share of its time for which the holder of a lease may rely on it, counted from when it sent the request that was
- * answered. The leader waits for the whole time, by its own clock: the two may differ in speed by a quarter.
+ * The fraction of a lease's TTL on which its owner may rely, counted from when it sent the last answered request. The
+ * leader waits for the whole TTL, so the two clocks may differ in speed by a quarter.
  */
 export const OWNER_SHARE = 0.8;
 
@@ -23,33 +23,32 @@ interface Deadline extends Keyed {
 }
 
 /**
- * Decides when leases end. A leader makes one when its term begins, and drops it with the term. All times come from one
- * clock that never goes back.
+ * Decides when leases expire. A leader creates one for each term. All times are from a monotonic clock.
  *
- * Every lease has its full time anew then, so none ends early because of a new leader. And so a lease can be kept alive
- * without an entry in the log, if the driver follows one rule: **it answers a keep-alive only after a read that began
- * later was confirmed** (`Raft.read`), and if the lease is still there then. That proves that no other leader had been
- * elected when the keep-alive came: the next one gives the lease its full time from a later moment. Without that, a
- * leader that is cut off would promise time that the new one does not know of.
+ * Every lease gets its full TTL at the start of a term, so none expires early because of a new leader. Keep-alives
+ * therefore need no log entry, if the driver follows one rule: **it answers a keep-alive only after a read that began
+ * later is confirmed** (`Raft.read`), and only if the lease still exists then. That proves that no other leader had
+ * been elected when the keep-alive arrived, so the next leader restarts the TTL at a later time. Without the rule, a
+ * partitioned leader would grant time that the new leader does not know of.
  */
 export class LeaseClock {
-  /** By time, then by lease. */
+  /** The deadlines, sorted by time and then by lease. */
   readonly #deadlines = new OrderedMap<Deadline>();
   readonly #byLease = new Map<number, Deadline>();
-  /** Leases have growing ids: those behind this one are new. */
+  /** The highest lease id seen. Ids increase, so any higher id is a new lease. */
   #lastId = 0;
 
-  /** `leases` are those of the store, which change with it. */
+  /** `leases` is the store's live view of its leases. */
   constructor(private readonly leases: LeasesNow, nowMs: number) {
     this.notice(nowMs);
   }
 
-  /** When `takeExpired` has something to do, as far as is known; Infinity if there are no leases. */
+  /** The earliest known expiry, when `takeExpired` should be called; Infinity if there are no leases. */
   get nextAtMs(): number {
     return this.#first()?.atMs ?? Infinity;
   }
 
-  /** Begins to count the time of new leases: to be called after commands were applied. */
+  /** Starts the timers of new leases. Call it after commands have been applied. */
   notice(nowMs: number): void {
     for (const lease of this.leases.items(orderedName(this.#lastId + 1))) {
       this.#set({ lease, atMs: nowMs + lease.ttlMs, isEnding: false });
@@ -58,7 +57,7 @@ export class LeaseClock {
     if (this.#byLease.size > 2 * this.leases.size + ENDED_MAX) this.#forgetEnded();
   }
 
-  /** Gives a lease its full time again: tells how much; undefined if the lease has ended or is about to. */
+  /** Restarts a lease's TTL and returns it; undefined if the lease has ended or is being ended. */
   keepAlive(id: number, nowMs: number): number | undefined {
     this.notice(nowMs);
     const deadline = this.#byLease.get(id);
@@ -75,8 +74,8 @@ export class LeaseClock {
   }
 
   /**
-   * Leases whose time is over, as many as one command ends with their keys: the leader proposes it. The others follow at
-   * once.
+   * Returns expired leases for the leader to end, as many as one command can handle with their keys. Any others stay
+   * due for the next call.
    */
   takeExpired(nowMs: number): number[] {
     this.notice(nowMs);
@@ -96,7 +95,7 @@ export class LeaseClock {
     return expired;
   }
 
-  /** Leases that were ended by their owners leave a deadline behind that may be a year away. */
+  /** Drops the deadlines of leases that their owners have revoked, which could otherwise stay for a year. */
   #forgetEnded(): void {
     for (const { lease, key } of this.#byLease.values()) {
       if (this.leases.get(lease.key) === undefined) this.#forget(lease.id, key);

@@ -3,23 +3,28 @@ import { LEASE_TTL_MS_MAX, LEASE_TTL_MS_MIN, LEASES_MAX } from "./store_limits.t
 import { type OrderedItems, OrderedMap } from "./btree/ordered_map.ts";
 import type { Keyed } from "./btree/tree_node.ts";
 
-/** A promise to keep some keys as long as their owner is heard. When it ends is not decided here: see `LeaseClock`. */
+/**
+ * A lease, which keeps its keys in the store for as long as its owner renews it. `LeaseClock` decides when it expires.
+ */
 export interface Lease extends Keyed {
   readonly id: number;
   readonly ttlMs: number;
-  /** The caller that got it. While there are rules, only this one and admins of all keys may use it. */
+  /** The caller that created the lease. If there are rules, only this caller and admins of all keys may use it. */
   readonly owner: string;
 }
 
-/** 2^53 has so many digits in base 36. */
+/** The number of base-36 digits of 2^53. */
 const DIGITS = 11;
 
-/** A text for a whole number: texts have the order of their numbers. */
+/** Encodes a non-negative integer as fixed-width text that sorts in numeric order. */
 export function orderedName(number: number): string {
   return number.toString(36).padStart(DIGITS, "0");
 }
 
-/** A lease as it is kept, beside `count` others. Throws INVALID_ARGUMENT if its time is out of bounds. */
+/**
+ * Creates a lease; `count` is the number of existing leases. Throws INVALID_ARGUMENT if its TTL is out of range, and
+ * RESOURCE_EXHAUSTED at the limit.
+ */
 export function newLease({ id, ttlMs, owner }: Omit<Lease, "key">, count: number): Lease {
   if (ttlMs < LEASE_TTL_MS_MIN || ttlMs > LEASE_TTL_MS_MAX) {
     const bounds = `${LEASE_TTL_MS_MIN} to ${LEASE_TTL_MS_MAX} ms`;
@@ -35,7 +40,7 @@ export function noLease(id: number): CellError {
   return new CellError("NOT_FOUND", `there is no lease ${id}, or it has ended: get a new one`);
 }
 
-/** Which keys go with which lease: the order is by lease, then by key. */
+/** An index of the keys attached to each lease, sorted by lease and then by key. */
 export class LeasedKeys {
   readonly #names = new OrderedMap<Keyed>();
 
@@ -58,15 +63,15 @@ export class LeasedKeys {
   }
 }
 
-/** All leases by id, and the keys that go with them. */
+/** All leases by id, with the keys attached to them. */
 export class Leases extends OrderedMap<Lease> {
   readonly keys = new LeasedKeys();
 }
 
-/** The same for reading: it changes with the store. */
+/** A live, read-only view of `Leases`. */
 export type LeasesNow = OrderedItems<Lease> & { readonly keys: Pick<LeasedKeys, "count"> };
 
-/** What the end of a lease adds to the changes of a command: its keys, and the lease itself. */
+/** Returns the number of changes that ending a lease counts as: one per key, plus one for the lease. */
 export function changesToEnd(lease: number, { keys }: LeasesNow): number {
   return keys.count(lease) + 1;
 }

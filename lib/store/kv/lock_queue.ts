@@ -4,28 +4,28 @@ import type { Transaction } from "./command.ts";
 import type { KeyValue } from "./key_entry.ts";
 import { orderedName } from "./leases.ts";
 
-/** The place of one that wants a lock, among all that do. */
+/** A client's position in a lock's queue. */
 export interface LockPosition {
   /**
-   * Grows with each holder. The holder gives it to whatever it changes, which refuses a smaller one than it has seen: a
-   * holder that has lost its lease and does not know it yet does no harm.
+   * The fencing token, which increases with each owner. The owner sends it to each resource that it changes, and the
+   * resource rejects tokens below the highest that it has seen. So an owner that has unknowingly lost its lease does no
+   * harm.
    */
   readonly fence: number;
-  /** The key that has to go first; undefined for the holder. */
+  /** The key ahead in the queue, which must be deleted first; undefined for the lock's owner. */
   readonly waitsFor: string | undefined;
 }
 
 /**
- * The key under which a lease wants a lock. Locks are keys like others: all that want one are in the range of its prefix,
- * and the key that was created first has it. The others wait, each for the key before its own: when a holder is done, one
- * waiter wakes up and not all of them.
+ * Returns the key with which a lease queues for a lock. A lock is a prefix of ordinary keys, and the oldest key owns
+ * it. Each waiter watches only the key before its own, so a release wakes only one waiter.
  */
 export function lockKey(prefix: string, lease: number): string {
   return `${prefix}${orderedName(lease)}`;
 }
 
 /**
- * Puts a lease into the queue of a lock, if it is not there: it may be sent again. Its last result is the queue, for
+ * Returns an idempotent transaction that adds a lease to a lock's queue. Its last result is the queue, for
  * `positionInQueue`.
  */
 export function enterQueue(prefix: string, lease: number, value: Uint8Array): Transaction {
@@ -40,8 +40,8 @@ export function enterQueue(prefix: string, lease: number, value: Uint8Array): Tr
 }
 
 /**
- * Where a key is in a queue of all keys of its prefix; undefined if it is not there: then its lease has ended. Throws
- * RESOURCE_EXHAUSTED at a part of a queue: the holder may be in the rest.
+ * Returns a key's position in a lock's queue; undefined if the key is missing because its lease has ended. Throws
+ * RESOURCE_EXHAUSTED if the page is incomplete, since the owner may be in the rest.
  */
 export function positionInQueue(
   { items: queue, count, hasMore }: Pick<Page, "items" | "count" | "hasMore">,

@@ -3,8 +3,8 @@ import type { Selection } from "./key_selection.ts";
 import type { Access } from "./permissions.ts";
 
 /**
- * The rights that an action needs, in the order in which they are checked. A transaction needs those of both branches:
- * whichever is taken would tell of a key that the caller may not read.
+ * Returns the rights that an action needs, in the order in which they are checked. A transaction needs the rights of
+ * both branches, or the choice of branch could leak a key that the caller may not read.
  */
 export function neededRights(action: Action): [Selection, Access][] {
   switch (action.kind) {

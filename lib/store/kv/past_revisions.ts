@@ -11,22 +11,25 @@ interface Held {
 }
 
 /**
- * The keys as they were at earlier revisions, for ranges that are read page by page. Any member can give them, also one
- * that has just started: what is not at hand is made from a later state, by taking back the changes of the history. So
- * old revisions can be read for as long as their changes are kept.
+ * Provides the keys as of earlier revisions, for ranges that are read page by page. A revision that is not cached is
+ * reconstructed by undoing the history's changes. So any member, even one that has just started, can serve a revision
+ * for as long as its changes are kept.
  */
 export class PastRevisions {
-  /** The last used at the end. */
+  /** The cached revisions, most recently used last. */
   #held: Held[] = [];
 
   constructor(private readonly keyspace: Keyspace, private readonly history: History) {}
 
-  /** Keeps the keys of now at hand: more of them will be read. */
+  /** Caches a snapshot of the current keys, because more pages of this revision will be read. */
   keep(revision: number): void {
     if (this.#held.at(-1)?.revision !== revision) this.#use({ revision, entries: this.keyspace.hold() });
   }
 
-  /** Throws OUT_OF_RANGE if the changes since then are not all kept. `now` is the revision of the store. */
+  /**
+   * Returns the entries as of `revision`. `now` is the store's current revision. Throws OUT_OF_RANGE unless all changes
+   * since are kept.
+   */
   at(revision: number, now: number): OrderedItems<Entry> {
     const oldest = this.history.firstRevision - 1;
     if (revision < oldest || revision > now) {
@@ -41,7 +44,7 @@ export class PastRevisions {
     return held.entries;
   }
 
-  /** What the history has dropped is not held either: else it would be in memory for longer than its bounds say. */
+  /** Drops cached revisions that are older than the history, which would otherwise exceed its memory limits. */
   forgetOld(): void {
     if (this.#held.length === 0) return;
     this.#held = this.#held.filter(({ revision }) => revision >= this.history.firstRevision - 1);

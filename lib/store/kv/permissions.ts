@@ -3,14 +3,17 @@ import { endOfPrefix, type StoredKey, storedKey, textOf } from "./key.ts";
 import { KEY_BYTES_MAX, RULES_MAX } from "./store_limits.ts";
 import { ALL_KEYS, type Bounds, boundsOf, overlaps, type Selection } from "./key_selection.ts";
 
-/** Each may do what those before it may. An admin changes the rules of a prefix and of all prefixes below it. */
+/**
+ * The access levels, each including those before it. An admin may change the rules of a prefix and of all prefixes
+ * below it.
+ */
 export const ACCESSES = ["none", "read", "write", "admin"] as const;
 export type Access = typeof ACCESSES[number];
 
-/** Stands for every caller that the same prefix has no rule for. */
+/** The wildcard caller. It matches any caller that has no rule of its own for the same prefix. */
 export const EVERYBODY = "*";
 
-/** What a caller may do with the keys that begin with a prefix. */
+/** Grants a caller an access level for the keys with a prefix. */
 export interface Rule {
   readonly prefix: string;
   /** The name of a service or node, or `EVERYBODY`. */
@@ -19,15 +22,15 @@ export interface Rule {
 }
 
 /**
- * Who may do what. Everybody may do everything until there is a rule; from then on, the longest prefix that has a rule
- * for the caller or for everybody decides, and where none has, nothing is allowed. Never changed: `with` gives new ones.
+ * The store's access rules. Without rules, everything is allowed. Otherwise the longest matching prefix with a rule for
+ * the caller or for `EVERYBODY` decides, and access is denied if there is none. Immutable: `with` returns a new object.
  */
 export class Permissions {
   readonly #byPrefix = new Map<StoredKey, Map<string, Access>>();
-  /** Of the prefixes, the longest first. */
+  /** The distinct lengths of the rules' prefixes, longest first. */
   readonly #lengths: readonly number[];
 
-  /** `rules` have one for each prefix and caller. */
+  /** `rules` must have at most one rule per prefix and caller. */
   constructor(readonly rules: readonly Rule[] = []) {
     for (const { prefix, caller, access } of rules) {
       const key = storedKey(prefix);
@@ -38,14 +41,14 @@ export class Permissions {
   }
 
   /**
-   * With a rule added, or changed. Throws if there are too many, or if `changer` would lock out itself: whoever is an
-   * admin of all keys stays one. An admin of some keys locks out no admin of all keys.
+   * Returns the permissions with a rule added or replaced. Throws if there are too many rules, if `changer` would stop
+   * being an admin of all keys, or if an admin of some keys would lock out an admin of all keys.
    */
   with(rule: Rule, changer: string): Permissions {
     return this.#changed(inOrder([...this.#others(rule), rule]), rule, changer);
   }
 
-  /** Without the rule of a prefix and caller. Throws as `with` does. */
+  /** Returns the permissions without the rule for a prefix and caller. Throws like `with`. */
   without(rule: Pick<Rule, "prefix" | "caller">, changer: string): Permissions {
     return this.#changed(this.#others(rule), rule, changer);
   }
@@ -97,7 +100,7 @@ export class Permissions {
     throw new CellError("FAILED_PRECONDITION", `with this change ${lost} could no longer change all rules: ${wayOut}`);
   }
 
-  /** Those who have to stay admins of all keys when somebody changes the rules. */
+  /** Returns the callers that must remain admins of all keys after `changer` changes the rules. */
   #adminsFor(changer: string): string[] {
     if (this.isAdmin(changer)) return [changer];
     const named = this.rules.filter(({ prefix, access }) => prefix === "" && access === "admin");
@@ -138,7 +141,7 @@ function prefixText(prefix: string): string {
 }
 
 function selectionText(selection: Selection): string {
-  // The length of a key is checked after the rights.
+  // Shorten the keys, because their length has not been validated yet.
   const short = (key: string): string => shortened(key, KEY_BYTES_MAX);
   if ("key" in selection) return `the key "${short(selection.key)}"`;
   if ("prefix" in selection) return prefixText(short(selection.prefix));
@@ -146,7 +149,7 @@ function selectionText(selection: Selection): string {
   return `the keys at or after "${short(from)}"${to === undefined ? "" : ` and before "${short(to)}"`}`;
 }
 
-/** By prefix and caller: the order in which rules were made does not matter to anybody. */
+/** Sorts rules by prefix and caller, so that their order of creation has no effect. */
 function inOrder(rules: readonly Rule[]): Rule[] {
   const nameOf = ({ prefix, caller }: Rule) => `${storedKey(prefix)}\0${caller}`;
   return rules.toSorted((a, b) => nameOf(a) < nameOf(b) ? -1 : 1);

@@ -26,7 +26,7 @@ export function readRangePage(entries: OrderedItems<Entry>, selection: Selection
   return { items, count: entries.count(bounds.from, bounds.end), hasMore };
 }
 
-/** What is left of the bounds behind the page before. */
+/** Returns the part of the bounds that remains after the previous page. */
 function behind({ from, end }: Bounds, { after, isReverse = false }: RangeOptions): Bounds {
   if (after === undefined) return { from, end };
   const key = storedKey(after);

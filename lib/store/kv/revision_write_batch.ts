@@ -6,18 +6,18 @@ import type { Keyspace } from "./keyspace.ts";
 import { CHANGES_MAX } from "./store_limits.ts";
 
 /**
- * What one command changes, in one revision: all of it or nothing. Changes are made in the keyspace at once, so that
- * later operations see them, and the entries from before are kept to take them back.
+ * The atomic changes of one command, in one revision. Changes are applied to the keyspace at once, so that later
+ * operations see them, and the previous entries are kept for `undo`.
  */
 export class RevisionWriteBatch {
   readonly #changed = new Map<StoredKey, { readonly before: Entry | undefined; now: Entry | undefined }>();
 
-  /** With those that a later operation has overwritten. */
+  /** The number of changes, including those that a later operation has overwritten. */
   #count = 0;
 
   constructor(private readonly keyspace: Keyspace, private readonly revision: number) {}
 
-  /** Throws RESOURCE_EXHAUSTED if the command makes too many changes with so many more. */
+  /** Throws RESOURCE_EXHAUSTED if `count` more changes would exceed `CHANGES_MAX`. */
   assertHeadroom(count: number): void {
     const all = this.#count + count;
     if (all <= CHANGES_MAX) return;
@@ -42,7 +42,7 @@ export class RevisionWriteBatch {
     });
   }
 
-  /** Tells whether the key was there. */
+  /** Deletes a key. Returns whether it existed. */
   delete(key: StoredKey): boolean {
     const old = this.keyspace.get(key);
     if (old === undefined) return false;
@@ -50,12 +50,12 @@ export class RevisionWriteBatch {
     return true;
   }
 
-  /** As it was before. */
+  /** Reverts all changes of this batch. */
   undo(): void {
     for (const [key, { before, now }] of this.#changed) this.keyspace.replace(key, now, before);
   }
 
-  /** One change for each key that is not as it was: a watch sees no steps between. */
+  /** Returns the net change of each modified key, so that a watch sees no intermediate values. */
   list(): Change[] {
     const changes: Change[] = [];
     for (const [key, { before, now }] of this.#changed) {

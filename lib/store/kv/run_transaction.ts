@@ -10,8 +10,8 @@ import { readRangePage } from "./read_range_page.ts";
 import { boundsOf } from "./key_selection.ts";
 
 /**
- * Does a transaction. `assertLease` throws unless its caller may use a lease. Throws a `CellError` if it can't be done
- * whole; the caller then takes back the changes.
+ * Runs a transaction. `assertLease` must throw if the client may not use a lease. Throws a `CellError` if any operation
+ * fails; the caller must then undo `changes`.
  */
 export function runTransaction(
   keyspace: Keyspace,

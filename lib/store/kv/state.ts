@@ -7,11 +7,11 @@ import { Permissions, type Rule } from "./permissions.ts";
 import { type Session, Sessions } from "./deduplication_sessions.ts";
 import { DEFAULT_SETTINGS, type Settings } from "./store_settings.ts";
 
-/** All that commands change, and nothing else: two members that have applied the same log have the same. */
+/** The store's replicated state. It is identical on members that have applied the same log. */
 export class State {
-  /** The last entry of the log that was applied. */
+  /** The index of the last log entry applied. */
   index = 0;
-  /** Grows by one with each command that changes keys. */
+  /** The store's revision, incremented by each command that changes keys. */
   revision = 0;
   settings: Settings = DEFAULT_SETTINGS;
   permissions = new Permissions();
@@ -38,7 +38,7 @@ export class State {
     this.history.beginAfter(this.revision);
   }
 
-  /** The state as it is now, whatever comes later. */
+  /** Returns a snapshot of the state that later commands do not affect. */
   hold(): HeldState {
     return {
       index: this.index,

@@ -2,48 +2,48 @@ import { KIB, MIB, SECOND } from "../../base/mod.ts";
 
 /** The longest key, in bytes of UTF-8. */
 export const KEY_BYTES_MAX = 4 * KIB;
-/** The largest value. */
+/** The maximum size of a value. */
 export const VALUE_BYTES_MAX = 1 * MIB;
-/** Operations in each branch of a transaction, and conditions before them. */
+/** The maximum number of conditions in a transaction, and of operations in each branch. */
 export const OPERATIONS_MAX = 128;
 /** The largest command: the log takes no larger entries. */
 export const COMMAND_BYTES_MAX = 16 * MIB;
 /** The largest answer of a transaction; one that would have more is refused, and changes nothing. */
 export const ANSWER_BYTES_MAX = 16 * MIB;
-/** The keys and values of one page of a range; a single key may have more. */
+/** The maximum size of the keys and values in one page of a range; a single entry may exceed it. */
 export const PAGE_BYTES_MAX = 4 * MIB;
-/** The changes that a watch is given at a time; a single revision may have more. */
+/** The maximum size of the changes in one batch for a watch; a single revision may exceed it. */
 export const BATCH_BYTES_MAX = 4 * MIB;
 /**
- * A key costs about this beside its bytes and those of its value, in memory. It counts in every limit that is given in
- * bytes, so that many small keys don't take more than a few large ones.
+ * The approximate memory per key, beyond its key and value bytes. It counts against all byte limits, so that many small
+ * keys cannot use more memory than a few large ones.
  */
 export const ENTRY_OVERHEAD_BYTES = 200;
 
-/** Leases that may be held at a time. */
+/** The maximum number of leases. */
 export const LEASES_MAX = 100_000;
-/** Shorter ones would end while a new leader is elected. */
+/** The minimum TTL of a lease. A shorter lease would expire during a leader election. */
 export const LEASE_TTL_MS_MIN = 1 * SECOND;
 export const LEASE_TTL_MS_MAX = 365 * 24 * 3_600 * SECOND;
 
-/** Sessions that may be open at a time; one more ends the longest unused. */
+/** The maximum number of open sessions. Beyond it, the least recently used session ends. */
 export const SESSIONS_MAX = 10_000;
-/** All stored answers of all sessions; more than that ends the session with the largest ones. */
+/** The maximum total size of all sessions' stored answers. Beyond it, the session with the largest answers ends. */
 export const SESSION_BYTES_MAX = 64 * MIB;
-/** Requests of one session whose answers the client has not acknowledged. */
+/** The maximum number of requests per session whose answers the client has not acknowledged. */
 export const SESSION_REQUESTS_MAX = 256;
 
-/** Rules about who may read and write what. */
+/** The maximum number of permission rules. */
 export const RULES_MAX = 1_000;
 /** The longest name of a caller, in printable ASCII. */
 export const CALLER_BYTES_MAX = 255;
 
-/** Pages of ranges at old revisions that are kept ready, so that the next page costs nothing. */
+/** The maximum number of old revisions cached for paged range reads. */
 export const HELD_REVISIONS_MAX = 16;
-/** A piece of a checkpoint. */
+/** The maximum size of one piece of a checkpoint. */
 export const PIECE_BYTES_MAX = 1 * MIB;
 /**
- * Changes that one command makes, and keys that go with one lease. A small board makes them in some tens of milliseconds:
- * no command may hold up the log for long, and heartbeats with it.
+ * The maximum number of changes per command, and of keys per lease. A small board applies that many in tens of
+ * milliseconds, so no command delays the log and heartbeats for long.
  */
 export const CHANGES_MAX = 1_000;

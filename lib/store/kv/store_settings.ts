@@ -6,19 +6,19 @@ import { type Bounds, GIB, MIB, validateOptions } from "../../base/mod.ts";
  */
 export interface Settings {
   /**
-   * All keys and values together, with `ENTRY_OVERHEAD_BYTES` for each key. Beyond it, what would add to them is
-   * refused. Each member holds them in memory.
+   * The maximum total size of keys and values, including `ENTRY_OVERHEAD_BYTES` per key. Beyond it, writes that add
+   * data are refused. Each member holds all data in memory.
    * @default 512 MiB
    */
   readonly bytesMax: number;
   /**
-   * Changes that are kept for watches and for reads at old revisions. More let a watch stay away longer, and are part
-   * of every checkpoint.
+   * The maximum number of changes kept for watches and for reads at old revisions. More let a watch be disconnected for
+   * longer, but enlarge every checkpoint.
    * @default 100000
    */
   readonly historyChangesMax: number;
   /**
-   * The size of the kept changes, with the values before them. The last revision is kept whatever its size.
+   * The maximum size of the kept changes, including their previous values. The last revision is kept whatever its size.
    * @default 64 MiB
    */
   readonly historyBytesMax: number;

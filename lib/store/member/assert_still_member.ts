@@ -2,7 +2,7 @@ import { CellError } from "../../base/mod.ts";
 import type { MemberLink } from "./member_links.ts";
 import type { MemberStatus } from "../role_api.ts";
 
-/** Throws DATA_LOSS if the leader says that this one is none of them. */
+/** Throws DATA_LOSS if the leader's member list does not contain member `id`. */
 export async function assertStillMember(id: string, others: readonly MemberLink[]): Promise<void> {
   for (const { client } of others) {
     const members = await client.call("members", []).catch(() => []) as MemberStatus[];

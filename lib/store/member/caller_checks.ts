@@ -3,22 +3,27 @@ import { NUCLEUS } from "../../host/home/mod.ts";
 import type { KeyValueStore } from "../kv/mod.ts";
 import { currentCall, DEFAULT_TIMEOUT_MS, openCall } from "../../rpc/mod.ts";
 
-/** An answer comes so long before the deadline of its call, at most: else the caller hears only that it was late. */
+/**
+ * The maximum margin by which an answer precedes its call's deadline. Without it, the caller would get only a timeout.
+ */
 const MARGIN_MS_MAX = 0.2 * SECOND;
 const MARGIN_SHARE = 0.1;
 
-/** The service that calls, as its connection has proved it; commands at a shell are "cell". */
+/** Returns the authenticated service name of the current caller; "cell" for a shell command. */
 export function callerName(): string {
   return currentCall()?.caller.service ?? COMMAND_SERVICE;
 }
 
-/** When the call needs its answer, of `performance.now`. */
+/** Returns the `performance.now` time by which the current call must be answered. */
 export function answerByMs(): number {
   const leftMs = Math.min(openCall()?.remainingMs() ?? Infinity, DEFAULT_TIMEOUT_MS);
   return performance.now() + leftMs - Math.min(MARGIN_MS_MAX, leftMs * MARGIN_SHARE);
 }
 
-/** Throws PERMISSION_DENIED unless another member calls. One that lives in the node agent's process has its certificate. */
+/**
+ * Throws PERMISSION_DENIED unless the caller is another member. A member that runs inside the node agent has the
+ * agent's certificate.
+ */
 export function assertMemberCalls(service: string): void {
   const caller = callerName();
   if (caller === service || caller === NUCLEUS) return;

@@ -13,8 +13,9 @@ import {
 import type { MemberLinks } from "./member_links.ts";
 
 /**
- * Other stores under the same name: machines that each had one have joined one cluster, or two nodes with the authority's key have
- * founded one each, before they knew of each other. Clients of the whole cluster use one of them. The others keep what they have, and answer nobody until an operator ends them.
+ * Detects other stores with the same service name. They arise when machines that each had a store join one cluster, or
+ * when two authorities each found a store before they meet. All clients of the cluster use one of the stores. The
+ * others keep their data, but refuse clients until an operator removes them.
  */
 export class ConflictingStores {
   #isReplaced: boolean;
@@ -30,7 +31,7 @@ export class ConflictingStores {
     return this.#isReplaced;
   }
 
-  /** What an operator should know; undefined if there is no other store. */
+  /** A warning about the conflict for the operator; undefined if there is no other store. */
   get warning(): string | undefined {
     if (this.#isReplaced) return REPLACED;
     if (this.#found.length === 0) return undefined;
@@ -38,7 +39,7 @@ export class ConflictingStores {
     return `${where} has a store of its own, and clients use this one: what was written there is not here. On that node, ${ENDING}`;
   }
 
-  /** Checks which stores there are; to be called every second. Returns the one that clients use, if that is another one. */
+  /** Looks for other stores; call it every second. Returns the store that clients use, if that is not `group`. */
   async check(group: string): Promise<string | undefined> {
     const conflicting = this.links.answering().filter(({ introduction: { group: other, leader } }) =>
       other !== undefined && other !== group && (leader !== undefined || isSuccessor(other))
@@ -56,15 +57,15 @@ export class ConflictingStores {
     return replacedBy;
   }
 
-  /** The member has gone over to another store. */
+  /** Clears the conflict after this member has switched to another store. */
   reset(): void {
     this.#isReplaced = false;
     this.#found = [];
   }
 
   /**
-   * Throws if clients are to use another store. Those of other nodes find it by themselves. Those of this one may have written here
-   * before, and have to know.
+   * Throws if clients must use another store. Remote clients get an error that makes them retry elsewhere. Local
+   * clients get an explanation, since they may have written to this store before.
    */
   assertChosen(): void {
     if (!this.#isReplaced) return;

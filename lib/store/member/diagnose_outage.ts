@@ -1,7 +1,10 @@
 import { NO_MAJORITY } from "../../service/agent_api/mod.ts";
 import { isVoter, membersOf, type RaftStatus } from "../../raft/mod.ts";
 
-/** Why a member does not answer, and what to do. `isReached` tells whether another member answers it. */
+/**
+ * Returns a message that explains why a member cannot serve, and what to do. `isReached` reports whether another member
+ * is reachable.
+ */
 export function diagnoseOutage(
   id: string,
   { configuration, leaderId }: Pick<RaftStatus, "configuration" | "leaderId">,

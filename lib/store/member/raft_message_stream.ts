@@ -2,10 +2,10 @@ import { MIB } from "../../base/mod.ts";
 import { outsideCalls, type RpcClient } from "../../rpc/mod.ts";
 import { encodeMessage, type Message } from "../../raft/mod.ts";
 
-/** So many messages and bytes wait for a member that does not take them; further messages are lost. */
+/** The maximum number and size of messages queued for one member. Further messages are dropped. */
 const WAITING_MAX = 1_024;
 const WAITING_BYTES_MAX = 16 * MIB;
-/** The messages that go together: a frame may have 16 MiB. */
+/** The maximum size of one batch of messages, well below the frame limit of 16 MiB. */
 const BATCH_BYTES_MAX = 8 * MIB;
 
 type Batch = IteratorResult<Uint8Array[], undefined>;
@@ -13,8 +13,9 @@ type Batch = IteratorResult<Uint8Array[], undefined>;
 const END: Batch = { done: true, value: undefined };
 
 /**
- * Messages to one member. They go as a stream, in a call that lasts as long as the connection: an answer to each would wake
- * the sender as often as what it waits for. What is sent while the link is busy goes together.
+ * Streams Raft messages to one member, in a single call that lasts as long as the connection. One call per message
+ * would wake the sender for each RPC response, in addition to Raft's own answers. Messages queued while the link is
+ * busy are batched.
  */
 export class RaftMessageStream implements AsyncIterator<Uint8Array[], undefined> {
   #waiting: Uint8Array[] = [];
@@ -32,7 +33,7 @@ export class RaftMessageStream implements AsyncIterator<Uint8Array[], undefined>
     this.#answer(this.#asked);
   }
 
-  /** Ends the call in order. */
+  /** Ends the stream gracefully. */
   end(): void {
     this.#hasEnded = true;
     void this.return();
@@ -48,7 +49,7 @@ export class RaftMessageStream implements AsyncIterator<Uint8Array[], undefined>
     return Promise.resolve(END);
   }
 
-  /** The other side may refuse it, as while it starts: the next message tries again. */
+  /** Opens the streaming call. If the member refuses it, as while starting, the next message tries again. */
   async #open(): Promise<void> {
     this.#isOpen = true;
     try {
@@ -59,7 +60,7 @@ export class RaftMessageStream implements AsyncIterator<Uint8Array[], undefined>
     this.#isOpen = false;
   }
 
-  /** Without encoding what is lost anyway. */
+  /** Encodes and queues a message, or drops it unencoded if the queue is full. */
   #add(message: Message): void {
     if (this.#waiting.length >= WAITING_MAX || this.#waitingBytes >= WAITING_BYTES_MAX) return;
     const encoded = encodeMessage(message);

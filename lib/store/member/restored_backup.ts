@@ -7,8 +7,8 @@ import { readWholeStore, type WholeStore } from "../replica/mod.ts";
 const REMOVED = "removed-";
 
 /**
- * The store that a backup has brought back to this machine; undefined if there is none. Of several members it is the one with the
- * most of the log. Throws FAILED_PRECONDITION while another process reads it, DATA_LOSS if everything is damaged.
+ * Reads the store from the member folders that were restored from a backup, choosing the most advanced log; undefined
+ * if there are none. Throws FAILED_PRECONDITION while another process reads them, and DATA_LOSS if all are damaged.
  */
 export async function readRestored(parent: string): Promise<WholeStore | undefined> {
   let best: WholeStore | undefined;
@@ -31,13 +31,13 @@ export function wasOnOneMachine({ members }: WholeStore): boolean {
   return new Set(members.map(nodeOfMember)).size <= 1;
 }
 
-/** Removes what a backup has brought back: this machine has the store now. */
+/** Deletes the folders restored from a backup, once this machine has a running store. */
 export function forgetRestored(parent: string): void {
-  // A crash has interrupted this before.
+  // Finish any deletion that a crash interrupted.
   const begun = readdirSync(parent).filter((name) => name.startsWith(REMOVED));
   for (const name of begun) rmSync(join(parent, name), { recursive: true, force: true });
   for (const folder of restoredFolders(parent)) {
-    // Another process may look for a folder at this moment, and must not take half of one.
+    // Rename before deleting, so that another process cannot claim a half-deleted folder.
     const removed = join(parent, REMOVED + crypto.randomUUID());
     try {
       renameSync(folder, removed);

@@ -29,7 +29,7 @@ export const INTERRUPTED_RESTORE = "the restore of a snapshot was not finished. 
 const WAITS_FOR_OTHERS = "this member came back from a backup, and waits for the others of its store. " +
   "If they are gone for good, cell consensus recover makes a new store of the backup";
 
-/** Looks for the store that the members of this machine belong to, and decides for a new one where that is safe. */
+/** Finds the store that this machine's members belong to, or decides to found a new store if that is safe. */
 export class StoreDiscovery {
   #diagnosis = NO_STORE;
   #mayFound = false;
@@ -37,7 +37,7 @@ export class StoreDiscovery {
   /** The end of the backup's log, and whether its store had members on other machines. Undefined until the backup is read. */
   #backup: { readonly last: Position; readonly hadOthers: boolean } | undefined;
 
-  /** `ownId` names the member that looks. */
+  /** `ownId` returns this member's id. */
   constructor(
     private readonly service: string,
     private readonly folder: string,
@@ -45,12 +45,12 @@ export class StoreDiscovery {
     private readonly ownId: (founder?: string) => Promise<string>,
   ) {}
 
-  /** Why there is no store. */
+  /** The reason why no store has been found. */
   get diagnosis(): string {
     return this.#diagnosis;
   }
 
-  /** The end of the log that a backup has brought back; undefined if there is none, or it was not read yet. */
+  /** The last log position of a restored backup; undefined if there is none, or it has not been read yet. */
   get backupEnd(): Position | undefined {
     return restoredFolders(this.folder).length === 0 ? undefined : this.#backup?.last;
   }
@@ -69,12 +69,12 @@ export class StoreDiscovery {
     return store;
   }
 
-  /** An operator wants a new store if there is none. */
+  /** Allows founding a store if none is found, because an operator has asked for one. */
   allowFounding(): void {
     this.#mayFound = true;
   }
 
-  /** Polls once. Undefined while it is not known which store it is; `diagnosis` says why. */
+  /** Looks for the store once. Returns its record, or undefined with the reason in `diagnosis`. */
   async poll(): Promise<StoreRecord | undefined> {
     // Another process of this machine may have decided.
     const known = readStoreRecord(this.folder) ?? await this.#findOthers();
@@ -87,7 +87,7 @@ export class StoreDiscovery {
       if (!await this.#isFounder()) return undefined;
       const founder = await this.ownId();
       const decided = decideStore(this.folder, { group: await this.#newName(), founder });
-      // Another process was first: the next poll finds what it has decided.
+      // If another process created the record first, the next poll finds its decision.
       if (decided.founder === founder) return decided;
       this.#restored = undefined;
       return undefined;
@@ -101,13 +101,18 @@ export class StoreDiscovery {
     }
   }
 
-  /** Whoever founds a store of a backup needs that until the store is there. */
+  /**
+   * Reports whether this member may proceed. A restored backup must stay untouched until its founder has built the
+   * store from it.
+   */
   async #isReady({ group, founder }: StoreRecord): Promise<boolean> {
     if (restoredFolders(this.folder).length === 0 || this.links.led(group).length > 0) return true;
     return founder === undefined ? hasMemberLog(this.folder) : await this.ownId(founder) === founder;
   }
 
-  /** Only an operator makes a store that takes the place of another one. */
+  /**
+   * Returns the name for a new store. It is a successor's name only if an operator asked to replace an earlier store.
+   */
   async #newName(): Promise<string> {
     const cluster = await clusterId();
     const before = this.#restored?.store.revision ?? knownRevision(this.service);
@@ -120,14 +125,17 @@ export class StoreDiscovery {
       group !== undefined
     );
     const led = others.filter(({ leader }) => leader !== undefined);
-    // What a backup has brought back may be all that is left, if the others have no majority any more.
+    // Do not follow leaderless members if there is a restored backup, which may be the only usable copy.
     const mayFollow = led.length > 0 || restoredFolders(this.folder).length === 0;
     if (others.length === 0 || !mayFollow) return undefined;
     const groups = (led.length > 0 ? led : others).map(({ group }) => group!);
     return decideStore(this.folder, { group: chosenGroup(groups, await clusterId())! });
   }
 
-  /** Nobody founds a store while the members of an older one may only be out of reach, unless an operator says so. */
+  /**
+   * Reports whether this member may found a store. Unless an operator asks, it may not while an older store's members
+   * could just be unreachable.
+   */
   async #isFounder(): Promise<boolean> {
     const isRestored = restoredFolders(this.folder).length > 0;
     this.#diagnosis = isRestored ? WAITS_FOR_OTHERS : NO_STORE;
@@ -140,7 +148,10 @@ export class StoreDiscovery {
     return true;
   }
 
-  /** A store that was on one machine may have got members on other nodes since the backup. All of them have to answer. */
+  /**
+   * Reports whether to found a store from the backup. Even a single-machine store may have gained remote members since,
+   * so all nodes must be reachable.
+   */
   async #mayUseBackup(): Promise<boolean> {
     if (this.#mayFound && await hasHeardCluster()) return true;
     if (this.#backup?.hadOthers) return false;

@@ -13,11 +13,11 @@ import type * as Api from "../role_api.ts";
 import { ConflictingStores } from "./conflicting_stores.ts";
 
 /**
- * `cell consensus recover` sees no majority for so long before it makes a new store. An owner relies on four fifths of its lease,
- * so the leases of `exactly-one` and the default locks are over then.
+ * How long `cell consensus recover` must see no majority before it creates a new store. An owner relies on four fifths
+ * of its lease, so by then the leases of `exactly-one` and of default locks have lapsed.
  */
 export const RECOVERY_WAIT_MS = 12 * SECOND;
-/** A lease with a longer TTL may outlast that wait. */
+/** The TTL above which a lease may outlast `RECOVERY_WAIT_MS`. */
 const LASTING_MS = RECOVERY_WAIT_MS / OWNER_SHARE;
 /** How often a restore checks whether the new store is open. */
 const POLL_MS = 20 * MS;
@@ -30,7 +30,7 @@ export class StoreMember {
   /** Notified when the store has changed. */
   readonly changes = new Notifier();
   readonly #lifecycle: MemberLifecycle;
-  /** It has had everything that was decided before it was opened. */
+  /** The current replica, once it has applied everything that was committed before it was opened. */
   #caughtUp: Replica | undefined;
   #backupRead: Promise<WholeStore | undefined> | undefined;
   #toldRevision = 0;
@@ -65,7 +65,7 @@ export class StoreMember {
     });
   }
 
-  /** Its name in the group; undefined until it has a folder of its own. */
+  /** The member's name in the Raft group; undefined until it has a folder. */
   get id(): string | undefined {
     return this.#lifecycle.id;
   }
@@ -74,12 +74,12 @@ export class StoreMember {
     return this.options.schema.name;
   }
 
-  /** The instance that this process plays. */
+  /** The name of this process's instance. */
   get instance(): string {
     return this.options.instance;
   }
 
-  /** What it tells other members. */
+  /** This member's answer to `identify`. */
   get introduction(): Introduction {
     const { id: member, group, replica } = this.#lifecycle;
     if (replica === undefined) return {};
@@ -92,7 +92,7 @@ export class StoreMember {
     };
   }
 
-  /** Throws UNAVAILABLE while it has not found its store. */
+  /** The member's replica. Throws UNAVAILABLE until the member has found its store. */
   get replica(): Replica {
     const { replica } = this.#lifecycle;
     if (replica !== undefined) return replica;
@@ -105,8 +105,8 @@ export class StoreMember {
   }
 
   /**
-   * The store, with all that this consistency promises. Throws UNAVAILABLE if the member does not know what was decided: that is
-   * so from its start until it has heard from a majority once, and "stale" is not "empty".
+   * Returns the store once it satisfies `consistency`. Throws UNAVAILABLE if the member cannot learn what is committed.
+   * Even a stale read needs one contact with a majority after a start, or the store could look empty.
    */
   async storeFor(consistency: Api.Consistency = "linearizable"): Promise<KeyValueStore> {
     if (consistency === "linearizable" || this.#caughtUp !== this.replica) {
@@ -124,7 +124,7 @@ export class StoreMember {
     return configuration.voters.length === 0 ? undefined : { index: lastIndex, term: lastTerm };
   }
 
-  /** Whether a backup has brought a store back to this machine. */
+  /** Whether this machine has a store that was restored from a backup. */
   get hasBackup(): boolean {
     return restoredFolders(this.options.folder).length > 0;
   }
@@ -149,15 +149,18 @@ export class StoreMember {
     return whole ?? await this.storeFor(consistency);
   }
 
-  /** Begins. Resolves when its log is open, or when it has to wait for others: they find it only when it serves. */
+  /**
+   * Starts the member. Resolves when the log is open, or when the member must wait for other members, who can find it
+   * only once it serves.
+   */
   async start(): Promise<void> {
     await this.links.refresh();
     await this.#lifecycle.begin();
   }
 
   /**
-   * Begins a new store with these contents, in the place of one that nobody has used. A recovery may also replace one that is
-   * stranded. Throws FAILED_PRECONDITION for any other store.
+   * Replaces an unused store with a new store that has these contents. A recovery may also replace a store without a
+   * leader. Throws FAILED_PRECONDITION for any other store.
    */
   async restore(store: KeyValueStore, isRecovery: boolean): Promise<void> {
     const { service, options: { folder: parent } } = this;
@@ -172,7 +175,7 @@ export class StoreMember {
     while (!this.hasReplica && !this.#isEnding && this.#lifecycle.failure === undefined) await Bun.sleep(POLL_MS);
   }
 
-  /** Reading locks the folders, so calls that come together share one read. */
+  /** Reads the restored backup. Concurrent calls share one read, because reading locks the folders. */
   #readBackup(): Promise<WholeStore | undefined> {
     return this.#backupRead ??= readRestored(this.options.folder).finally(() => this.#backupRead = undefined);
   }
@@ -197,19 +200,19 @@ export class StoreMember {
     this.#lifecycle.found();
   }
 
-  /** Ends the watches of this member: others go on with them. */
+  /** Ends this member's watch streams, so that clients resume them on other members. */
   endStreams(): void {
     this.#isEnding = true;
     this.changes.notify();
   }
 
-  /** Calls that would wait for what the others decide are to be made on another member. */
+  /** Rejects calls that would have to wait for the group, so that clients retry them on another member. */
   stopAsking(): void {
     this.commands.close();
     this.#lifecycle.replica?.endReads();
   }
 
-  /** Throws UNAVAILABLE when the streams that a replica has begun have to go on elsewhere. */
+  /** Throws UNAVAILABLE if streams that began on `replica` must be resumed on another member. */
   assertStreaming(replica: Replica): void {
     const diagnosis = this.#isEnding
       ? "this member ends"
@@ -227,7 +230,9 @@ export class StoreMember {
     return 1 + this.links.all().filter(({ place }) => place === undefined).length;
   }
 
-  /** Ends. What a member that has left leaves behind is of no use to anybody; a store that has ended is put aside. */
+  /**
+   * Stops the member. Deletes its folder if it has left the group, and moves the folder aside if the store has ended.
+   */
   async close(exitKind: ExitKind): Promise<void> {
     this.changes.notify();
     this.commands.end(new CellError("UNAVAILABLE", "this member ends: call another one"));
@@ -235,7 +240,7 @@ export class StoreMember {
     await this.#lifecycle.close(exitKind);
   }
 
-  /** What keeps the store from answering. */
+  /** Returns the reason why the store is not answering. */
   diagnosis(): string {
     const { id, group, failure, replica, discoveryDiagnosis } = this.#lifecycle;
     if (failure !== undefined) return failure.message;
@@ -244,12 +249,12 @@ export class StoreMember {
   }
 
   #onTurn(nowMs: number): void {
-    // The first turn may come before the replica is here.
+    // The first callback can arrive before the replica has been assigned.
     if (!this.hasReplica) return;
     if (this.#lifecycle.isMuted) this.commands.restartLeaderWait(nowMs);
     this.commands.onTurn(nowMs);
     const { revision } = this.replica.store;
-    // Watches would wait for ever on a member that is cut off.
+    // Also wake the watches when there is no leader, or they would wait forever on a partitioned member.
     if (revision === this.#toldRevision && !this.commands.isLeaderless(nowMs)) return;
     this.#toldRevision = revision;
     this.changes.notify();

@@ -1,16 +1,16 @@
-/** So many bytes of a key make a number that is exact. */
+/** The number of key bytes that fit exactly into a JavaScript number. */
 const CODE_BYTES = 6;
 
 /**
- * Finds the place of a key among a node's lows. Strings are spread over the memory, and a search that looks at a dozen
- * of them mostly waits for it. So each low has a number beside those of the others: its first bytes behind what all lows
- * have in common. Only where numbers are equal the strings are compared.
+ * Speeds up the search among a branch's separator keys (`lows`). Comparing strings causes cache misses, so each
+ * separator also has a number in one array: its first bytes after the prefix that all separators share. Strings are
+ * compared only when the numbers are equal.
  */
 export class KeyPrefixIndex {
   readonly #prefix: string;
   readonly #codes: readonly number[];
 
-  /** The first low is never looked at. Its place is that of all keys before the second one. */
+  /** `lows[0]` is never compared: index 0 covers all keys before `lows[1]`. */
   constructor(private readonly lows: readonly string[]) {
     const first = lows[1] ?? "";
     const last = lows.at(-1)!;
@@ -20,7 +20,7 @@ export class KeyPrefixIndex {
     this.#codes = lows.map((low) => codeOf(low, length));
   }
 
-  /** The last low that is not behind a key. */
+  /** Returns the index of the last separator that is less than or equal to `key`. */
   indexOf(key: string): number {
     const lows = this.lows;
     const codes = this.#codes;
@@ -41,7 +41,7 @@ export class KeyPrefixIndex {
   }
 }
 
-/** The bytes of a key from a place on; those that it does not have count as 0. */
+/** Returns `CODE_BYTES` bytes of `key`, starting at `from`, as a number. Missing bytes count as 0. */
 function codeOf(key: string, from: number): number {
   let code = 0;
   for (let at = from; at < from + CODE_BYTES; at++) code = code * 256 + (at < key.length ? key.charCodeAt(at) : 0);

@@ -14,8 +14,8 @@ import {
 } from "./tree_node.ts";
 
 /**
- * Items in the order of their keys, as a B+ tree at one moment. `end` is the first key that is not meant any more;
- * undefined means that there is none.
+ * A read-only B+ tree of items in key order. In all methods, `end` is an exclusive upper bound, and undefined means
+ * unbounded.
  */
 export class OrderedItems<T extends Keyed> {
   constructor(protected root: Node<T>) {}
@@ -40,7 +40,10 @@ export class OrderedItems<T extends Keyed> {
     return Math.max(0, before - this.#rank(from));
   }
 
-  /** The items from `from` on and before `end`. Nothing may change the map meanwhile: hold it, or take them all first. */
+  /**
+   * Yields the items from `from` up to but excluding `end`. The map must not change during iteration; iterate over a
+   * `hold` if it might.
+   */
   *items(from = "", end?: string): Generator<T, void, void> {
     for (let next: string | undefined = from; next !== undefined;) {
       const { leaf: { items }, end: leafEnd }: Place<T> = this.#find(next);
@@ -53,7 +56,7 @@ export class OrderedItems<T extends Keyed> {
     }
   }
 
-  /** As `items`, the last one first. */
+  /** Like `items`, in reverse order. */
   *itemsBackwards(from = "", end?: string): Generator<T, void, void> {
     for (let before: string | undefined = end;;) {
       const { leaf: { items }, low }: Place<T> = this.#findBefore(before);
@@ -115,19 +118,19 @@ function leafOf<T extends Keyed>(root: Node<T>, key: string): Leaf<T> {
 
 interface Place<T extends Keyed> {
   readonly leaf: Leaf<T>;
-  /** The keys of the leaf are in these bounds. */
+  /** The bounds of the leaf's keys: `low` is inclusive and `end` exclusive. */
   readonly low: string;
   readonly end: string | undefined;
 }
 
 /**
- * An ordered map that can be held as it is at any moment for nothing: what is held shares all nodes, and a write copies
- * the few that it changes, once after each `hold`.
+ * A copy-on-write ordered map. `hold` takes a snapshot in constant time by sharing all nodes, and later writes copy
+ * each node that they change once.
  */
 export class OrderedMap<T extends Keyed> extends OrderedItems<T> {
   /** Nodes with this mark belong to this map alone, and are changed in place. */
   #owner: Owner = {};
-  /** Where `get` has just looked, and the branches above: mostly the same key is set next. */
+  /** The leaf and path of the last `get`, cached because the same key is usually set next. */
   #leaf: Leaf<T> | undefined;
   #at = 0;
   readonly #path: Branch<T>[] = [];
@@ -152,13 +155,13 @@ export class OrderedMap<T extends Keyed> extends OrderedItems<T> {
     return item !== undefined && item.key === key ? item : undefined;
   }
 
-  /** The items as they are now, whatever comes later. */
+  /** Returns a snapshot of the items that later writes do not affect. */
   hold(): OrderedItems<T> {
     this.#owner = {};
     return new OrderedItems(this.root);
   }
 
-  /** Puts these items, in the order of their keys, in the place of all others. Much quicker than one `set` for each. */
+  /** Replaces the map's content with `items`, which must be sorted by key. Much faster than one `set` per item. */
   fill(items: readonly T[]): void {
     this.#leaf = undefined;
     this.root = treeOf(items, this.#owner);
@@ -174,7 +177,7 @@ export class OrderedMap<T extends Keyed> extends OrderedItems<T> {
   /** Sets an item in the leaf where `get` has looked for its key. Tells whether that was possible. */
   #setWhereFound(item: T): boolean {
     const leaf = this.#leaf;
-    // Above a leaf of this map there are only branches of this map.
+    // If this map owns the leaf, it also owns all branches above it.
     if (leaf === undefined || leaf.owner !== this.#owner) return false;
     const { items } = leaf;
     if (items[this.#at]?.key === item.key) {

@@ -1,6 +1,6 @@
 import { KeyPrefixIndex } from "./key_prefix_index.ts";
 
-/** Anything with a place in the order. The key has one character for each byte: so strings have the order of bytes. */
+/** An item with a sort key. The key has one character per byte, so string order equals byte order. */
 export interface Keyed {
   readonly key: string;
 }
@@ -9,8 +9,8 @@ export interface Keyed {
 export type Owner = object;
 
 /**
- * Children or items of a node at most. Larger makes a tree flatter and a copied path longer: at 32, a write after a
- * `hold` copies some 100 pointers in a tree of a million keys.
+ * The maximum number of children or items in a node. Larger makes the tree flatter but copies more: at 32, a write
+ * after a `hold` copies about 100 pointers in a tree of a million keys.
  */
 export const WIDTH_MAX = 32;
 
@@ -22,9 +22,9 @@ export class Leaf<T extends Keyed> {
 }
 
 export class Branch<T extends Keyed> {
-  /** All items below. */
+  /** The number of items in this subtree. */
   count = 0;
-  /** Made anew when `lows` has changed. */
+  /** The search index over `lows`, rebuilt after they change. */
   #codes: KeyPrefixIndex | undefined;
 
   /** Child `n` has the keys from `lows[n]` on and before `lows[n + 1]`; the first low is never looked at. */
@@ -32,25 +32,25 @@ export class Branch<T extends Keyed> {
     for (const child of children) this.count += countOf(child);
   }
 
-  /** The child in which a key is. */
+  /** Returns the index of the child that covers `key`. */
   indexOf(key: string): number {
     return (this.#codes ??= new KeyPrefixIndex(this.lows)).indexOf(key);
   }
 
-  /** Puts a child behind the one at `at`, with all keys from `low` on. */
+  /** Inserts a child after index `at`, covering the keys from `low` on. */
   insertAfter(at: number, low: string, child: Node<T>): void {
     this.#codes = undefined;
     this.lows.splice(at + 1, 0, low);
     this.children.splice(at + 1, 0, child);
   }
 
-  /** Takes the children from `at` on away, with their lows. */
+  /** Removes and returns the children from index `at` on, with their separators. */
   cutFrom(at: number): { readonly lows: string[]; readonly children: Node<T>[] } {
     this.#codes = undefined;
     return { lows: this.lows.splice(at), children: this.children.splice(at) };
   }
 
-  /** Puts one child in the place of two, from `at` on. */
+  /** Replaces the two children at `at` and `at + 1` with `child`. */
   join(at: number, child: Node<T>): void {
     this.#codes = undefined;
     this.lows.splice(at + 1, 1);
@@ -63,7 +63,7 @@ export function countOf<T extends Keyed>(node: Node<T>): number {
   return node instanceof Leaf ? node.items.length : node.count;
 }
 
-/** The first item that is not before a key. */
+/** Returns the index of the first item whose key is not less than `key`. */
 export function lowerBound(items: readonly Keyed[], key: string): number {
   let [first, end] = [0, items.length];
   while (first < end) {
@@ -74,7 +74,10 @@ export function lowerBound(items: readonly Keyed[], key: string): number {
   return first;
 }
 
-/** The node with an item: itself if it belongs to `owner`, else a copy. It may be too wide by one. */
+/**
+ * Inserts or replaces an item. Returns the node itself if `owner` owns it, or else a copy. The result may exceed
+ * `WIDTH_MAX` by one.
+ */
 export function set<T extends Keyed>(node: Node<T>, item: T, owner: Owner): Node<T> {
   if (node instanceof Leaf) {
     const leaf = node.owner === owner ? node : new Leaf(owner, node.items.slice());
@@ -97,7 +100,7 @@ export function set<T extends Keyed>(node: Node<T>, item: T, owner: Owner): Node
   return branch;
 }
 
-/** The node without the item of a key: itself if it belongs to `owner`, else a copy. */
+/** Deletes a key. Returns the node itself if `owner` owns it, or else a copy. */
 export function delete_<T extends Keyed>(node: Node<T>, key: string, owner: Owner): Node<T> {
   if (node instanceof Leaf) {
     const at = lowerBound(node.items, key);
@@ -119,7 +122,7 @@ export function delete_<T extends Keyed>(node: Node<T>, key: string, owner: Owne
   return branch;
 }
 
-/** The root of a tree with these items, which are in order: nodes are made once, from the leaves up, and are full. */
+/** Bulk-loads sorted items into a tree of full nodes, and returns its root. */
 export function treeOf<T extends Keyed>(items: readonly T[], owner: Owner): Node<T> {
   let level: Node<T>[] = [];
   let lows: string[] = [];
@@ -140,7 +143,7 @@ export function treeOf<T extends Keyed>(items: readonly T[], owner: Owner): Node
   return level[0] ?? new Leaf(owner, []);
 }
 
-/** A root that is neither too wide nor a mere link to its only child. */
+/** Normalizes a root: splits it if it is too wide, and replaces it with its child if it has only one. */
 export function wholeRoot<T extends Keyed>(root: Node<T>, owner: Owner): Node<T> {
   if (root instanceof Branch && root.children.length === 1) return root.children[0]!;
   if (widthOf(root) <= WIDTH_MAX) return root;
@@ -158,8 +161,8 @@ function own<T extends Keyed>(node: Branch<T>, owner: Owner): Branch<T> {
 }
 
 /**
- * Makes two of a child. Where `key`, the new one, came last, only that moves: keys that come in order leave full nodes
- * behind.
+ * Splits a child in two. If the new `key` is the last, only it moves to the new node, so sequential inserts leave full
+ * nodes.
  */
 function split<T extends Keyed>(parent: Branch<T>, at: number, key: string | undefined, owner: Owner): void {
   const child = parent.children[at]!;
@@ -177,7 +180,7 @@ function split<T extends Keyed>(parent: Branch<T>, at: number, key: string | und
   parent.insertAfter(at, lows[0]!, right);
 }
 
-/** Makes one of two neighbours that are half empty together. Tells whether it did. */
+/** Merges a child with the next child if together they fill at most half a node. Returns whether it did. */
 function mergeWithNext<T extends Keyed>(parent: Branch<T>, at: number, owner: Owner): boolean {
   const [left, right] = [parent.children[at], parent.children[at + 1]];
   if (left === undefined || right === undefined || widthOf(left) + widthOf(right) > WIDTH_MAX / 2) return false;

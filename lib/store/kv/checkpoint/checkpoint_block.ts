@@ -1,35 +1,39 @@
 /**
- * A checkpoint is its form (4 bytes, the last one its version), and blocks: the length of what follows (u32), a checksum
- * of it (u32), and records, each whole, that begin with their kind (u8). The records come in this order:
+ * A checkpoint consists of `FORM` (4 bytes, ending with the version), and blocks. A block has its length (u32), a
+ * checksum (u32), and whole records, each starting with its kind (u8). The records are in this order:
  *
  *     head     0  index, revision, first revision of the history, and the three settings (u64 each)
  *     rule     1  as in a command
- *     lease    2  lease u64, time in milliseconds u64, owner behind its length (u8)
+ *     lease    2  lease u64, time in milliseconds u64, owner prefixed by its length (u8)
  *     entry    3  as in an answer, in the order of keys
- *     change   4  revision u64, key; then for its entry and for the one before it, how it is given (u8), and the entry
- *                 if that is 2
- *     session  5  session u64, caller behind its length (u8), lease u64, first open request u64
- *     answer   6  of the last session: number of the request u64, the answer
- *     end      7  number of the records before u64
+ *     change   4  revision u64, key; then for the new and the previous entry, its index in `GIVEN` (u8), and the
+ *                 entry if that is 2
+ *     session  5  session u64, caller prefixed by its length (u8), lease u64, first open request u64
+ *     answer   6  for the preceding session: number of the request u64, the answer
+ *     end      7  number of preceding records u64
  */
 export const RECORDS = ["head", "rule", "lease", "entry", "change", "session", "answer", "end"] as const;
 
 /**
- * How a change gives an entry. "none": there is none. "known": for the new entry, that it is the current one of its key;
- * for the one before, that the last change of this key has it. So a history costs little where values are not replaced.
+ * How a change record encodes an entry. "none": there is no entry. "written": in full. "known": omitted, because a new
+ * entry equals the key's current entry, or a previous entry is in the key's preceding change. So the history is small
+ * if values are rarely replaced.
  */
 export const GIVEN = ["none", "known", "written"] as const;
 
-/** "ckv" and the version. A change of the form gets the next one, and the loader goes on reading the old ones. */
+/**
+ * A checkpoint's magic bytes: "ckv" and the format version. A format change increments the version, and the loader must
+ * keep reading old versions.
+ */
 export const FORM: Uint8Array = Uint8Array.of(0x63, 0x6b, 0x76, 1);
-/** Length and checksum. */
+/** The size of a block's header: length and checksum. */
 export const BLOCK_HEADER_BYTES = 8;
 
 const PRIME = 0x01000193;
 
 /**
- * A checksum (FNV-1a, by words of 32 bits and then by bytes): a change within one word is always noticed, others nearly
- * always. It is there against accidents.
+ * Returns a checksum against accidental damage: FNV-1a over 32-bit words, then over the remaining bytes. It detects any
+ * change within one word, and nearly all others.
  */
 export function checksumOf(bytes: Uint8Array): number {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);

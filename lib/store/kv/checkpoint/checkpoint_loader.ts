@@ -14,10 +14,13 @@ import type { Session } from "../deduplication_sessions.ts";
 import { State } from "../state.ts";
 import { KeyValueStore } from "../key_value_store.ts";
 
-/** One record may be as large as the largest answer. */
+/** The maximum size of a block. A single record may be as large as the largest answer. */
 const BLOCK_BYTES_MAX = 32 * MIB;
 
-/** Makes a store from a checkpoint that comes piece by piece, cut anywhere. Throws `MalformedError` at a damaged one. */
+/**
+ * Builds a store from a checkpoint that arrives in pieces of any size. Throws `MalformedError` if the checkpoint is
+ * damaged.
+ */
 export class CheckpointLoader {
   readonly #rest = new GrowableBuffer();
   #state: State | undefined;
@@ -27,7 +30,7 @@ export class CheckpointLoader {
   readonly #rules: Rule[] = [];
   /** The keys so far, in their order. */
   #entries: Entry[] = [];
-  /** The last entries of the keys that the history has told of. */
+  /** The latest entry of each key in the history read so far. */
   readonly #known = new Map<StoredKey, Entry | undefined>();
   #session: Session | undefined;
 
@@ -56,7 +59,7 @@ export class CheckpointLoader {
     return this.#state;
   }
 
-  /** How many bytes the form takes; 0 if they are not all there. */
+  /** Checks the magic bytes and returns their length; 0 if they have not all arrived. */
   #readForm(bytes: Uint8Array): number {
     if (bytes.length < FORM.length) return 0;
     const version = bytes[FORM.length - 1]!;
@@ -129,7 +132,7 @@ export class CheckpointLoader {
     this.#entries.push(entry);
   }
 
-  /** All keys are known: those that follow are of the history. */
+  /** Loads the collected entries into the keyspace, once all entry records have been read. */
   #finishEntries(): void {
     if (this.#entries.length === 0) return;
     this.#loading.keyspace.load(this.#entries);

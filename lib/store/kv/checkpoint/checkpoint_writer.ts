@@ -8,7 +8,7 @@ import { PIECE_BYTES_MAX } from "../store_limits.ts";
 import { writeRule } from "../codec/permission_rule_codec.ts";
 import type { HeldState } from "../state.ts";
 
-/** A block ends with the record that makes it as long. */
+/** The target size of a block. A block ends with the record that reaches this size. */
 const BLOCK_BYTES = 256 * KIB;
 
 /** A state as a checkpoint, in pieces of PIECE_BYTES_MAX at most. */
@@ -32,7 +32,7 @@ function* finishBlock(writer: ByteWriter): Generator<Uint8Array, void, void> {
   writer.length = BLOCK_HEADER_BYTES;
 }
 
-/** Writes one record after the other, and stops after each. */
+/** Writes the state's records to `writer`, yielding after each. */
 function* records(state: HeldState, writer: ByteWriter): Generator<void, void, void> {
   let count = 0;
   const begin = (kind: typeof RECORDS[number]) => {

@@ -30,12 +30,12 @@ const KINDS = [
 const RESULTS = ["put", "delete", "range"] as const satisfies readonly Result["kind"][];
 const VERSION = 1;
 const MESSAGE_BYTES_MAX = 65_536;
-/** More keys than fit into a page. */
+/** The decoder's limit on items, which is more than any page can have. */
 const ITEMS_MAX = 1_000_000;
 
 const encoder = new TextEncoder();
 
-/** An answer as bytes: the version of the form (u8), and the answer. */
+/** Encodes an answer, prefixed by the format version (u8). */
 export function encodeAnswer(answer: Answer): Uint8Array {
   const writer = new ByteWriter();
   writeAnswer(writer.uint8(VERSION), answer);
@@ -52,7 +52,7 @@ export function decodeAnswer(bytes: Uint8Array): Answer {
   return answer;
 }
 
-/** Writes an answer within something that has a version of its own. */
+/** Writes an answer without a version byte, for use inside another versioned format. */
 export function writeAnswer(writer: ByteWriter, answer: Answer): void {
   writeOneOf(writer, KINDS, answer.kind);
   switch (answer.kind) {

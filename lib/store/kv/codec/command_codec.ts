@@ -44,10 +44,10 @@ const KINDS = [
   "configure",
 ] as const satisfies readonly Action["kind"][];
 
-/** Most commands fit into this. */
+/** The initial buffer size, which fits most commands. */
 const USUAL_BYTES = 256;
 
-/** A command as bytes. Throws INVALID_ARGUMENT if no store would take it, so that it never gets into the log. */
+/** Encodes a command. Throws INVALID_ARGUMENT for an invalid command, so that it never enters the log. */
 export function encodeCommand(command: Command): Uint8Array {
   const { caller, request, action } = command;
   const writer = new ByteWriter(USUAL_BYTES);
@@ -86,7 +86,7 @@ function writeAction(writer: ByteWriter, action: Action): void {
   }
 }
 
-/** The version of a command, whatever follows; 0 if there is none. */
+/** Returns the format version of an encoded command without decoding it; 0 for empty input. */
 export function commandVersionOf(bytes: Uint8Array): number {
   return bytes[0] ?? 0;
 }

@@ -5,8 +5,8 @@ import { storedKey } from "../key.ts";
 import { VALUE_BYTES_MAX } from "../store_limits.ts";
 
 /**
- * An entry: its key, create revision, mod revision, version and lease (u64 each), a flag: text; and the value behind its
- * length (u32).
+ * Writes an entry: its key; create revision, mod revision, version and lease (u64 each); the `isText` flag; and the
+ * value prefixed by its length (u32).
  */
 export function writeEntry(writer: ByteWriter, entry: Entry): void {
   writeStoredKey(writer, entry.key);

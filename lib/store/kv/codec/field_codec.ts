@@ -2,14 +2,14 @@ import { type ByteReader, type ByteWriter, CellError, MalformedError } from "../
 import { type StoredKey, storedKey } from "../key.ts";
 import { CALLER_BYTES_MAX, KEY_BYTES_MAX, VALUE_BYTES_MAX } from "../store_limits.ts";
 
-// The kinds of fields that commands, answers and checkpoints are made of, beside those that every codec has. Reading
-// throws `MalformedError`. Writing throws INVALID_ARGUMENT at what could not be read again: a user has given it.
+// The field types that commands, answers and checkpoints share. Reading throws `MalformedError`. Writing throws
+// INVALID_ARGUMENT for a value that could not be read back, since such a value comes from a user.
 
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 /** Keys up to 63 bytes are decoded from here, by their length: a start reads millions, and views of them would be garbage. */
 const SHORT_KEYS = Array.from({ length: 64 }, (_, length) => new Uint8Array(length));
 
-/** A text in UTF-8 behind its length (u16), at most KEY_BYTES_MAX bytes. */
+/** Reads a key: UTF-8 text of at most KEY_BYTES_MAX bytes, prefixed by its length (u16). */
 export function readKey(reader: ByteReader, what: string): string {
   const length = reader.uint16(what);
   if (length > KEY_BYTES_MAX) {
@@ -27,7 +27,7 @@ export function writeKey(writer: ByteWriter, text: string): void {
   writeStoredKey(writer, key);
 }
 
-/** The same from the stored form. */
+/** Like `writeKey`, for a key that is already in stored form. */
 export function writeStoredKey(writer: ByteWriter, key: StoredKey): void {
   writer.uint16(key.length).reserve(key.length);
   const { bytes, length } = writer;
@@ -35,7 +35,7 @@ export function writeStoredKey(writer: ByteWriter, key: StoredKey): void {
   writer.length = length + key.length;
 }
 
-/** Writes a value behind its length (u32). */
+/** Writes a value, prefixed by its length (u32). */
 export function writeValue(writer: ByteWriter, value: Uint8Array): void {
   if (value.length > VALUE_BYTES_MAX) {
     throw unwritable("a value", `at most ${VALUE_BYTES_MAX} bytes`, `${value.length}: store it in parts, or elsewhere`);
@@ -43,7 +43,7 @@ export function writeValue(writer: ByteWriter, value: Uint8Array): void {
   writer.block(value);
 }
 
-/** Writes the name of a caller: printable ASCII behind its length (u8). */
+/** Writes a caller's name: printable ASCII, prefixed by its length (u8). */
 export function writeCaller(writer: ByteWriter, name: string): void {
   if (name.length > CALLER_BYTES_MAX || !/^[ -~]*$/.test(name)) {
     throw unwritable("a caller", `at most ${CALLER_BYTES_MAX} characters of printable ASCII`, JSON.stringify(name));
@@ -61,7 +61,7 @@ function unwritable(what: string, expected: string, found: string): CellError {
   return new CellError("INVALID_ARGUMENT", `${what}: expected ${expected}, found ${found}`);
 }
 
-/** A longer text in UTF-8 behind its length (u32). */
+/** Reads UTF-8 text, prefixed by its length (u32). */
 export function readText(reader: ByteReader, bytesMax: number, what: string): string {
   return decoded(reader.block(bytesMax, what), what);
 }
@@ -82,7 +82,7 @@ export function writeFlag(writer: ByteWriter, flag: boolean): void {
   writer.uint8(flag ? 1 : 0);
 }
 
-/** One of a few values, by its place in a list (u8). The places never change. */
+/** Reads an enum value, encoded as its index in `values` (u8). The order of `values` must never change. */
 export function readOneOf<T>(reader: ByteReader, values: readonly T[], what: string): T {
   const place = reader.uint8(what);
   if (place >= values.length) throw new MalformedError(`${what} is ${place}, expected 0 to ${values.length - 1}`);
@@ -94,7 +94,7 @@ export function writeOneOf<T>(writer: ByteWriter, values: readonly T[], value: T
   writer.uint8(values.indexOf(value));
 }
 
-/** Several of a kind behind their number (u32). */
+/** Reads a list, prefixed by its number of items (u32). */
 export function readList<T>(reader: ByteReader, countMax: number, what: string, read: () => T): T[] {
   const count = reader.uint32(`the number of ${what}`);
   if (count > countMax) throw new MalformedError(`there are ${count} ${what}, expected at most ${countMax}`);
@@ -116,7 +116,7 @@ export function writeList<T>(
   for (const value of list) write(value);
 }
 
-/** A whole number, or none: 2^53 - 1 stands for that. */
+/** Reads an optional integer, where 2^53 - 1 encodes undefined. */
 export function readOptional(reader: ByteReader, what: string): number | undefined {
   const value = reader.uint53(what);
   return value === Number.MAX_SAFE_INTEGER ? undefined : value;

@@ -3,7 +3,10 @@ import { readKey, readOneOf, writeCaller, writeKey, writeOneOf } from "./field_c
 import { CALLER_BYTES_MAX } from "../store_limits.ts";
 import { ACCESSES, type Rule } from "../permissions.ts";
 
-/** A rule: prefix as a key, caller behind its length (u8), access by its place in `ACCESSES` (u8). */
+/**
+ * Writes a rule: the prefix as a key, the caller prefixed by its length (u8), and the access as its index in `ACCESSES`
+ * (u8).
+ */
 export function writeRule(writer: ByteWriter, { prefix, caller, access }: Rule): void {
   writeKey(writer, prefix);
   writeCaller(writer, caller);
