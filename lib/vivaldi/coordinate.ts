@@ -1,21 +1,24 @@
 import { MINUTE, MS } from "../base/mod.ts";
 
-/** Axes of the space, the same on all nodes. Each costs 4 bytes on the wire, and little is gained above 8. */
+/**
+ * The number of axes of the coordinate space, the same on all nodes. Each costs 4 bytes on the wire, and more than 8
+ * gain little.
+ */
 export const DIMENSIONS = 8;
-/** Two places that are nearer have no direction between them. */
+/** The distance below which two points count as equal, with no direction between them. */
 export const SAME_PLACE_MS = 0.001;
 /** The lowest height. A height of 0 could never grow again under Dabek's rule (section 5.4); the value is serf's. */
 export const HEIGHT_MS_MIN = 0.01 * MS;
-/** The error of a node without samples, and the largest. The value is serf's. */
+/** The largest error value, which a node without samples has. The value is serf's. */
 export const ERROR_MAX = 1.5;
-/** No part of a coordinate is larger. */
+/** The maximum magnitude of any component of a coordinate. */
 export const EXTENT_MS_MAX = 1 * MINUTE;
 
-/** A node's place in a space whose distances are round trips. Never changed once it is made. */
+/** A node's immutable position in a space whose distances predict round-trip times. */
 export interface Coordinate {
-  /** The place in the core of the network, in milliseconds. */
+  /** The node's Euclidean position, which models the network's core, in milliseconds. */
   readonly vector: readonly number[];
-  /** The node's access link, which is part of every round trip (Dabek, section 5.4). */
+  /** The delay of the node's access link, which is part of every round trip (Dabek, section 5.4). */
   readonly heightMs: number;
   /** An offset for what the geometry does not explain; may be negative. Cell publishes 0. */
   readonly adjustmentMs: number;
@@ -26,7 +29,7 @@ export interface Coordinate {
 /** Why a coordinate is rejected. */
 export type CoordinateFlaw = "dimension" | "extent" | "height" | "error";
 
-/** For error messages: what a coordinate without the flaw has. */
+/** The valid range for each kind of flaw, as text for error messages. */
 export const VALID_COORDINATE = {
   dimension: `a vector of ${DIMENSIONS} numbers`,
   extent: `numbers from -${EXTENT_MS_MAX} to ${EXTENT_MS_MAX}`,
@@ -42,7 +45,7 @@ export function vectorOf(dimensions: number, partOf: (axis: number) => number): 
   return vector;
 }
 
-/** A random unit vector, which parts two nodes in the same place (Dabek, section 2.4). */
+/** Returns a random unit vector, used to separate two nodes at the same position (Dabek, section 2.4). */
 export function randomDirection(dimensions: number, random: () => number): number[] {
   const vector = Array.from({ length: dimensions }, () => random() - 0.5);
   const length = Math.hypot(...vector);
@@ -68,7 +71,7 @@ export function errorBetween(a: Coordinate, b: Coordinate): number {
 
 /** The Euclidean distance. */
 export function lengthBetween(a: readonly number[], b: readonly number[]): number {
-  // The usual dimension is written out: that halves the time.
+  // Unrolled for the usual dimension, which halves the time.
   if (a.length === 8) {
     const d0 = a[0]! - b[0]!, d1 = a[1]! - b[1]!, d2 = a[2]! - b[2]!, d3 = a[3]! - b[3]!;
     const d4 = a[4]! - b[4]!, d5 = a[5]! - b[5]!, d6 = a[6]! - b[6]!, d7 = a[7]! - b[7]!;
@@ -95,7 +98,7 @@ export function movementMs(from: Coordinate, to: Coordinate): number {
     Math.abs(to.heightMs + to.adjustmentMs - from.heightMs - from.adjustmentMs);
 }
 
-/** What is wrong with a coordinate; undefined for a valid one. NaN fails every comparison here. */
+/** Returns why a coordinate is invalid, or undefined if it is valid. The comparisons are written so that NaN fails. */
 export function flawOf(coordinate: Coordinate): CoordinateFlaw | undefined {
   const { vector, heightMs, adjustmentMs, error } = coordinate;
   if (vector.length !== DIMENSIONS) return "dimension";
@@ -103,7 +106,7 @@ export function flawOf(coordinate: Coordinate): CoordinateFlaw | undefined {
     if (!(Math.abs(vector[axis]!) <= EXTENT_MS_MAX)) return "extent";
   }
   if (!(Math.abs(adjustmentMs) <= EXTENT_MS_MAX)) return "extent";
-  // The wire rounds the lowest height down.
+  // Allow for the wire's float32, which rounds the minimum height down.
   if (!(heightMs >= Math.fround(HEIGHT_MS_MIN) && heightMs <= EXTENT_MS_MAX)) return "height";
   return error >= 0 && error <= ERROR_MAX ? undefined : "error";
 }

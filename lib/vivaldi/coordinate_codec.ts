@@ -1,7 +1,7 @@
 import { type Coordinate, vectorOf } from "./coordinate.ts";
 
 const NUMBER_BYTES = 4;
-/** Height, adjustment and error. */
+/** The number of scalar fields: height, adjustment and error. */
 const SCALARS = 3;
 
 /** A coordinate on the wire: the dimension (u8), then error, height, adjustment and the vector (f32, little-endian). */

@@ -6,7 +6,7 @@ export function nearestOf<T>(items: Iterable<T>, count: number, costOf: (item: T
   for (const item of items) {
     const cost = costOf(item);
     if (costMax !== undefined && cost >= costMax) continue;
-    // Sorting only when twice as many have gathered keeps the whole linear for a small count.
+    // Sort only when twice `count` items have gathered, which keeps the total time linear for a small count.
     if (kept.push({ item, cost }) >= 2 * count) costMax = cut().at(-1)?.cost;
   }
   return cut().map(({ item }) => item);

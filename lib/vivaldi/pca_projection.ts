@@ -4,7 +4,7 @@ import { magnitudeOf } from "./coordinate.ts";
 /** Rounds of the power iteration. Two axes that it cannot tell apart by then are equally good for a map. */
 const ROUNDS = 100;
 
-/** Vectors as they look from the side on which they differ most. */
+/** A projection of vectors onto the plane in which they vary most. */
 export interface Plane {
   /** For each vector, its first two principal components. */
   readonly points: [x: number, y: number][];

@@ -15,36 +15,42 @@ import { Springs } from "./springs.ts";
 
 /** The share of the mean force that a step follows. Springs pull in different directions, so more than 1 does not overshoot. */
 const STEP_SHARE = 1.4;
-/** The same for the height, on which all springs pull in one direction. */
+/** Like `STEP_SHARE`, for the height. It is smaller because all springs pull the height along one axis. */
 const HEIGHT_SHARE = 0.3;
 /** A sample's weight in the moving averages of the error and of the round trip. */
 const SAMPLE_WEIGHT = 0.1;
 /** A sample counts as at most this many times the average, so that a liar cannot raise it by much. */
 const SAMPLE_TIMES_MAX = 3;
-/** Differences below this are the scheduler's doing. */
+/** Timing differences below this are scheduler noise. */
 const NOISE_MS = 0.5 * MS;
-/** No estimate is taken to be better, whatever a peer claims. */
+/** The lowest relative error assumed, whatever a peer claims. */
 const ERROR_MIN = 0.01;
-/** The median strain is followed by steps of up to this share. */
+/** The maximum relative step by which the estimate of the median strain is adjusted. */
 const MEDIAN_STEP = 0.5;
-/** Shorter round trips than this share of the usual one are not weighed up any further. */
+/** Round trips below this fraction of the average get no further extra weight. */
 const SHORT_SHARE = 0.1;
 /** A spring keeps up to this share of its stiffness under any strain: the more, the shorter its round trip. */
 const SHORT_FLOOR = 0.1;
-/** Above this share of the usual round trip, a longer one excuses no larger residual: a liar can delay its answers. */
+/**
+ * The tolerated residual grows with the round trip only up to this fraction of the average, since a liar can delay its
+ * answers.
+ */
 const LONG_SHARE = 0.5;
 /** A peer whose round trip is this many times the usual one pulls half as hard. */
 const LATE_TIMES = 3;
-/** A step is at most the usual round trip, or this: a node on a local network may be far from its place. */
+/**
+ * A step is limited to the larger of this and the average round trip, since a node on a LAN may be far from its correct
+ * position.
+ */
 const STRIDE_MS = 50 * MS;
 /** At step n a spring loses `steps / n` of its stiffness, within these bounds: young peers move fast (Ledlie, section 6). */
 const DECAY = { steps: 8, min: 0.02, max: 0.5 };
 /** A peer that moves this many times as far as the others pulls half as hard. */
 const MOVE_TIMES = 3;
-/** So many first steps are nudged, by this share of the expected error. */
+/** The number of initial steps that get a random offset, and its size as a fraction of the expected error. */
 const NUDGE = { steps: 4, share: 0.05 };
 
-/** A coordinate whose vector is new, and the caller's. */
+/** A coordinate with a newly allocated vector, which the caller may modify. */
 type Step = Coordinate & { readonly vector: number[] };
 
 /**
@@ -56,7 +62,7 @@ export class SpringRelaxation {
   #steps = 0;
   #usualRttMs = 0;
   #usualMoveMs = 0;
-  /** A strain is a spring's residual over its length. */
+  /** The running median of the springs' strains. A strain is a spring's residual divided by its length. */
   #medianStrain = 1;
 
   constructor(private readonly random: () => number) {}
@@ -73,7 +79,8 @@ export class SpringRelaxation {
     const weight = Math.max(SAMPLE_WEIGHT, 1 / ++this.#steps);
     this.#usualRttMs = averaged(this.#usualRttMs || rttMs, rttMs, weight);
     if (movedMs > 0) this.#usualMoveMs = averaged(this.#usualMoveMs || movedMs, movedMs, SAMPLE_WEIGHT);
-    // No peer can hasten its answer, so a near peer is near. Without the floor, the nodes of one site can stay far apart.
+    // A short round trip cannot be faked, so near peers keep a minimum stiffness. Without it, the nodes of one site can
+    // stay far apart.
     const floor = SHORT_FLOOR * squared(this.#shortMs / (rttMs + this.#shortMs));
     this.#springs.attach(peer, this.#stiffnessOf(peer, own), floor);
     const error = Math.max(ERROR_MIN, averaged(own.error, Math.min(missed, ERROR_MAX), Math.min(weight, 0.5)));
@@ -85,7 +92,10 @@ export class SpringRelaxation {
     return SHORT_SHARE * this.#usualRttMs + NOISE_MS;
   }
 
-  /** Short springs are stiffer, because errors count relative to the round trip. So are those of confident peers. */
+  /**
+   * Returns a spring's stiffness. It is higher for short round trips, since errors are relative, and for peers with a
+   * low error.
+   */
   #stiffnessOf({ rttMs, coordinate, movedMs }: SampledPeer, own: Coordinate): number {
     // Symmetry: the peer sees the same round trips and the same space, so it counts as no surer than this node.
     const doubt = own.error + Math.max(coordinate.error, own.error) + ERROR_MIN;
@@ -102,8 +112,8 @@ export class SpringRelaxation {
   }
 
   /**
-   * The springs give no direction that leads out of the line or plane of the peers. So the first steps begin a little to the
-   * side, at random (Dabek, section 2.4).
+   * Returns the coordinate with a small random offset. Springs alone cannot move a node out of its peers' line or plane
+   * (Dabek, section 2.4).
    */
   #nudged(own: Coordinate, { rttMs }: SampledPeer): Coordinate {
     const direction = randomDirection(own.vector.length, this.random);
@@ -123,7 +133,7 @@ export class SpringRelaxation {
     springs.pull(own, this.#medianStrain, this.#shortMs, LONG_SHARE * this.#usualRttMs, kept);
     const { force, liftMs, weights, strained, count } = springs;
     this.#medianStrain = Math.max(ERROR_MIN, this.#medianStrain * (1 + MEDIAN_STEP * (2 * strained / count - 1)));
-    // Few springs may all pull in one direction.
+    // Damp the step if there are few springs, since they may all pull in one direction.
     const share = count / (count + 1) / weights;
     let squares = 0;
     for (let axis = 0; axis < force.length; axis++) squares += force[axis]! * force[axis]!;

@@ -1,9 +1,12 @@
 import { type Coordinate, DIMENSIONS, SAME_PLACE_MS } from "./coordinate.ts";
 import type { SampledPeer } from "./sampled_peer.ts";
 
-/** So many of the last sampled peers pull at each step. More outvote liars and bad routes, and take longer to compute. */
+/**
+ * The number of most recently sampled peers that pull at each step. More outvote liars and bad routes, but take longer
+ * to compute.
+ */
 export const SPRINGS_MAX = 32;
-/** A spring's row: the peer's vector, then these. */
+/** The offsets in a spring's row, after the peer's vector, and the row's length. */
 const HEIGHT = 8, RTT = 9, STIFFNESS = 10, FLOOR = 11, SAMPLED_AT = 12, ROW = 13;
 /** A spring pulls hardest at this many times the median strain. Beyond, its force falls again. */
 const STRAIN_TIMES_MAX = 4;
@@ -48,7 +51,7 @@ export class Springs {
   pull({ vector, heightMs }: Coordinate, medianStrain: number, shortMs: number, longMs: number, kept: number): void {
     const rows = this.#rows, place = this.#place, force = this.force;
     for (let axis = 0; axis < vector.length; axis++) place[axis] = vector[axis]!;
-    // Written out for eight axes, this takes a third of the time of a loop over them.
+    // Unrolled for eight axes, which takes a third of the time of a loop.
     const p0 = place[0]!, p1 = place[1]!, p2 = place[2]!, p3 = place[3]!;
     const p4 = place[4]!, p5 = place[5]!, p6 = place[6]!, p7 = place[7]!;
     let f0 = 0, f1 = 0, f2 = 0, f3 = 0, f4 = 0, f5 = 0, f6 = 0, f7 = 0;

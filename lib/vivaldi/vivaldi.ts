@@ -12,19 +12,27 @@ import { nearestOf } from "./lowest_cost_items.ts";
 import { SampledPeer } from "./sampled_peer.ts";
 import { SpringRelaxation } from "./spring_relaxation.ts";
 
-/** A longer round trip is a stalled process or a clock's jump. The value is serf's. */
+/**
+ * The longest round trip accepted. A longer sample comes from a stalled process or a clock jump. The value is serf's.
+ */
 export const RTT_MS_MAX = 10 * SECOND;
-/** A node keeps sampling so many of its nearest peers (Dabek, section 4.4). */
+/** The number of nearest peers that a node keeps sampling (Dabek, section 4.4). */
 export const NEAR_PEERS = 24;
-/** Of so many samples, one is of a near peer. */
+/** One in this many samples goes to a near peer. */
 export const SAMPLES_PER_NEAR = 3;
-/** Peers whose round trips are remembered. More give more estimates that are measurements, and older ones. */
+/**
+ * The maximum number of peers whose round trips are remembered. With more, more estimates are real measurements, but
+ * older ones.
+ */
 export const PEERS_MAX = 256;
-/** Less stops drift sooner, and squeezes the space. */
+/** The distance scale of the pull toward the origin. Smaller stops drift sooner, but compresses the space. */
 const GRAVITY_MS = 150 * SECOND;
 /** The published coordinate moves when it is off by this share of the usual error. More saves broadcasts and costs accuracy. */
 const DAMPING_SHARE = 0.3;
-/** The published coordinate ignores smaller moves. More keeps a local network quiet; less tells its racks apart. */
+/**
+ * The smallest move that updates the published coordinate. Larger saves broadcasts on a LAN; smaller distinguishes its
+ * racks.
+ */
 const MOVEMENT_MS_MIN = 0.25 * MS;
 /** The published error follows when the error has changed by this factor, unless both are below `ERROR_SMALL`. */
 const ERROR_TIMES_MAX = 3;
@@ -33,7 +41,7 @@ const ERROR_SMALL = 0.1;
 /** Why a sample is rejected. */
 export type Rejection = CoordinateFlaw | "round_trip";
 
-/** What has been counted since the start. */
+/** The counters of a `Vivaldi` since its creation. */
 export interface VivaldiStats {
   samples: number;
   /** How often the published coordinate has moved. */
@@ -67,12 +75,15 @@ export class Vivaldi {
     this.#coordinate = this.#published = isSaved ? saved : origin();
   }
 
-  /** Moves with every sample. Peers take their samples with it. */
+  /** The working coordinate, which moves with every sample. Peers use it for their own samples. */
   get coordinate(): Coordinate {
     return this.#coordinate;
   }
 
-  /** Moves only when it matters (Ledlie, section 4.2), and is the same object until then. Estimates are made with it. */
+  /**
+   * The stable coordinate, used for estimates. It stays the same object until the node has moved significantly (Ledlie,
+   * section 4.2).
+   */
   get published(): Coordinate {
     return this.#published;
   }
@@ -84,7 +95,10 @@ export class Vivaldi {
     return flaw === undefined;
   }
 
-  /** Takes a round trip to the peer `id`, whose coordinate is `remote`. False if the sample is rejected: then nothing changes. */
+  /**
+   * Updates the coordinate from a round trip to peer `id`, whose coordinate is `remote`. Returns false, and changes
+   * nothing, if the sample is rejected.
+   */
   observe(rttMs: number, remote: Coordinate, id: string): boolean {
     if (!this.admits(remote)) return false;
     const peer = this.#filter(rttMs, id, remote);
@@ -103,7 +117,10 @@ export class Vivaldi {
     return true;
   }
 
-  /** Takes a round trip to a peer that tells no coordinate. This node does not move. False if the round trip is rejected. */
+  /**
+   * Records a round trip to a peer without a coordinate, without moving this node. Returns false if the round trip is
+   * rejected.
+   */
   measure(rttMs: number, id: string): boolean {
     return this.#filter(rttMs, id, origin()) !== undefined;
   }
@@ -134,7 +151,10 @@ export class Vivaldi {
     this.#peers.delete(id);
   }
 
-  /** Undefined if the round trip is rejected. A peer that is not remembered begins at `coordinate`. */
+  /**
+   * Records a round trip and returns the peer; undefined if the round trip is rejected. A new peer starts at
+   * `coordinate`.
+   */
   #filter(rttMs: number, id: string, coordinate: Coordinate): SampledPeer | undefined {
     if (!(rttMs > 0 && rttMs <= RTT_MS_MAX)) return void this.stats.rejected.round_trip++;
     const peer = this.#peers.get(id) ?? this.#meet(id, coordinate);
@@ -145,7 +165,7 @@ export class Vivaldi {
 
   #meet(id: string, coordinate: Coordinate): SampledPeer {
     if (this.#peers.size >= PEERS_MAX) {
-      // At least a quarter makes room, so that the walk is seldom.
+      // Evict at least a quarter of the peers, so that this scan is rare.
       const oldest = this.#roundTrips - Math.floor(PEERS_MAX * 3 / 4);
       for (const [other, { sampledAt }] of this.#peers) if (sampledAt <= oldest) this.#peers.delete(other);
     }

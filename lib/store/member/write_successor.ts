@@ -3,7 +3,7 @@ import type { KeyValueStore } from "../kv/mod.ts";
 import { restoreStore } from "../replica/mod.ts";
 import { RaftLogStore } from "../storage/mod.ts";
 
-/** A new store, and where it is written. */
+/** A store that replaces an earlier store, and the folder to write it to. */
 export interface Successor {
   readonly service: string;
   /** The folder of the service. */
@@ -32,7 +32,8 @@ export async function writeSuccessor({ service, parent, group, store }: Successo
       folder.remove();
       throw error;
     }
-    // The folder is still locked: another process would put it aside as that of another store.
+    // Switch while the folder is still locked, or another process would move it aside as belonging to a different
+    // store.
     switchStore(parent, group);
   } finally {
     await (files ?? folder.disk).close();

@@ -1,4 +1,4 @@
-/** The steps of commands for a service with `[cell.data]`, which needs a store without anybody deploying one. */
+/** The steps with which commands provide a store automatically for a service with `[cell.data]`. */
 import { CellError, MS, SECOND } from "../../base/mod.ts";
 import type { Member as Node } from "../../service/agent_api/mod.ts";
 import type { AgentClient } from "../../service/agent_client/mod.ts";
@@ -16,8 +16,9 @@ const POLL_MS = 200 * MS;
 const WAIT_MS_MAX = 30 * SECOND;
 
 /**
- * Founds a store that looks after its own members, unless the cluster has a store. `deploy` starts the first member. Returns the
- * name of its node. Throws FAILED_PRECONDITION where an empty store could hide an earlier one.
+ * Founds a store that manages its own membership, unless the cluster already has a store. `deploy` starts the first
+ * member. Returns the name of that member's node. Throws FAILED_PRECONDITION if an empty store could hide an earlier
+ * store.
  */
 export async function foundAutomaticStore(
   agent: AgentClient,
@@ -32,7 +33,7 @@ export async function foundAutomaticStore(
   const nodes = await agent.members();
   const self = nodes.find(({ isSelf }) => isSelf)!;
   const first = await isAlone() ? self : bootstrapNode(nodes);
-  // Blank members are those of a deploy that was interrupted.
+  // Deploy only if no member runs. Running blank members are left over from an interrupted deploy.
   if (reports.length === 0) {
     if (deployedOn.length > 0 || (await agent.status()).services.some(({ name }) => name === service)) return undefined;
     const earlier = hasFilesHere ? self.name : filesOn[0];
@@ -50,7 +51,7 @@ export async function foundAutomaticStore(
   return (first ?? self).name;
 }
 
-/** The members of a store, once it has made the changes that it makes by itself, or after `WAIT_MS_MAX`. */
+/** Returns a store's members once its automatic membership changes are done, or after `WAIT_MS_MAX`. */
 export async function settledMembers(
   agent: AgentClient,
   service: string,
@@ -65,7 +66,7 @@ export async function settledMembers(
       return members;
     }
     const hosts = members.flatMap(({ member, is_reachable }) => is_reachable ? nodeOf(member, nodes)?.id ?? [] : []);
-    // A node that takes no commands from this one cannot be asked.
+    // The query fails for a node that this node may not manage, which counts as not automatic.
     const answers = await Promise.all(hosts.map((node) => isAutomaticOn(node, service).catch(() => false)));
     if (answers.includes(false)) return members;
   }

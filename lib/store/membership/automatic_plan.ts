@@ -1,4 +1,7 @@
-/** The members that a store should have if Cell has founded it: three on three nodes, or else one beside the owner of the data. */
+/**
+ * Plans the members of an automatically founded store: three on three nodes, or else one on the node that owns the
+ * data.
+ */
 import { SECOND } from "../../base/mod.ts";
 import type { FleetNode, FleetStatus, Member as Node } from "../../service/agent_api/mod.ts";
 import { nodeOfMember } from "../identity/mod.ts";
@@ -9,7 +12,7 @@ export const MEMBERS_WANTED = 3;
 /** A member is replaced when it has not answered for this long, and its node is away. Until then a second loss stops the store. */
 export const GONE_MS: number = 30 * SECOND;
 
-/** A node, as far as the store's members depend on it. */
+/** The facts about a node that decide whether it gets a store member. */
 export interface StoreNode {
   readonly id: string;
   readonly isLive: boolean;
@@ -21,7 +24,7 @@ export interface StoreNode {
   readonly place: string;
 }
 
-/** One change of the members: the ids of nodes that get one, or the member that goes. */
+/** One membership change: the ids of the nodes to add a member on, or the member to remove. */
 export type MemberChange = { readonly add: readonly string[] } | { readonly remove: string };
 
 /** The node of a member; undefined if that was removed from the cluster. */
@@ -46,7 +49,10 @@ export function storeNodesOf({ nodes, services }: FleetStatus, known: readonly N
   });
 }
 
-/** The next change; undefined if the members are right, or a new one still learns. A member is added before another one goes. */
+/**
+ * Returns the next membership change; undefined if none is needed or a new member is still catching up. A replacement
+ * is added before the old member is removed.
+ */
 export function nextChange(
   members: readonly MemberStatus[],
   nodes: readonly StoreNode[],
@@ -79,7 +85,7 @@ export function nextChange(
     }
     return { add: chosen.slice(kept.length).map((node) => node!.id) };
   }
-  // A third node may return. After a removal, a fresh one often joins at once.
+  // Keep a lost voter, since its node may return. After a node's removal, a new node often joins at once.
   const useless = lost.find(({ node, role, isGone }) => isGone && (node === undefined || role === "learner"));
   if (lost.length > 0) return useless && { remove: useless.member };
   const owner = spare.find(({ isOwner }) => isOwner);
@@ -89,7 +95,10 @@ export function nextChange(
   return other && { remove: other.member };
 }
 
-/** Whether a user has deployed a member that answers, or the one that `change` removes, which may only be restarting. */
+/**
+ * Reports whether a user deployed any reachable member, or the member that `change` removes, which may only be
+ * restarting.
+ */
 export async function hasUsersMember(
   members: readonly MemberStatus[],
   liveNodes: readonly Pick<StoreNode, "id">[],

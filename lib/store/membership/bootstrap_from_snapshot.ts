@@ -27,17 +27,17 @@ export async function loadSnapshot(snapshot: AsyncIterable<Uint8Array>): Promise
   return loader.finish();
 }
 
-/** A store that was made of a snapshot. */
+/** The result of restoring a store from a snapshot. */
 export interface RestoredStore {
   readonly revision: number;
-  /** False if it waits on the disk for the next deploy. */
+  /** Whether the store is running. If false, it is on disk and starts with the next deploy. */
   readonly isRunning: boolean;
 }
 
 /**
- * Makes a store of a snapshot: fills a running store that nobody has used, or writes one for the next deploy. Throws
- * FAILED_PRECONDITION if the running store has keys or no majority, if this node has files of a store, or if another node has to
- * found it. `onWait` is called before it waits for other members.
+ * Restores a store from a snapshot: fills an unused running store, or writes a store for the next deploy. Throws
+ * FAILED_PRECONDITION if the running store has keys or no majority, if this node has files of a store, or if another
+ * node has to found the store. Calls `onWait` before waiting for other members.
  */
 export async function bootstrapFromSnapshot(
   service: string,
@@ -59,8 +59,8 @@ export async function bootstrapFromSnapshot(
 }
 
 /**
- * The new store takes the place of every other one. So members that are silent or in an election get as much time to show a leader
- * as a recovery gives them. Throws FAILED_PRECONDITION if one stays silent.
+ * Returns the members' reports. The new store will replace any other, so silent or electing members get as long to show
+ * a leader as in a recovery. Throws FAILED_PRECONDITION if a member stays silent.
  */
 async function conclusiveReports(survey: MemberSurvey, onWait: (waitMs: number) => void): Promise<MemberReport[]> {
   let reports = await survey.ask();
@@ -106,7 +106,10 @@ async function writeStore(service: string, snapshot: AsyncIterable<Uint8Array>):
   return store.revision;
 }
 
-/** While the founding node does not answer, a node that has had the store may stand in for it. */
+/**
+ * Throws unless this node may restore the store: it is the bootstrap node, or that node is away and this node has had
+ * the store.
+ */
 async function assertMayRestore(service: string): Promise<void> {
   const isFounderAway = bootstrapNode(await nodes() ?? [])?.state !== "alive";
   if (isFounderAway && knownRevision(service) !== undefined && await hasHeardCluster()) return;

@@ -4,16 +4,16 @@ import { isAlone, nodeId, nodes } from "../identity/mod.ts";
 import { callerName, type StoreMember } from "../member/mod.ts";
 import { bootstrapNode } from "./choose_bootstrap_node.ts";
 
-/** The variable of members that Cell has deployed for `[cell.data]`. */
+/** The environment variable that marks members which Cell deployed automatically for `[cell.data]`. */
 export const AUTOMATIC = "CONSENSUS_AUTOMATIC";
 
 /** How often a member checks whether the store is there. */
 const POLL_MS = 100 * MS;
 
 /**
- * Founds a store for a cluster, if there is none. Of several members that wait for one, always the same does it, whichever is
- * asked, unless this one has a backup. Throws FAILED_PRECONDITION unless the call comes from a node that holds the authority's key.
- * A member that `isAutomatic` and runs on that node takes the command of any node: a manager has deployed it for this.
+ * Founds the cluster's store if there is none. Whichever waiting member is asked, the same member founds it, unless
+ * this member has a backup. Throws FAILED_PRECONDITION unless the call comes from the bootstrap authority's node. A
+ * member on that node that `isAutomatic` accepts a command from any node, since a manager deployed it for this purpose.
  */
 export async function bootstrapStore(member: StoreMember, isAutomatic: boolean): Promise<void> {
   const isDelegated = isAutomatic && callerName() === COMMAND_SERVICE && bootstrapNode(await nodes() ?? [])?.isSelf;
@@ -28,12 +28,15 @@ export async function bootstrapStore(member: StoreMember, isAutomatic: boolean):
   const isFound = others.some(({ introduction }) => introduction.group !== undefined);
   if (first !== undefined && !isFound && !member.hasBackup) await first.client.call("found", []);
   else if (!isFound) member.found();
-  // A backup waits while the others have no leader.
+  // Do not wait: a member with a backup opens no replica while the others have no leader.
   if (isFound && member.hasBackup) return;
   while (!member.hasReplica) await Bun.sleep(POLL_MS);
 }
 
-/** One node decides, so that a cluster has one store. Throws FAILED_PRECONDITION on the others, and while it is not known. */
+/**
+ * Throws FAILED_PRECONDITION unless the call comes from the bootstrap node, or if that node is unknown. Only one node
+ * may found a store, so that a cluster gets only one.
+ */
 export async function assertAuthority(): Promise<void> {
   const caller = currentCall()?.caller.node;
   const first = bootstrapNode(await nodes() ?? []);

@@ -3,17 +3,17 @@ import { DEFAULTS, isVoter } from "../../raft/mod.ts";
 import type { StoreMember } from "../member/mod.ts";
 
 /**
- * A member that lacks more entries does not take over, since nothing is written until it has them. A follower that keeps pace
- * lacks only those that are on their way.
+ * The maximum number of entries by which the target of a leadership transfer may lag, since writes pause until it
+ * catches up. A healthy follower lacks only the entries in flight.
  */
 const BEHIND_MAX = 10_000;
-/** A leader that was just elected hears in this time how much of the log the others have. */
+/** The time that a new leader needs to learn the other members' match indexes. */
 const HEAR_MS = DEFAULTS.electionTimeoutMs;
 const POLL_MS = 20 * MS;
 
 /**
- * Throws FAILED_PRECONDITION unless a majority answers of the voters that remain when some are removed: else nothing could be
- * decided any more, not even who else is removed.
+ * Throws FAILED_PRECONDITION unless a majority of the remaining voters answers. Otherwise the store could commit
+ * nothing after the removal, not even further removals.
  */
 export async function assertMajorityWithout(
   { id: own, links }: StoreMember,
@@ -23,7 +23,7 @@ export async function assertMajorityWithout(
   const rest = voters.filter((voter) => !removed.includes(voter));
   const present = await links.present(rest.filter((voter) => voter !== own));
   const lost = rest.filter((voter) => voter !== own && !present.includes(voter));
-  // The core refuses to remove the last one.
+  // Raft itself refuses to remove the last voter.
   if (rest.length === 0 || lost.length * 2 < rest.length) return;
   throw new CellError(
     "FAILED_PRECONDITION",
@@ -37,7 +37,7 @@ export async function assertMajorityWithout(
 
 /** Throws FAILED_PRECONDITION if a voter does not answer this leader, or lacks too much of the log to take over soon. */
 export async function assertAbleToLead({ replica, links }: StoreMember, to: string): Promise<void> {
-  // The core refuses members without a vote.
+  // Raft itself refuses a transfer to a non-voter.
   if (!isVoter(replica.status().configuration, to)) return;
   const refusal = (found: string) => new CellError("FAILED_PRECONDITION", `handing over leadership to ${to}: ${found}`);
   if ((await links.present([to])).length === 0) throw refusal("it does not answer");

@@ -33,9 +33,9 @@ const BEGAN_EMPTY = "the store is new and has no keys. Clients use it in the pla
   "To have the earlier keys, before anything is written: cell consensus snapshot restore FILE";
 
 /**
- * Throws FAILED_PRECONDITION, before any member is started, if a restore was not finished here, or if a store would have to be
- * founded and another node has to do that. Where that is not known yet, the members find out. Returns whether this node has to
- * run a member, because it has the files of a store that runs nowhere.
+ * The check before a deploy starts any member. Throws FAILED_PRECONDITION if a restore here is unfinished, or if a
+ * store must be founded by another node; if that is not known yet, the members check it later. Returns whether this
+ * node must run a member, because it has the files of a store that runs nowhere.
  */
 export async function admitStore(service: string): Promise<boolean> {
   assertNotRestoring(service);
@@ -53,7 +53,7 @@ export async function admitStore(service: string): Promise<boolean> {
   return false;
 }
 
-/** Makes one store of the members that were just deployed. Returns warnings for the operator. */
+/** Waits until the newly deployed members form a store, founding it if needed. Returns warnings for the operator. */
 export async function settleStore(service: string, instances: number): Promise<string[]> {
   assertNotRestoring(service);
   const client = await connectService(service);
@@ -72,7 +72,7 @@ export async function settleStore(service: string, instances: number): Promise<s
   }
 }
 
-/** Founds a store if there is none. Returns whether it is an empty one in the place of an earlier store. */
+/** Founds a store if there is none. Returns whether an empty store has replaced an earlier store. */
 async function found(service: string, foundOnAny: () => Promise<unknown>): Promise<boolean> {
   // A member of this machine is about to open the store.
   if (hasMemberLog(folderOf(service))) return false;
@@ -84,7 +84,7 @@ async function found(service: string, foundOnAny: () => Promise<unknown>): Promi
     const isAllBlank = reports.length > 0 && reports.every(isBlank);
     if (!isAllBlank || !mayHaveHadStore || await isAlone()) {
       const others = reports.filter((report) => !isBlank(report));
-      // Any other member would found an empty store beside a backup.
+      // Ask the member with the best copy. Any other member would found an empty store and ignore the backup.
       const chosen = mostAdvanced(others) ?? others[0];
       await (chosen?.connect().then((client) => client.call("found", [])) ?? foundOnAny());
       return false;
@@ -92,13 +92,17 @@ async function found(service: string, foundOnAny: () => Promise<unknown>): Promi
     if (!await hasHeardCluster()) continue;
     await assertAuthority();
     await assertNobodyAway();
-    // The members may be new machines, which do not know that there was a store.
+    // Restore an empty snapshot to get a successor: the members may be new machines that do not know of the earlier
+    // store.
     await restoreOn(reports[0]!, emptySnapshot());
     return true;
   }
 }
 
-/** An empty store would hide the keys of members that are only switched off. The new members wait, and join those when they return. */
+/**
+ * Throws if a node is away, since an empty store would hide the keys of members that are merely switched off. The new
+ * members wait, and join those members when they return.
+ */
 async function assertNobodyAway(): Promise<void> {
   const away = (await nodes() ?? []).filter(({ state }) => state !== "alive").map(({ name }) => name);
   if (away.length === 0) return;

@@ -7,17 +7,17 @@ import { placementWarnings } from "./placement_warnings.ts";
 import type { Replica } from "../replica/mod.ts";
 import type * as Api from "../role_api.ts";
 
-/** The words by which a warning tells of members that do not answer. */
+/** The phrase that marks a warning about unreachable members. */
 export const UNREACHED = "cannot be reached";
 
 /** How often to check whether a change is done. */
 const POLL_MS = 20 * MS;
-/** After so long, a member that has not taken over is asked again. */
+/** The time after which a leadership transfer is requested again. */
 const TRANSFER_MS = DEFAULTS.electionTimeoutMs * 1.2;
-/** After so long, a change is tried again that had no leader. */
+/** The retry delay for a change that found no leader. */
 const RETRY_MS = 200 * MS;
 
-/** Who the members are, and how that changes. The leader decides: other members ask it. */
+/** Lists and changes the store's members. The leader makes the changes; other members forward the requests to it. */
 export class GroupMembership {
   constructor(private readonly member: StoreMember) {}
 
@@ -48,7 +48,7 @@ export class GroupMembership {
   async members(): Promise<Api.MemberStatus[]> {
     const { member } = this;
     const { leaderId } = member.replica;
-    // Without a leader, everybody tells what it knows itself.
+    // Ask the leader if there is one. Otherwise answer from this member's own view.
     if (leaderId !== undefined && leaderId !== member.id) {
       return await member.links.call(leaderId, "members") as Api.MemberStatus[];
     }
@@ -68,7 +68,10 @@ export class GroupMembership {
     });
   }
 
-  /** For a member that was removed, or not yet let in: it hears nothing of the leader. Other members that ask find one themselves. */
+  /**
+   * Returns a member that knows the leader, for when this member is outside the group and hears nothing from it.
+   * Undefined if the caller is a member, which can search itself.
+   */
   #whoKnowsLeader(): string | undefined {
     const { links, introduction: { group }, service } = this.member;
     if (group === undefined || callerName() === service) return undefined;
@@ -82,7 +85,7 @@ export class GroupMembership {
       let untilMs = 0;
       await this.#until(async () => {
         if (replica.leaderId !== to && replica.isLeader && performance.now() > untilMs) {
-          // Nothing is written until it has taken over, or the core has given up.
+          // Check first, because writes pause until the transfer succeeds or times out.
           await assertAbleToLead(this.member, to);
           replica.transferLeadership(to);
           untilMs = performance.now() + TRANSFER_MS;
@@ -99,7 +102,10 @@ export class GroupMembership {
     await this.handOver((id) => member.links.of(id)?.introduction.is_full !== true);
   }
 
-  /** If this member leads, hands leadership to the voter that has most of the log, if there is another one that will do. */
+  /**
+   * If this member leads, transfers leadership to the reachable voter with the longest log that satisfies `willDo`, if
+   * there is one.
+   */
   async handOver(willDo: (id: string) => boolean = () => true): Promise<void> {
     const { member } = this;
     if (!member.hasReplica || !member.replica.isLeader) return;
@@ -110,19 +116,22 @@ export class GroupMembership {
     if (best !== undefined) await this.transfer(best.id);
   }
 
-  /** Removes a member; resolves when it is none any more. Throws FAILED_PRECONDITION if the rest could decide nothing. */
+  /**
+   * Removes a member, and resolves when that is done. Throws FAILED_PRECONDITION if the remaining voters would have no
+   * majority.
+   */
   async remove(id: string): Promise<void> {
     await this.#remove(id, ({ voters }) => assertMajorityWithout(this.member, voters, [id]));
   }
 
-  /** Throws FAILED_PRECONDITION if the rest could decide nothing without these members. Changes nothing. */
+  /** Throws FAILED_PRECONDITION if removing these members would leave no reachable majority. Changes nothing. */
   async testRemoval(members: readonly string[]): Promise<void> {
     await this.#atLeader("test_removal", { members }, async (replica) => {
       await assertMajorityWithout(this.member, replica.status().configuration.voters, members);
     });
   }
 
-  /** `check` is asked just before the change, and throws if that must not be. */
+  /** Removes a member. `check` runs just before the change, and throws to prevent it. */
   async #remove(id: string, check?: (configuration: Configuration) => Promise<void>): Promise<void> {
     await this.#atLeader("remove_member", { member: id }, async (replica, isAgain) => {
       const known = membersOf(replica.status().configuration);
@@ -135,8 +144,8 @@ export class GroupMembership {
   }
 
   /**
-   * Removes this member, unless that is done. If it is the only voter, it waits until another one has its vote, if there is
-   * anybody else.
+   * Removes this member from the group, unless it is already removed. If it is the only voter and other members exist,
+   * first waits until one of them becomes a voter.
    */
   async leave(id: string): Promise<void> {
     const { replica, links } = this.member;
@@ -148,15 +157,15 @@ export class GroupMembership {
     try {
       if (isMember()) await this.remove(id);
     } catch (error) {
-      // An operator has removed it, and it has not heard of that.
+      // NOT_FOUND means that an operator has already removed this member without its knowledge.
       if (toCellError(error).code !== "NOT_FOUND") throw error;
     }
   }
 
   /**
-   * Removes this member if it leads and its node has left the cluster: it would go on by connections from before, when no
-   * client can find it any more. Members of other nodes are removed by operators only, since a machine that is switched off
-   * says goodbye to the cluster as well, and comes back.
+   * Removes this member if it leads and its node has left the cluster. It would otherwise keep leading over old
+   * connections while no client can find it. Members on other nodes are removed only by operators, since a machine that
+   * shuts down also says goodbye, and comes back.
    */
   async leaveWithNode(): Promise<void> {
     const { member } = this;
@@ -168,14 +177,14 @@ export class GroupMembership {
     if (isCutOff && await hasLeftCluster()) await this.#remove(own!);
   }
 
-  /** Lets a new member in: it learns first, and gets its vote when it keeps pace. */
+  /** Adds a new member as a learner, which becomes a voter once it has caught up. */
   async join(id: string): Promise<void> {
     await this.#atLeader("join", { member: id }, async (replica) => {
       const { links } = this.member;
       await links.refresh();
       const known = membersOf(replica.status().configuration);
       if (known.includes(id)) return;
-      // It has the folder of one that has lost what it had.
+      // A new member in an old member's folder replaces that member, which has lost its log.
       const replaced = known.filter((old) =>
         locationOfMember(old) === locationOfMember(id) && links.of(old) === undefined && old !== this.member.id
       );
@@ -221,8 +230,8 @@ export class GroupMembership {
   }
 
   /**
-   * Does something on the leader, and again while there is none, unless another member asks: that one tries again. `act` is
-   * told whether it may have been done before.
+   * Runs `act` if this member leads, or forwards the call to the leader. Retries while there is no leader, unless the
+   * caller is another member, which retries itself. `isAgain` tells `act` that an earlier attempt may have succeeded.
    */
   async #atLeader(
     method: keyof typeof Api,

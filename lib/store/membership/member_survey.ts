@@ -13,16 +13,16 @@ const ANSWER_MS_MAX = 3 * SECOND;
 /** The pause between two rounds of `askFor`. */
 const POLL_MS = 500 * MS;
 
-/** What one running member says of itself. */
+/** The status that one running member reports. */
 export interface MemberReport {
   /** Returns an open client of the member. It connects again if needed: a command closes a QUIC connection that is idle. */
   readonly connect: () => Promise<RpcClient>;
-  /** The id of its node; undefined on this machine. */
+  /** The id of the member's node; undefined if it runs on this machine. */
   readonly nodeId: string | undefined;
   readonly status: Api.StoreStatus;
   /** The members of its store, if it has a log and no leader. */
   readonly members: readonly Api.MemberStatus[];
-  /** The end of its copy of the store, if it has one and no leader. */
+  /** The last position of the member's log, if it has a copy of the store and no leader. */
   readonly logEnd: Position | undefined;
 }
 
@@ -103,7 +103,10 @@ export function isLed({ status }: MemberReport): boolean {
   return status.leader !== undefined;
 }
 
-/** Whether a member with a copy is of a release that cannot begin a successor. Such a member does not warn where its log ends. */
+/**
+ * Reports whether a member with a copy runs a version of Cell that cannot create a successor. Such a member does not
+ * report its log's end.
+ */
 export function isOfEarlierRelease({ status: { warnings }, logEnd }: MemberReport): boolean {
   return logEnd !== undefined && logEndIn(warnings) === undefined && !warnings[0]?.startsWith(OWN_STORE);
 }
@@ -118,7 +121,7 @@ export function awaitsRestore({ status }: MemberReport): boolean {
   return status.warnings[0] === INTERRUPTED_RESTORE;
 }
 
-/** Has a member begin a new store with a snapshot. Returns its revision. */
+/** Makes a member start a new store from a snapshot. Returns the store's revision. */
 export async function restoreOn({ connect }: MemberReport, snapshot: AsyncIterable<unknown>): Promise<number> {
   const client = await connect();
   return (await client.call("restore", [snapshot]) as { revision: number }).revision;

@@ -1,24 +1,27 @@
 /**
- * How a store gets its first member (the bootstrap, or founding), and how its members change. `GroupMembership` lets members join
- * and leave and transfers leadership, after the checks of `change_preconditions.ts`.
+ * How a store gets its first member (the bootstrap, or founding), and how its members change. `GroupMembership` lets
+ * members join and leave and transfers leadership, after the checks of `change_preconditions.ts`.
  *
- * **Founding happens once.** A store begins with one member, always, and all others join it: so two halves of a founding cannot
- * miss each other. On a machine that belongs to no cluster, the first process founds, and a file decides which that is
- * (`../identity/store_id_file.ts`). A node of a cluster never founds by itself, since the others may only be out of reach or not
- * known yet: an operator does, on a node that holds the authority's key (`../member/store_discovery.ts`), and among several such
- * nodes always on the same one (`choose_bootstrap_node.ts`). A snapshot becomes a store before any member runs
- * (`bootstrap_from_snapshot.ts`), since agents write to an empty one at once.
+ * **A store is founded once.** It always begins with one member, and all other members join that one, so a founding
+ * cannot split into two groups. On a standalone machine, the first process founds the store, and a file decides which
+ * process is first (`../identity/store_id_file.ts`). A cluster node never founds a store by itself, since existing
+ * members may be unreachable or not known yet. An operator founds it, on an authority's node
+ * (`../member/store_discovery.ts`); with several authorities, that is always the same node
+ * (`choose_bootstrap_node.ts`). A snapshot is restored before any member runs (`bootstrap_from_snapshot.ts`), since
+ * agents would write to an empty store at once.
  *
- * **A store for `[cell.data]`** is founded by that deploy (`automatic_hooks.ts`). Its leader then does an operator's work
- * (`automatic_members.ts`), one change at a time and through the log, so no node is special after the founding.
+ * **A store for `[cell.data]`** is founded by the deploy of such a service (`automatic_hooks.ts`). The store's leader
+ * then adds and removes members as an operator would (`automatic_members.ts`), one change at a time and through the
+ * log. So no node is special after the founding.
  *
- * **Recovery** (`recover_store.ts`) needs no authority, since that may be among the dead. Two operators who recover at once make
- * two successors, and all members go over to the later one. The command only asks members (`member_survey.ts`) and streams a
- * snapshot, so it can be killed at any step. It uses the methods of the released schema: another method would change the species.
+ * **Recovery** (`recover_store.ts`) needs no authority, since the authority may be among the lost nodes. Two
+ * simultaneous recoveries create two successors, and all members switch to the later one. The command only queries
+ * members (`member_survey.ts`) and streams a snapshot, so it can be killed at any step. It uses only methods of the
+ * released schema, because a new method would change the service's species.
  *
- * **A member goes only when the others can do without it.** `cell rm` and `cell leave` have it removed from the store first,
- * and end nothing if that is refused. Turned down: removing the members of nodes that have said goodbye to the cluster.
- * A machine that is switched off does that, too, and its disk still counts.
+ * **A member is removed only if the others keep a majority.** `cell rm` and `cell leave` first remove the member from
+ * the store, and stop nothing if that is refused. Automatically removing the members of nodes that have said goodbye
+ * was rejected: a machine that shuts down says goodbye too, and its data is still needed.
  */
 export { bootstrapFromSnapshot, loadSnapshot } from "./bootstrap_from_snapshot.ts";
 export { foundAutomaticStore, settledMembers } from "./automatic_hooks.ts";

@@ -14,7 +14,7 @@ import { settledWarnings } from "./settled_warnings.ts";
 
 /** A leader that has just lost its majority steps down within this time. */
 const CONFIRM_MS_MAX = 3 * SECOND;
-/** For so long after a recovery, the same command again is no mistake. */
+/** For this long after a recovery, repeating the command is not an error. */
 const REPEAT_MS_MAX = 1 * HOUR;
 
 /** A store without a majority. */
@@ -27,7 +27,7 @@ export interface StrandedStore {
   readonly answering: readonly (string | undefined)[];
 }
 
-/** What a recovery is made of, and what its caller does meanwhile. */
+/** The input and callbacks of `recoverStore`. */
 export interface RecoveryOptions {
   /** The contents of the new store. @default the most advanced copy that a member has */
   readonly snapshot?: AsyncIterable<Uint8Array> | undefined;
@@ -42,14 +42,14 @@ export interface RecoveryOptions {
 /** A store that was recovered. */
 export interface RecoveredStore {
   readonly revision: number;
-  /** The members that run. */
+  /** The number of running members. */
   readonly members: number;
   readonly warnings: readonly string[];
 }
 
 /**
- * Makes a new store in the place of one that has lost its majority. Returns undefined if that was done a moment ago. Throws
- * FAILED_PRECONDITION if the store has a majority, or no member can begin the new one; then the store has not changed.
+ * Replaces a store that has lost its majority with a new store. Returns undefined if it was recovered recently. Throws
+ * FAILED_PRECONDITION, without changing the store, if it has a majority or no member can start the new store.
  */
 export async function recoverStore(
   service: string,
@@ -63,7 +63,7 @@ export async function recoverStore(
   for await (reports of survey.askFor(RECOVERY_WAIT_MS)) {
     if (await isRecovered(reports, hasSnapshot)) return undefined;
   }
-  // The member of a single machine would found an empty store by itself.
+  // Do not start a member on a standalone machine, where it would found an empty store by itself.
   if (hasSnapshot && reports.length === 0 && !await isAlone() && await startFirst()) {
     for await (reports of survey.askFor(RECOVERY_WAIT_MS)) if (reports.length > 0) break;
     if (await isRecovered(reports, hasSnapshot)) return undefined;
@@ -82,8 +82,9 @@ export async function recoverStore(
 }
 
 /**
- * Whether the store was recovered a moment ago and has a majority. Throws FAILED_PRECONDITION if any other store has one. A store
- * without keys may be one that a deploy has founded, and no member can tell whether its store was made of a certain snapshot.
+ * Reports whether the store has a majority because it was recovered recently. Throws FAILED_PRECONDITION if it has a
+ * majority for any other reason. An empty store does not count as recovered, since a deploy may have founded it; nor
+ * does any store if a snapshot is given, since no member knows which snapshot it came from.
  */
 async function isRecovered(reports: readonly MemberReport[], hasSnapshot: boolean): Promise<boolean> {
   const confirmed = await Promise.all(reports.filter(isLed).map(async (report) => await reads(report) ? [report] : []));
@@ -99,7 +100,10 @@ async function isRecovered(reports: readonly MemberReport[], hasSnapshot: boolea
   );
 }
 
-/** Whether a majority confirms a read. A refusal by the rules comes after that confirmation. */
+/**
+ * Reports whether a majority confirms a read. PERMISSION_DENIED counts too, since the rules are checked after the
+ * confirmation.
+ */
 function reads({ connect }: MemberReport): Promise<boolean> {
   return connect().then((client) => client.call("range", [{ prefix: "", limit: 0 }], { timeoutMs: CONFIRM_MS_MAX }))
     .then(() => true, (error) => error instanceof CellError && error.code === "PERMISSION_DENIED");

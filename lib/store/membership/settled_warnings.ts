@@ -7,7 +7,7 @@ const POLL_MS = 100 * MS;
 /** The longest wait for all members to get a vote. A large store takes longer. */
 const SETTLE_MS_MAX = 10 * SECOND;
 
-/** The questions that tell whether a store is whole. */
+/** The store methods that `settledWarnings` polls. */
 interface SettlingStore {
   members(): Promise<Pick<Api.MemberStatus, "role" | "is_reachable">[]>;
   status(): Promise<Pick<Api.StoreStatus, "warnings">>;
@@ -17,12 +17,13 @@ interface SettlingStore {
 export async function settledWarnings(store: SettlingStore, instances: number): Promise<string[]> {
   const untilMs = performance.now() + SETTLE_MS_MAX;
   for (; performance.now() < untilMs; await Bun.sleep(POLL_MS)) {
-    // A member that has not joined yet fails. The last question reports a failure that stays.
+    // The call fails on a member that has not joined yet. The final `status` call reports a lasting failure.
     const members = await store.members().catch(() => []);
     const isWhole = members.length >= instances && members.some(({ role }) => role === "leader") &&
       members.every(({ role, is_reachable }) => role !== "learner" && is_reachable);
     if (!isWhole) continue;
-    // The list is the leader's. Any member tells the status, and it may find the newest one later.
+    // The list comes from the leader, but any member may answer `status`, and may not have reached the newest member
+    // yet.
     const { warnings } = await store.status();
     if (!warnings.some((warning) => warning.includes(UNREACHED))) return warnings;
   }

@@ -5,7 +5,7 @@ import type { CheckpointSaver } from "./checkpoint_saver.ts";
 import type { ReplicaObserver } from "./replica_options.ts";
 import { commandOf, tagOf } from "./command_origin_tag.ts";
 
-/** The keys and values of a replica, to which it applies the log as far as that is decided. */
+/** Applies committed log entries to a replica's key-value store. */
 export class AppliedStore {
   #term = 0;
 
@@ -16,8 +16,8 @@ export class AppliedStore {
   ) {}
 
   /**
-   * Applies entries from `start` on until they or the time are over, but one at least. Gives the place of the first that is
-   * left. A look at the clock after each costs little beside the smallest entry, and a large one may take milliseconds.
+   * Applies entries from `start` on until `untilMs`, but at least one. Returns the array index of the first entry not
+   * applied. It reads the clock after each entry, which is cheap, since a large entry can take milliseconds.
    */
   apply(entries: readonly Entry[], start: number, untilMs: number): number {
     for (let at = start; at < entries.length; at++) {
@@ -30,7 +30,7 @@ export class AppliedStore {
   #applyOne(entry: Entry): void {
     const { store, observer } = this;
     const { index, term, data } = entry;
-    // A snapshot has come in between.
+    // Skip entries that an installed snapshot already covers.
     if (index <= store.index) return;
     const answer = applyEntry(store, entry);
     if (answer !== undefined) {
@@ -43,12 +43,12 @@ export class AppliedStore {
   }
 }
 
-/** Applies the rest of a log for which there is no group any more: nobody will decide whether it counts. */
+/** Applies all remaining entries of a log, committed or not, when no group is left to commit them. */
 export function applyLog(store: KeyValueStore, entries: readonly Entry[]): void {
   for (const entry of entries) if (entry.index > store.index) applyEntry(store, entry);
 }
 
-/** Gives the answer to a command; undefined for an entry that is none. */
+/** Applies an entry and returns its answer; undefined if the entry is not a command. */
 function applyEntry(store: KeyValueStore, { index, kind, data }: Entry): Answer | undefined {
   if (kind !== "command") {
     store.skip(index);

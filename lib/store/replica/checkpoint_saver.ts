@@ -3,22 +3,25 @@ import type { Answer, KeyValueStore } from "../kv/mod.ts";
 import type { RaftLogStore } from "../storage/mod.ts";
 
 /**
- * The store is saved after so many bytes of log, at least: they are in memory, and are applied again by the next start.
- * Fewer would write a small store over and over.
+ * The minimum log growth that triggers a checkpoint. The log uses memory and is replayed at startup, but a smaller
+ * value would rewrite a small store too often.
  */
 const LOG_BYTES_MIN = 16 * MIB;
-/** And at most. */
+/** The log growth that always triggers a checkpoint. */
 const LOG_BYTES_MAX = 64 * MIB;
-/** Between the two, a store is saved when the log has this share of its size. */
+/** Between these limits, a checkpoint is due when the log has grown by this fraction of the store's size. */
 const LOG_SHARE = 1 / 4;
-/** A store that changes is saved so often, however little has changed. */
+/** The maximum interval between checkpoints of a store that has changed at all. */
 const SAVE_EVERY_MS = 60 * MINUTE;
-/** After a failure, such as a full disk. */
+/** The retry delay after a failed checkpoint, as on a full disk. */
 const RETRY_MS = 1 * MINUTE;
-/** Applying a change takes as long as reading so many bytes: a log of small changes is saved sooner, or a start takes long. */
+/**
+ * The replay cost of one change, in equivalent bytes of log. It makes many small changes trigger a checkpoint sooner,
+ * which keeps startup fast.
+ */
 const CHANGE_BYTES = 200;
 
-/** Saves the store while it serves, so that the log can be forgotten up to there. */
+/** Writes checkpoints while the store keeps serving, so that the log can be compacted. */
 export class CheckpointSaver {
   #saving: Promise<number | undefined> | undefined;
   #logBytes = 0;
@@ -28,7 +31,7 @@ export class CheckpointSaver {
     this.#dueAtMs = nowMs + SAVE_EVERY_MS;
   }
 
-  /** An entry of the log was applied. */
+  /** Counts an applied command towards the next checkpoint. */
   onApplied(command: Uint8Array, answer: Answer): void {
     const changes = answer.kind === "transaction" ? answer.results.length : 1;
     this.#logBytes += command.length + changes * CHANGE_BYTES;
@@ -37,7 +40,7 @@ export class CheckpointSaver {
   isDue({ bytes }: KeyValueStore, nowMs: number): boolean {
     if (this.#saving !== undefined || this.#logBytes === 0) return false;
     if (nowMs >= this.#dueAtMs) return true;
-    // A save that has failed waits for its time.
+    // After a failed save, wait for the retry time however large the log is.
     const isWaiting = this.#dueAtMs - nowMs <= RETRY_MS;
     return !isWaiting && this.#logBytes >= Math.min(LOG_BYTES_MAX, Math.max(LOG_BYTES_MIN, bytes * LOG_SHARE));
   }

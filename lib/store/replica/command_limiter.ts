@@ -1,6 +1,9 @@
 import { type CellError, MIB } from "../../base/mod.ts";
 
-/** A second of work for a slow disk. More would only wait elsewhere: in the leader's log, or on the way to it. */
+/**
+ * The maximum bytes of commands in flight: a second of work for a slow disk. More would only queue at or before the
+ * leader.
+ */
 const BYTES_MAX = 4 * MIB;
 
 interface Waiting {
@@ -10,15 +13,17 @@ interface Waiting {
 }
 
 /**
- * Limits the commands of one member that are on their way, in bytes. The others wait, and the last that came goes on first. With
- * more clients than the group can serve, the one that has waited longest is about to give up: in the order of their coming, all
- * commands would be done, and every one too late for its client.
+ * Limits the bytes of one member's commands in flight. Waiting commands are admitted last in, first out. Under overload
+ * the oldest waiter is about to time out, so first in, first out would finish every command too late for its client.
  */
 export class CommandLimiter {
   #bytes = 0;
   #waiting: Waiting[] = [];
 
-  /** Resolves when a command may begin; it has to `leave` then. Throws the error of `endLate`. */
+  /**
+   * Resolves when a command may start, or returns undefined if it may start now. Call `leave` afterwards. Rejects with
+   * the error of `endLate`.
+   */
   enter(bytes: number, untilMs: number): Promise<void> | undefined {
     if (this.#waiting.length === 0 && this.#bytes < BYTES_MAX) {
       this.#bytes += bytes;
@@ -29,7 +34,7 @@ export class CommandLimiter {
     return entered.promise;
   }
 
-  /** A command of so many bytes is over. */
+  /** Releases the `bytes` of a finished command, and admits waiting commands. */
   leave(bytes: number): void {
     this.#bytes -= bytes;
     for (let next; this.#bytes < BYTES_MAX && (next = this.#waiting.pop()) !== undefined;) {
@@ -38,7 +43,7 @@ export class CommandLimiter {
     }
   }
 
-  /** Ends the wait of commands whose time is over at `nowMs`; Infinity means all. */
+  /** Rejects the waiting commands whose deadline has passed at `nowMs`; Infinity rejects all. */
   endLate(nowMs: number, error: () => CellError): void {
     const isLate = ({ untilMs }: Waiting) => untilMs <= nowMs;
     for (const { entered } of this.#waiting.filter(isLate)) entered.reject(error());

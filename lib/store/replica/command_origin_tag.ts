@@ -1,19 +1,19 @@
 import { ByteReader, ByteWriter } from "../../base/mod.ts";
 
-/** Tells commands apart that are the same, in the log and on the way to it. */
+/** A command's unique id in the log and in transit, which distinguishes otherwise identical commands. */
 export interface Tag {
-  /** An incarnation of the member that took the command from its client. */
+  /** A random id for one run of the member that received the command from its client. */
   readonly origin: number;
-  /** Counts the commands of that incarnation. */
+  /** The command's sequence number within that run. */
   readonly number: number;
 }
 
-/** Of commands that nobody waits for. */
+/** The tag of the store's internal commands, whose answers no client waits for. */
 export const STORE_TAG: Tag = { origin: 0, number: 0 };
 
 const TAG_BYTES = 16;
 
-/** An entry of the log: the tag (u64 each), and the command. */
+/** Returns a log entry's data: the tag's origin and number (u64 each), then the command. */
 export function tagCommand({ origin, number }: Tag, command: Uint8Array): Uint8Array {
   return new ByteWriter(TAG_BYTES + command.length).uint53(origin).uint53(number).raw(command).finish();
 }

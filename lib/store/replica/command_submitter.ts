@@ -7,42 +7,45 @@ import { type Outcome, PendingProposals } from "./pending_proposals.ts";
 import type { Replica } from "./replica.ts";
 import { type Tag, tagCommand, tagOf } from "./command_origin_tag.ts";
 
-/** What cannot be done now, as while there is no leader, is tried again after so long. */
+/** The retry delay for a command that cannot be proposed now, as when there is no leader. */
 const RETRY_MS = 20 * MS;
-/** A leader that refuses a command again and again is asked twice as late each time, up to this. */
+/** The maximum retry delay. It doubles each time that the leader refuses a command. */
 const REFUSED_MS_MAX = 320 * MS;
 /** How often the submitter checks for commands that have waited too long. */
 const DEADLINE_CHECK_MS = 100 * MS;
-/** A group finds another leader sooner, unless too many members are gone. */
+/** The time without a leader after which commands fail. An election takes less, unless the majority is lost. */
 const LEADERLESS_MS_MAX = 5 * SECOND;
 
-/** What commands need of the member's replica. */
+/** The parts of `Replica` that `CommandSubmitter` uses. */
 export type SubmitterReplica = Pick<
   Replica,
   "assertHeadroom" | "isLeader" | "keepAlive" | "leaderId" | "propose" | "read" | "term" | "wake"
 >;
 
-/** What commands need of the world. */
+/** The dependencies of `CommandSubmitter`. */
 export interface CommandSubmitterOptions {
-  /** Gives the answer to each command; null for one that was not taken. Throws if that is not known. */
+  /**
+   * Forwards commands to the leader. Returns each command's answer, or null if it was not accepted. Throws if the
+   * outcome is unknown.
+   */
   submit(leader: string, submission: Submission): Promise<(Uint8Array | null)[]>;
-  /** Gives leases their full time again: see `Replica.keepAlive`. */
+  /** Asks the leader to renew leases. See `Replica.keepAlive`. */
   keepAlive(leader: string, leases: readonly number[]): Promise<readonly number[]>;
-  /** Why there is no answer, and what to do. */
+  /** Returns a message that explains why the store does not answer, and what to do. */
   diagnosis(): string;
   /** Whether another member knows a leader, so that a call may succeed there. */
   isLedElsewhere(): boolean;
 }
 
 /**
- * Has the group do what clients ask, each thing once, whoever leads. A command that is certainly lost is proposed again.
- * One that may be on its way is waited for: the log tells what has become of it.
+ * Submits clients' commands to the group so that each is applied once, across leader changes. A command that is
+ * certainly lost is proposed again. For a command that may still commit, it waits until the log shows the outcome.
  */
 export class CommandSubmitter {
   readonly #own = new PendingProposals();
   readonly #forwarded = new ForwardedCommandDeduplicator();
   readonly #limiter = new CommandLimiter();
-  /** Tells this incarnation of the member from all others. */
+  /** A random id for this run of the member. */
   readonly #origin = 1 + Math.floor(Math.random() * (Number.MAX_SAFE_INTEGER - 1));
   #lastNumber = 0;
   #unsent: Unsent | undefined;
@@ -56,8 +59,8 @@ export class CommandSubmitter {
   constructor(private readonly replica: () => SubmitterReplica, private readonly options: CommandSubmitterOptions) {}
 
   /**
-   * Does a command, and gives its answer. Throws UNAVAILABLE if there is none at `untilMs` of `performance.now`, or no
-   * leader for some seconds, and RESOURCE_EXHAUSTED if this member leads and its disk is nearly full.
+   * Runs a command and returns its answer. Throws UNAVAILABLE if there is no answer by `untilMs` (a `performance.now`
+   * time) or no leader for some seconds, and RESOURCE_EXHAUSTED if this member leads and its disk is nearly full.
    */
   async execute(command: Uint8Array, untilMs: number): Promise<Answer> {
     this.#assertOpen();
@@ -81,7 +84,7 @@ export class CommandSubmitter {
     while (!await this.replica().read()) await this.#waitToRetry(untilMs);
   }
 
-  /** Gives a lease its full time again: tells how much in milliseconds, 0 if it has ended. Throws like `execute`. */
+  /** Renews a lease. Returns its TTL in milliseconds, or 0 if it has ended. Throws like `execute`. */
   async keepAlive(lease: number, untilMs: number): Promise<number> {
     this.#assertOpen();
     for (;;) {
@@ -95,7 +98,10 @@ export class CommandSubmitter {
     }
   }
 
-  /** Commands of another member's clients, if this one leads in their term. Gives null for what was not taken. */
+  /**
+   * Proposes commands that another member has forwarded, if this member leads in their term. Returns each answer, or
+   * null for a command that was not accepted.
+   */
   async submit(submission: Submission): Promise<(Uint8Array | null)[]> {
     const replica = this.replica();
     if (!replica.isLeader || replica.term !== submission.term) return submission.commands.map(() => null);
@@ -153,23 +159,23 @@ export class CommandSubmitter {
     this.#pause ??= Promise.withResolvers();
   }
 
-  /** Resolves when it is known what has become of all commands that are under way. */
+  /** Resolves when all commands in flight have an outcome. */
   async settled(): Promise<void> {
     await Promise.allSettled([...this.#own.outcomes(), ...this.#forwarded.outcomes()]);
   }
 
-  /** Begins nothing more: nobody tells this member any more what is decided, and clients ask another one. */
+  /** Refuses new commands, because this member no longer learns what is committed. Clients retry on another member. */
   close(): void {
     this.#isClosing = true;
     this.#pause?.resolve();
   }
 
-  /** The replica is gone: nobody knows what has become of the commands that are under way. */
+  /** Fails the commands in flight with `error`, because the replica has closed and their outcome is unknown. */
   interrupt(error: CellError): void {
     this.#own.endAll(error);
   }
 
-  /** Nothing is answered any more. */
+  /** Fails all current and future commands with `error`. */
   end(error: CellError): void {
     this.#end = error;
     this.#pause?.resolve();
@@ -199,7 +205,7 @@ export class CommandSubmitter {
     }
   }
 
-  /** What goes to the leader in one turn goes together. */
+  /** Queues a command for the leader. Commands from one turn of the event loop are sent in one batch. */
   #forward(term: number, data: Uint8Array): void {
     if (this.#unsent !== undefined && this.#unsent.term !== term) {
       this.#settleUntaken(this.#unsent);
@@ -216,7 +222,8 @@ export class CommandSubmitter {
       for (const [index, answer] of answers.entries()) {
         const { number } = tagOf(commands[index]!);
         if (answer !== null) this.#own.settle(number, decodeAnswer(answer));
-        // Of a command that was sent before, the leader may have forgotten that it took it.
+        // Trust "not accepted" only on the first attempt: the leader may have forgotten that it accepted an earlier
+        // copy.
         else if (isFirst) this.#own.settle(number, undefined);
       }
     } catch (error) {
@@ -225,7 +232,10 @@ export class CommandSubmitter {
     }
   }
 
-  /** Asks the leader of the term what became of commands that it may have. Of an earlier term, the log tells it. */
+  /**
+   * Resends commands that the leader may already have, to learn their outcome. Once the term has changed, the log shows
+   * the outcome instead.
+   */
   async #sendAgain({ term, commands }: Unsent): Promise<void> {
     for (;;) {
       await Bun.sleep(RETRY_MS);
@@ -237,7 +247,7 @@ export class CommandSubmitter {
     }
   }
 
-  /** Nobody has these commands: `execute` tries them again, under new numbers. */
+  /** Marks commands as not accepted, so that `execute` retries them under new numbers. */
   #settleUntaken({ commands }: Unsent): void {
     for (const data of commands) this.#own.settle(tagOf(data).number, undefined);
   }
@@ -264,12 +274,12 @@ interface Unsent {
   readonly commands: Uint8Array[];
 }
 
-/** The leader is gone or busy, which may pass: anything else is not to be tried again. */
+/** The error codes for a missing or busy leader. Only these are retried. */
 const OUTAGES: ReadonlySet<string> = new Set(
   ["UNAVAILABLE", "DEADLINE_EXCEEDED", "RESOURCE_EXHAUSTED"] satisfies Code[],
 );
 
-/** What `check` throws, as the answer to a command that was not done; undefined if it throws nothing. */
+/** Runs `check`, and returns its error as a "refused" answer; undefined if it does not throw. */
 function refusalOf(check: () => void): Answer | undefined {
   try {
     check();

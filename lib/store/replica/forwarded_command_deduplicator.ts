@@ -2,7 +2,7 @@ import { setBounded } from "../../base/mod.ts";
 import { type Outcome, PendingProposals } from "./pending_proposals.ts";
 import { tagOf } from "./command_origin_tag.ts";
 
-/** Members whose commands are remembered; one that starts anew is another. */
+/** The maximum number of senders tracked. A restarted member counts as a new sender. */
 const ORIGINS_MAX = 64;
 
 /** Commands for the leader of a term, all from one member. */
@@ -10,7 +10,7 @@ export interface Submission {
   readonly term: number;
   /** The lowest number of a command that the sender still waits for. */
   readonly first_open: number;
-  /** With their tags. */
+  /** The encoded commands, each with its tag. */
   readonly commands: Uint8Array[];
 }
 
@@ -20,15 +20,18 @@ interface Origin {
 }
 
 /**
- * The commands that other members have sent to this leader. A member that has lost its link sends them again, and the
- * first copy may come after the second. Each gets into the log once: it is remembered until the sender has its answer, and
- * older ones are refused. All are forgotten with the term, since nobody takes them in another one.
+ * Deduplicates the commands that other members forward to this leader. A member resends after losing its link, and the
+ * copies may arrive in either order. Each command is remembered until its sender has the answer, and older commands are
+ * refused. The state is cleared with each term, since a command is accepted only in its own term.
  */
 export class ForwardedCommandDeduplicator {
   readonly #origins = new Map<number, Origin>();
   #term = 0;
 
-  /** Proposes those that are new. `propose` gives the outcome of a command that was not taken into the log. */
+  /**
+   * Proposes the new commands, and returns each command's outcome. `propose` returns "taken", or the outcome of a
+   * command that was not appended.
+   */
   take(
     { term, first_open, commands }: Submission,
     propose: (data: Uint8Array) => "taken" | Outcome,
@@ -63,7 +66,7 @@ export class ForwardedCommandDeduplicator {
     for (const { proposals } of this.#origins.values()) proposals.onTerm(term);
   }
 
-  /** See `PendingProposals.onSnapshot`: the log of the sender tells it what this member cannot. */
+  /** See `PendingProposals.onSnapshot`. The sender then learns the outcome from its own log. */
   onSnapshot(term: number): void {
     for (const { proposals } of this.#origins.values()) proposals.onSnapshot(term);
   }

@@ -1,6 +1,6 @@
 import { type KeyValueStore, LeaseClock } from "../kv/mod.ts";
 
-/** The leader's clock of the leases: each term has one of its own. */
+/** Runs a `LeaseClock` while this member leads, with a new clock for each term. */
 export class LeaseExpirer {
   #clock: { readonly term: number; readonly store: KeyValueStore; readonly leases: LeaseClock } | undefined;
 
@@ -9,7 +9,10 @@ export class LeaseExpirer {
     return this.#clock?.leases.nextAtMs ?? Infinity;
   }
 
-  /** Leads in `term` or, if that is undefined, not at all. Gives the leases whose time is over. */
+  /**
+   * Updates the clock and returns the expired leases. `term` is the term in which this member leads, or undefined if it
+   * does not.
+   */
   follow(term: number | undefined, store: KeyValueStore, nowMs: number): number[] {
     if (term === undefined) {
       this.#clock = undefined;
@@ -23,7 +26,7 @@ export class LeaseExpirer {
     return leases.nextAtMs <= nowMs ? leases.takeExpired(nowMs) : [];
   }
 
-  /** Gives a lease its full time again: tells how much; undefined if it has ended. */
+  /** Renews a lease and returns its TTL; undefined if it has ended. */
   keepAlive(lease: number, nowMs: number): number | undefined {
     return this.#clock?.leases.keepAlive(lease, nowMs);
   }

@@ -1,23 +1,25 @@
 /**
- * One member at work. `Replica` drives the consensus core (`lib/raft`), the disk (`../storage`) and the key-value store
- * (`lib/store/kv`), by the rules in their essays. `CommandSubmitter` passes the clients' requests to the group.
+ * The driver of one store member. `Replica` connects the consensus core (`lib/raft`), the disk (`../storage`) and the
+ * key-value store (`lib/store/kv`), following the rules that those modules document. `CommandSubmitter` passes the
+ * clients' requests to the group.
  *
- * **A turn.** Messages, commands and reads of one turn of the event loop are acted on together in the next: they share a
- * message, a sync and a round of heartbeats. Many committed entries are applied in several turns, so heartbeats go on.
+ * **Batching.** The messages, commands and reads from one turn of the event loop are processed together in the next
+ * turn, and share a message, an fsync and a round of heartbeats. A long run of committed entries is applied over
+ * several turns, so that heartbeats continue.
  *
- * **A command runs once, under any leader.** A client may call any member, and its call outlives a change of the
- * leader. Each command has a tag in the log: the incarnation of the member that took it, and a number. That member sees the
- * log, too, so it learns what became of the command wherever it was sent. If a later term has begun in the log without
- * it, it will never come, and is proposed again. So nobody has to guess, and nothing of this is stored. Only when a
- * snapshot has stood in for the entries, after minutes without a link, is the outcome unknown; the error says so.
- * Turned down: the store's sessions for this. They are for clients that call again after their member has died, and
+ * **A command is applied once, across leader changes.** A client may call any member, and its call survives a change of
+ * leader. Each command has a tag in the log: an id for the run of the member that received it, and a number. That
+ * member also applies the log, so it learns the command's outcome whichever leader it was sent to. If an entry of a
+ * later term is applied first, the command can never commit, and is proposed again. This needs no stored state. The
+ * outcome is unknown only if a snapshot replaces the entries, after minutes without a link; the error then says so.
+ * Using the store's sessions for this was rejected: they are for clients that retry after their member has died, and
  * cost memory on every member.
  *
- * **Leases** (lease_expirer.ts) are counted by the leader alone.
+ * **Leases** (lease_expirer.ts) are timed only by the leader.
  *
- * **Saving** (checkpoint_saver.ts). The store is saved while it serves, when the log since the last time has grown enough.
- * Turned down: saving it when a member ends. With a million keys that takes 1.3 s of processor time, and the next start needs
- * 0.8 s at most to apply the log instead.
+ * **Checkpoints** (checkpoint_saver.ts). The store is saved while it serves, once the log has grown enough since the
+ * last checkpoint. Saving at shutdown was rejected: with a million keys that takes 1.3 s of processor time, while
+ * replaying the log at the next start takes at most 0.8 s.
  */
 export { CommandSubmitter } from "./command_submitter.ts";
 export type { Submission } from "./forwarded_command_deduplicator.ts";

@@ -1,7 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import type { Answer } from "../kv/mod.ts";
 
-/** What a command has led to; undefined if it is certain that it never happens. */
+/** A command's answer, or undefined if it will certainly never be applied. */
 export type Outcome = Answer | undefined;
 
 interface Pending {
@@ -11,24 +11,24 @@ interface Pending {
 }
 
 /**
- * The commands of one origin whose fate this member wants to know, by their numbers. Each belongs to one term, and terms
- * never fall along the log. So a command has happened when its tag is applied, and never will when an entry of a later term
- * comes first: then it may be proposed again, and happens once.
+ * Tracks the outcomes of one origin's proposed commands, by number. Each command belongs to one term, and terms never
+ * decrease along the log. So a command has succeeded when its tag is applied, and is lost if an entry of a later term
+ * is applied first. It can then safely be proposed again.
  */
 export class PendingProposals {
   readonly #pending = new Map<number, Pending>();
 
-  /** The first that was added of those that are still here; Infinity if there is none. */
+  /** The number of the oldest command still tracked; Infinity if there is none. */
   get first(): number {
     return this.#pending.keys().next().value ?? Infinity;
   }
 
-  /** What becomes of those that are known now. */
+  /** Returns the outcome promises of all tracked commands. */
   outcomes(): Promise<Outcome>[] {
     return [...this.#pending.values()].map(({ outcome }) => outcome.promise);
   }
 
-  /** A command was proposed in a term; `untilMs` is when nobody waits for it any more. */
+  /** Tracks a command proposed in `term`, and returns its outcome. `untilMs` is its deadline. */
   add(number: number, term: number, untilMs = Infinity): Promise<Outcome> {
     const outcome = Promise.withResolvers<Outcome>();
     this.#pending.set(number, { term, untilMs, outcome });
@@ -43,12 +43,12 @@ export class PendingProposals {
     this.#pending.get(number)?.outcome.resolve(outcome);
   }
 
-  /** Nobody will ask for this command again. */
+  /** Stops tracking a command. */
   forget(number: number): void {
     this.#pending.delete(number);
   }
 
-  /** Nobody wants to know any more what has become of the commands before this number. */
+  /** Stops tracking all commands with numbers below `first`. */
   forgetBefore(first: number): void {
     for (const [number, { outcome }] of this.#pending) {
       if (number >= first) continue;
@@ -57,18 +57,20 @@ export class PendingProposals {
     }
   }
 
-  /** An entry of this term was applied: commands of earlier terms that have not come will not come. */
+  /** Marks the unapplied commands of earlier terms as lost, because an entry of `term` has been applied. */
   onTerm(term: number): void {
     for (const pending of this.#pending.values()) if (pending.term < term) pending.outcome.resolve(undefined);
   }
 
-  /** A snapshot of this term stands for entries that this member has not seen. */
+  /**
+   * Rejects the commands up to `term` with UNKNOWN, because a snapshot has replaced entries that this member never saw.
+   */
   onSnapshot(term: number): void {
     const found = "this member was cut off meanwhile and does not know whether it was done: look at the keys";
     this.#reject((pending) => pending.term <= term, () => new CellError("UNKNOWN", found));
   }
 
-  /** Ends the wait for those whose time is over. */
+  /** Rejects the commands whose deadline has passed. */
   endLate(nowMs: number, error: () => CellError): void {
     this.#reject(({ untilMs }) => untilMs <= nowMs, error);
   }

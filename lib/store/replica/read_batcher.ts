@@ -1,10 +1,10 @@
-/** Reads that wait until the store has all that they must see. Those that come in one turn of the event loop share one. */
+/** Batches linearizable reads: all reads from one turn of the event loop share one Raft read. */
 export class ReadBatcher {
   readonly #waiting = new Map<number, (isConfirmed: boolean) => void>();
   #lastId = 0;
   #open: Promise<boolean> | undefined;
 
-  /** `begin` asks the consensus core. It throws if nobody leads. */
+  /** `begin` starts a Raft read. It throws if there is no leader. */
   constructor(private readonly begin: (id: number) => void) {}
 
   /** Resolves to whether the read is confirmed; if not, it has to be made again. */
@@ -20,7 +20,7 @@ export class ReadBatcher {
     });
   }
 
-  /** What comes from now on needs a read of its own. */
+  /** Closes the current batch, so that later reads start a new Raft read. */
   onTurn(): void {
     this.#open = undefined;
   }

@@ -21,20 +21,20 @@ import { copyStore, loadStore, restoreStore } from "./store_loader.ts";
 import { ReadBatcher } from "./read_batcher.ts";
 import { STORE_TAG, tagCommand } from "./command_origin_tag.ts";
 
-/** The event loop has a turn after so long, however many entries are to be applied. */
+/** The maximum time spent applying entries before yielding to the event loop. */
 const TURN_MS_MAX = 5 * MS;
 /**
- * The driver of one member: the consensus core, its disk and its key-value store. What comes in one turn of the event
- * loop is acted on together, in the next.
+ * Drives one member's Raft core, disk and key-value store. Inputs from one turn of the event loop are processed
+ * together in the next.
  */
 export class Replica {
   readonly #saver: CheckpointSaver;
   readonly #leases = new LeaseExpirer();
   readonly #reads: ReadBatcher;
   readonly #applied: AppliedStore;
-  /** The end of the log at the start: clients wait until it is applied again. */
+  /** The last log index at startup. No checkpoint is due before it is applied, since clients wait for the replay. */
   readonly #firstSaveIndex: number;
-  /** Writes are reported in their order, each after what it brings is loaded. */
+  /** Reports finished writes to Raft in order, each after any snapshot that it completes has been loaded. */
   #reported: Promise<void> = Promise.resolve();
   #isAwake = false;
   #turnEndsAtMs = 0;
@@ -74,14 +74,14 @@ export class Replica {
     }
   }
 
-  /** The keys and values as this member has them now; another object after it was sent a snapshot. */
+  /** This member's current key-value store. The object is replaced when a snapshot is installed. */
   get store(): KeyValueStore {
     return this.#applied.store;
   }
 
   /**
-   * A copy of the store with the rest of the log, decided or not: all that this member can save when too few are left to
-   * decide anything. Clients whose writes were not answered may find them done.
+   * Returns a copy of the store with the whole log applied, committed or not, for recovery after the majority is lost.
+   * It may contain writes that were never acknowledged.
    */
   wholeStore(): Promise<KeyValueStore> {
     return copyStore(this.store, this.raft.entriesAfter(this.store.index));
@@ -91,7 +91,7 @@ export class Replica {
     return this.raft.isLeader && !this.#hasEnded;
   }
 
-  /** Undefined while there is none, or none is known. */
+  /** The current leader's id; undefined if there is none or it is unknown. */
   get leaderId(): string | undefined {
     return this.#hasEnded ? undefined : this.raft.leaderId;
   }
@@ -122,7 +122,7 @@ export class Replica {
     this.wake();
   }
 
-  /** Takes a tagged command into the log, if this member leads and has headroom for it. Tells whether it was taken. */
+  /** Appends a tagged command to the log, if this member leads and has room. Returns whether it did. */
   propose(data: Uint8Array): boolean {
     if (!this.isLeader) return false;
     try {
@@ -136,8 +136,8 @@ export class Replica {
   }
 
   /**
-   * Resolves to true when `store` has every write that was acknowledged anywhere before now; to false if that has to be
-   * asked again, since there is no leader or another one.
+   * Resolves to true once `store` has every write acknowledged before this call; to false if the read must be retried
+   * because the leader is missing or has changed.
    */
   read(): Promise<boolean> {
     if (this.#hasEnded) return Promise.resolve(false);
@@ -145,18 +145,19 @@ export class Replica {
     return this.#reads.add();
   }
 
-  /** Those that wait have to ask again. */
+  /** Resolves all waiting reads to false, so that they are retried. */
   endReads(): void {
     this.#reads.endAll();
   }
 
   /**
-   * Gives leases their full time again, in milliseconds; 0 for one that has ended. Undefined unless this member leads.
+   * Renews leases, and returns each TTL in milliseconds, or 0 for a lease that has ended. Undefined unless this member
+   * leads.
    */
   async keepAlive(leases: readonly number[]): Promise<number[] | undefined> {
     const { term, isLeader } = this;
     if (!isLeader) return undefined;
-    // They must not end while the read is under way.
+    // Renew first, so that the leases do not expire during the read.
     this.#renew(leases);
     // The read proves that no other leader was counting their time already. After it, the store has all leases: a leader that
     // has just been elected may still have to apply the log.
@@ -181,14 +182,14 @@ export class Replica {
     this.wake();
   }
 
-  /** Acts on what has come, in the next turn of the event loop. */
+  /** Schedules the processing of pending inputs for the next turn of the event loop. */
   wake(): void {
     if (this.#isAwake || this.#hasEnded) return;
     this.#isAwake = true;
     setImmediate(this.#turn);
   }
 
-  /** Ends what it does, and gives the disk back. */
+  /** Stops the replica and closes its files. */
   async close(): Promise<void> {
     this.#stop();
     await this.#reported;
@@ -270,7 +271,10 @@ export class Replica {
     this.wake();
   }
 
-  /** A member needs a piece of a checkpoint: of the last one if that will do, else of a new one. */
+  /**
+   * Reads a snapshot piece for another member: from the last checkpoint if that is recent enough, otherwise from a new
+   * checkpoint.
+   */
   async #sendPiece(pieceRequest: SnapshotPieceRequest): Promise<void> {
     let piece: SnapshotPiece | undefined;
     try {
@@ -287,7 +291,7 @@ export class Replica {
     this.wake();
   }
 
-  /** One timer for everything. It is not moved back when there is more time: then it finds nothing to do. */
+  /** Sets the single timer to the earliest deadline. It is never postponed; firing early is harmless. */
   #arm(): void {
     const nextAtMs = Math.min(this.raft.nextAtMs, this.#leases.nextAtMs);
     if (nextAtMs >= this.#timerAtMs) return;

@@ -4,25 +4,25 @@ import type { Message } from "../../raft/mod.ts";
 import type { FolderDisk } from "../storage/mod.ts";
 import type { Tag } from "./command_origin_tag.ts";
 
-/** What a replica is made of. */
+/** The options of `Replica.open`. */
 export interface ReplicaOptions {
   readonly member: string;
   readonly disk: FolderDisk;
-  /** The member begins a new group. @default it has one, or waits for its leader */
+  /** Set if the member founds a new group. @default it already has a group, or waits for a leader */
   readonly founding?: Founding | undefined;
   readonly observer: ReplicaObserver;
   log(line: string): void;
 }
 
-/** How a group begins. */
+/** The initial contents of a new group. */
 export interface Founding {
   /** Another store, which the new one continues. @default it begins empty */
   readonly restored?: KeyValueStore | undefined;
 }
 
-/** Hears what the replica does. */
+/** Callbacks for the output and events of a `Replica`. */
 export interface ReplicaObserver {
-  /** The messages are to be sent now; they may get lost. */
+  /** Sends Raft messages now. Delivery need not be reliable. */
   send(messages: readonly Message[]): void;
   /** A command was applied. */
   onCommand(tag: Tag, answer: Answer): void;
@@ -30,8 +30,8 @@ export interface ReplicaObserver {
   onTerm(term: number): void;
   /** A snapshot of this term has replaced entries that were not applied here. */
   onSnapshot(term: number): void;
-  /** The work of a turn is done. */
+  /** Called after each batch of inputs has been processed. */
   onTurn(nowMs: number): void;
-  /** The replica cannot go on, and does nothing any more. */
+  /** Called when the replica has failed and stopped. */
   onFailure(error: CellError): void;
 }

@@ -13,7 +13,7 @@ import { FolderDisk, RaftLogStore } from "../storage/mod.ts";
 import { applyLog } from "./applied_store.ts";
 import { paced } from "./checkpoint_saver.ts";
 
-/** The store as it was saved last. */
+/** Loads the store from the last checkpoint, or returns an empty store if there is none. */
 export async function loadStore(files: RaftLogStore): Promise<KeyValueStore> {
   if (files.checkpointIndex === 0) return new KeyValueStore();
   const loader = new CheckpointLoader();
@@ -40,9 +40,9 @@ export async function restoreStore(files: RaftLogStore, member: string, store: K
   return { ballot, base, entries: [], appliedIndex: index, partialSnapshot: undefined };
 }
 
-/** All that a member had on its disk. */
+/** The complete contents of a member's folder. */
 export interface WholeStore {
-  /** With the entries of its log that may not have been decided. */
+  /** The store with the whole log applied, including entries that may be uncommitted. */
   readonly store: KeyValueStore;
   readonly members: readonly MemberId[];
   /** The end of its log. */
@@ -50,7 +50,7 @@ export interface WholeStore {
 }
 
 /**
- * Reads the folder of a member that takes part in nothing any more. Throws FAILED_PRECONDITION while another process reads it,
+ * Reads the folder of a member that no longer runs. Throws FAILED_PRECONDITION while another process reads it, and
  * DATA_LOSS if it is damaged or has no store.
  */
 export async function readWholeStore(folder: string): Promise<WholeStore> {

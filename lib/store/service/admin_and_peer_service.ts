@@ -6,7 +6,7 @@ import type { Submission } from "../replica/mod.ts";
 import type * as Api from "../role_api.ts";
 import { UntrustedCallerGuard } from "./untrusted_caller_guard.ts";
 
-/** The methods for the group as a whole: what operators ask, and what members say to each other. */
+/** Implements the store's methods for operators, and the methods that members call on each other. */
 export class AdminAndPeerService {
   constructor(
     private readonly service: string,
@@ -47,7 +47,7 @@ export class AdminAndPeerService {
   }
 
   async restore(snapshot: AsyncIterable<Uint8Array>): ReturnType<typeof Api.restore> {
-    // The majority may be lost while the snapshot arrives. That must not turn a restore into a recovery.
+    // Decide this first: losing the majority while the snapshot arrives must not turn a restore into a recovery.
     const isRecovery = this.member.isStranded;
     if (isRecovery) await this.#assertOperator();
     else await this.#assertAdmin();
@@ -87,7 +87,10 @@ export class AdminAndPeerService {
     await this.membership.join(member);
   }
 
-  /** Without a majority nobody can say which rules hold. The caller has to be a command, and an admin in this member's copy. */
+  /**
+   * Authorizes a recovery. Without a majority the current rules are unknown, so the caller must be a shell command, and
+   * an admin in this member's copy.
+   */
   async #assertOperator(): Promise<void> {
     const caller = callerName();
     if (caller !== COMMAND_SERVICE && caller !== this.service) {
@@ -99,7 +102,7 @@ export class AdminAndPeerService {
     if (this.member.logEnd !== undefined) assertAdmin(this.service, await this.member.storeToSave("stale"));
   }
 
-  /** A member that has just started does not know the rules yet. */
+  /** Throws unless the caller is an admin. A member that has just started first catches up, to learn the rules. */
   async #assertAdmin(): Promise<void> {
     const store = await this.member.storeFor("stale");
     assertAdmin(this.service, store);

@@ -19,7 +19,10 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 const NUMBERS = ["version", "create_revision", "mod_revision", "lease"] as const;
 
-/** Throws INVALID_ARGUMENT unless the keys are given in one way. */
+/**
+ * Converts the API's keys to a `Selection`. Throws INVALID_ARGUMENT unless exactly one of a key, a prefix and a range
+ * is given.
+ */
 export function selectionOf({ key, prefix, from, to }: Api.Keys): Selection {
   const ways = [key, prefix, from ?? to].filter((way) => way !== undefined).length;
   if (ways !== 1) {

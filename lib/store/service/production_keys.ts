@@ -1,17 +1,21 @@
 /**
- * Production's ranges leave out the keys of stages. The member that is called splits a range into the parts before and behind
- * them, and joins the results. So the log has no new meaning, and members of earlier versions apply it alike.
+ * Excludes the keys of stages from production's ranges. The called member splits a range into the parts before and
+ * after the stage keys, and joins the results. So the log's format and meaning are unchanged, and members of earlier
+ * versions apply it identically.
  */
 import { STAGE_KEYS, sum } from "../../base/mod.ts";
 import { type Operation, type Page, type RangeOptions, type Result, type Selection, selectsPrefix } from "../kv/mod.ts";
 
-/** Whether a selection runs into the keys of stages. One that begins among them asks for them. */
+/**
+ * Reports whether a selection overlaps the stage keys from outside. A selection that starts among them requests them
+ * deliberately.
+ */
 export function spansStages(selection: Selection): boolean {
   return !("key" in selection) && selectsPrefix(selection, STAGE_KEYS) &&
     !("prefix" in selection ? selection.prefix : selection.from).startsWith(STAGE_KEYS);
 }
 
-/** The parts of a selection that are not the stages', in order. */
+/** Returns the parts of a selection that lie outside the stage keys, in order. */
 export function productionParts(selection: Selection): Selection[] {
   if ("key" in selection || !spansStages(selection)) return [selection];
   const { from, to } = "prefix" in selection ? { from: selection.prefix, to: endOf(selection.prefix) } : selection;
@@ -19,13 +23,13 @@ export function productionParts(selection: Selection): Selection[] {
   return to?.startsWith(STAGE_KEYS) ? [before] : [before, { from: endOf(STAGE_KEYS)!, to }];
 }
 
-/** One operation for each of `productionParts`. */
+/** Splits an operation into one operation for each of its `productionParts`. */
 export function splitOperation(operation: Operation): Operation[] {
   if (operation.kind === "put") return [operation];
   return productionParts(operation.selection).map((selection) => ({ ...operation, selection }));
 }
 
-/** One result for each of `operations`, whether they were split or not. */
+/** Merges the results of split operations, so that each of `operations` has one result. */
 export function joinResults(operations: readonly Operation[], results: readonly Result[]): readonly Result[] {
   if (results.length === operations.length) return results;
   const rest = [...results];
@@ -38,7 +42,7 @@ export function joinResults(operations: readonly Operation[], results: readonly 
   });
 }
 
-/** The page of a range, from those of its `productionParts`. */
+/** Joins the pages of a range's `productionParts` into one page. */
 export function joinPages(pages: readonly Page[], { limit = Infinity, isReverse }: RangeOptions): Page {
   const [first, second] = isReverse ? pages.toReversed() : pages;
   if (first === undefined || second === undefined) return first!;
@@ -48,7 +52,7 @@ export function joinPages(pages: readonly Page[], { limit = Infinity, isReverse 
   return { items: items.slice(0, limit), count, hasMore: second.hasMore || items.length > limit };
 }
 
-/** The first key behind those with a prefix of ASCII; undefined for the empty prefix. */
+/** Returns the first key after all keys with an ASCII prefix; undefined for the empty prefix. */
 function endOf(prefix: string): string | undefined {
   return prefix === ""
     ? undefined

@@ -6,7 +6,10 @@ import { callerName } from "../member/mod.ts";
 import type * as Api from "../role_api.ts";
 import { StoreService } from "./store_service.ts";
 
-/** Maps the keys of a stage's caller whose client does not: one in another language, an old one, or one without `CELL_STAGE`. */
+/**
+ * Adds the stage's key prefix on the server, for callers whose client does not: clients in other languages, old
+ * clients, and clients without `CELL_STAGE`.
+ */
 export class StagedStoreService extends StoreService {
   override write(request: Parameters<typeof Api.write>[0]): ReturnType<typeof Api.write> {
     return inStage("write", request, (staged) => super.write(staged));

@@ -35,13 +35,16 @@ const STORE_ITSELF = "";
 
 const encoder = new TextEncoder();
 
-/** The methods for keys, leases and access. They throw UNAVAILABLE while the store does not answer. */
+/**
+ * Implements the store's methods for keys, leases and access rules. They throw UNAVAILABLE while the store does not
+ * answer.
+ */
 export class StoreService {
   readonly #watches = new WatchCount();
 
   constructor(private readonly anyMember: StoreMember) {}
 
-  /** Throws if clients are to use another store. */
+  /** The store member. Throws if clients must use another store. */
   private get member(): StoreMember {
     this.anyMember.conflicts.assertChosen();
     return this.anyMember;
@@ -167,8 +170,9 @@ export class StoreService {
   }
 
   /**
-   * The caller under whose name the owner takes the rules back. A command that is no admin of all keys acts as the store itself,
-   * which members of every version obey. One that is an admin keeps its name, and so cannot lock itself out.
+   * Returns the caller name for a rule change. A shell command that is not an admin of all keys acts as the store
+   * itself, which members of every version obey, so the owner can always regain control. An admin keeps its own name,
+   * and so cannot lock itself out.
    */
   async #ruleChanger(): Promise<string> {
     const caller = callerName();
@@ -197,7 +201,7 @@ export class StoreService {
     return { ...answer, results: joinResults(answer.succeeded ? success : failure, answer.results) };
   }
 
-  /** Has the group do something. Throws what the store refuses. */
+  /** Submits an action to the group and returns its answer. Throws if the store refuses it. */
   async #execute(action: Action, request?: Api.RequestNumber, caller = callerName()): Promise<Answer> {
     const guard = this.#guard();
     if (guard.applies) await guard.assertAction(action);
@@ -212,7 +216,10 @@ export class StoreService {
   }
 }
 
-/** Without such keys no range is split, because a member of an earlier version cannot join the results of a repeated request. */
+/**
+ * Reports whether any stage keys exist. Ranges are split only then, because a member of an earlier version cannot join
+ * the results of a repeated request.
+ */
 function hasStageKeys(store: KeyValueStore, revision = store.revision): boolean {
   return store.range(STORE_ITSELF, { prefix: STAGE_KEYS }, { limit: 0, revision }).count > 0;
 }

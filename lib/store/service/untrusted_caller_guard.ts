@@ -1,10 +1,10 @@
 /**
- * A store without rules is open to every caller but untrusted code: installed services, and those that see only their own files.
- * These get neither the agents' keys and leases, nor the methods of an admin. With the first rule, the rules alone decide.
- * A service of a stage gets only the keys and leases of its stage, whatever the rules say.
+ * A store without rules is fully open to every caller except untrusted code: installed services, and services sandboxed
+ * to their own files. Those may use neither the agents' keys and leases nor the admin methods. Once a rule exists, only
+ * the rules decide. A service of a stage may use only its stage's keys and leases, whatever the rules say.
  *
- * The member that is called checks this before it submits a command. So the log has no new entry and no new meaning, and members
- * of earlier versions apply it alike.
+ * The called member checks this before it submits a command. So the log's format and meaning are unchanged, and members
+ * of earlier versions apply it identically.
  */
 import { CellError, COMMAND_SERVICE, stageKeyPrefix, stageSuffix } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
@@ -21,16 +21,19 @@ const OTHER_KEYS = "use other keys than those that begin with cell-stage/$CELL_S
 const OTHER_LEASES = "use the leases of others";
 const ADMIN = "change the store's rules, limits or members, or save or restore it";
 
-/** The checks for the running call. They throw PERMISSION_DENIED, and ask who calls only when the answer matters. */
+/**
+ * Access checks for the current call, which throw PERMISSION_DENIED. They look up the caller only if the result depends
+ * on it.
+ */
 export class UntrustedCallerGuard {
   readonly #caller = callerName();
-  /** The caller's stage, if it has one. Only `#stage` can tell that. */
+  /** The stage that the caller's name suggests, if any. Only `#stage` can confirm it. */
   readonly #suffix = stageSuffix(this.#caller);
   readonly #peer = currentCall()?.peer;
 
   constructor(private readonly member: Pick<StoreMember, "service" | "storeFor">) {}
 
-  /** False for commands, agents and members, which need no check. */
+  /** Whether the caller needs checking. False for commands, agents and members. */
   get applies(): boolean {
     return this.#peer !== undefined && ![COMMAND_SERVICE, NUCLEUS, this.member.service].includes(this.#caller);
   }
@@ -122,7 +125,7 @@ function selectsAgentsKeys(selection: Selection): boolean {
   return "key" in selection ? selection.key.startsWith(AGENTS_PREFIX) : selectsPrefix(selection, AGENTS_PREFIX);
 }
 
-/** `prefix` ends in "/", and "0" is the next character. */
+/** Reports whether all selected keys start with `prefix`. It must end in "/", whose successor is "0". */
 function isWithin(selection: Selection, prefix: string): boolean {
   if ("key" in selection) return selection.key.startsWith(prefix);
   if ("prefix" in selection) return selection.prefix.startsWith(prefix);

@@ -6,7 +6,10 @@ import { changeOf, selectionOf } from "./api_conversions.ts";
 import { spansStages } from "./production_keys.ts";
 import { UntrustedCallerGuard } from "./untrusted_caller_guard.ts";
 
-/** Watches of one caller on one member. A quarter of the calls that a server has at once: others have headroom beside them. */
+/**
+ * The maximum number of watches per caller and member. It is a quarter of a server's concurrent calls, which leaves
+ * room for other callers.
+ */
 export const WATCHES_MAX = 4_096;
 
 /** The changes of some keys, each once. Throws UNAVAILABLE when the client has to go on with another member. */
@@ -20,15 +23,15 @@ export async function* changesOf(
   const signal = currentCall()?.signal;
   const guard = new UntrustedCallerGuard(member);
   const { changes, replica } = member;
-  // A member that is behind would take a revision that it has yet to see for one that never was.
+  // Catch up first, or a lagging member would reject a valid revision as being in the future.
   const { revision } = await member.storeFor("linearizable");
   for (let next = from_revision ?? revision + 1; signal?.aborted !== true;) {
     const seen = changes.count;
     member.conflicts.assertChosen();
-    // Another replica of this process begins empty.
+    // Stop if the replica was replaced, since a new replica starts empty.
     member.assertStreaming(replica);
     const { store } = replica;
-    // The last rule may have gone since the watch began.
+    // Check again each time: the last rule may have been removed since the watch began.
     if (guard.applies) await guard.assertKeys(store, selection);
     const batch = store.changes(caller, selection, next);
     next = batch.next;
@@ -43,7 +46,7 @@ export async function* changesOf(
 export class WatchCount {
   readonly #counts = new Map<string, number>();
 
-  /** Throws RESOURCE_EXHAUSTED if the caller has as many as it may. */
+  /** Counts a new watch. Throws RESOURCE_EXHAUSTED if the caller already has `WATCHES_MAX`. */
   begin(caller: string): void {
     const count = this.#counts.get(caller) ?? 0;
     if (count >= WATCHES_MAX) {

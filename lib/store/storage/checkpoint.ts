@@ -4,9 +4,9 @@ import type { Disk } from "./disk.ts";
 import { damaged } from "./disk_errors.ts";
 import { beginFrame, ChecksummedFrameReader, finishFrame, FRAME_HEADER_BYTES } from "./checksummed_frame.ts";
 
-/** A state machine in a file. */
+/** Describes a file with a saved state of the state machine. */
 export interface Checkpoint {
-  /** Two with the same id have the same bytes, on whatever member. */
+  /** The checkpoint's id. Checkpoints with the same id have the same bytes on every member. */
   readonly id: string;
   /** The last entry that the state machine had applied. */
   readonly index: number;
@@ -15,10 +15,10 @@ export interface Checkpoint {
 }
 
 const SUFFIX = ".checkpoint";
-/** Many state machines are smaller. */
+/** The initial buffer size, which is enough for many stores. */
 const USUAL_BYTES = 16 * KIB;
 
-/** The name of the file with this id, which may come from another member. */
+/** Returns the file name for a checkpoint id. The id is escaped, since it may come from another member. */
 export function checkpointFile(id: string): string {
   return `${encodeURIComponent(id)}${SUFFIX}`;
 }
@@ -27,7 +27,10 @@ export function isCheckpointFile(name: string): boolean {
   return name.endsWith(SUFFIX);
 }
 
-/** Packs the bytes of a state machine into the frames of its file. Each is a piece for another member, too. */
+/**
+ * Packs a serialized state machine into checksummed frames. Each frame also serves as one snapshot piece for another
+ * member.
+ */
 export async function* checkpointFrames(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let offset = 0;
   let frame = beginFrame(USUAL_BYTES);
@@ -58,16 +61,13 @@ export async function readPiece(disk: Disk, checkpoint: Checkpoint, offset: numb
   return { id, index, offset, data, isLast: offset + data.length === checkpoint.bytes };
 }
 
-/**
- * The bytes that were packed. Throws DATA_LOSS where they are damaged. The disk reads the next piece while the caller works
- * on one.
- */
+/** Yields the payload of a checkpoint file, reading one piece ahead. Throws DATA_LOSS at a damaged frame. */
 export async function* readCheckpoint(disk: Disk, checkpoint: Checkpoint): AsyncGenerator<Uint8Array> {
   let next: Promise<SnapshotPiece> | undefined = readPiece(disk, checkpoint, 0);
   while (next !== undefined) {
     const { data, offset, isLast }: SnapshotPiece = await next;
     next = isLast ? undefined : readPiece(disk, checkpoint, offset + data.length);
-    // It is thrown when its turn comes, unless the caller has ended before.
+    // Avoid an unhandled rejection. The error is thrown when this piece is awaited, unless the caller stops first.
     next?.catch(() => {});
     yield data.subarray(FRAME_HEADER_BYTES);
   }

@@ -1,20 +1,20 @@
 import { crc32 } from "node:zlib";
 import { ByteWriter } from "../../base/mod.ts";
 
-/** Every frame begins with it; the digit is the version of all that is in these files. */
+/** The magic bytes at the start of every frame. The digit is the format version of all the store's files. */
 const MAGIC = Buffer.from("clg1");
-/** Before the payload: magic, checksum (u32), length of the payload (u32). */
+/** The size of a frame's header: magic, checksum (u32) and payload length (u32). */
 export const FRAME_HEADER_BYTES = 12;
 const CHECKED_FROM = 8;
 
-/** Begins a frame: write its payload behind this. */
+/** Starts a frame, and returns the writer to append its payload to. */
 export function beginFrame(payloadBytes: number): ByteWriter {
   return new ByteWriter(FRAME_HEADER_BYTES + payloadBytes).raw(MAGIC).uint32(0).uint32(0);
 }
 
 /**
- * The frame, for this place in its file. The checksum covers the place as well: bytes that were meant for another one
- * are no frame here.
+ * Completes a frame that will be written at `offset`. The checksum covers the offset too, so a misplaced frame is
+ * invalid.
  */
 export function finishFrame(writer: ByteWriter, offset: number): Uint8Array {
   writer.view.setUint32(CHECKED_FROM, writer.length - FRAME_HEADER_BYTES, true);
@@ -22,7 +22,10 @@ export function finishFrame(writer: ByteWriter, offset: number): Uint8Array {
   return writer.finish();
 }
 
-/** CRC-32: 7 GB/s here, and the runtime brings it. It finds every error of up to 32 bits in a row. */
+/**
+ * Returns a frame's CRC-32, which is built into the runtime and was measured at 7 GB/s. It detects every burst error of
+ * up to 32 bits.
+ */
 function checksumOf(frame: Uint8Array, offset: number): number {
   return crc32(frame.subarray(CHECKED_FROM), offset % 2 ** 32);
 }

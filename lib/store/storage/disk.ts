@@ -1,9 +1,9 @@
 /**
- * The few things that a store asks of its folder. What was written, made or removed may be lost in a crash, in part and
- * in any order, until the file (for its bytes) or the folder (for its names) has been synced.
+ * The file operations that a store needs in its folder. A crash may lose any write, creation or removal, partially and
+ * in any order, until the file (for contents) or the folder (for names) has been synced.
  */
 export interface Disk {
-  /** For people. */
+  /** The folder's path, for messages. */
   readonly path: string;
   /** The names of the files. */
   list(): Promise<string[]>;
@@ -13,9 +13,9 @@ export interface Disk {
   read(name: string, offset: number, bytesMax: number): Promise<Uint8Array>;
   remove(name: string): Promise<void>;
   syncFolder(): Promise<void>;
-  /** How much more fits. */
+  /** Returns the free space on the disk. */
   freeBytes(): Promise<number>;
-  /** Lets another process have the folder. */
+  /** Releases the folder's lock. */
   close(): Promise<void>;
 }
 
@@ -23,9 +23,9 @@ export interface Disk {
 export interface DiskFile {
   /** Writes all of `bytes`. */
   write(bytes: Uint8Array, offset: number): Promise<void>;
-  /** The same, and done when it is durable. What was written before need not be. */
+  /** Like `write`, but resolves only when these bytes are durable. Earlier writes need not be. */
   writeSynced(bytes: Uint8Array, offset: number): Promise<void>;
-  /** Cuts the file off. */
+  /** Truncates the file to `length` bytes. */
   truncate(length: number): Promise<void>;
   sync(): Promise<void>;
   close(): Promise<void>;

@@ -1,6 +1,6 @@
 import { CellError, isDiskFull } from "../../base/mod.ts";
 
-/** The error for something that the disk refused: RESOURCE_EXHAUSTED if it is full, else UNAVAILABLE. */
+/** Converts a disk error: RESOURCE_EXHAUSTED if the disk is full, otherwise UNAVAILABLE. */
 export function refusedByDisk(attempt: string, error: unknown): CellError {
   if (error instanceof CellError) return error;
   const isFull = isDiskFull(error);
@@ -14,8 +14,8 @@ export function refusedByDisk(attempt: string, error: unknown): CellError {
 }
 
 /**
- * The error for a file that does not hold what was written to it. `place` names the file, and where in it. What to do depends
- * on the other members, of which only the caller knows.
+ * Returns the DATA_LOSS error for a corrupt file. `place` names the file and the position. The caller adds advice,
+ * which depends on the other members.
  */
 export function damaged(place: string, found: string): CellError {
   return new CellError("DATA_LOSS", `reading ${place}: ${found}. Nothing was changed.`);

@@ -8,18 +8,21 @@ import { refusedByDisk } from "./disk_errors.ts";
 
 const FOLDER_MODE = 0o700;
 const FILE_MODE = 0o600;
-/** The process that works with a folder holds this one. */
+/** The file that a process locks while it uses the folder. */
 export const LOCK_FILE = "lock";
 
-/** A folder of this machine. After `open` the runtime's threads do the work. The event loop waits only for `flushDriveCache`. */
+/**
+ * A `Disk` on a local folder. After `open`, all I/O runs on the runtime's threads; only `flushDriveCache` blocks the
+ * event loop.
+ */
 export class FolderDisk implements Disk {
   #isClosed = false;
 
   private constructor(readonly path: string, private readonly lockFd: number) {}
 
   /**
-   * Makes the folder if there is none. Throws FAILED_PRECONDITION while another process has it, and what `refusedByDisk` makes of
-   * other errors.
+   * Creates the folder if needed, and locks it. Throws FAILED_PRECONDITION if another process has the lock; other
+   * errors are converted by `refusedByDisk`.
    */
   static open(path: string): FolderDisk {
     const fd = openLock(path);
@@ -92,7 +95,7 @@ function openLock(path: string): number {
   }
 }
 
-/** Also after a crash, the names of the folder and of those that it is in are there. */
+/** Creates a folder and its parents, and syncs them so that they survive a crash. */
 function makeFolder(path: string): void {
   const parent = dirname(path);
   if (!existsSync(parent)) makeFolder(parent);
@@ -101,7 +104,7 @@ function makeFolder(path: string): void {
 }
 
 class FolderFile implements DiskFile {
-  /** The same file: what is written through it is synced at once. */
+  /** A second handle to the file, opened with O_DSYNC. */
   #synced: FileHandle | undefined;
 
   constructor(private readonly path: string, private readonly file: FileHandle) {}
@@ -110,7 +113,7 @@ class FolderFile implements DiskFile {
     return writeAll(this.file, bytes, offset);
   }
 
-  /** One way to a thread and back instead of two. */
+  /** Uses O_DSYNC, which needs one round trip to an I/O thread instead of two. */
   async writeSynced(bytes: Uint8Array, offset: number): Promise<void> {
     this.#synced ??= await open(this.path, constants.O_WRONLY | constants.O_DSYNC);
     await writeAll(this.#synced, bytes, offset);
@@ -121,7 +124,7 @@ class FolderFile implements DiskFile {
     return this.file.truncate(length);
   }
 
-  /** Its length too, if that has changed. */
+  /** Syncs the file's data, and its length if that has changed. */
   async sync(): Promise<void> {
     await this.file.datasync();
     flushDriveCache(this.file.fd);

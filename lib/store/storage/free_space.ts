@@ -1,17 +1,20 @@
 import { CellError, errorCode, MIB } from "../../base/mod.ts";
 import type { Disk } from "./disk.ts";
 
-/** Clients' writes end while there is still so much free space beside the next checkpoint, for what is on its way. */
+/**
+ * The free space reserved for writes in flight, in addition to the next checkpoint. Below it, clients' writes are
+ * refused.
+ */
 const RESERVE_BYTES = 64 * MIB;
 
-/** Knows whether there is space for more, without asking the disk each time. */
+/** Caches the disk's free space, so that checking it needs no system call. */
 export class FreeSpace {
   #bytes = Infinity;
   #isRefreshing = false;
 
   constructor(private readonly disk: Disk) {}
 
-  /** Asks the disk. */
+  /** Updates the cached free space from the disk. */
   async refresh(): Promise<void> {
     if (this.#isRefreshing) return;
     this.#isRefreshing = true;
@@ -25,7 +28,7 @@ export class FreeSpace {
   /** Whether the reserve and a checkpoint of this size fit. */
   hasHeadroom(checkpointBytes: number): boolean {
     if (this.#bytes >= RESERVE_BYTES + checkpointBytes) return true;
-    // Somebody may have freed space since. If the disk does not say, what it said before still holds.
+    // Refresh, in case space has been freed. If that fails, keep the previous value.
     this.refresh().catch((error) => {
       if (errorCode(error) === undefined) throw error;
     });

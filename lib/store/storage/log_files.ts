@@ -3,7 +3,7 @@ import type { Disk, DiskFile } from "./disk.ts";
 import { beginFrame, finishFrame } from "./checksummed_frame.ts";
 import { type LogRecord, sizeOfRecord, writeRecord } from "./log_record.ts";
 
-/** A file of the log, as far as it was written. */
+/** One file of the log, with the number of bytes written so far. */
 export interface LogFile {
   readonly number: number;
   bytes: number;
@@ -11,9 +11,9 @@ export interface LogFile {
   lastIndex: number;
 }
 
-/** Disks lose whole pages. */
+/** The disk's page size. A crash loses or damages whole pages. */
 const PAGE_BYTES = 4_096;
-/** Of a file's full length, a group has this share at most, and a file grows by it. */
+/** The maximum size of a group, and the step by which a file grows, as a fraction of a full file. */
 const GROUP_SHARE = 1 / 16;
 
 export function logFileName(number: number): string {
@@ -25,33 +25,36 @@ export function logFileNumber(name: string): number | undefined {
   return digits === undefined ? undefined : Number(digits);
 }
 
-/** The end of the page that has the byte before `offset`. */
+/** Rounds `offset` up to a page boundary. */
 export function pageEnd(offset: number): number {
   return Math.ceil(offset / PAGE_BYTES) * PAGE_BYTES;
 }
 
-/** Whether a record is the mark of its own file, and not a group's beginning. */
+/** Reports whether a record is the sync mark of `file` itself, rather than the first record of a group. */
 export function isMark(record: LogRecord | undefined, file: number): record is LogRecord & { kind: "synced" } {
   return record?.kind === "synced" && record.file === file;
 }
 
-/** Writes the log, in groups that are there after a crash as a whole or not at all. */
+/** Writes the log in groups of records. After a crash, each group is either complete or absent. */
 export class LogFiles {
   #file: DiskFile | undefined;
-  /** The length of the file with the zeros behind the log. */
+  /** The current file's length, including the preallocated zeros after the log. */
   #filledBytes = 0;
 
-  /** The last of `files` is written on; `fileBytes` is the length from which on a new one begins. */
+  /** Appends to the last of `files`, and starts a new file once it reaches `fileBytes`. */
   constructor(private readonly disk: Disk, private readonly files: LogFile[], private readonly fileBytes: number) {}
 
-  /** A group is copied and checked on the event loop: a MiB takes less than a millisecond. */
+  /**
+   * The maximum size of a group, which is copied and checksummed on the event loop. One MiB takes less than a
+   * millisecond.
+   */
   get groupBytesMax(): number {
     return this.fileBytes * GROUP_SHARE;
   }
 
   /**
-   * Writes the last group once more: the system may show what the disk does not have, and forgets to write it after a
-   * sync that failed. What is behind that group goes.
+   * Rewrites the last group and truncates everything after it. After a failed sync, the page cache may show data that
+   * the kernel will never write.
    */
   async resume(lastGroup: Uint8Array): Promise<void> {
     const last = this.files.at(-1);
@@ -65,7 +68,10 @@ export class LogFiles {
     await this.mark();
   }
 
-  /** Writes records as one group, and syncs. `metadata` are from before them. True if the log takes more space now. */
+  /**
+   * Writes records as one group, and syncs. `metadata` is the state before these records. Returns true if the log's
+   * files have grown.
+   */
   async append(records: readonly LogRecord[], metadata: LogMetadata): Promise<boolean> {
     const previous = this.files.at(-1);
     const isNew = previous === undefined || previous.bytes >= this.fileBytes;
@@ -74,7 +80,7 @@ export class LogFiles {
     const group = encodeGroup(isNew ? [synced, ...metadata.repeated(), ...records] : records, file.bytes);
     const hasGrown = await this.#fill(file.bytes + group.length);
     if (hasGrown) {
-      // The zeros have to be on the disk, too: only then the length stays.
+      // Sync the whole file, since its new length is durable only once the zeros are.
       await this.#file!.write(group, file.bytes);
       await this.#file!.sync();
     } else await this.#file!.writeSynced(group, file.bytes);
@@ -90,8 +96,8 @@ export class LogFiles {
   }
 
   /**
-   * Notes down that the last group was synced, for when nothing else follows it: so damage can be told from a write that
-   * was cut short. The note needs no sync; it lies on the next page, and the next group may overwrite it.
+   * Writes a mark that the last group was synced, so that damage to it can be distinguished from a torn write. The mark
+   * needs no sync. It is on the next page, and the next group may overwrite it.
    */
   async mark(): Promise<void> {
     const { number, bytes } = this.files.at(-1)!;
@@ -114,13 +120,16 @@ export class LogFiles {
     const number = (previous?.number ?? 0) + 1;
     await this.#file?.close();
     this.#file = await this.disk.open(logFileName(number));
-    // A crash may have left the beginning of one.
+    // A crash may have left a partial file with this number.
     await this.#file.truncate(0);
     this.#filledBytes = 0;
     return { number, bytes: 0, lastIndex: 0 };
   }
 
-  /** Fills the file with zeros ahead of the log: a sync is quicker when the length stays. True if there was need. */
+  /**
+   * Preallocates zeros ahead of the log, because a sync is faster if the file's length is unchanged. Returns true if
+   * the file grew.
+   */
   async #fill(end: number): Promise<boolean> {
     const needed = pageEnd(end) + PAGE_BYTES;
     if (needed <= this.#filledBytes) return false;

@@ -2,11 +2,11 @@ import { NOTHING_STORED, type StoredState } from "../../raft/mod.ts";
 import type { Checkpoint } from "./checkpoint.ts";
 import type { LogRecord } from "./log_record.ts";
 
-/** What the records of a log say together, without its entries. */
+/** The state that a log's records add up to, apart from the entries. */
 export class LogMetadata {
   ballot = NOTHING_STORED.ballot;
   base = NOTHING_STORED.base;
-  /** The newest state machine that is whole. */
+  /** The newest complete checkpoint. */
   checkpoint: Checkpoint | undefined;
   partialSnapshot: StoredState["partialSnapshot"];
 
@@ -32,7 +32,10 @@ export class LogMetadata {
     }
   }
 
-  /** Says it all once more: a log file that begins with this needs none before it, but for their entries. */
+  /**
+   * Returns records that restate this metadata. A log file that begins with them needs earlier files only for their
+   * entries.
+   */
   repeated(): LogRecord[] {
     const { ballot, base, checkpoint, partialSnapshot: partial } = this;
     return [

@@ -8,20 +8,20 @@ import { ChecksummedFrameReader, FRAME_HEADER_BYTES } from "./checksummed_frame.
 import { isMark, type LogFile, logFileName, logFileNumber, pageEnd } from "./log_files.ts";
 import { type LogRecord, readRecords } from "./log_record.ts";
 
-/** Reads the log files of a folder, the oldest first, and puts together what they say. */
+/** Reads a folder's log files, oldest first, and reconstructs the stored state. */
 export class LogReader {
   readonly metadata = new LogMetadata();
-  /** Everything after the base. */
+  /** All entries after the log's base. */
   readonly entries: Entry[] = [];
   readonly files: LogFile[] = [];
   /** The last group of the last file: perhaps it was never synced. */
   lastGroup: Uint8Array = new Uint8Array();
-  /** Says that a write was cut short, for the log of the program; undefined if none was. */
+  /** A message for the program's log if a torn write was found; otherwise undefined. */
   notice: string | undefined;
 
   private constructor(private readonly disk: Disk) {}
 
-  /** Throws DATA_LOSS if something is damaged that was surely there once. */
+  /** Reads the log on `disk`. Throws DATA_LOSS if data that was once synced is damaged. */
   static async read(disk: Disk): Promise<LogReader> {
     const reader = new LogReader(disk);
     const names = await disk.list();
@@ -87,7 +87,7 @@ export class LogReader {
     if (first <= index) this.entries.splice(0, index - first + 1);
   }
 
-  /** A file says how long the one before it was when it was done. */
+  /** Checks the previous file's length against the length recorded at the start of this file. */
   #checkPrevious(first: LogRecord | undefined): void {
     const previous = this.files.at(-1);
     if (previous === undefined || first?.kind !== "synced") return;
@@ -95,8 +95,8 @@ export class LogReader {
   }
 
   /**
-   * Only the last group can be cut short by a crash: each was synced before the next was written. So anything whole
-   * behind the end proves that the disk has lost what was there.
+   * Checks that no intact group follows the end of the log. A crash can tear only the last group, since each is synced
+   * before the next is written. So intact data after a broken group proves corruption.
    */
   #checkRest(frames: ChecksummedFrameReader, file: LogFile): void {
     for (const payload of frames.payloadsFrom(file.bytes)) {

@@ -12,14 +12,14 @@ import {
 import type { Checkpoint } from "./checkpoint.ts";
 
 /**
- * One thing that the log says. The last record of a kind counts.
+ * One record of the log file. The last record of each kind applies.
  *
- *     synced       1  number of a log file u64, bytes u64: so much of it is surely on the disk
- *     ballot       2  term u64, vote behind its length (u8), empty for none
- *     base         3  position, configuration behind its length (u32)
- *     entry        4  position, kind u8, data behind its length (u32); it replaces all from its index on
- *     checkpoint   5  id behind its length (u8), index u64, bytes u64: the state machine was saved
- *     piece        6  id behind its length (u8), bytes u64: so much of a snapshot was received
+ *     synced       1  number of a log file u64, bytes u64: this much of that file is known to be on disk
+ *     ballot       2  term u64, vote prefixed by its length (u8), empty for none
+ *     base         3  position, configuration prefixed by its length (u32)
+ *     entry        4  position, kind u8, data prefixed by its length (u32); replaces all entries from its index on
+ *     checkpoint   5  id prefixed by its length (u8), index u64, bytes u64: the state machine was saved
+ *     piece        6  id prefixed by its length (u8), bytes u64: this much of a snapshot was received
  *     installed    7  as checkpoint, then as base: it replaces the state machine, the log and its base
  *
  * Numbers are little-endian; a position is index and term (u64 each).

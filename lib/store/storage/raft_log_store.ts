@@ -25,39 +25,41 @@ import { LogFiles } from "./log_files.ts";
 import { LogReader } from "./log_reader.ts";
 import { type LogRecord, sizeOfRecord } from "./log_record.ts";
 
-/** A checkpoint is synced each time after so many bytes: one sync of 300 MB holds up those of the log for 0.4 s. */
+/**
+ * The bytes of a checkpoint written between two syncs. A single sync of 300 MB would block the log's syncs for 0.4 s.
+ */
 const UNSYNCED_BYTES_MAX = 4 * MIB;
 
-/** How a store begins. */
+/** The options of `RaftLogStore.open`. */
 export interface StoreOptions {
   /**
-   * What a new store holds. One that exists keeps what it has.
+   * The initial state of a new store. Ignored if the store already exists.
    * @default NOTHING_STORED
    */
   readonly founding?: StoredState;
   /**
-   * The log is kept in files of this length. They are removed as a whole, so smaller ones free the disk sooner, and
-   * larger ones are fewer.
+   * The size of each log file. Only whole files are removed, so smaller frees disk space sooner; larger needs fewer
+   * files.
    * @default 16777216
    */
   readonly fileBytes?: number;
 }
 
-/** Something on its way to the disk. */
+/** One element of the write queue. */
 interface Item {
   readonly record?: LogRecord;
-  /** Has to be in its file before the record is written. */
+  /** A snapshot piece that must be in its file before `record` is written. */
   readonly chunk?: SnapshotChunk;
-  /** Waits for everything up to here. */
+  /** Resolved when this item and all earlier items are durable. */
   readonly done?: PromiseWithResolvers<void>;
 }
 
 /** A store and what it held when it was opened. */
 export interface OpenedStore {
   readonly store: RaftLogStore;
-  /** For the core. */
+  /** The state with which to construct `Raft`. */
   readonly stored: StoredState;
-  /** For the log of the program: something that a crash has left and that was put right. */
+  /** A message for the program's log, if damage from a crash was repaired. */
   readonly notice: string | undefined;
 }
 
@@ -68,7 +70,7 @@ export class RaftLogStore {
   #failure: Error | undefined;
   /** Files that are being written or read. */
   readonly #busyFiles = new Set<string>();
-  /** By member: the checkpoint that it is being sent. */
+  /** The checkpoint that is being sent to each member. */
   readonly #sent = new Map<MemberId, Checkpoint>();
   readonly #space: FreeSpace;
 
@@ -80,7 +82,10 @@ export class RaftLogStore {
     this.#space = new FreeSpace(disk);
   }
 
-  /** Takes `disk` over. Throws DATA_LOSS if something is damaged that was surely there once; then nothing has changed. */
+  /**
+   * Opens the store and takes ownership of `disk`. Throws DATA_LOSS, without changing anything, if data that was once
+   * synced is damaged.
+   */
   static async open(
     disk: Disk,
     { founding = NOTHING_STORED, fileBytes = 16 * MIB }: StoreOptions,
@@ -109,8 +114,8 @@ export class RaftLogStore {
   }
 
   /**
-   * The state machine as it was saved last, or came from another member. Nothing if there is none. Throws DATA_LOSS if it
-   * is damaged.
+   * Yields the newest checkpoint, whether saved here or received from another member; nothing if there is none. Throws
+   * DATA_LOSS if it is damaged.
    */
   async *readCheckpoint(): AsyncGenerator<Uint8Array> {
     const { checkpoint } = this.metadata;
@@ -125,8 +130,8 @@ export class RaftLogStore {
   }
 
   /**
-   * Makes a write durable, after all earlier ones; done when it is. If it fails, so does every later one, and nothing is
-   * tried again: the member has to end.
+   * Persists a write after all earlier writes, and resolves when it is durable. After a failure, all later writes fail
+   * too and nothing is retried, so the member has to stop.
    */
   write({ ballot, chunks, base, entries }: Write): Promise<void> {
     const items: Item[] = [];
@@ -138,8 +143,8 @@ export class RaftLogStore {
   }
 
   /**
-   * Saves the state machine as it is after entry `index`; done when that is durable, and the log up to there may go.
-   * Throws RESOURCE_EXHAUSTED for a full disk: the last checkpoint still counts then, and it may be tried again.
+   * Saves a checkpoint of the state after entry `index`. Once it resolves, the log up to there may be deleted. Throws
+   * RESOURCE_EXHAUSTED if the disk is full; the previous checkpoint then stays valid, and the call may be retried.
    */
   async saveCheckpoint(index: number, chunks: AsyncIterable<Uint8Array>): Promise<void> {
     const id = `${index}-${crypto.randomUUID()}`;
@@ -154,8 +159,8 @@ export class RaftLogStore {
   }
 
   /**
-   * Reads a piece of a checkpoint for another member; undefined if there is none that will do. The file stays until the
-   * log that follows it is gone, because then it is of no use.
+   * Reads a piece of a checkpoint for another member; undefined if no checkpoint is suitable. The file is kept until
+   * the log after it is compacted, which makes it useless.
    */
   async readPiece({ for: member, id, indexMin, offset }: SnapshotPieceRequest): Promise<SnapshotPiece | undefined> {
     const { base, checkpoint } = this.metadata;
@@ -166,7 +171,7 @@ export class RaftLogStore {
     try {
       return await readPiece(this.disk, chosen, offset);
     } catch (error) {
-      // It was removed at this moment.
+      // The checkpoint was removed in the meantime.
       if (errorCode(error) === "ENOENT") return undefined;
       throw error;
     }
@@ -177,12 +182,12 @@ export class RaftLogStore {
     return this.#space.hasHeadroom(this.metadata.checkpoint?.bytes ?? 0);
   }
 
-  /** Throws RESOURCE_EXHAUSTED while the disk is nearly full. To be asked before a client's write is taken. */
+  /** Throws RESOURCE_EXHAUSTED while the disk is nearly full. Call it before accepting a client's write. */
   assertHeadroom(): void {
     this.#space.assertHeadroom(this.metadata.checkpoint?.bytes ?? 0);
   }
 
-  /** Finishes what was begun, and lets another process have the folder. Also due after a failure. */
+  /** Finishes pending writes and releases the folder. Must be called after a failure too. */
   async close(): Promise<void> {
     await this.#work;
     await this.log.close();
@@ -210,7 +215,7 @@ export class RaftLogStore {
     this.#work = undefined;
   }
 
-  /** They stay in the queue until they are stored. */
+  /** Returns the items for the next group. They stay in the queue until they are stored. */
   #nextGroup(): Item[] {
     let count = 0;
     for (let bytes = 0; count < this.#queue.length && bytes < this.log.groupBytesMax; count++) {
@@ -220,7 +225,7 @@ export class RaftLogStore {
     return this.#queue.slice(0, count);
   }
 
-  /** Everything that comes meanwhile shares the next group, and its sync. */
+  /** Writes and syncs one group. Items that are queued meanwhile share the next group and its sync. */
   async #storeGroup(items: readonly Item[]): Promise<void> {
     for (const { chunk } of items) if (chunk !== undefined) await writePiece(this.disk, chunk);
     const records = items.flatMap(({ record }) => record ?? []);
@@ -250,7 +255,10 @@ export class RaftLogStore {
     }
   }
 
-  /** If it fails, the folder may have lost the names of other files, too: then everything ends. */
+  /**
+   * Syncs a file and the folder. A failure stops the whole store, since the folder may have lost other files' names
+   * too.
+   */
   async #sync(file: DiskFile): Promise<void> {
     try {
       await file.sync();
