@@ -18,18 +18,20 @@ import {
 import { APP_MAIN_FILE, appFiles } from "./app_template.ts";
 import { DEFAULT_COMPILER_OPTIONS } from "./check/mod.ts";
 
-/** The rest of `.cell` is committed: a clone builds with it while no other service runs. */
+/**
+ * The text of a new .gitignore. The rest of `.cell` is committed, so that a clone builds while no other service runs.
+ */
 const IGNORED = "node_modules/\n.env\n";
 
 /** The result of `createService` or `createApp`. */
 export interface CreatedService {
   /** The service's file. */
   file: string;
-  /** Everything that is new, the declarations left out. */
+  /** The files that were created, except the declarations. */
   created: string[];
-  /** What was there already and stays as it is. */
+  /** The files that already existed and were left unchanged. */
   kept: string[];
-  /** What the user has to do so that editors know "cell". */
+  /** Instructions for the user, if editors cannot find the module "cell" yet. */
   advice: string | undefined;
 }
 
@@ -69,7 +71,7 @@ async function create(name: string, root: string, template: Template): Promise<C
   try {
     return await writeTemplate(root, template, created);
   } catch (error) {
-    // A file that stays would refuse the next try, and may be empty.
+    // Remove the partial result: a leftover file would block the next attempt, and may be empty.
     for (const path of created) rmSync(path, { force: true });
     if (error instanceof CellError) throw error;
     throw new CellError("FAILED_PRECONDITION", `making the ${template.kind} ${name}: ${toCellError(error).message}`, {
@@ -94,7 +96,7 @@ async function writeTemplate(root: string, { files, main }: Template, created: s
     }
   };
   for (const [path, text] of Object.entries(files)) write(join(root, path), text);
-  // A new one would hide the one above from this folder.
+  // Reuse a tsconfig.json from a parent folder, which a new one would shadow.
   const tsconfig = configFileOf(file) ?? join(root, "tsconfig.json");
   if (existsSync(tsconfig)) kept.push(tsconfig);
   else write(tsconfig, configurationText());
@@ -103,7 +105,7 @@ async function writeTemplate(root: string, { files, main }: Template, created: s
   writeSdkDeclaration(project);
   writeTestDeclaration(project);
   if (!hasInstalledRuntimeTypes(file)) await writeRuntimeTypes(join(typesFolder(project), "node_modules"));
-  // In a shared folder the programs of other users would find it.
+  // In a shared folder, other users' programs would import this package.
   if (!canOthersAddTo(project, usersThatCount(file))) await provideSdk(project, file);
   const configFile = kept.length === 0 ? undefined : configFileOf(file);
   const editor = configFile === undefined
@@ -112,7 +114,7 @@ async function writeTemplate(root: string, { files, main }: Template, created: s
   return { file, created: [...created, ...[editor.created ?? []].flat()], kept, advice: editor.advice };
 }
 
-/** In a folder of several users somebody else may have made `.cell`, and what it holds leads anywhere. */
+/** Throws if `.cell` belongs to another user. In a shared folder, its contents could point anywhere. */
 function refuseForeignTypes(root: string): void {
   const folder = join(root, ".cell");
   const owner = lstatSync(folder, { throwIfNoEntry: false })?.uid;
@@ -150,7 +152,7 @@ function configurationText(): string {
     compilerOptions: {
       ...DEFAULT_COMPILER_OPTIONS,
       types: ["bun"],
-      // What somebody installs goes before what lies there from the beginning.
+      // Types that the user installs take precedence over Cell's own.
       typeRoots: ["node_modules/@types", ".cell/types/node_modules/@types"],
     },
     include: ["**/*.ts", ".cell/types/*.d.ts"],

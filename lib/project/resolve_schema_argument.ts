@@ -6,7 +6,7 @@ import { parseSchema, type Schema } from "../schema/mod.ts";
 import { connectService, readSchema } from "../service/mod.ts";
 import { withoutProxyMethods } from "../service/proxy_protocol/mod.ts";
 
-/** A service that runs answers within this time. */
+/** The timeout for connecting to a running service. */
 const CONNECT_TIMEOUT_MS = 10 * SECOND;
 
 const DOCUMENT_NAME = /\.json$/i;
@@ -25,13 +25,14 @@ export interface SchemaSource {
   schema: Schema;
   /** The file that was read. */
   path?: string;
-  /** What the comments of a file demand and nothing enforces. */
+  /** Warnings about constraints in the file's comments that are not enforced. */
   warnings?: readonly string[];
 }
 
 /**
- * The schema of what a user names: a schema document (`*.json`), a TypeScript file or its folder, or a running service.
- * What looks like a path or exists as a file is a file; everything else is a service. For `schemaCommand` see `RunOptions`.
+ * Returns the schema of a schema document (`*.json`), a TypeScript file or its folder, or a running service.
+ * `reference` means a file if it looks like a path or exists as a file, and otherwise a service. For `schemaCommand`
+ * see `RunOptions`.
  */
 export async function schemaOf(reference: string, schemaCommand: readonly string[]): Promise<SchemaSource> {
   if (DOCUMENT_NAME.test(reference)) return { kind: "document", schema: readDocument(reference), path: reference };
@@ -68,7 +69,10 @@ async function readSource(reference: string, schemaCommand: readonly string[]): 
   return { kind: "file", path: reference, schema, warnings: [...problems, ...warnings] };
 }
 
-/** A faulty `cell.toml` does not keep anybody from looking at a file's types. */
+/**
+ * Returns the service's name from `cell.toml`. An invalid file only adds a problem, so that the types can still be
+ * shown.
+ */
 function configuredName(file: string): { name: string | undefined; problems: string[] } {
   try {
     return { name: configOf(resolve(file)).name, problems: [] };

@@ -9,9 +9,9 @@ import { type ProjectConfig, readProjectConfig, writeSdkPackage } from "./editor
 /** How to start the runtime's test runner. */
 export interface TestCommand {
   readonly command: string[];
-  /** What it needs in its environment. */
+  /** The environment variables that the runner needs. */
   readonly env: Record<string, string>;
-  /** Of the tsconfig.json that counts. */
+  /** The options from the applicable tsconfig.json. */
   readonly runtimeOptions: BunTsconfigOptions;
 }
 

@@ -28,7 +28,7 @@ const SCALAR_TEXTS: { readonly [Kind in ScalarKind]?: string } = {
 /** Whether types that differ only in constraints are one shape ("dropped"), or each a shape with a `source` ("kept"). */
 export type Constraints = "dropped" | "kept";
 
-/** Makes the shapes of a schema's types, each once. */
+/** Converts a schema's types to shapes, creating each shape only once. */
 export class ShapeTable {
   readonly shapes: Shape[] = [];
   readonly #definitions: Definitions;
@@ -53,7 +53,7 @@ export class ShapeTable {
     return [...this.#named, ...this.#unnamed];
   }
 
-  /** A property, element or parameter. `place` are words for a type without a name. */
+  /** Creates the slot of a property, element or parameter. `place` supplies the name if its type is anonymous. */
   slot(name: string, about: Annotations & { doc?: string; type: Type; optional?: true }, place: string): Slot {
     const isOptional = about.optional === true;
     const shape = this.shapeOf(about.type, place);

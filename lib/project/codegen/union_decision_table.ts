@@ -5,7 +5,7 @@ import { type Literal, type Outcome, type PlaceTest, ROWS, type UnionShape } fro
 /** A member of a union, and how a reader finds it. */
 export interface Member {
   readonly type: ResolvedType;
-  /** Its tag, if the union has a common one. */
+  /** The member's tag value, if the union has a common tag property. */
   readonly tag?: Literal;
 }
 
@@ -86,7 +86,10 @@ function testsOf<Place extends string | number>(
   });
 }
 
-/** The place of a test alone may be fine: it is the value's other places that rule the variants out. */
+/**
+ * Returns the "expected" text of a failed test. The tested value may be valid on its own, and only conflict with the
+ * rest.
+ */
 function expectedAt({ at }: Test): string {
   return `a value that goes with the other ${typeof at === "string" ? "properties" : "elements"}`;
 }

@@ -7,12 +7,12 @@ export function literalOf(type: ResolvedType): Literal | undefined {
   return type.kind === "literal" ? type.value : type.kind === "bigintLiteral" ? BigInt(type.value) : undefined;
 }
 
-/** Words for a literal: `minus 2 point 5`. */
+/** Spells a literal in words for use in an identifier: `minus 2 point 5`. */
 export function literalName(value: Literal): string {
   return typeof value === "string" ? value : String(value).replaceAll("-", " minus ").replace(".", " point ").trim();
 }
 
-/** Words for each member of a union, all different. `sourceName` gives a type's name in the source. */
+/** Returns a unique name for each member of a union. `sourceName` gives a type's name in the source. */
 export function variantNames(
   members: readonly Member[],
   tagProperty: string | undefined,
@@ -42,7 +42,7 @@ function tagName(property: string, tag: Literal): string {
   return typeof tag === "boolean" ? `${tag ? "" : "not "}${property}` : `${property} ${literalName(tag)}`;
 }
 
-/** Those that hold something: `{ data: Row; error: null }` is about its data. */
+/** Returns the required properties that are not null, so that `{ data: Row; error: null }` is named after `data`. */
 function requiredProperties(type: ResolvedType): string[] {
   if (type.kind !== "object") return [];
   return Object.entries(type.properties).flatMap(([name, { optional, type }]) =>

@@ -9,7 +9,7 @@ import { testDeclarations } from "./embed_sdk.ts" with { type: "macro" };
 import { projectFolder, typesFolder } from "./project_folder.ts";
 import { writeIfChanged } from "./write_if_changed.ts";
 
-/** Written when everything else of the runtime's types is there; its text changes with the runtime. */
+/** A marker file, written after all of the runtime's types. Its text changes with the runtime's version. */
 const COMPLETE_MARK = ".complete";
 /** Packages that declare the runtime's globals, where somebody has installed them. */
 const INSTALLED_RUNTIME_TYPES = ["@types/bun", "bun-types"];
@@ -28,7 +28,7 @@ export function writeTestDeclaration(project: string): string {
   return path;
 }
 
-/** Writes what a service of this schema declares; returns the declaration's path. */
+/** Writes the declaration of "cell:NAME" from a schema, and returns its path. */
 export function writeServiceDeclaration(project: string, name: string, schema: Schema): string {
   const recorded = { ...schema, name: ownNameOf(name) };
   const path = join(typesFolder(project), `${name}.d.ts`);
@@ -47,7 +47,10 @@ export function recordServices(file: string, schemas: Iterable<readonly [name: s
   for (const [name, schema] of schemas) writeServiceDeclaration(projectFolder(file), name, schema);
 }
 
-/** Writes what a file declares that is imported with a `type`; returns the declaration's path. No service has a dot in its name. */
+/**
+ * Writes the declaration for a file that is imported with a `type` attribute, and returns its path. The dot in its name
+ * avoids a clash with any service.
+ */
 export function writeFileDeclaration(project: string, name: string, type: "string" | "any"): string {
   const path = join(typesFolder(project), `file.${name}.d.ts`);
   const module = JSON.stringify(`*/${name}`);
@@ -55,7 +58,7 @@ export function writeFileDeclaration(project: string, name: string, type: "strin
   return path;
 }
 
-/** The schema of a service as somebody last saw it from this project; undefined when nobody has. */
+/** Returns the schema of a service as last recorded in this project, or undefined if there is no record. */
 export function readServiceSchema(project: string, name: string): Schema | undefined {
   const text = textIfReadable(join(typesFolder(project), `${name}.schema.json`));
   return text === undefined ? undefined : parseSchema(JSON.parse(text));
@@ -66,7 +69,7 @@ export async function writeRuntimeTypes(folder: string): Promise<void> {
   const mark = `bun ${Bun.version}\n`;
   if (textIfReadable(join(folder, COMPLETE_MARK)) === mark) return;
   for (const [path, text] of await loadRuntimeTypes()) writeIfChanged(join(folder, path), text);
-  // The name under which everybody installs them, so that doing so later changes no configuration.
+  // Use the usual package name, so that installing the real package later needs no configuration change.
   writeIfChanged(join(folder, "@types/bun/index.d.ts"), '/// <reference types="bun-types" />\n');
   writeIfChanged(join(folder, COMPLETE_MARK), mark);
 }

@@ -5,7 +5,7 @@ import { bundledForNode } from "../codegen/node_bundle/mod.ts";
 
 const root = join(import.meta.dir, "../../..");
 
-/** What each module exports of the bundle. */
+/** The names that each module re-exports from the bundle. */
 const MODULES = {
   index: [
     "CellError",

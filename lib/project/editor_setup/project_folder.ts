@@ -3,14 +3,14 @@ import { cacheDirectory } from "../../host/home/mod.ts";
 import { foldersAbove, projectRootOf } from "../../host/file_trust/mod.ts";
 
 /**
- * The root of the project that a file belongs to; the file's own folder when nothing marks one that counts. A folder that
- * others can write is no place for what is written into a project: it has one in the cache.
+ * Returns the root of a file's project, or the file's own folder if no trusted file marks a root. If other users can
+ * write to the folder, returns a folder in the cache instead.
  */
 export function projectFolder(file: string): string {
   return projectRootOf(file) ?? join(cacheDirectory(), "projects", Bun.hash(foldersAbove(file)[0]!).toString(36));
 }
 
-/** Where a project's declarations lie. */
+/** Returns the folder of a project's type declarations. */
 export function typesFolder(project: string): string {
   return join(project, ".cell", "types");
 }

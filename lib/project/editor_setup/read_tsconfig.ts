@@ -7,7 +7,7 @@ export interface ProjectConfig {
   readonly path: string;
   readonly compiler: typeof ts;
   readonly options: ts.CompilerOptions;
-  /** The files that it includes, absolute. */
+  /** The absolute paths of the files that the configuration includes. */
   readonly fileNames: readonly string[];
 }
 

@@ -7,7 +7,7 @@ import { writeIfChanged } from "./write_if_changed.ts";
 
 /** Where the npm package has the files of its module. */
 export const SDK_FOLDER = "dist/npm/client";
-/** Tells a copy that the binary has written from a package that somebody has installed. */
+/** The package description that distinguishes a copy written by the binary from an installed package. */
 const DESCRIPTION = "Written by the cell binary: the module of its npm package, without the command";
 
 /** Writes the module "cell" for Node and Bun into `folder` as a package; returns the folder of its files. */

@@ -9,19 +9,19 @@ import { writeIfChanged } from "./write_if_changed.ts";
 export const POINTER_FILE = "cell-env.d.ts";
 const POINTER_HEAD = '// Written by cell: it makes "cell" and "cell:NAME" known to tsc and to editors.\n';
 
-/** What was done for a project's own type checker. */
+/** The result of making Cell's types visible to a project's type checker. */
 export interface EditorTypes {
-  /** The pointer, if it is new. */
+  /** The path of `cell-env.d.ts`, if it was created. */
   readonly created?: string;
-  /** The pointer, if it is new or has changed. */
+  /** The path of `cell-env.d.ts`, if it was created or changed. */
   readonly written?: string;
-  /** What the user has to do, if a pointer is not enough. */
+  /** Instructions for the user, if `cell-env.d.ts` is not enough. */
   readonly advice?: string;
 }
 
 /**
- * Makes the declarations in `.cell/types` part of the project that a tsconfig.json describes, without changing that file: a
- * pointer to them is put among the files that it includes. `source` is the file that they are wanted for.
+ * Adds the declarations in `.cell/types` to a project without changing its tsconfig.json, by writing a `cell-env.d.ts`
+ * among the included files. `source` is the file that needs the declarations.
  */
 export async function pointToTypes(project: string, config: ProjectConfig, source: string): Promise<EditorTypes> {
   const types = typesFolder(project);

@@ -16,13 +16,13 @@ export interface AddedProperty {
   name: string;
   /** `name: type`, on one line. */
   text: string;
-  /** The names that it needs from "cell". */
+  /** The number formats, such as `u32`, that the property's type imports from "cell". */
   formats: string[];
 }
 
 /**
- * Makes properties of a macro's texts. A name that ends with `?` is optional. Throws INVALID_ARGUMENT for a text that is more
- * or less than one type, or that reaches for other modules.
+ * Parses the properties in a macro's answer. A name that ends with `?` is optional. Throws INVALID_ARGUMENT for a text
+ * that is not exactly one type, or that refers to other modules.
  */
 export function addedProperties(compiler: typeof ts, tag: Tag, texts: { [name: string]: string }): AddedProperty[] {
   return Object.entries(texts).map(([key, text]) => {
@@ -56,11 +56,11 @@ function parseType(compiler: typeof ts, text: string): ts.TypeNode | undefined {
   try {
     source = compiler.createSourceFile("added.ts", whole, compiler.ScriptTarget.Latest, true);
   } catch (error) {
-    // The parser's stack ends before the longest text does.
+    // A deeply nested text can overflow the parser's stack within the length limit.
     if (error instanceof RangeError) return undefined;
     throw error;
   }
-  // The parser's complaints have no public name, and a program that would tell them costs more than the macro.
+  // The parser's diagnostics have no public API, and creating a program to get them would cost more than the macro.
   const isClean = "parseDiagnostics" in source && Array.isArray(source.parseDiagnostics) &&
     source.parseDiagnostics.length === 0;
   const [alias, ...others] = source.statements;
@@ -76,7 +76,7 @@ function nodesOf(compiler: typeof ts, root: ts.Node): ts.Node[] {
   return nodes;
 }
 
-/** A foreign text in quotes, on one line and of bounded length. */
+/** Quotes untrusted text for a message, on one line and with bounded length. */
 export function quoted(text: string): string {
   return JSON.stringify(shortened(text, SHOWN_LENGTH_MAX));
 }

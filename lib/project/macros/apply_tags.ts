@@ -23,13 +23,13 @@ export interface AppliedTag {
   texts: { [path: string]: string } | undefined;
 }
 
-/** Where answers come from. */
+/** Supplies the macros' answers, and sets when pinned answers are reused. */
 export interface AnswerSource {
-  /** Asks although a pin fits, and takes a newer answer. */
+  /** Whether to call a macro even if its pin is up to date, and accept a newer answer. */
   update: boolean;
   /** Lets a changed file be generated again. */
   force: boolean;
-  /** Gets the answer for a tag that no pin answers; `why` says why none does. */
+  /** Calls the macro of a tag that has no usable pin. `why` explains why the pin is not usable. */
   ask(tag: Tag, input: MacroInput, why: string): Promise<Answered>;
 }
 
@@ -109,7 +109,7 @@ function refuseExisting(
   before: readonly AddedProperty[],
   added: readonly AddedProperty[],
 ) {
-  // A class has members that are not sent.
+  // Include the declared members, since a class can have members that are not serialized.
   const members = [...tag.on.declaration.members].flatMap(({ name }) =>
     name !== undefined && "text" in name ? [name.text] : []
   );

@@ -5,16 +5,19 @@ import { type Tag, tagError } from "./find_tags.ts";
 import { markedText } from "./generated_code_marker.ts";
 import { pathObjection } from "./check_output_paths.ts";
 
-/** The most files of one answer. */
+/** The maximum number of files in a macro's answer. */
 export const FILES_MAX = 64;
-/** The largest file of an answer, in UTF-8. */
+/** The maximum size of a file in a macro's answer, in UTF-8 bytes. */
 export const FILE_BYTES_MAX = 1 * MIB;
-/** The most properties of one answer. */
+/** The maximum number of properties in a macro's answer. */
 export const PROPERTIES_MAX = 1024;
 
 const FIELDS = ["properties", "files"];
 
-/** A macro's answer with both fields, sorted paths without "./", and marked code. Throws INVALID_ARGUMENT for anything else. */
+/**
+ * Validates and normalizes a macro's answer: both fields are present, paths are sorted and have no "./", and code is
+ * marked as generated. Throws INVALID_ARGUMENT.
+ */
 export function checkedAnswer(tag: Pick<Tag, "place" | "macro">, answer: unknown): Required<MacroAnswer> {
   const refuse = (what: string) => tagError(tag, `${tag.macro} answered ${what}`);
   if (!isObject(answer)) throw refuse(`with ${kindOf(answer)}, expected { properties, files }`);

@@ -9,7 +9,7 @@ const ODD_CHARACTER = new RegExp(`[${CONTROLS}\\p{Cf}\\p{Cs}\\\\]`, "u");
 /** These files decide how a project is built and what runs in it. */
 const SETTINGS = new Set(["cell.toml", "cell.lock", "package.json", "tsconfig.json", "bunfig.toml", "cell-env.d.ts"]);
 
-/** The form in which two paths are one file on some file system. */
+/** Normalizes a path's case and Unicode form, to detect paths that some file systems treat as one file. */
 export function foldedPath(path: string): string {
   return path.normalize("NFC").toLowerCase();
 }
@@ -28,7 +28,7 @@ export function pathObjection(path: string): string | undefined {
   return SETTINGS.has(names.at(-1)!) ? "names a file with the project's settings" : undefined;
 }
 
-/** Why the disk has no place for a plain file at a path below the project; undefined if it has. */
+/** Returns why a regular file cannot be written at a path in the project, or undefined if it can. */
 export function placeObjection(project: string, path: string): string | undefined {
   const names = path.split("/");
   for (let count = 1; count <= names.length; count++) {

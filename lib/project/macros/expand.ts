@@ -1,13 +1,16 @@
 import type { ExpandReport } from "./expand_report.ts";
 import { pinsFit } from "./lock_freshness_cache.ts";
 
-/** How tags are expanded. */
+/** The options of `expand`. */
 export interface ExpandOptions {
   /** Calls every macro, also where its pin fits, and takes newer answers. @default false */
   update?: boolean;
   /** Replaces files that somebody wrote or changed. @default false */
   force?: boolean;
-  /** The user gave another command. A wrong tag without a pin may be prose then, and gets a warning. @default false */
+  /**
+   * Whether the expansion is part of another command. An invalid tag without a pin may then be prose, and only gets a
+   * warning. @default false
+   */
   isImplied?: boolean;
 }
 
@@ -22,8 +25,8 @@ export async function expand(files: readonly string[], options: ExpandOptions = 
 }
 
 /**
- * Throws FAILED_PRECONDITION, naming `cell expand`, unless the pins fit; returns warnings. Calls nobody and changes no file of
- * the project.
+ * Checks that the pins are up to date, and returns warnings. Otherwise throws FAILED_PRECONDITION, which names `cell
+ * expand`. Calls no macro and changes no file of the project.
  */
 export async function verifyPins(files: readonly string[]): Promise<string[]> {
   if (pinsFit(files)) return [];

@@ -14,17 +14,17 @@ import { plainText } from "./text_digest.ts";
 import { isOwnSource, mayNeedExpanding, tagHints } from "./tag_prescan.ts";
 import { orderTags, type TagOrder } from "./tag_order.ts";
 
-/** `cell expand` without files looks through no more folders than these. */
+/** The maximum number of folders that `cell expand` searches when no files are named. */
 const FOLDERS_MAX = 10_000;
 
-/** Everything that one command expands, as it was when the command's turn began. */
+/** The sources, locks and tags that one command expands, as read after it locked the projects. */
 export interface ExpandScope {
   compiler: typeof ts;
   /** The named files and their imports, by path. */
   sources: ReadonlyMap<string, { project: string; text: string }>;
-  /** By project. */
+  /** The lock file of each project. */
   locks: ReadonlyMap<string, ExpandLock>;
-  /** A macro may be about to write the files that are missing. */
+  /** The imports that were followed. Missing files may be outputs that a macro is about to write. */
   followed: FollowedImports;
   /** The command that expands the same files, for messages. */
   command: string;

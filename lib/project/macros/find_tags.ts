@@ -27,7 +27,7 @@ export interface Tag {
   method: string;
   /** `SERVICE.MACRO` */
   macro: string;
-  /** Sorted by name. */
+  /** The tag's options, sorted by name. */
   options: { [name: string]: string };
 }
 

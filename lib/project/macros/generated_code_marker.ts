@@ -4,7 +4,10 @@ import { readPlainText } from "./text_digest.ts";
 const CODE_ENDING = /\.[cm]?[jt]sx?$/i;
 const ENDINGS = [".ts", ".tsx", ".mts", ".cts", ".js", ".jsx", ".mjs", ".cjs"];
 const HASHBANG = /^#![^\n]*\n?/;
-/** A lock can claim any file. So the file itself says that it is generated. */
+/**
+ * The first line of generated code. A lock file could claim any file, so the file itself has to show that it is
+ * generated.
+ */
 const MARK = "// Written by `cell expand`. Do not edit it.\n";
 
 /** The text that is written for a macro's file: TypeScript and JavaScript get a mark. */
@@ -21,7 +24,7 @@ export function isSource(path: string, text: string): boolean {
   return CODE_ENDING.test(path) && !text.replace(HASHBANG, "").startsWith(MARK);
 }
 
-/** The source that an import could mean now, and that a new file at `path` could hide from the runtime. */
+/** Returns an existing source file that a new file at `path` could shadow in import resolution. */
 export function hiddenSource(path: string): string | undefined {
   const stem = path.replace(CODE_ENDING, "");
   const folder = stem.replace(/\.json$/, "");

@@ -8,17 +8,17 @@ const UUID = /^[0-9a-f-]{36}$/;
 const READ_AND_WRITE = 0o666;
 const PERMISSIONS = 0o777;
 
-/** One file's way from one text to another; undefined stands for no file. */
+/** A change of one file's text. Undefined means that the file does not exist. */
 export interface Change {
-  /** Below the project. */
+  /** The path relative to the project. */
   path: string;
   before: string | undefined;
   text: string | undefined;
 }
 
 /**
- * Makes all changes or none. A failure undoes those that were made, and throws. After a kill or a loss of power the journal
- * is left, and `finishWriting` makes the rest. The journal lies in the home, so none arrives with a clone.
+ * Applies all changes or none. On failure it undoes the applied changes and throws. After a kill or a power cut,
+ * `finishWriting` completes them from the journal. The journal is in the home, so a cloned project cannot bring one.
  */
 export function writeTogether(plans: readonly { project: string; changes: readonly Change[] }[]): void {
   const changing = plans.filter(({ changes }) => changes.length > 0);
@@ -81,7 +81,7 @@ function removeHalfWritten(path: string): void {
   }
 }
 
-/** Writes or removes a file, and adds the way back to `undo`. */
+/** Writes or removes a file, and appends the reverse action to `undo`. */
 function put(path: string, text: string | undefined, undo: (() => void)[]): void {
   const before = existsSync(path) ? readFileSync(path) : undefined;
   const mode = before === undefined ? READ_AND_WRITE & ~process.umask() : statSync(path).mode & PERMISSIONS;

@@ -10,18 +10,21 @@ const FORMAT = 1;
 const HEAD = "# Written by `cell expand`. Commit it. After a merge with conflicts, run `cell expand`.";
 const CONFLICT_MARK = /^(?:<{7}|={7}|>{7}|\|{7})/;
 
-/** One tag's answer to one input. Paths are relative to the project, digests are SHA-256 in hex. */
+/**
+ * A macro's recorded answer for one tag and one input. Paths are relative to the project, and digests are SHA-256 in
+ * hex.
+ */
 export interface Pin {
   file: string;
   type: string;
   macro: string;
   gene: string;
   input: string;
-  /** As the macro wrote them, so that the next tag's input can be made without a call. */
+  /** The added properties as the macro returned them, so that the next tag's input can be built without a call. */
   properties: { [name: string]: string };
   /** The digest of each file, by path. */
   files: { [path: string]: string };
-  /** The input itself. Another answer to it shows that the macro is a newer one. */
+  /** The macro's input. A different answer to the same input shows that the macro has changed. */
   question: MacroInput;
 }
 

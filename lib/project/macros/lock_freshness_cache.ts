@@ -16,7 +16,7 @@ export interface FitStamp {
   projects: [file: string, project: string][];
 }
 
-/** Whether the files have no tags, or their pins are known to fit. It loads no compiler and calls nobody. */
+/** Whether the files have no tags, or their pins are known to be up to date. Loads no compiler and calls no macro. */
 export function pinsFit(files: readonly string[]): boolean {
   return files.every((file) => {
     try {

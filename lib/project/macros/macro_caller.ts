@@ -5,7 +5,7 @@ import { connectService } from "../../service/mod.ts";
 import { type Tag, tagError } from "./find_tags.ts";
 import { checkedAnswer } from "./check_macro_answer.ts";
 
-/** A macro answers within this time, the start of its service included. */
+/** The timeout of a macro call, including the start of its service. */
 export const MACRO_TIMEOUT_MS = 10 * SECOND;
 const MESSAGE_LENGTH_MAX = 2000;
 /** The macros that come with the binary go by this service name. */

@@ -18,8 +18,8 @@ export function isSameAnswer(a: PinnedAnswer, b: PinnedAnswer): boolean {
 }
 
 /**
- * A pin that the macro no longer bears out, now that it has given the answer of `fresh`. It is asked the questions of the pins
- * that `fresh` would replace, or else that of one other pin. Throws as `ask` does, unless the macro refuses the question.
+ * Returns a pin whose answer the macro no longer gives. It repeats the inputs of the pins that the new pin `fresh`
+ * would replace, or else the input of one other pin. Throws as `ask` does, unless the macro rejects the input.
  */
 export async function outdatedPin(
   fresh: Pin,

@@ -13,12 +13,12 @@ import { digestOf, LOCK_FILE, plainText, readPlainText } from "./text_digest.ts"
 import { foldedPath, placeObjection } from "./check_output_paths.ts";
 import { type Change, wasWrittenHere } from "./journaled_write.ts";
 
-/** The way from a project's files to the wanted ones. */
+/** The file changes that bring one project up to date. */
 export interface ProjectPlan {
   project: string;
-  /** Removals first, the lock last. */
+  /** The changes in order: removals first, and the lock file last. */
   changes: Change[];
-  /** The digest of each file that the tags in scope stand for after the changes; null for one that must not be there. */
+  /** The expected digest of each file of the tags in scope after the changes. Null for a file that must not exist. */
   digests: [path: string, digest: string | null][];
   warnings: string[];
 }
@@ -26,7 +26,7 @@ export interface ProjectPlan {
 /** How a plan treats files that are in its way or left over. */
 export interface PlanOptions {
   force: boolean;
-  /** Whether the pins of deleted sources go, too. They concern no file in scope. */
+  /** Whether to also drop the pins of deleted sources, which concern no file in scope. */
   tidy: boolean;
 }
 
@@ -117,7 +117,7 @@ class Planner {
     if (isSource(path, current)) {
       return "that is a source file, which no macro replaces. Move it, or let the macro write elsewhere";
     }
-    // The macro has borne out its own pins. Those of another may be made up.
+    // The macro's own pins were verified by calling it. The pins of other macros may be forged.
     const isGenerated = this.#claimsOf(path, current).some((pin) => pin.macro === macro) ||
       wasWrittenHere(whole, current);
     if (this.force || isGenerated || digestOf(current) === digest) return undefined;

@@ -2,7 +2,7 @@ import { closeSync, existsSync, openSync } from "node:fs";
 import { CellError, MINUTE, MS } from "../../base/mod.ts";
 import { tryLockExclusive } from "../../host/sys/mod.ts";
 
-/** Another command may call several slow macros. */
+/** The maximum wait for the lock. Another command may be calling several slow macros. */
 const WAIT_MS_MAX = 1 * MINUTE;
 const RETRY_MS = 10 * MS;
 

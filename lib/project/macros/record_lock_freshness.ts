@@ -8,14 +8,17 @@ import { storeStamp } from "./lock_freshness_cache.ts";
 import type { ProjectPlan } from "./planned_changes.ts";
 import type { TaggedTypes } from "./tagged_type_reader.ts";
 
-/** Notes what the comparison saw, not what the disk has by now: a source may have been saved meanwhile. */
+/**
+ * Caches that the pins are up to date. It records the files as the comparison saw them, since a source may have been
+ * saved since.
+ */
 export function recordStamp(
   files: readonly string[],
   scope: ExpandScope,
   types: TaggedTypes,
   plans: readonly ProjectPlan[],
 ): void {
-  // A misspelt tag is named again by the next command.
+  // Cache nothing if there are warnings, so that the next command reports a misspelt tag again.
   if (scope.warnings.length > 0) return;
   const records = plans.flatMap(({ project }) =>
     [...types.services].map((name) => join(project, ".cell", "types", `${name}.schema.json`))

@@ -21,7 +21,7 @@ import { recordStamp } from "./record_lock_freshness.ts";
 import { TaggedTypes } from "./tagged_type_reader.ts";
 import { type Change, finishWriting, writeTogether } from "./journaled_write.ts";
 
-/** See `expand`. */
+/** Implements `expand`. */
 export async function runExpansion(named: readonly string[], options: ExpandOptions): Promise<ExpandReport> {
   const { update = false, force = false } = options;
   const here = named.length === 0 ? [projectFolder(process.cwd())].filter((path) => existsSync(path)) : [];
@@ -49,7 +49,7 @@ export async function runExpansion(named: readonly string[], options: ExpandOpti
   return report;
 }
 
-/** A user whose macro is not there learns which pin does not fit. */
+/** Extends the error for a missing macro with the reason why its pin is not usable. */
 function withReason(error: unknown, why: string): unknown {
   const isMissing = error instanceof CellError && ["NOT_FOUND", "UNAVAILABLE"].includes(error.code);
   return isMissing ? new CellError(error.code, `${error.message}\nThe macro is needed, because ${why}.`) : error;
@@ -69,7 +69,7 @@ function earlyModels(applied: readonly AppliedTag[]): string[] {
   });
 }
 
-/** See `verifyPins`. */
+/** Implements `verifyPins`. */
 export async function runVerification(named: readonly string[]): Promise<string[]> {
   const files = named.map(resolveSourceFile).map(realPath);
   const fileSet = await fileSetOf(files, []);

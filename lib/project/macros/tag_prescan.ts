@@ -7,12 +7,15 @@ import { scanImports } from "../../service/mod.ts";
 import { foldersAbove, projectRootOf, realPath } from "../../host/file_trust/mod.ts";
 import { LOCK_FILE, readPlainText } from "./text_digest.ts";
 
-/** A tag of a comment with a dotted name or a last word behind it. Others are prose, or TypeDoc's `@expand`. */
+/**
+ * Matches a comment tag that is followed by a dotted name or by one last word. Other tags are prose, or TypeDoc's
+ * `@expand`.
+ */
 const TAG =
   /(?<=[\s*])@([A-Za-z]{4,9}):?[ \t]+(?:([^\s@"'=]+\.[\p{ID_Start}_$][\p{ID_Continue}$]*)(?=\s|\*\/|$)|[\w-]+(?=[ \t]*(?:\n|@|\*\/)))/gu;
 const SOURCE = /(?<!\.d)\.[cm]?tsx?$/;
 const TYPOS_MAX = 2;
-/** Tags of other tools that are near ours. */
+/** Tags of other tools that look like misspellings of `expand`. */
 const OTHER_TAGS = new Set(["extend", "extends", "export", "expose", "expect"]);
 /** The settings of a tsconfig.json that may give files other names. */
 const ALIASING = /^(?![ \t]*\/\/).*"(?:paths|baseUrl|extends)"/m;
@@ -20,9 +23,9 @@ const ALIASING = /^(?![ \t]*\/\/).*"(?:paths|baseUrl|extends)"/m;
 /** A place that looks like a tag, or like a misspelt one. */
 export interface TagHint {
   offset: number;
-  /** Without the `@`. */
+  /** The tag's name, without the `@`. */
   word: string;
-  /** `SERVICE.MACRO`; undefined if one word stands there. */
+  /** The `SERVICE.MACRO` after the tag, or undefined if only a plain word follows. */
   macro: string | undefined;
 }
 
@@ -52,7 +55,9 @@ export function mayNeedExpanding(sources: readonly string[]): boolean {
   });
 }
 
-/** Whether the texts alone show that a file leads to no tag. An import that only the compiler can follow leaves it open. */
+/**
+ * Whether a text scan proves that a file and its imports have no tags. False if only the compiler can follow an import.
+ */
 export function isPlainlyUntagged(file: string): boolean {
   const { files, missing, names } = scanImports(realPath(file));
   return missing.size === 0 && !mayNeedExpanding([...files].map(realPath).filter(isOwnSource)) &&

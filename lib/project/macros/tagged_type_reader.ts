@@ -10,7 +10,7 @@ import type { ExpandScope } from "./files_to_expand.ts";
 /** The beginning of the names that exist only for the schema reader. */
 const PROBE = "$expand";
 
-/** A tagged type in the words of the schema document. */
+/** A tagged type in the format of a schema. */
 export type TypeReading = Omit<MacroInput, "options">;
 
 /**
@@ -18,7 +18,7 @@ export type TypeReading = Omit<MacroInput, "options">;
  * So the type need not be part of any signature, and a mistake in a method does not keep it from being expanded.
  */
 export class TaggedTypes {
-  /** The disk as the readings saw it, without the texts that they were given. */
+  /** The files that the schema reader read from disk, excluding the texts supplied in memory. */
   readonly seen = { texts: new Map<string, string>(), presence: new Map<string, boolean>() };
   /** The services whose recorded schemas a reading asked for. */
   readonly services = new Set<string>();
@@ -28,8 +28,8 @@ export class TaggedTypes {
   constructor(private readonly scope: ExpandScope) {}
 
   /**
-   * The type of a tag with `added`, which only grows from call to call. Throws INVALID_ARGUMENT if it cannot cross the wire,
-   * and blames the tag for the properties that the tag itself added.
+   * Reads a tag's type with the properties in `added`, which may only grow between calls. Throws INVALID_ARGUMENT if
+   * the type cannot be serialized. Errors in properties that the tag added are reported at the tag.
    */
   async read(tag: Tag, added: readonly AddedProperty[]): Promise<TypeReading> {
     const latest = this.#latest.get(tag.on);

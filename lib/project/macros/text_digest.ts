@@ -3,10 +3,10 @@ import { join } from "node:path";
 import { errorCode, textEncodingOf } from "../../base/mod.ts";
 import { cacheDirectory } from "../../host/home/mod.ts";
 
-/** The pins, below a project's folder. */
+/** The path of the lock file with the pins, relative to a project. */
 export const LOCK_FILE = join(".cell", "expand.lock");
 
-/** The text without the marks of a checkout or an editor: no byte-order mark, and line feeds alone. */
+/** Normalizes text by removing the byte-order mark and converting CRLF to LF. */
 export function plainText(text: string): string {
   return text.replace(/^\uFEFF/, "").replace(/\r+\n/g, "\n");
 }

@@ -16,11 +16,11 @@ import { type ServiceIdentity, serviceSource, type SourceEntry } from "./find_so
 import { writePackage } from "./store/write_package.ts";
 import { type BuildStage, byStagedEvent, stagedAccessList, stagedEvents } from "./config/stage_config.ts";
 
-/** How a package is built. */
+/** The options of `buildPackage`. */
 export interface BuildOptions {
   /** @default what cell.toml says, else the name of the file or the folder */
   name?: string;
-  /** The package is that of the service NAME--STAGE. @default production */
+  /** The stage to build for. The package's service is then named NAME--STAGE. @default production */
   stage?: BuildStage | undefined;
   /** See `RunOptions.schemaCommand`. */
   schemaCommand?: readonly string[];
@@ -29,11 +29,11 @@ export interface BuildOptions {
   /** The package is for the registry, so its trial gets the sandbox of an installed service. @default false */
   isPublished?: boolean;
   /**
-   * A command that calls `serveMacroRun`. Without it one of Bun's macros is an error. Without macros and a trial, building
-   * runs no code of the source.
+   * A command that calls `serveMacroRun`. Without it, calling a Bun macro is an error. Apart from macros and the trial,
+   * a build runs none of the source's code.
    */
   macroCommand?: readonly string[];
-  /** The files that an earlier trial has found, absolute. A tree takes them along. @default [] */
+  /** The absolute paths of files that an earlier trial found. An unbundled package includes them. @default [] */
   opened?: readonly string[];
   /** Gives a source without a `cell.toml` the access list and the sandbox of its service's current release. */
   guardsOf?: (service: string) => Promise<Pick<ServiceConfig, "allow" | "capsid">>;
@@ -41,24 +41,24 @@ export interface BuildOptions {
   configure?: (config: ServiceConfig) => ServiceConfig;
 }
 
-/** A package that is stored now. */
+/** A package that has been built and stored. */
 export interface BuiltPackage extends StoredPackage, Pick<ReadResult, "events" | "eventPlaces"> {
   readonly service: string;
   readonly species: string;
   readonly schema: Schema;
-  /** What the cell.toml beside the source says. */
+  /** The configuration from the cell.toml beside the source. */
   readonly config: ServiceConfig;
-  /** Whether there is such a file. */
+  /** Whether the source has a cell.toml. */
   readonly hasConfig?: boolean;
-  /** What works where the source lies and will not where the package runs, one line each, with the place. */
+  /** Warnings, with source positions, about code that works in the source folder but will not work once deployed. */
   readonly warnings: readonly string[];
-  /** What was taken along as files, and whether this is a program. */
+  /** Notes for the user about files that were included, and whether the service runs as a program. */
   readonly notes: readonly string[];
   /** The folder of the source; undefined for a role. */
   readonly folder?: string;
 }
 
-/** A file whose types change between two reads is being edited; it is not read more often than this. */
+/** The maximum number of build attempts while a file's types keep changing because it is being edited. */
 const ATTEMPTS_MAX = 3;
 
 /**
@@ -183,7 +183,7 @@ function store(
   }, files);
 }
 
-/** Schema and code of the same state of the source, also when it is being edited. */
+/** Returns a schema and code from the same version of the source, even while it is being edited. */
 async function consistentSource(
   { file, name, config, folder }: SourceEntry,
   { schemaCommand, trialCommand, isPublished, macroCommand, opened = [] }: BuildOptions,

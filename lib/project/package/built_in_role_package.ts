@@ -14,17 +14,17 @@ const ROLE_FILE = "role";
 /** A role as a package: its code is part of cell. */
 export interface RoleSource {
   readonly role: string;
-  /** Its name is the service's. */
+  /** The role's schema. Its name becomes the service's name. */
   readonly schema: Schema;
   readonly swap?: "after" | undefined;
-  /** What its processes find in their environment, beside what a deployment says. @default nothing */
+  /** Environment variables for the role's processes, in addition to those of a deploy. @default nothing */
   readonly env?: Record<string, string> | undefined;
 }
 
 /**
- * Stores a package that says which role to play, so that a role is deployed, sent to other nodes, backed up and restored like
- * every service. A version of cell that does not know roles runs the package's own code, which answers each call with what
- * is missing. Throws like `buildPackage`.
+ * Stores a package that only names a role, so that roles are deployed, sent to other nodes, backed up and restored like
+ * any service. An older Cell without roles runs the package's stub code, which fails each call with an explanation.
+ * Throws like `buildPackage`.
  */
 export function packRole({ role, schema, swap, env }: RoleSource): BuiltPackage {
   const { name: service, species, methods } = schema;

@@ -11,17 +11,17 @@ import { serverFileIn } from "./server_files.ts";
 import { type BuildStage, stagedServiceName } from "./config/stage_config.ts";
 import { beforeReleaseOf } from "./config/before_release.ts";
 
-/** What is known of a service before its `[cell] build` has run. */
+/** A service's name, configuration and folder, which are known before its `[cell] build` runs. */
 export interface ServiceIdentity {
   readonly name: string;
   readonly config: ServiceConfig;
-  /** Where the `cell.toml` is looked for; absolute. */
+  /** The absolute path of the folder that may hold the `cell.toml`. */
   readonly folder: string;
 }
 
-/** Which file is built, as what. */
+/** A service together with its entry file. */
 export interface SourceEntry extends ServiceIdentity {
-  /** Absolute. */
+  /** The absolute path of the entry file. */
   readonly file: string;
 }
 
@@ -72,9 +72,17 @@ function productionIdentity(fileOrFolder: string, name: string | undefined): Ser
 }
 
 /**
- * Finds what is to be built: a file with the `cell.toml` beside it, unless that names another file. Of a folder it is the
- * command or the entry that its `cell.toml` names, else index, main or mod, else the file that is named like the folder, else
- * the only one, else `main` or `bin` of its package.json, else its static files. Throws INVALID_ARGUMENT when nothing is clear.
+ * Determines what to build. A file is built with the `cell.toml` beside it, unless that names another entry. For a
+ * folder, the first match wins:
+ *
+ * 1. the command or entry in its `cell.toml`;
+ * 2. a file named index, main or mod;
+ * 3. the file that is named like the folder;
+ * 4. the only source file;
+ * 5. `main` or `bin` of its package.json;
+ * 6. its static files.
+ *
+ * Throws INVALID_ARGUMENT if the choice is ambiguous or nothing matches.
  */
 export function serviceSource(fileOrFolder: string, name: string | undefined, stage?: BuildStage): ServiceSource {
   const identity = serviceIdentity(fileOrFolder, name, stage);
@@ -129,8 +137,9 @@ export function configIn(folder: string): ServiceConfig {
 }
 
 /**
- * Empty when others may have written the `cell.toml`. Throws FAILED_PRECONDITION when it is the user's own and says who may
- * call: without it the service would be open to everybody. `source` is the file or folder that somebody named.
+ * Reads a folder's `cell.toml`, or returns an empty configuration if other users could have written it. Throws
+ * FAILED_PRECONDITION if such a file is the user's own and has an access list, since ignoring it would open the
+ * service. `source` is the file or folder that the user named.
  */
 function countedConfig(folder: string, source: string): ServiceConfig {
   const path = configFile(folder);
@@ -221,7 +230,7 @@ function unclearEntry(folder: string, sources: readonly string[]): CellError {
   );
 }
 
-/** Without what other users have put into the folder. */
+/** Lists the source files in a folder, except those of untrusted users. */
 function sourcesIn(folder: string): string[] {
   const users = usersThatCount(folder);
   const isOwn = (name: string) => users.has(lstatSync(join(folder, name)).uid);
@@ -235,7 +244,7 @@ function sourcesIn(folder: string): string[] {
     .sort((a, b) => order(a) - order(b) || (a < b ? -1 : 1));
 }
 
-/** False also for what cannot be looked at: reading it as a file says why. */
+/** Whether a path is a folder. False if it cannot be inspected; reading it as a file then reports why. */
 function isFolder(path: string): boolean {
   return orElse(() => statSync(path).isDirectory(), false);
 }

@@ -14,11 +14,11 @@ import type { SourceEntry } from "./find_source_entry.ts";
 export interface BuildInputs {
   /** The files that the compiler and the bundler read, and each package.json above them. */
   readonly files: readonly string[];
-  /** The paths among those that they follow which lead over a symbolic link. */
+  /** The paths that the build follows through a symbolic link. */
   readonly links: readonly string[];
   /** The other services that are imported, also for their types alone. */
   readonly services: readonly string[];
-  /** The files among them that npm packages open when they are loaded, and that no import and no setting names. */
+  /** The input files that npm packages open when they load, and that no import or setting names. */
   readonly opened: readonly string[];
   /** The tsconfig.json that applies. */
   readonly configFile: string | undefined;

@@ -1,52 +1,54 @@
 /**
- * From source files to a package that runs anywhere, and back.
+ * Builds packages from source files, and stores, sends and opens them.
  *
  * **Why a package.** Editing a source must not change a running service, a board must not need the compiler, and code
- * from another machine must be checkable. A package is a folder `packages/SHA256/` with the bundled code
- * (`service.js`), its schema (`schema.json`), the files that it imports as files, and `manifest.json`, which names the
- * service and the hash of every other file. The package is named after the hash of its manifest, so one hash vouches
- * for all of it: `sha256sum manifest.json` prints the folder's name.
+ * from another machine must be verifiable. A package is a folder `packages/SHA256/` with the bundled code
+ * (`service.js`), its schema (`schema.json`), the assets that the code imports as files, and `manifest.json`, which has
+ * the service's name and the hash of every other file. The package is named after the hash of its manifest, so one hash
+ * covers all of it: `sha256sum manifest.json` prints the folder's name.
  *
  * **Turned down.**
  * - An archive: it has to be unpacked before the runtime can load it.
- * - One hash over all bytes: it does not say which file was damaged.
- * - Version numbers as names: two builds could claim the same one.
+ * - One hash over all bytes: it does not show which file was damaged.
+ * - Version numbers as names: two builds could claim the same number.
  *
- * **The same sources give the same package**, on any path and in any order of builds. Comments, source texts, the
- * machine's paths and its environment stay out (`bundler/bundle.ts`), and tables are sorted (`format/manifest.ts`). So
- * a deployment that changes nothing is recognised. Only one input comes from outside the sources: the names of the
- * methods of a service that is imported as a whole and whose types the project has not recorded (`record_imports.ts`).
+ * **Builds are reproducible**, at any path and in any order. A package has no comments, source texts, machine paths or
+ * environment (`bundler/bundle.ts`), and its tables are sorted (`format/manifest.ts`). So Cell recognises a deploy that
+ * changes nothing. Only one input comes from outside the sources: the method names of a service that is imported as a
+ * whole and whose types the project has not recorded (`record_imports.ts`).
  *
- * **All or nothing.** A package is written into a folder with another name, made durable, and renamed
- * (`store/package_draft.ts`). After a crash `prunePackages` removes the unfinished folder. A name never gets other content,
- * so readers need no lock, and the second of two writers finds the work done. The source may be edited while it is
- * read, so the schema is read before and after the code, until both are the same (`build_package.ts`).
+ * **Writes are atomic.** A package is written to a temporary folder, synced, and renamed (`store/package_draft.ts`).
+ * After a crash, `prunePackages` removes the unfinished folder. Packages are immutable, so readers need no lock, and
+ * the second of two writers finds the work done. The source may be edited during a build, so the schema is read before
+ * and after the code, until both reads agree (`build_package.ts`).
  *
- * **A bundle or a tree** (`pack_bundle_or_tree.ts`). Most services become one bundle with everything that they import by name.
- * "cell" and "cell:NAME" stay imports, and stacks show the source's files and lines. Code that depends on where its files
- * lie cannot be bundled: native addons, workers, computed imports, templates. Such a service is packed as a tree: its
- * files as they were, below `app/`, run as `cell run` runs them (`unbundled/`). So are a foreign program and a site.
+ * **A bundle or a tree** (`pack_bundle_or_tree.ts`). Most services become one bundle with everything that they import
+ * by name. "cell" and "cell:NAME" stay imports, and stack traces show the source's files and lines. Code that depends
+ * on the location of its files cannot be bundled: native addons, workers, computed imports, templates. Such a service
+ * is packed as a tree: its original files below `app/`, which run as they do under `cell run` (`unbundled/`). Foreign
+ * programs and sites are packed as trees too.
  *
- * **Bun's macros run in a child process** (`bun_macros/spawn_bundler.ts`), because only a process can be ended in an
- * endless loop. The bundler first runs here with macros refused. So a source without macros starts no child and has no
- * time limit.
+ * **Bun's macros run in a child process** (`bun_macros/spawn_bundler.ts`), because only a process can be killed in an
+ * endless loop. The bundler first runs in this process with macros disabled. So a source without macros starts no child
+ * and has no time limit.
  *
- * **Between machines** a package travels as a stream of its files (`store/archive.ts`), the manifest first. Once its hash is
- * the package's name, every following byte is known to be right or refused, and is written before the next comes.
+ * **Between machines** a package is sent as a stream of its files (`store/archive.ts`), with the manifest first. The
+ * receiver checks the manifest against the package's name. It can then verify every later file, and writes each chunk
+ * before it reads the next.
  *
- * **No package blocks the agent.** Checking, sending, storing and removing thousands of files takes a slow machine longer
- * than its peers wait for a sign of life. So this work is done in steps, and the agent answers between them
+ * **No package blocks the agent.** On a slow machine, checking, sending, storing or removing thousands of files takes
+ * longer than peers wait for a heartbeat. So this work is done in steps, and the agent answers between them
  * (`store/disk_steps.ts`).
  *
- * `cell.toml` (`config/cell_keys.ts`), `--env` and `--env-file` (`environment/parse_environment.ts`) are read
- * here, because every value in them can be wrong, and the answer has to say where.
+ * This module also parses `cell.toml` (`config/cell_keys.ts`), `--env` and `--env-file`
+ * (`environment/parse_environment.ts`). Any value in them can be wrong, and the error has to give its position.
  *
- * **A new key of `cell.toml`** is one row in `CELL_KEYS.settings`. The manifest's `settings` hold its value as it was written,
- * and `releaseSettings` parses it where it is needed. An older node ignores the keys that it does not know.
+ * **A new key of `cell.toml`** is one row in `CELL_KEYS.settings`. The manifest's `settings` hold its value as it was
+ * written, and `releaseSettings` parses it where it is needed. An older node ignores the keys that it does not know.
  *
- * **Folders.** `config/` reads `cell.toml`, and `environment/` the variables. `bundler/` and `bun_macros/` make a
- * bundle, `unbundled/` a tree. `format/` has the manifest and its limits. `store/` writes, opens, sends and prunes the
- * packages of the home.
+ * **Folders.** `config/` reads `cell.toml`, and `environment/` reads the variables. `bundler/` and `bun_macros/` make a
+ * bundle, and `unbundled/` makes a tree. `format/` has the manifest and its limits. `store/` writes, opens, sends and
+ * prunes the packages of the home.
  */
 export { CELL_KEYS } from "./config/cell_keys.ts";
 export { isAppFolder } from "./config/app_folder.ts";

@@ -6,16 +6,19 @@ import { type Refusal, refuseForeignCode } from "../../host/file_trust/mod.ts";
 import { markSandboxed, SANDBOX_VARIABLE } from "../../host/home/mod.ts";
 import { scopeOwnSignals } from "../../host/sys/mod.ts";
 
-/** Behind the trial's command, this word makes it call `launchConfined` with the words that follow. */
+/** The argument that makes the trial's command call `launchConfined` with the remaining arguments. */
 export const TRIAL_LAUNCHER = "confine";
-/** A sandboxed trial is marked with this name, which no service has. So the agent and the services take it for nobody. */
+/**
+ * The service name of a sandboxed trial. No real service has it, so the agent and the services grant the trial no
+ * identity.
+ */
 const NO_SERVICE = "";
 
 /** An import of an npm package by one of the user's files. */
 export interface TrialImport {
   readonly importer: string;
   readonly specifier: string;
-  /** A package may have other files for `require` than for `import`. */
+  /** Whether the import is a `require`, for which a package may have other files than for `import`. */
   readonly isRequired: boolean;
   /** The package's native addons, of which one has to load: many packages load theirs at the first use. */
   readonly addons: readonly string[];
@@ -33,7 +36,7 @@ export interface TrialOrders extends TrialRequest {
   readonly refusals: readonly Refusal[];
 }
 
-/** What a trial found, as `report.json` in its folder. */
+/** The result of a trial, stored as `report.json` in its folder. */
 export interface TrialReport {
   /** For each import that was finished: why it failed, or null. */
   readonly failures: readonly (TrialFailure | null)[];
@@ -75,11 +78,11 @@ export async function runTrial(folder: string, sdk: object): Promise<void> {
   const before = new Set(mappedLibraries());
   const opened = recordReads();
   const failures: (TrialFailure | null)[] = [];
-  // What a package leaves running is no concern of the trial.
+  // Ignore errors from background work that a package starts.
   for (const event of ["uncaughtException", "unhandledRejection"]) process.on(event, () => {});
   for (const one of imports) {
     failures.push(await load(one).then(() => null, failureOf));
-    // After each import: the next one may end the process.
+    // Write the report after each import, because the next import may crash the process.
     const report: TrialReport = {
       failures,
       opened: [...opened, ...Object.keys(createRequire(source).cache)],
@@ -126,7 +129,7 @@ function recordReads(): Set<string> {
   return opened;
 }
 
-/** Empty where the kernel does not tell. */
+/** Returns the shared libraries that this process has loaded. Empty outside Linux. */
 function mappedLibraries(): string[] {
   if (process.platform !== "linux") return [];
   return [...new Set(readFileSync("/proc/self/maps", "utf8").match(/\/.*\.(?:node|so[.\d]*)$/gm))];

@@ -10,17 +10,17 @@ import type { ServiceConfig } from "./config/service_config.ts";
 import type { TreeManifest } from "./format/tree_manifest.ts";
 import { workingPathWarnings } from "./bundler/relative_path_warnings.ts";
 
-/** More warnings than these are counted. */
+/** The maximum number of warnings to list. The rest are only counted. */
 const WARNINGS_LISTED_MAX = 10;
 
-/** What is packed. */
+/** The input of `packCode`. */
 export interface CodeRequest {
   /** The service's file, absolute. */
   readonly file: string;
   readonly config: ServiceConfig;
   /** The folder of the `cell.toml`, without links in its path. */
   readonly configFolder: string;
-  /** Those of its tsconfig.json. */
+  /** The options from the service's tsconfig.json. */
   readonly options: BunTsconfigOptions;
   /** See `BuildOptions.trialCommand`. */
   readonly trialCommand: readonly string[] | undefined;
@@ -39,9 +39,11 @@ export interface PackedCode {
   readonly services: readonly string[];
   readonly warnings: readonly string[];
   readonly notes: readonly string[];
-  /** Undefined for a bundle. */
+  /** The layout of an unbundled package. Undefined for a bundle. */
   readonly tree?: TreeManifest;
-  /** Throws FAILED_PRECONDITION, with its name, when an npm package does not load from the stored package. */
+  /**
+   * Test-loads the npm packages from the stored package. Throws FAILED_PRECONDITION with the name of one that fails.
+   */
   readonly tryStored?: (sha256: string) => Promise<void>;
 }
 
@@ -68,7 +70,7 @@ export async function packCode(request: CodeRequest): Promise<PackedCode> {
   };
 }
 
-/** Whether a bundle would not do what the files do. */
+/** Whether the service must be packed as a tree of files, because a bundle would behave differently. */
 export function needsTree(config: ServiceConfig, graph: ImportGraph): boolean {
   const { files = [], external = [] } = config;
   return files.length + external.length > 0 || programSettings(config).http?.static !== undefined ||
@@ -76,7 +78,7 @@ export function needsTree(config: ServiceConfig, graph: ImportGraph): boolean {
     graph.files.some((input) => locationDependence(input) !== undefined) || renamesOwnCode(graph);
 }
 
-/** A line for each line that calls one of Bun's macros. A tree holds the source, so there the runtime calls them. */
+/** Returns a warning for each call of a Bun macro. A tree holds the source, so there the macros run at every start. */
 function macroWarnings({ macros }: ImportGraph, { tree }: PackedCode): string[] {
   const what = tree === undefined
     ? "a macro has run here. Anything that it read of clock, environment or files is now part of the package"
@@ -84,7 +86,9 @@ function macroWarnings({ macros }: ImportGraph, { tree }: PackedCode): string[] 
   return macros.calls.map((call) => `${call}: ${what}`);
 }
 
-/** A line for each import of the user's, and one for all those of npm packages. */
+/**
+ * Warns of imports that are not installed: one line for each in the user's code, and one for all those in npm packages.
+ */
 function absenceWarnings({ absent }: ImportGraph): string[] {
   const own = [...absent].filter(([, importer]) => !isInstalled(importer)).map(([name, importer]) => {
     const text = readFileSync(importer, "utf8");

@@ -1,4 +1,4 @@
-/** Tells the files of a server from those for browsers. */
+/** Distinguishes server-side files from files meant for browsers. */
 import { readFileSync } from "node:fs";
 import { basename, extname, join } from "node:path";
 import { orElse } from "../../base/mod.ts";

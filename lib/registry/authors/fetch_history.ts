@@ -17,7 +17,7 @@ import { registrySettings } from "./registry_settings.ts";
 import { storedHistory, storeHistory } from "./stored_histories.ts";
 import { trustedAuthors } from "./trusted_authors.ts";
 
-/** A mirror sends all its authors at once, a peer one file. */
+/** The timeout for each kind of source. A mirror sends all its authors at once, and a peer sends one file. */
 const ANSWER_MS_MAX = { mirror: 120 * SECOND, peer: 30 * SECOND } as const;
 
 /** The wait for the others once one source has a history that is as good as the stored one. The DHT names peers that are gone. */
@@ -25,7 +25,10 @@ export const GRACE_MS = { mirror: 20 * SECOND, peer: 2 * SECOND } as const;
 
 /** A place that may have an author's file: a git mirror, a node of the cluster, a peer from the DHT. None is trusted. */
 export interface HistorySource extends SourceName {
-  /** The file's bytes, unchecked; undefined if the source has none. Stops reading beyond `HISTORY_BYTES_MAX`. */
+  /**
+   * Returns the author's file unverified, or undefined if the source has none. Stops reading beyond
+   * `HISTORY_BYTES_MAX`.
+   */
   history(authority: PublicKey, signal: AbortSignal): Promise<Uint8Array | undefined>;
 }
 
@@ -63,7 +66,10 @@ function isLost({ source, answer }: SourceResponse): boolean {
   return source.kind === "mirror" && answer instanceof CellError && answer.code === "NOT_FOUND";
 }
 
-/** Git's error for a missing repository tells a publisher how to make one. A reader can only stop asking it. */
+/**
+ * Rewords the error for a missing repository. Git's error tells a publisher how to create it, but a reader can only
+ * remove the mirror.
+ */
 function forReaders(response: SourceResponse, authority: PublicKey): SourceResponse {
   const { source, answer } = response;
   if (!(answer instanceof CellError) || !isLost(response)) return response;

@@ -69,7 +69,10 @@ interface Answer {
   readonly services: readonly string[];
 }
 
-/** A bad mirror must not hide its author's names, or a namesake of another author would be installed. So the stored ones count. */
+/**
+ * Fetches an author's history and service names. On failure it uses the stored names, so that a bad mirror cannot cause
+ * another author's service of that name to be installed.
+ */
 async function ask(author: TrustedAuthor, sourcesOf: SourcesOf): Promise<Answer> {
   const servicesOf = (history: History | undefined): string[] => history ? [...releasesByService(history).keys()] : [];
   try {

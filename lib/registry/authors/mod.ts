@@ -1,15 +1,17 @@
 /**
- * What this machine knows about authors: whom it trusts, their histories, and the keys with which it signs for its own author.
+ * This machine's knowledge of authors: which it trusts, their histories, and the keys with which it signs for its own
+ * author.
  *
- * **This machine remembers.** The best history of each author is stored before anything is installed from it
- * (`stored_histories.ts`), and all sources are asked each time (`fetch_history.ts`). That exposes a mirror that rolls back or
- * forks. Only the age of the last line exposes one that freezes, so an author's agent signs `alive` weekly.
+ * **Histories are stored locally.** The best history of each author is stored before anything is installed from it
+ * (`stored_histories.ts`), and all sources are asked each time (`fetch_history.ts`). That exposes a mirror that rolls
+ * back or forks. A mirror that withholds updates is exposed only by the age of the last line, so an author's agent
+ * signs `alive` weekly.
  *
- * **Names are local.** `exchange` means the service of the one trusted author who has that name (`find_author.ts`), and `alice`
- * is this machine's name for a key (`trusted_authors.ts`).
+ * **Names are local.** `exchange` means the service of the one trusted author who has published that name
+ * (`find_author.ts`), and `alice` is this machine's name for a key (`trusted_authors.ts`).
  *
- * `own_signer.ts` and `offline_author_key.ts` store the signing keys. `own_mirrors.ts` notes which mirror gets which service.
- * `registry_file_mutex.ts` serializes changes to the files.
+ * `own_signer.ts` and `offline_author_key.ts` store the signing keys. `own_mirrors.ts` records which mirror gets which
+ * service. `registry_file_mutex.ts` serializes changes to the files.
  */
 export { authorityKeyOf, exportAuthority, readCarriedFile } from "./offline_author_key.ts";
 export { askSources, currentHistory, type HistorySource, refreshHistory, storeBestHistory } from "./fetch_history.ts";

@@ -6,7 +6,7 @@ import { syncPath } from "../../host/sys/mod.ts";
 import { LINE_BYTES_MAX, shortKey, type SigningKey } from "../core/mod.ts";
 import { AUTHORITY_FILE, type OwnSigner, signingKeyIn, signingKeyPem } from "./own_signer.ts";
 
-/** A key or one line of a history, even in UTF-16. */
+/** The maximum size of a file with a key or one line of a history, even in UTF-16. */
 const FILE_BYTES_MAX = 4 * LINE_BYTES_MAX;
 
 /**

@@ -18,7 +18,7 @@ import { underRegistryLock } from "./registry_file_mutex.ts";
 import { storedHistoryBytes, writeHistory } from "./stored_histories.ts";
 import { authorityOf, mirrorList } from "./trusted_authors.ts";
 
-/** The files lie in `keys/`, which backups have and no worker sees. */
+/** The names of the key files. They are in `keys/`, which is part of backups and hidden from workers. */
 export const AUTHORITY_FILE = "registry-authority.pem";
 const RELEASE_FILE = "registry-release.pem";
 const NEXT_RELEASE_FILE = "registry-release-next.pem";
@@ -38,16 +38,16 @@ export interface OwnAuthor {
   readonly authority: PublicKey;
   /** The mirrors that it has published to. Withdrawals, new keys and `alive` go there. */
   readonly mirrors: readonly string[];
-  /** It may lack the services that another machine or an earlier version of cell has published. */
+  /** Which mirror gets which service. Services published by another machine or an older Cell may be missing. */
   readonly services: readonly MirroredService[];
 }
 
 /** This machine as a publisher. */
 export interface OwnSigner extends OwnAuthor {
   readonly releaseKey: SigningKey;
-  /** Undefined once it was exported, and on the machines of further signers. */
+  /** The authority's private key. Undefined after it was exported, and on the machines of additional signers. */
   readonly authorityKey: SigningKey | undefined;
-  /** Whether this call has made the author. */
+  /** Whether this call created the author. */
   readonly isNew: boolean;
 }
 
@@ -87,7 +87,7 @@ export function ownSigner(): Promise<OwnSigner> {
   });
 }
 
-/** The same, but throws FAILED_PRECONDITION instead of making an author. `attempt` begins the message. */
+/** Like `ownSigner`, but throws FAILED_PRECONDITION instead of creating an author. `attempt` begins the message. */
 export async function existingSigner(attempt: string): Promise<OwnSigner> {
   if (ownAuthor() !== undefined) return await ownSigner();
   throw new CellError(

@@ -3,7 +3,10 @@ import { join } from "node:path";
 import { CellError, MS, SECOND } from "../../base/mod.ts";
 import { openLocked, registryDirectory } from "../../host/home/mod.ts";
 
-/** The lock's holder only reads and writes a file or two. One that takes longer was stopped. */
+/**
+ * The maximum wait for the lock. Its owner only reads and writes a file or two, so an owner that takes longer is
+ * suspended.
+ */
 const WAIT_MS_MAX = 60 * SECOND;
 const RETRY_MS = 5 * MS;
 

@@ -2,14 +2,14 @@ import { CellError } from "../../base/mod.ts";
 import { type PublishedRelease, releasesOf, type SourceSeal } from "../core/mod.ts";
 import { storedHistory } from "./stored_histories.ts";
 
-/** The seal of the result of `sourceBytes`. */
+/** Returns the hash and size of a source that `sourceBytes` has encoded. */
 export function sealOf(source: Uint8Array): SourceSeal {
   return { hash: Bun.SHA256.hash(source, "hex"), bytes: source.length };
 }
 
 /**
- * The sources that the author has signed for a release's package. Peers and mirrors keep one for each package, and
- * releases may share that.
+ * Returns the source hashes that the author has signed for a release's package. Several releases may share a package,
+ * and peers and mirrors keep only one source for it.
  */
 export function signedSources(release: PublishedRelease): SourceSeal[] {
   const history = storedHistory(release.authority);

@@ -64,7 +64,7 @@ export function storeHistory(history: History): Promise<History> {
   });
 }
 
-/** Replaces an author's file. Only for a holder of the lock. */
+/** Replaces an author's file. The caller must hold the registry lock. */
 export function writeHistory(history: History): History {
   const path = join(registryDirectory(), authorPath(history.authority));
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });

@@ -14,7 +14,7 @@ export const OWN_NAME = "self";
 
 /** An author whose services may be installed by their names alone. */
 export interface TrustedAuthor {
-  /** Chosen by this machine's owner; it means nothing elsewhere. */
+  /** The local name that this machine's owner chose. It means nothing on other machines. */
   readonly name: string;
   readonly authority: PublicKey;
   readonly mirrors: readonly string[];
@@ -87,7 +87,7 @@ export function distrustAuthor(name: string, mirrors: readonly string[]): Promis
   });
 }
 
-/** A key in any spelling as records have it. Throws INVALID_ARGUMENT. */
+/** Normalizes a public key to the form that records use. Throws INVALID_ARGUMENT. */
 export function authorityOf(text: unknown): PublicKey {
   return formatPublicKey(parsePublicKey(String(text)));
 }

@@ -8,7 +8,7 @@ import { findPinnedSchema } from "../../service/mod.ts";
 import { reproducibleFiles } from "./reproducible_input_files.ts";
 import { type PackageSource, SOURCE_BYTES_MAX } from "./source_archive_format.ts";
 
-/** A service where its author works on it. */
+/** A service's source in its author's working folder. */
 export interface WorkingSource {
   /** The file or folder, as `cell deploy` takes it. */
   readonly path: string;
@@ -20,7 +20,8 @@ export interface WorkingSource {
 }
 
 /**
- * Copies exactly the files that a build reads, and tells the species that they have in place. Throws like `reproducibleFiles`.
+ * Copies exactly the files that a build reads, and returns them with the species that they have in the working folder.
+ * Throws like `reproducibleFiles`.
  */
 export async function collectSource(working: WorkingSource): Promise<{ source: PackageSource; species: string }> {
   const entry = withoutLinksAbove(sourceEntry(working.path, working.name));

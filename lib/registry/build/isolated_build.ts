@@ -19,7 +19,7 @@ const LAYOUT_FOLDER = "layout";
 const FOUND_ABOVE = ["tsconfig.json", "package.json", "node_modules", ".cell/types"];
 /** The bundler heeds these variables: with NODE_ENV=production it compiles JSX to other calls. */
 const HEEDED_VARIABLE = /^(?:NODE_ENV|NODE_PATH|NODE_PRESERVE_SYMLINKS|BUN_.*)$/;
-/** An untrusted author's types can keep the compiler busy for ever. */
+/** The timeout of a build. An untrusted author's types could keep the compiler busy for ever. */
 const BUILD_MS_MAX = 15 * MINUTE;
 
 /** A package that is stored nowhere yet, with its source. */
@@ -56,7 +56,7 @@ export async function buildIsolated(
       const how = child.signalCode ?? `exit code ${child.exitCode}`;
       throw new CellError("ABORTED", `building: the process ended with ${how}. ${child.stderr.trim()}`.trim());
     }
-    // The layout is gone when somebody reads a message.
+    // Strip the temporary folder from messages, since it no longer exists when the user reads them.
     const text = readFileSync(join(folder, ANSWER_FILE), "utf8").replaceAll(`${join(folder, LAYOUT_FOLDER)}/`, "");
     const answer: Answer = JSON.parse(text);
     if ("problems" in answer) throw new SchemaErrors(answer.problems);

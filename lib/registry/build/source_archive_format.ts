@@ -29,9 +29,9 @@ export interface PackageSource extends Recipe {
 
 /** A place that may have the source of a package. None is trusted. */
 export interface SourceProvider {
-  /** For messages. */
+  /** The provider's name in messages. */
   readonly name: string;
-  /** Undefined if it has none. */
+  /** Fetches a package's source. Returns undefined if the provider does not have it. */
   fetchSource(sha256: string): Promise<PackageSource | undefined>;
 }
 
@@ -44,7 +44,7 @@ export function sourceTree({ service, start, executables, opened, files }: Packa
   ]);
 }
 
-/** Reads what `sourceTree` gave. Throws DATA_LOSS, also for a path that leads out of the folder. */
+/** Decodes the output of `sourceTree`. Throws DATA_LOSS, also for a path that leads out of the folder. */
 export function sourceOfTree(tree: GitFiles): PackageSource {
   return damagedUnless(() => {
     const { format, service, start, executables, opened } = JSON.parse(new TextDecoder().decode(tree.get(RECIPE_FILE)));
@@ -69,7 +69,7 @@ export function sourceBytes(source: PackageSource): Uint8Array {
   return Buffer.concat([Buffer.from(`${index}\n`), ...tree.values()]);
 }
 
-/** Reads what `sourceBytes` gave. Throws like `sourceOfTree`. */
+/** Decodes the output of `sourceBytes`. Throws like `sourceOfTree`. */
 export function sourceOfBytes(bytes: Uint8Array): PackageSource {
   return sourceOfTree(damagedUnless(() => {
     let at = bytes.indexOf(10) + 1;

@@ -9,9 +9,9 @@ const CLOCK_SKEW_MS_MAX = 24 * 60 * MINUTE;
 /** The terms on which a history is good enough to install from. */
 export interface FreshnessTerms {
   readonly nowMs: number;
-  /** Infinity for no limit. */
+  /** The maximum age of the history's last line. Infinity for no limit. */
   readonly maxAgeMs: number;
-  /** For messages. @default the short key */
+  /** The author's name in messages. @default the short key */
   readonly author?: string | undefined;
   /** This machine signs for the author. A mirror then lags whenever it was left out of a push. @default false */
   readonly isOwn?: boolean;
@@ -41,14 +41,20 @@ export function assertCurrent(authority: PublicKey, choice: HistoryChoice, terms
   throw new CellError("DATA_LOSS", `${attempt}: ${staleness}. Asked: ${asked}.`);
 }
 
-/** A line for each source that is not as it should be. A peer that lacks the history or is silent is nothing unusual. */
+/**
+ * Returns a warning for each source that is not current. A peer that lacks the history or is unreachable is normal, and
+ * gets none.
+ */
 export function warningsOf({ reports }: HistoryChoice): string[] {
   return reports.filter(({ source, state }) =>
     state !== "current" && (source.kind === "mirror" || (state !== "lacks" && state !== "unreachable"))
   ).map(reportText);
 }
 
-/** A peer has only what it last installed, so its shorter history is no rollback. */
+/**
+ * Whether a source's state is a reason to refuse the history. A peer has only what it last installed, so its shorter
+ * history is not a rollback.
+ */
 function isRefusal({ source, state }: SourceReport, { isOwn }: FreshnessTerms): boolean {
   if (state === "damaged" || state === "forked") return true;
   return source.kind === "mirror" && ((state === "lags" && !isOwn) || state === "overruled");

@@ -6,7 +6,7 @@ import { type KeysRecord, type PublicKey, type RegistryRecord, shortKey } from "
 
 const LINE_FEED = 10;
 
-/** All that one author has signed, in order. It has at least one line. */
+/** All lines that one author has signed, in order. A history has at least one line. */
 export interface History {
   readonly authority: PublicKey;
   /** The author's file. */
@@ -89,7 +89,7 @@ function checkSignatures({ lines }: History, isChecked: (index: number) => boole
   }
 }
 
-/** The rules between lines. */
+/** Checks the rules that relate each line to the lines before it. */
 class Chain {
   readonly lines: HistoryLine[] = [];
   #inForce: KeysRecord | undefined;

@@ -7,7 +7,7 @@ export interface PublishedRelease extends ReleaseRecord {
   readonly withdrawal: WithdrawRecord | undefined;
 }
 
-/** The releases of each service of an author, the first one first. */
+/** Returns the releases of each of an author's services, oldest first. */
 export function releasesByService({ authority, lines }: History): Map<string, PublishedRelease[]> {
   const services = new Map<string, PublishedRelease[]>();
   for (const { record } of lines) {

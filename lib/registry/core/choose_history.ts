@@ -3,7 +3,10 @@ import { compareHistories, type Relation } from "./compare_histories.ts";
 import { HistoryError } from "./history_error.ts";
 import type { PublicKey } from "./registry_record.ts";
 
-/** A mirror is a repository that somebody named. A peer is any node that may have a copy, and may well lag. */
+/**
+ * Identifies a source of histories. A mirror is a configured git repository. A peer is any node that may have a copy,
+ * possibly outdated.
+ */
 export interface SourceName {
   /** For messages: the mirror as it was written, or "node pi". */
   readonly name: string;
@@ -16,7 +19,7 @@ export interface SourceResponse {
   readonly answer: Uint8Array | undefined | Error;
 }
 
-/** How one source stands to the history that counts. */
+/** How one source's history compares with the chosen history. */
 export interface SourceReport {
   readonly source: SourceName;
   readonly state: "current" | "lags" | "overruled" | "forked" | "damaged" | "lacks" | "unreachable";

@@ -1,14 +1,14 @@
 import { type History, sharedLines } from "./author_history.ts";
 
 /**
- * How one history stands to another of the same author.
- * - "ahead", "behind": one is the beginning of the other.
- * - "overrules", "overruled": they part, and the authority has decided between them.
- * - "forked": they part, and nothing decides.
+ * How one history relates to another of the same author.
+ * - "ahead", "behind": one is a prefix of the other.
+ * - "overrules", "overruled": they diverge, and the authority has decided between them.
+ * - "forked": they diverge, and nothing decides between them.
  */
 export type Relation = "same" | "ahead" | "behind" | "overrules" | "overruled" | "forked";
 
-/** How `offered` stands to `stored`. Only "ahead" and "overrules" let it take the place of `stored`. */
+/** Compares `offered` with `stored`. Only "ahead" and "overrules" allow it to replace `stored`. */
 export function compareHistories(offered: History, stored: History): Relation {
   const shared = sharedLines(offered, stored);
   if (shared === stored.lines.length) return shared === offered.lines.length ? "same" : "ahead";
@@ -18,8 +18,8 @@ export function compareHistories(offered: History, stored: History): Relation {
 }
 
 /**
- * The authority signed the first line of the branch, and nothing as late in the other branch. Without the second condition a
- * mirror could replay an abandoned `keys` line, and so undo a later one that ended a stolen key.
+ * Whether `branch` begins with a `keys` line, and has a later `keys` line than `other`. Without the second condition, a
+ * mirror could replay an abandoned `keys` line and so undo the revocation of a stolen key.
  */
 function overrules(branch: History, other: History, shared: number): boolean {
   return branch.lines[shared]!.record.kind === "keys" && lastKeysMs(branch, shared) > lastKeysMs(other, shared);

@@ -5,14 +5,14 @@ import { LINE_BYTES_MAX } from "./record_limits.ts";
 import { isSignedBy } from "./record_signature.ts";
 import type { KeysRecord, PublicKey, RecordBody, RegistryRecord } from "./registry_record.ts";
 
-/** 64 bytes have one spelling: the last character carries two bits, and its other four are zero. */
+/** Matches the canonical base64url of 64 bytes: the last character carries two bits, and its other four are zero. */
 const SIGNATURE = /^[A-Za-z0-9_-]{85}[AQgw]$/;
 const UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /** One line of an author's file. */
 export interface HistoryLine {
   readonly record: RegistryRecord;
-  /** The signed text, as it stands. */
+  /** The exact text that was signed. */
   readonly json: string;
   readonly signatures: readonly string[];
   /** The SHA-256 of the line without its line feed. It vouches for all lines before. */

@@ -10,7 +10,7 @@ export interface Claim {
 
 /** A service that a search has found. */
 export interface ServiceMatch extends Claim {
-  /** Its newest release that is not withdrawn. */
+  /** The service's newest release that is not withdrawn. */
   readonly release: PublishedRelease;
 }
 

@@ -1,19 +1,21 @@
 /**
- * The rules of the registry, without I/O: what a history is, which of two counts, and which releases to install. Time comes in as
- * an argument. `docs/internals/registry-format.md` states the same rules for other verifiers.
+ * The rules of the registry, without I/O: what a history is, which of two histories wins, and which releases to
+ * install. The time is passed as an argument. `docs/internals/registry-format.md` states the same rules for other
+ * verifiers.
  *
- * **A history** is one author's file: lines of JSON and signatures, each with its number and the hash of the line before
- * (`author_history.ts`). The authority's key signs only `keys` lines, which name the keys for all others. So it can stay off
- * every machine that publishes.
+ * **A history** is one author's file: lines of JSON and signatures, each with its number and the hash of the previous
+ * line (`author_history.ts`). The authority's key signs only `keys` lines, which name the keys that sign all other
+ * lines. So the authority's key need not be on any machine that publishes.
  *
- * **A history only grows.** A shorter one is a rollback, and another one a fork. The exception is a branch that begins
- * with the authority's latest `keys` line (`compare_histories.ts`): it strikes out what a stolen release key has signed
- * (`revoke_key.ts`).
+ * **A history is append-only.** A shorter history is a rollback, and a diverging one is a fork. The exception is a
+ * branch that begins with the authority's latest `keys` line (`compare_histories.ts`): it cancels the lines that a
+ * stolen release key has signed (`revoke_key.ts`).
  *
- * **No source is believed** (`choose_history.ts`). All are asked, and the history that is at least as good as every other counts.
+ * **No source is trusted** (`choose_history.ts`). All sources are asked, and the history that is at least as good as
+ * every other wins.
  *
- * **Resolution has no version ranges** (`resolve_releases.ts`). A release fits a caller if its schema accepts the schema that
- * the caller was compiled against.
+ * **Resolution has no version ranges** (`resolve_releases.ts`). A release fits a caller if its schema accepts the
+ * schema that the caller was compiled against.
  */
 export { appendProposal, appendRecord, SignaturesMissing } from "./append_record.ts";
 export { assertCurrent, warningsOf } from "./assert_current_history.ts";

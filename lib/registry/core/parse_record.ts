@@ -140,7 +140,7 @@ function service(value: unknown, where: string): string {
   throw wrong(where, "the name of a service", value);
 }
 
-/** `Date` takes the 30th of February for a day in March, and 24:00 for the next day. */
+/** Validates a timestamp strictly. `Date` alone would read 30 February as a day in March, and 24:00 as the next day. */
 function time(value: unknown): string {
   const day = typeof value === "string" ? TIME.exec(value)?.[1] : undefined;
   if (day !== undefined && new Date(value as string).getUTCDate() === Number(day)) return value as string;

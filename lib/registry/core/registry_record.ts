@@ -1,11 +1,14 @@
 /** An Ed25519 public key as records have it: "ed25519:" and 64 hexadecimal digits in lower case. */
 export type PublicKey = string;
 
-/** Names the keys that may sign the following lines. Only the authority signs it, and every history begins with one. */
+/**
+ * Names the keys that may sign the following lines. Only the authority signs such a record, and every history begins
+ * with one.
+ */
 export interface KeysBody {
   readonly kind: "keys";
   readonly authority: PublicKey;
-  /** Empty for an author who publishes no more. */
+  /** The release keys. Empty for an author who no longer publishes. */
   readonly keys: readonly PublicKey[];
   /** How many of the keys sign a `release` or a `withdraw`. */
   readonly threshold: number;
@@ -15,18 +18,18 @@ export interface KeysBody {
 export interface ReleaseDependency {
   /** The name that the release imports it by. */
   readonly name: string;
-  /** Its name in its author's history. */
+  /** The service's name in its author's history. */
   readonly service: string;
   readonly authority: PublicKey;
   /** The species that the release was compiled against. Without it the newest release is taken. */
   readonly species?: string;
-  /** Hints: the authority decides. */
+  /** Mirrors that may have the dependency. They are only hints; trust comes from the authority's key. */
   readonly mirrors: readonly string[];
 }
 
-/** Identifies a source in the form of one file, as peers send it. */
+/** The hash and size of a release's source, encoded as the single file that peers send. */
 export interface SourceSeal {
-  /** Its SHA-256. */
+  /** The SHA-256 of the encoded source. */
   readonly hash: string;
   readonly bytes: number;
 }
@@ -39,13 +42,13 @@ export interface ReleaseBody {
   readonly release: number;
   /** The SHA-256 of the package's manifest. */
   readonly package: string;
-  /** The files that it was built from. Without this, the release cannot be verified. */
+  /** Identifies the source files of the package. Without it, the release cannot be verified. */
   readonly source?: SourceSeal;
   readonly species: string;
   readonly dependencies: readonly ReleaseDependency[];
   /** The version of cell that built it. */
   readonly cell: string;
-  /** For `search`. The author wrote it: it may hold any character. */
+  /** The service's description, for `search`. It is the author's text, and may contain any character. */
   readonly description?: string;
   /** The names of its methods, for `search`. */
   readonly methods?: readonly string[];
@@ -69,11 +72,11 @@ export type RecordBody = KeysBody | ReleaseBody | WithdrawBody | AliveBody;
 
 /** A record's place in its history. */
 export interface RecordPlace {
-  /** Counts from 1. */
+  /** The line number, starting at 1. */
   readonly number: number;
   /** The SHA-256 of the line before; null in the first. */
   readonly previous: string | null;
-  /** By the signer's clock, as `Date.toISOString` writes it. */
+  /** The signing time by the signer's clock, in the format of `Date.toISOString`. */
   readonly time: string;
 }
 
@@ -83,7 +86,7 @@ export type KeysRecord = RecordPlace & KeysBody;
 export type ReleaseRecord = RecordPlace & ReleaseBody;
 export type WithdrawRecord = RecordPlace & WithdrawBody;
 
-/** "ed25519:7a8f3c21...", for messages. */
+/** Abbreviates a key for messages: "ed25519:7a8f3c21...". */
 export function shortKey(key: PublicKey): string {
   return `${key.slice(0, "ed25519:".length + 8)}...`;
 }

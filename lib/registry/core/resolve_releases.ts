@@ -4,12 +4,20 @@ import type { History } from "./author_history.ts";
 import { type PublishedRelease, releasesByService } from "./author_releases.ts";
 import { type PublicKey, type ReleaseDependency, shortKey } from "./registry_record.ts";
 
-/** The most services of one resolution. A hostile author could else lead it from key to key for ever. */
+/**
+ * The maximum number of services in one resolution. Without it, a hostile author could chain dependencies endlessly.
+ */
 export const RESOLVED_MAX = 1024;
-/** After so many rounds, callers that dropped out keep their say. Then choices cannot swing, and the rounds end. */
+/**
+ * After this many rounds, the requirements of dropped callers still count. Choices then cannot oscillate, so the
+ * resolution ends.
+ */
 const FREE_ROUNDS_MAX = 8;
 
-/** A caller's need of a service. With neither `species` nor `schema` it wants the locked release, else the newest. */
+/**
+ * A caller's requirement for a service. With neither `species` nor `schema`, it selects the locked release, or else the
+ * newest.
+ */
 export interface Want extends Omit<ReleaseDependency, "name"> {
   /** The schema that the caller was compiled against, where no release need have that species. */
   readonly schema?: Schema | undefined;
@@ -26,18 +34,18 @@ export interface LockedRelease {
 /** Everything that a resolution reads. Each author and each package is asked for once. */
 export interface ReleaseCatalog {
   history(authority: PublicKey, mirrors: readonly string[]): Promise<History>;
-  /** Hears of each caller's mirrors before a package is asked for, also when the author's history is known. */
+  /** Receives each caller's mirrors before a package is requested, even if the author's history is known. */
   hint?(want: Want): void;
-  /** Asked only when a release has another species than a caller's. */
+  /** Returns a release's schema. Called only if the release's species differs from a caller's. */
   schema(release: PublishedRelease): Promise<Schema>;
 }
 
 /** The rules of one resolution. */
 export interface ResolveOptions {
   readonly nowMs: number;
-  /** @default none */
+  /** The releases in the lock file. @default none */
   readonly locked?: readonly LockedRelease[];
-  /** Younger releases are passed over, unless they are locked. @default 0 */
+  /** The minimum age of a release. Younger releases are skipped, unless they are locked. @default 0 */
   readonly minAgeMs?: number;
 }
 

@@ -13,7 +13,7 @@ export interface Revocation {
   /** The keys from now on. */
   readonly next: KeysBody;
   readonly authorityKey: SigningKey;
-  /** Signs the kept lines again, and is thrown away: the other signers need not be at hand. */
+  /** A temporary key that signs the kept lines again, so that the other signers need not take part. */
   readonly passingKey: SigningKey;
   readonly nowMs: number;
 }
@@ -29,9 +29,10 @@ export function admissionOf({ lines }: History, key: PublicKey): number {
 }
 
 /**
- * A history that overrules every branch that the stolen key has signed or will sign. A thief can fork at any line since the key's
- * admission, and only a `keys` line at the parting decides a fork. So the new history parts at the admission itself. The kept
- * releases follow with their numbers, packages and times, and lock files stay valid.
+ * Returns a history that overrules every branch that the stolen key has signed or will sign. A thief can fork at any
+ * line since the key was added, and only a `keys` line at the fork point decides a fork. So the new history forks at
+ * the line that added the key. The kept releases follow with their numbers, packages and times, so lock files stay
+ * valid.
  */
 export function revokeKey(history: History, revocation: Revocation): History {
   const { stolen, lastKept, next, authorityKey, passingKey } = revocation;

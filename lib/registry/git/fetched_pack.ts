@@ -35,7 +35,7 @@ export function objectsOfPack(pack: Buffer): Map<string, GitObject> {
   for (let offset = HEADER_BYTES; entries.length < count; offset = entries.at(-1)!.end) {
     entries.push({ ...unpacker.entry((at, length) => pack.subarray(at, at + length), offset), offset });
   }
-  // Each object lets the deltas that wait for it follow. A delta without a base is never reached.
+  // Resolve deltas as their bases become available. A delta without a base is never reached.
   const waiting = Map.groupBy(entries, ({ base }) => base);
   const ready = (waiting.get(undefined) ?? []).map((entry) => ({ offset: entry.offset, object: entry as GitObject }));
   const objects = new Map<string, GitObject>();

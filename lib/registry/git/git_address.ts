@@ -3,7 +3,10 @@ import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { CellError, toCellError } from "../../base/mod.ts";
 
-/** Where a repository is. `text` means the same from every folder, and holds no password. `url` holds no user either. */
+/**
+ * The address of a repository. `text` does not depend on the working folder, and has no password. `url` has no user
+ * either.
+ */
 export type GitAddress =
   | { readonly kind: "http"; readonly text: string; readonly url: string; readonly user: string }
   | { readonly kind: "ssh"; readonly text: string; readonly host: string; readonly port: string; readonly path: string }

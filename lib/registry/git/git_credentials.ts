@@ -1,6 +1,6 @@
 import { CellError } from "../../base/mod.ts";
 
-/** GitHub and GitLab take any name beside a token. */
+/** The user name to send with a token. GitHub and GitLab accept any. */
 const TOKEN_USER = "x-access-token";
 const LOOPBACK = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/;
 
@@ -39,7 +39,10 @@ function basic(pair: string, source: string): GitCredentials {
   return { authorization: `Basic ${encoded}`, source, secrets: [encoded, secret, encodeURIComponent(secret)] };
 }
 
-/** `USER:PASSWORD`; undefined without git, or when no helper knows the repository. */
+/**
+ * Asks git's credential helpers for `USER:PASSWORD`. Returns undefined without git, or if no helper knows the
+ * repository.
+ */
 async function credentialFill(url: URL, user: string, signal: AbortSignal): Promise<string | undefined> {
   const git = Bun.which("git", { PATH: process.env["PATH"] ?? "" });
   if (git === null) return undefined;

@@ -23,7 +23,7 @@ const DESCRIPTIONS: ReadonlySet<string> = new Set(["doc", "title", "deprecated"]
 /** The first line of the bundled runtime, which is the rest of the file. */
 const RUNTIME_START = "\nfunction runtimeCode(): string {\n";
 
-/** TypeScript. */
+/** The generator of TypeScript clients. */
 export const typescript: Language = {
   name: "typescript",
   aliases: ["ts"],

@@ -20,7 +20,7 @@ const TAKEN_METHODS: ReadonlySet<string> = new Set([
   ..."toLocaleString toString valueOf __proto__".split(" "),
 ]);
 
-/** `MyServiceClient` of `my-service`. */
+/** Returns the name of the client's class: `my-service` gives `MyServiceClient`. */
 export function className({ name }: Schema): string {
   return `${pascalCase(name)}Client`;
 }

@@ -41,7 +41,7 @@ export async function macroFailuresOfTests(
     if (macroCalls(file, readFileSync(file, "utf8")).length === 0) continue;
     await bundle(file, options, macroCommand).catch((error: unknown) => {
       if (!(error instanceof CellError) || error.code === "DEADLINE_EXCEEDED") throw error;
-      // The runner has named the other mistakes.
+      // The test runner has already reported the other errors.
       for (const line of error.message.split("\n")) if (THROWN.test(line)) lines.add(line.trim());
     });
   }

@@ -15,11 +15,14 @@ export interface ImportedMacros {
   /** The offsets of the specifier and the attributes in the text. */
   readonly start: number;
   readonly end: number;
-  /** The file that exports them; undefined if there is none. */
+  /** The file that exports the macros, or undefined if it cannot be resolved. */
   readonly module: string | undefined;
 }
 
-/** Where a text calls macros, as FILE:LINE. It runs none. The parser of the runtime decides, so every spelling counts. */
+/**
+ * Returns the positions of macro calls as FILE:LINE, without running them. It uses the runtime's parser, so it finds
+ * every syntax.
+ */
 export function macroCalls(path: string, text: string): string[] {
   try {
     const loader = /\.[cm]?ts$/.test(path) ? "ts" : "tsx";

@@ -7,8 +7,8 @@ import { type BundlerError, type BundlerRun, isMacroFailure, runBundler } from "
 const IDENTIFIER = /[\p{ID_Start}_$][\p{ID_Continue}$]*/gu;
 
 /**
- * Puts what macros have thrown into the bundler's errors. The bundler drops it, so a file with such an error is bundled
- * once more, with a wrapper around each of its macros. `onFile` is called before each such file.
+ * Adds the messages that macros threw to the bundler's errors. The bundler drops them, so each affected file is bundled
+ * again with a wrapper around its macros. `onFile` is called before each such file.
  */
 export async function withThrownMessages(
   errors: readonly BundlerError[],

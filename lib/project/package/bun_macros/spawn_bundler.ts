@@ -4,26 +4,28 @@ import { makeTemporaryFolder } from "../../../host/sys/mod.ts";
 import { killProcessGroup } from "../kill_process_group.ts";
 import type { BundlerResult, BundlerRun } from "../bundler/run_bundler.ts";
 
-/** The time for macros. It starts anew with each file that the bundler loads, so the size of a build does not count. */
+/**
+ * The timeout for macros. It restarts with each file that the bundler loads, so the size of a build does not matter.
+ */
 const MACRO_MS_MAX = 10 * SECOND;
-/** Of what macros print, the end is kept. */
+/** The number of trailing characters of macro output that are kept. */
 const PRINTED_LENGTH_MAX = 4 * KIB;
-/** A process that has left the child's group may keep its output open. */
+/** The maximum wait for the output to close. A process that has left the child's group may keep it open. */
 const OUTPUT_MS_MAX = 1 * SECOND;
 /** An error names no more calls than these. */
 const CALLS_LISTED_MAX = 5;
 
 /** The macros that a run of the bundler has met. */
 export interface MacroUse {
-  /** Where they are called, as FILE:LINE. */
+  /** The positions of the macro calls, as FILE:LINE. */
   readonly calls: readonly string[];
-  /** The files that export them. */
+  /** The files that export the macros. */
   readonly modules: readonly string[];
-  /** The lines that they have printed. */
+  /** The lines that the macros printed. */
   readonly printed: readonly string[];
 }
 
-/** The child is told this once. `folder` is for its temporary files. */
+/** The one message that the parent sends to the child. `folder` is for the child's temporary files. */
 export interface MacroRequest {
   readonly run: BundlerRun;
   readonly folder: string;
@@ -84,7 +86,7 @@ function failure({ source }: BundlerRun, { calls, printed }: MacroUse, what: str
   return [`bundling ${source}: ${which} ${what}`, ...printed].join("\n");
 }
 
-/** Reads the streams. The function tells their last lines, once the child has ended. */
+/** Collects the streams' output. The returned function gives the last lines, once the child has exited. */
 function keepOutput(streams: readonly ReadableStream<Uint8Array>[]): () => Promise<string[]> {
   let text = "";
   const read = Promise.all(streams.map(async (stream) => {

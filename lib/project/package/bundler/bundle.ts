@@ -5,14 +5,14 @@ import { type ImportGraph, importGraph, isInstalled } from "./import_graph.ts";
 import { CODE_FILE, isFileName } from "../format/manifest.ts";
 import { inlineSourceMap } from "./source_map.ts";
 
-/** What a shell starts a script with. */
+/** Matches the `#!` line of a script. */
 const HASHBANG = /^#!.*\n/;
-/** How the bundler ends its output: a hash that depends on the machine's paths. */
+/** Matches the debug id at the end of the bundler's output, a hash that depends on the machine's paths. */
 const DEBUG_ID = /\n\/\/# debugId=[0-9A-F]*\s*$/;
 
 /**
- * A file that is imported as such is a path when the code runs. The bundler writes it behind this text, which becomes
- * `import.meta.dir` afterwards: exactly as long, since the source map counts columns.
+ * The placeholder before the path of a file asset in the bundle. It is later replaced by an expression with
+ * `import.meta.dir` of exactly the same length, so that the source map's columns stay valid.
  */
 const FILE_PREFIX = "cell-package-file";
 const FILE_REFERENCE = new RegExp(`(["'\`])${FILE_PREFIX}(?=file-[0-9a-z]+\\.)`, "g");
@@ -76,7 +76,10 @@ function refuseOutside(file: string, code: string): void {
   );
 }
 
-/** Importing a page builds it for browsers, with paths that only a server at its place could serve. */
+/**
+ * Throws if the code imports an HTML page. Such an import is built for browsers, with paths that only work in the
+ * source folder.
+ */
 function refusePages(file: string, inputs: readonly string[]): void {
   const page = inputs.find((path) => path.endsWith(".html") && !isInstalled(path));
   if (page === undefined) return;

@@ -5,7 +5,7 @@ import { type BundlerError, isRefusedMacro } from "./run_bundler.ts";
 
 const MISSING_PACKAGE = /^Could not resolve: "([^"]+)"/;
 
-/** The error for what the bundler complained about: every problem with its place, like those of the schema reader. */
+/** Converts the bundler's errors to one error that lists each problem with its position, as the schema reader does. */
 export function bundleError(file: string, errors: readonly BundlerError[]): CellError {
   const problems = errors.map(problemOf);
   if (problems.every((problem) => problem !== undefined)) return new SchemaErrors(problems as Problem[]);
@@ -13,7 +13,7 @@ export function bundleError(file: string, errors: readonly BundlerError[]): Cell
   return new CellError("INVALID_ARGUMENT", `bundling ${file}: ${texts === "" ? "the bundler failed" : texts}`);
 }
 
-/** Undefined for what has no place in a file. */
+/** Converts a bundler error to a problem. Returns undefined if the error has no position. */
 function problemOf({ message, position }: BundlerError): Problem | undefined {
   if (position === undefined) return undefined;
   const { file, line, column, lineText, length } = position;

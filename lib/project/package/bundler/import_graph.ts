@@ -12,7 +12,7 @@ import {
 } from "./run_bundler.ts";
 
 const NO_MACROS: MacroUse = { calls: [], modules: [], printed: [] };
-/** Each round finds the failures that those of the round before have hidden. */
+/** The maximum number of bundler runs. Each run finds failures that earlier failures had hidden. */
 const ROUNDS_MAX = 8;
 
 /** One import that the bundler followed. Paths are absolute and without links. */
@@ -32,20 +32,20 @@ export interface ImportGraph {
   readonly edges: readonly Edge[];
   /** The other services that are imported, sorted. */
   readonly services: readonly string[];
-  /** Whether the outputs are what the files say: none is unreadable, none had to be rewritten, none is mistranslated. */
+  /** Whether the bundle behaves like its sources: no file was unreadable, rewritten or mistranslated. */
   readonly isFaithful: boolean;
   /** The files that the bundler cannot read or follow, with the reason. */
   readonly unreadable: ReadonlyMap<string, string>;
-  /** The packages that are not installed and that code asks for while it runs, each with a file that does. */
+  /** The packages that are imported at run time but not installed, each with one importing file. */
   readonly absent: ReadonlyMap<string, string>;
   readonly macros: MacroUse;
 }
 
-/** What the bundler is given. */
+/** The input of `importGraph`. */
 export interface GraphRequest extends Pick<BundlerRun, "source" | "options" | "config"> {
   /** See `BuildOptions.macroCommand`. */
   readonly macroCommand: readonly string[] | undefined;
-  /** Whether a mistake in a file is noted in `unreadable`, and is no error. */
+  /** Whether an error in this file is recorded in `unreadable` instead of being thrown. */
   readonly mayBeUnreadable: (file: string) => boolean;
 }
 
@@ -54,7 +54,7 @@ export function isInstalled(file: string): boolean {
   return file.includes("/node_modules/");
 }
 
-/** Runs the bundler. Throws INVALID_ARGUMENT with every mistake that is not forgiven, and its place. */
+/** Runs the bundler and returns the import graph. Throws INVALID_ARGUMENT with every fatal error and its position. */
 export async function importGraph(request: GraphRequest): Promise<ImportGraph> {
   const unreadable = new Map<string, string>();
   const absent = new Map<string, string>();

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 /** The names of files that the runtime runs. */
 export const CODE_NAME = /\.[cm]?[jt]sx?$/;
 
-/** Each of these makes code depend on the files around it. */
+/** Patterns of code that depends on the files around it, each with the reason. */
 const SIGNS: readonly (readonly [sign: RegExp, reason: string])[] = [
   [/\bnew\s+(?:\w+\.)?Worker\s*\(/, "starts a worker"],
   [/\bimport\.meta\.(?:dir|dirname|file|filename|path|url)\b|\b__(?:dirname|filename)\b/, "looks for its own files"],
@@ -13,7 +13,10 @@ const SIGNS: readonly (readonly [sign: RegExp, reason: string])[] = [
     "imports by computed names",
   ],
 ];
-/** Such a file is run by its path, with imports of its own. Compiled code does not show this. */
+/**
+ * Matches code imported with `type: "file"`, which is run by its path and has its own imports. Transpiled code hides
+ * this.
+ */
 const CODE_AS_FILE = /\.[cm]?[jt]sx?["']\s*with\s*\{\s*type\s*:\s*["']file["']/;
 
 /**
@@ -30,7 +33,7 @@ export function locationDependence(file: string): string | undefined {
   return SIGNS.find(([sign]) => sign.test(code))?.[1];
 }
 
-/** The text itself where it cannot be parsed. */
+/** Strips the comments from code. Returns the text unchanged if it cannot be parsed. */
 function withoutComments(text: string, file: string): string {
   const loader = /\.[cm]?ts$/.test(file) ? "ts" : "tsx";
   try {

@@ -15,8 +15,8 @@ const RENDERS = /["']view engine["']|\b(?:res|response)\.render\(/;
 const SETS_VIEWS = /\.set\(\s*["']views["']/;
 
 /**
- * Where the user's files read by a relative path what lies beside the source now: a deployed service has another working
- * directory. `shown` are the files that it will have there. Only the text is looked at.
+ * Warns of code that reads files beside the source by a relative path, since a deployed service has another working
+ * directory. `shown` lists the files that will be available there. This is a text scan only.
  */
 export function workingPathWarnings(source: string, files: readonly string[], shown: readonly string[]): string[] {
   const texts = files.filter((file) => CODE_NAME.test(file)).map((file) => [file, readFileSync(file, "utf8")] as const);

@@ -31,7 +31,7 @@ function namesIn(text: string, patterns: readonly RegExp[]): string[] {
   return patterns.flatMap((pattern) => [...text.matchAll(pattern)].map(([, name]) => name!));
 }
 
-/** `Vec32` may have been `Vec3` or `Vec`. */
+/** Returns the names from which the bundler may have made a numbered name: `Vec32` may come from `Vec3` or `Vec`. */
 function stemsOf(name: string): string[] {
   return /\d$/.test(name) ? [name.slice(0, -1), ...stemsOf(name.slice(0, -1))] : [];
 }

@@ -4,12 +4,12 @@ import { looseMetadataPlugin, tsconfigText } from "../../../service/mod.ts";
 import { rereadableFile } from "../../../host/sys/mod.ts";
 import { foreignCodePlugins } from "../../../host/file_trust/mod.ts";
 
-/** How the name of another service is imported. */
+/** The prefix of the import specifiers of other services. */
 export const SERVICE_PREFIX = "cell:";
 
 /** One run of the bundler. It is plain data, as its result is: a child process may do the run. */
 export interface BundlerRun {
-  /** The service's file: it decides whose files count. */
+  /** The service's entry file, which determines which users' files are trusted. */
   readonly source: string;
   readonly options: BunTsconfigOptions;
   readonly config: Bun.BuildConfig;
@@ -28,7 +28,7 @@ export interface BundlerOutput extends Pick<Bun.BuildArtifact, "kind" | "path"> 
 export interface BundlerError {
   readonly message: string;
   readonly position: Pick<Position, "file" | "line" | "column" | "length" | "lineText"> | undefined;
-  /** The specifier of an `import()` that leads nowhere. */
+  /** The specifier of an `import()` that could not be resolved. */
   readonly lazyImport: string | undefined;
 }
 
@@ -83,7 +83,7 @@ export async function runBundler(
   };
 }
 
-/** Whether the bundler complains of the call of a macro, which it was not to run. */
+/** Whether the error reports a macro call while macros were disabled. */
 export function isRefusedMacro({ message }: Pick<BundlerError, "message">): boolean {
   return message.startsWith("Macros are disabled");
 }
@@ -106,7 +106,10 @@ function errorOf(log: BuildMessage | ResolveMessage): BundlerError {
   return { message: log.message, position: { file, line, column, length, lineText }, lazyImport };
 }
 
-/** Any name can be imported from a CommonJS module, so the importers of these files stay valid. */
+/**
+ * Returns a plugin that replaces files with CommonJS stubs. Any name can be imported from those, so importers stay
+ * valid.
+ */
 function emptying(files: readonly string[]): BunPlugin {
   const filter = new RegExp(`^(?:${files.map((file) => file.replace(/[^\w/]/g, "\\$&")).join("|")})$`);
   return {

@@ -1,6 +1,6 @@
 import { dirname, relative, resolve, sep } from "node:path";
 
-/** What matters of a source map (ECMA-426). */
+/** The fields of a source map (ECMA-426) that Cell uses. */
 interface SourceMap {
   sources: string[];
   mappings: string;
@@ -8,16 +8,16 @@ interface SourceMap {
 
 /** How a bundle's source map is attached to it. */
 export interface MapOptions {
-  /** What the paths in the map are relative to: the folder that the bundler ran in. */
+  /** The folder that the bundler ran in. The map's paths are relative to it. */
   workingFolder: string;
   /** How many lines were taken from the front of the bundle since the map was made. */
   linesRemoved: number;
 }
 
 /**
- * The comment that tells the runtime which place of the source a place of the bundle comes from. Paths are made relative
- * to the folder that all sources share, so that the map is the same wherever they lie, and the sources' text is left out:
- * a stack has positions only, and the whole comment is in the memory of every instance.
+ * Returns the inline source map comment for a bundle. Paths are made relative to the sources' common folder, so that
+ * the map does not depend on their location. The source text is omitted: stack traces need only positions, and every
+ * instance keeps the whole comment in memory.
  */
 export function inlineSourceMap(text: string, { workingFolder, linesRemoved }: MapOptions): string {
   const { sources, mappings } = JSON.parse(text) as SourceMap;

@@ -1,8 +1,8 @@
 import { releaseSettings, type WrittenSettings } from "./release_settings.ts";
 
-/** `[cell] before_release` */
+/** The command of `[cell] before_release`, which runs before a release starts. */
 export interface BeforeRelease {
-  /** With `{data}` as it was written. */
+  /** The command and its arguments, with `{data}` not yet replaced. */
   readonly command: readonly string[];
   /** The first word, if Cell runs it itself. It is relative to the folder of `cell.toml`. */
   readonly script: string | undefined;

@@ -41,7 +41,7 @@ export const AUTHOR_KEY: ValueType<string> = {
   }),
 };
 
-/** Names of services, and beginnings of names. */
+/** A list of service names and name prefixes. */
 export const ACCESS_LIST: ValueType<string[]> = {
   expected: 'a list of names in quotes such as ["trader", "ops-*"]',
   read(value) {

@@ -3,7 +3,7 @@ import { DATA_TABLE } from "../format/manifest.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 import type { WrittenSettings } from "./release_settings.ts";
 
-/** `[cell.data]` */
+/** The settings of `[cell.data]`. */
 export type DataSettings = Values<typeof CELL_KEYS.data>;
 
 /** The settings of a manifest or a configuration; undefined without the table. */
@@ -11,7 +11,7 @@ export function dataSettings({ settings }: { readonly settings?: WrittenSettings
   return settings?.[DATA_TABLE] === undefined ? undefined : valuesOrDefaults(CELL_KEYS.data, settings);
 }
 
-/** These settings as a `cell.toml` has them. Throws for keys that contradict each other. */
+/** Returns the data settings as written in a `cell.toml`. Throws for keys that contradict each other. */
 export function writtenDataSettings(reader: KeyReader): WrittenSettings {
   if (reader.table("cell", "data") === undefined) return {};
   const { copies, minCopies = 1 } = reader.read(CELL_KEYS.data);

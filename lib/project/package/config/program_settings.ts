@@ -4,7 +4,7 @@ import { cronProblem } from "../../../schema/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 import type { WrittenSettings } from "./release_settings.ts";
 
-/** Among the written settings, this entry says that the file has the table, which may be empty. */
+/** The key among the written settings which records that `[cell.http]` is present, even if it is empty. */
 const HTTP_TABLE = "cell.http";
 
 const SHELL = /(?:^|\/)(?:a|ba|da|fi|k|z)?sh$/;
@@ -50,7 +50,9 @@ export function withStaticRoot(settings: WrittenSettings | undefined): WrittenSe
   return { ...settings, [HTTP_TABLE]: {}, [CELL_KEYS.http.static.path]: "." };
 }
 
-/** These settings as a `cell.toml` has them. Throws for keys that contradict each other. */
+/**
+ * Returns the program, HTTP and TCP settings as written in a `cell.toml`. Throws for keys that contradict each other.
+ */
 export function writtenProgramSettings(reader: KeyReader): WrittenSettings {
   const settings = {
     ...reader.written(CELL_KEYS.program),

@@ -1,11 +1,14 @@
 import { CellError, tolerating } from "../../../base/mod.ts";
 import { isTable, listOf, refined, text, type ValueType } from "../../../host/toml/mod.ts";
 
-/** Each host is part of a record that all nodes hold. */
+/** The maximum number of hosts of a service. Each is part of a record that all nodes store. */
 const HOSTS_MAX = 16;
 const PATH_BYTES_MAX = 200;
 const HOST_NAME = /^(?:\*\.)?(?:[a-z0-9_](?:[a-z0-9_-]{0,61}[a-z0-9])?\.)*[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?$/;
-/** The names at which operators send their tokens, and under which the gateway lists all services. */
+/**
+ * Matches the host names reserved for the gateway: operators send their tokens to them, and it lists all services
+ * there.
+ */
 const GATEWAY_NAME = /^(?:\*\.)?localhost$|^127(?:\.\d+){3}$|^0\.0\.0\.0$|\.(?:cell|consul)$/;
 const STOP_SIGNALS: readonly NodeJS.Signals[] = [
   "SIGTERM",
@@ -84,7 +87,7 @@ export const EMPTY_TABLE: ValueType<true> = {
   read: (value) => isTable(value) && Object.keys(value).length === 0 ? true : undefined,
 };
 
-/** Also takes a URL without a path, as people copy it from a browser. */
+/** Normalizes a host name. Also accepts a URL without a path, as copied from a browser. */
 function hostName(written: string): string | undefined {
   const [, wildcard = "", rest = ""] = /^(?:https?:\/\/)?(\*\.)?([^/:@?#*\s]+?)\.?\/?$/i.exec(written.trim()) ?? [];
   const name = wildcard + (URL.parse(`http://${rest}`)?.hostname ?? "");

@@ -14,7 +14,7 @@ import { applyStage, type BuildStage } from "./stage_config.ts";
 
 /** The file beside a service's source that says how it is deployed. */
 export const CONFIG_FILE = "cell.toml";
-/** Dependencies of one service. */
+/** The maximum number of dependencies of one service. */
 const DEPENDENCIES_MAX = 256;
 
 /** The settings of `[cell.cluster]`: how the cluster keeps a service. */
@@ -23,27 +23,27 @@ export type ClusterConfig = Values<typeof CELL_KEYS.cluster>;
 /** A service of the registry that another one calls. */
 export type DependencyConfig = Required<Values<typeof CELL_KEYS.dependency>>;
 
-/** What `cell.toml` says; the command line wins over it. `CELL_KEYS` describes the fields. */
+/** The parsed `cell.toml` of a service. The command line overrides it. `CELL_KEYS` describes the fields. */
 export interface ServiceConfig extends Omit<Values<typeof CELL_KEYS.service>, "isPublic"> {
   isPublic?: true;
   cpuTarget?: number;
   /** The other rules that scale by load. */
   scaling?: ScalingRules;
-  /** Without it all services may call. */
+  /** The services that may call this one. If absent, all may. */
   allow?: string[];
   /** The tables with an `authority` below `[cell]`, and `[cell.dependencies]`, by the name that the code imports. */
   dependencies?: Record<string, DependencyConfig>;
   routing?: ServiceRouting;
   cluster?: ClusterConfig;
   capsid?: CapsidSettings;
-  /** For the manifest. `releaseSettings` and `programSettings` read them. */
+  /** The settings as written, which go into the manifest. `releaseSettings` and `programSettings` read them. */
   settings?: WrittenSettings;
 }
 
-/** The configuration of a source without a `cell.toml`. It is told from that of an empty file by its identity. */
+/** The configuration of a source without a `cell.toml`. Compare by identity to distinguish it from an empty file's. */
 export const NO_CONFIG: ServiceConfig = Object.freeze({});
 
-/** Unknown keys whose purpose is known. */
+/** Advice for common mistakes in key names. */
 const ADVICE: readonly (readonly [path: RegExp, advice: string])[] = [
   [/^cell\.cluster\.(?:replicas|instances|count)$/, "The number of replicas is keep."],
   [/^cell\.cluster\.constraints$/, "Conditions are written as where."],
@@ -80,7 +80,7 @@ export function assertCapsidPaths(folder: string, capsid: CapsidSettings): void 
   throw readerOf(path, readConfigText(path) ?? "").errorAt(["cell", "capsid", problem.key], problem.message);
 }
 
-/** What the text of a `cell.toml` says. `path` is for errors. */
+/** Parses the text of a `cell.toml`. `path` is used in errors. */
 export function parseServiceConfig(path: string, text: string, stage?: BuildStage): ServiceConfig {
   const reader = readerOf(path, text);
   if (stage !== undefined) applyStage(reader, stage);
@@ -202,7 +202,7 @@ function assertPrefersNear(reader: KeyReader): void {
   );
 }
 
-/** The paths need not exist: another machine may run the service. */
+/** Reads `[cell.capsid]`. Its paths need not exist here, since another machine may run the service. */
 function readCapsid(reader: KeyReader): CapsidSettings {
   const settings = { ...reader.read(CELL_KEYS.capsid), limits: reader.read(CELL_KEYS.limits) };
   const problem = writtenPathProblem(settings);
@@ -215,7 +215,7 @@ function readCapsid(reader: KeyReader): CapsidSettings {
   );
 }
 
-/** The text of a `cell.toml`; undefined when there is no such file. Never reads more than it may have, whatever is there. */
+/** Reads a `cell.toml`, never beyond its size limit. Returns undefined if the file does not exist. */
 export function readConfigText(path: string): string | undefined {
   let fd: number;
   try {

@@ -25,7 +25,7 @@ function textOf(value: unknown): string {
   return typeof value === "string" ? value : JSON.stringify(value);
 }
 
-/** The name of a field ends with its unit. */
+/** Formats a number in the unit that the end of the field's name indicates. */
 function numberText(field: string, value: number): string {
   if (field.endsWith("Ms")) return durationText(value);
   if (field.endsWith("Bytes")) return `${Number((value / MIB).toFixed(3))}MB`;

@@ -62,7 +62,7 @@ export function stagedEvents({ handles, publishes }: ServiceEvents, stage: strin
   };
 }
 
-/** A table by events, with the names that they have in a stage. */
+/** Renames the keys of a table of events to their names in a stage. */
 export function byStagedEvent<T>(table: Record<string, T>, stage: string | undefined): Record<string, T> {
   return Object.fromEntries(Object.entries(table).map(([event, value]) => [stagedEvent(event, stage), value]));
 }

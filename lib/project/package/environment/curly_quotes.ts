@@ -1,4 +1,4 @@
-/** What word processors and phones make of " and ', each with the quotes that may close it. */
+/** The curly quotes that word processors and phones substitute for " and ', each with its possible closing quotes. */
 const CLOSING: { readonly [opening: string]: string } = {
   "\u201c": "\u201d",
   "\u201e": "\u201c\u201d",

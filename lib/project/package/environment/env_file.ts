@@ -1,7 +1,7 @@
 import { CellError, MIB } from "../../../base/mod.ts";
 import { curlyQuotesTaken, inCurlyQuotes } from "./curly_quotes.ts";
 
-/** A longer text is no list of variables. */
+/** The maximum length of an environment file. */
 const FILE_LENGTH_MAX = 4 * MIB;
 
 /** What may follow the closing quote of a value: a comment. */

@@ -6,23 +6,23 @@ import { ENVIRONMENT_BYTES_MAX, VARIABLES_MAX } from "../format/package_limits.t
 
 const NAME_PATTERN = /^[A-Za-z_][A-Za-z0-9_.-]*$/;
 const NAME_RULE = "letters, digits, underscores, dots and hyphens, and no digit first";
-/** Names that the agent gives a meaning. */
+/** The prefix of the variable names that are reserved for Cell. */
 const OWN_PREFIX = "CELL_";
 /** The secret that encrypts the backup of `[cell.data]`. */
 export const BACKUP_KEY_SECRET = "CELL_BACKUP_KEY";
-/** The names with that prefix that are everybody's to set. */
+/** The variables with the reserved prefix that users may set. */
 const OPEN_NAMES: ReadonlySet<string> = new Set([TRANSPORT_VARIABLE, BACKUP_KEY_SECRET]);
-/** Makes the binary another program than cell. */
+/** The variable that makes the binary act as Bun instead of Cell. */
 const RUNTIME_SWITCH = "BUN_BE_BUN";
-/** The equals sign, and the zero that ends it. */
+/** The overhead of each variable: the equals sign and the terminating zero. */
 const SEPARATORS_BYTES = 2;
-/** More characters of a name help nobody. */
+/** The maximum length of a name in an error message. */
 const SHOWN_LENGTH_MAX = 80;
 
 /**
- * The variables of `--env NAME=VALUE` arguments and of the text of an `--env-file`; an argument wins over the file, a
- * later one over an earlier one. Values are taken as they are, newlines included; only curly quotes, which no shell takes
- * away, are quotes, with a warning. Throws INVALID_ARGUMENT, which says which argument or line is wrong and how to write it.
+ * Parses `--env NAME=VALUE` arguments and the text of an `--env-file`. Arguments override the file, and later values
+ * override earlier ones. Values are literal, newlines included, except that curly quotes, which no shell strips, are
+ * removed with a warning. Throws INVALID_ARGUMENT, which names the wrong argument or line and shows how to write it.
  */
 export function parseEnvironment(
   assignments: readonly string[],
@@ -83,7 +83,7 @@ function parseAssignment(assignment: string): [name: string, value: string] {
   return [name, assignment.slice(end + 1)];
 }
 
-/** What is wrong with a variable's name; undefined when nothing is. */
+/** Returns why a variable's name is invalid, or undefined if it is valid. */
 function nameProblem(name: string): string | undefined {
   if (name === "") return "a variable without a name: expected NAME=VALUE";
   if (!NAME_PATTERN.test(name)) return `${show(name)} is no name of a variable: expected ${NAME_RULE}`;

@@ -16,8 +16,8 @@ import { hasSchedule, type PackageManifest, PROGRAM_FORMAT } from "./manifest.ts
 type Variables = { readonly [name: string]: string } | undefined;
 
 /**
- * The conditions that a node has to meet to run a package; none for one that every node runs. A service with its own `PATH`
- * may find a program that the agent does not, so there the start decides.
+ * Returns the conditions that a node must meet to run a package. The program of a service with its own `PATH` is
+ * checked only at the start, because the agent may not find it.
  */
 export function conditionsOfPackage(manifest: PackageManifest, env?: Variables): string[] {
   return [

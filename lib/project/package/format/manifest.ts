@@ -9,39 +9,42 @@ import { isTreeName, parseTree, type TreeManifest } from "./tree_manifest.ts";
 
 /** The version of the layout of a package with a bundle. */
 export const PACKAGE_FORMAT = 1;
-/** That of a package with a tree of files. A version of cell that reads only bundles refuses it by this number. */
+/** The format number of a package with a tree of files. A Cell that reads only bundles refuses this number. */
 export const TREE_FORMAT = 2;
 /**
- * That of a bundle or a tree with `command`, `uses`, `[cell.http]` or `[cell.tcp]`. A version of cell that would ignore those
- * keys refuses it by this number.
+ * The format number of a bundle or tree with `command`, `uses`, `[cell.http]` or `[cell.tcp]`. A Cell that would ignore
+ * those keys refuses this number.
  */
 export const PROGRAM_FORMAT = 3;
 /**
- * The file of a package with `[cell.data]` has this number as `format`, and one of the others as `layout`. A version of cell that
- * would run the service without copies refuses it by this number.
+ * The `format` in the manifest of a package with `[cell.data]`; its `layout` then has one of the numbers above. A Cell
+ * that would run the service without copies refuses this number.
  */
 const DATA_FORMAT = 4;
-/** The same for a package with a schedule. An earlier version would run a scheduled program again and again. */
+/** Like DATA_FORMAT, for a package with a schedule. An older Cell would restart a scheduled program endlessly. */
 const SCHEDULE_FORMAT = 5;
-/** The same for a package of a stage. An earlier version would let it call production. */
+/** Like DATA_FORMAT, for a package of a stage. An older Cell would let it call production. */
 const STAGE_FORMAT = 6;
-/** The same for a package with `before_release`. An earlier version would start it without that command. */
+/** Like DATA_FORMAT, for a package with `before_release`. An older Cell would start it without that command. */
 const BEFORE_RELEASE_FORMAT = 7;
 /** Among the written settings, this entry says that the file has `[cell.data]`, which may be empty. */
 export const DATA_TABLE = "cell.data";
-/** The bundled code. */
+/** The name of the file with a package's bundled code. */
 export const CODE_FILE = "service.js";
-/** What the code offers. */
+/** The name of the file with a package's schema. */
 export const SCHEMA_FILE = "schema.json";
-/** What the package is; the SHA-256 of this file is the package's name. */
+/** The name of a package's manifest. The SHA-256 of this file identifies the package. */
 export const MANIFEST_FILE = "manifest.json";
 
-/** What `manifest.json` says. */
+/** The contents of `manifest.json`. */
 export interface PackageManifest {
   format: typeof PACKAGE_FORMAT | typeof TREE_FORMAT | typeof PROGRAM_FORMAT;
   /** The service's name, which the code was built for. */
   service: string;
-  /** Absent in production. `service`, `allow` and `events` have the names of the stage. */
+  /**
+   * The stage that the package was built for; absent in production. `service`, `allow` and `events` then have the
+   * staged names.
+   */
   stage?: Stage;
   /** The name of the source file, without folders. Of a foreign program it is the command's first word; of a site it is empty. */
   entry: string;
@@ -57,27 +60,27 @@ export interface PackageManifest {
   imports: { [service: string]: Schema };
   /** Which services may call; without it all may. */
   allow?: string[];
-  /** Other clusters can find it. */
+  /** Whether other clusters can discover the service. */
   isPublic?: true;
-  /** How it is called, and how it calls. */
+  /** The routing options for calls to the service and from it. */
   routing?: ServiceRouting;
-  /** Its sandbox; without it the agent decides. */
+  /** The service's sandbox settings. If absent, the agent decides. */
   capsid?: CapsidSettings;
-  /** The events that it handles and publishes; absent if there are none. */
+  /** The events that the service handles and publishes. Absent if there are none. */
   events?: ServiceEvents;
-  /** Whether it starts beside the release before, or after its end; without it the agent decides. */
+  /** Whether a release starts beside the previous one, or after it has stopped. If absent, the agent decides. */
   swap?: "beside" | "after";
   /** A node runs at most one instance, because the service keeps its data in its folder. */
   isSingle?: true;
   /** The other keys of its `cell.toml`, for `releaseSettings`; absent if there are none. */
   settings?: { readonly [path: string]: unknown };
-  /** Of a package that holds files as they were, and no bundle. */
+  /** The layout of an unbundled package, which holds the original files. */
   tree?: TreeManifest;
   /** The SHA-256 of every other file of the package, by name. */
   files: { [name: string]: string };
 }
 
-/** The text of a manifest: the same for the same content, since tables are sorted by name. */
+/** Serializes a manifest deterministically, with its tables sorted by name. */
 export function manifestText(manifest: PackageManifest): string {
   const { origins, remoteImports, imports, allow, swap, tree, files } = manifest;
   const ordered: PackageManifest = {
@@ -120,7 +123,7 @@ export function parseManifest(text: string, path: string): PackageManifest {
   }
 }
 
-/** Whether a name is that of a file right in the package's folder: no way leads out of it. */
+/** Whether a name is a plain file name, which cannot lead out of the package's folder. */
 export function isFileName(name: string): boolean {
   return /^[A-Za-z0-9_][A-Za-z0-9._-]{0,200}$/.test(name);
 }
@@ -182,7 +185,7 @@ function checked(value: unknown, path: string): PackageManifest {
     ...(fields["routing"] === undefined ? {} : { routing: usableServiceRouting(fields["routing"]) }),
     ...(fields["capsid"] === undefined ? {} : { capsid: parseCapsidSettings(fields["capsid"]) }),
     ...(fields["events"] === undefined ? {} : { events: parseServiceEvents(fields["events"]) }),
-    // A value of a later version is for the agent to decide.
+    // Drop a value from a later version, so that the agent decides.
     ...(fields["swap"] === "beside" || fields["swap"] === "after" ? { swap: fields["swap"] } : {}),
     ...(fields["isSingle"] === true && { isSingle: true }),
     ...(fields["settings"] === undefined ? {} : { settings: record(fields["settings"], "settings") }),

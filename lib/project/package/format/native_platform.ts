@@ -5,14 +5,17 @@ import type { PackageManifest } from "./manifest.ts";
 const ELF = 0x7f454c46;
 const MACH_O = 0xcffaedfe;
 const MACH_O_UNIVERSAL = 0xcafebabe;
-/** By `e_machine` of an ELF header. */
+/** Processor names by the `e_machine` of an ELF header. */
 const ELF_PROCESSORS: { [machine: number]: string } = { 3: "ia32", 40: "arm", 62: "x64", 183: "arm64" };
-/** By `cputype` of a Mach-O header. */
+/** Processor names by the `cputype` of a Mach-O header. */
 const MACH_O_PROCESSORS: { [type: number]: string } = { 0x01000007: "x64", 0x0100000c: "arm64" };
-/** Java's classes begin like universal files, and have a version of 45 or more where those have their count. */
+/**
+ * The maximum number of parts of a universal binary. Java class files have the same magic number, with a version of 45
+ * or more in this field.
+ */
 const UNIVERSAL_PARTS_MAX = 8;
 const UNIVERSAL_PART_BYTES = 20;
-/** No program is shorter, and every header that is read fits. */
+/** The minimum size of a native binary, which also covers every header that is read. */
 const PROGRAM_BYTES_MIN = 256;
 
 /** The platforms that a program or a library runs on, such as "linux-x64-glibc"; none for any other file. */

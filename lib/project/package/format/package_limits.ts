@@ -1,18 +1,18 @@
 import { KIB, MIB } from "../../../base/mod.ts";
 
-/** All files of one package together: code and what it imports as files. */
+/** The maximum total size of a package's files, including code and assets. */
 export const PACKAGE_BYTES_MAX = 256 * MIB;
-/** Files of one package. */
+/** The maximum number of files in a package. */
 export const PACKAGE_FILES_MAX = 32_768;
-/** `manifest.json`, which holds the schemas of the services that are called. */
+/** The maximum size of `manifest.json`, which includes the schemas of the called services. */
 export const MANIFEST_BYTES_MAX = 64 * MIB;
-/** `cell.toml` holds a few lines; parsing more costs time for nothing. */
+/** The maximum size of a `cell.toml`, which normally has a few lines. */
 export const CONFIG_BYTES_MAX = 64 * KIB;
 
-/** Variables in one service's environment. */
+/** The maximum number of environment variables of a service. */
 export const VARIABLES_MAX = 1024;
 /**
- * All variables of one service together. Linux starts no program with a longer one (MAX_ARG_STRLEN); they are stored, and
- * every instance holds them.
+ * The maximum total size of a service's variables. It is Linux's limit for a single variable (MAX_ARG_STRLEN). The
+ * variables are also stored, and every instance holds them.
  */
 export const ENVIRONMENT_BYTES_MAX = 128 * KIB;

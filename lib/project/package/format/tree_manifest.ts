@@ -6,10 +6,10 @@ import type { BunTsconfigOptions } from "../../../schema/typescript/mod.ts";
 export const PROJECT_FOLDER = "app";
 /** The folder of a package that holds each `node_modules` that lay outside of the project. */
 export const LINKED_FOLDER = "linked";
-/** A longer path would not fit behind that of a home. */
+/** The maximum length of a path in a package, so that it still fits after the home's path. */
 const NAME_LENGTH_MAX = 1024;
 
-/** What the manifest says of a package that holds files as they were. All paths are relative to the package. */
+/** The manifest's description of an unbundled package. All paths are relative to the package. */
 export interface TreeManifest {
   /** The source file that is run. A foreign program and a site have none. */
   entry?: string;
@@ -23,16 +23,16 @@ export interface TreeManifest {
   executables: string[];
   /** For each npm package with native files: the platforms that it has them for, such as "linux-x64-glibc". */
   native: { [npmPackage: string]: string[] };
-  /** The files that the working directory shows, by their path there. */
+  /** The package's files that appear in the service's working directory, by their path there. */
   shown: { [name: string]: string };
   /**
-   * The paths of a foreign program that belong to its data folder, relative to `folder`. The package has a link to there. Each
-   * begins as a copy of a file of the package, with "" as no file, or with null as a folder.
+   * The paths of a foreign program that link into its data folder, relative to `folder`. The value gives the initial
+   * content: a file of the package to copy, "" for no file, or null for a folder.
    */
   writable?: { [name: string]: string | null };
 }
 
-/** Whether a path lies in the tree of a package: no way leads out of it. */
+/** Whether a path stays inside the tree of a package. */
 export function isTreeName(name: string): boolean {
   const parts = name.split("/");
   return name.length <= NAME_LENGTH_MAX && (parts[0] === PROJECT_FOLDER || parts[0] === LINKED_FOLDER) &&
@@ -91,7 +91,7 @@ export function parseTree(value: unknown, files: readonly string[]): TreeManifes
   };
 }
 
-/** The same options with each path of theirs changed; a path that becomes undefined is left out. */
+/** Applies `change` to every path in the options. Paths for which it returns undefined are dropped. */
 export function withPaths(
   options: BunTsconfigOptions,
   change: (path: string) => string | undefined,

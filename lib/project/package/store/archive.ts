@@ -9,13 +9,12 @@ import { inTurns, turnTaker } from "./disk_steps.ts";
 import { packagePath, verification } from "./open_package.ts";
 import { isStoredWhole, PackageDraft, type StoredPackage } from "./package_draft.ts";
 
-/** What is read, and given to whoever sends it, at once. */
+/** The size of the chunks in which a package is read and sent. */
 const CHUNK_BYTES = 64 * KIB;
 
 /**
- * A stored package as a stream of bytes for another machine: `manifest.json`, then the files in the order in which it has
- * them, each behind its length. Throws NOT_FOUND when there is none of this name and DATA_LOSS when it was damaged, before
- * the first byte.
+ * Streams a stored package to another machine: `manifest.json` and then the files in manifest order, each with a length
+ * prefix. Throws NOT_FOUND for a missing package and DATA_LOSS for a damaged one, before the first byte.
  */
 export async function* readArchive(sha256: string): AsyncGenerator<Uint8Array, void, void> {
   const path = packagePath(sha256);
@@ -31,9 +30,9 @@ export async function* readArchive(sha256: string): AsyncGenerator<Uint8Array, v
 }
 
 /**
- * Stores the package of this name from what `readArchive` gave on another machine. It is written as it arrives, so it takes
- * no memory, and nobody sees it before all of it is what the name says. Throws INVALID_ARGUMENT when it is not,
- * RESOURCE_EXHAUSTED when it is too large or the disk is full; then nothing was stored.
+ * Stores a package from the output of `readArchive` on another machine. It is written to disk as it arrives, and
+ * becomes visible only when all of it matches `sha256`. Throws INVALID_ARGUMENT on a mismatch, and RESOURCE_EXHAUSTED
+ * if it is too large or the disk is full. Nothing is stored after an error.
  */
 export async function storeArchive(sha256: string, archive: AsyncIterable<Uint8Array>): Promise<StoredPackage> {
   if (await isStoredWhole(sha256)) return { sha256, path: packagePath(sha256), isNew: false };

@@ -1,13 +1,13 @@
 import { answerWithin, CellError, SECOND } from "../../../base/mod.ts";
 
-/** Before every part stands how long it is, as a big-endian number of 32 bits. */
+/** The size of the length prefix of each part, a big-endian 32-bit number. */
 export const PREFIX_BYTES = 4;
-/** Whoever sends nothing for so long has gone, and what was received is thrown away. */
+/** The idle timeout of a transfer, after which the received data is discarded. */
 export const SILENCE_MS_MAX = 30 * SECOND;
 
 const EMPTY = new Uint8Array(0);
 
-/** How errors begin and end. */
+/** The texts that begin and end the reader's error messages. */
 export interface ArchivePurpose {
   readonly attempt: string;
   readonly advice: string;
@@ -28,7 +28,7 @@ export class ArchiveReader implements AsyncDisposable {
     this.#source = archive[Symbol.asyncIterator]();
   }
 
-  /** The length that stands before a part. Throws RESOURCE_EXHAUSTED for one that is longer than `bytesMax`. */
+  /** Reads a part's length prefix. Throws RESOURCE_EXHAUSTED if it exceeds `bytesMax`. */
   async length(name: string, bytesMax: number): Promise<number> {
     const prefix = new Uint8Array(PREFIX_BYTES);
     await this.#fill(`the length of ${name}`, prefix);
@@ -40,7 +40,7 @@ export class ArchiveReader implements AsyncDisposable {
     );
   }
 
-  /** A part of at most `bytesMax` bytes in memory. No more of it is allocated than has arrived. */
+  /** Reads a part of at most `bytesMax` bytes into memory. Memory is allocated only as the data arrives. */
   async whole(name: string, bytesMax: number): Promise<Uint8Array> {
     const chunks: Uint8Array[] = [];
     for await (const chunk of this.chunks(name, await this.length(name, bytesMax))) chunks.push(chunk);
@@ -56,7 +56,7 @@ export class ArchiveReader implements AsyncDisposable {
     }
   }
 
-  /** Throws INVALID_ARGUMENT unless nothing is left. */
+  /** Throws INVALID_ARGUMENT if the archive has trailing data. */
   async end(): Promise<void> {
     while (this.#chunk.length === 0) {
       const next = await this.#await();
@@ -78,7 +78,7 @@ export class ArchiveReader implements AsyncDisposable {
     }
   }
 
-  /** At least one and at most `bytesMax` bytes. */
+  /** Reads between one and `bytesMax` bytes. */
   async #next(name: string, bytesMax: number): Promise<Uint8Array> {
     while (this.#chunk.length === 0) {
       const next = await this.#await();

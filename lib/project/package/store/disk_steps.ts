@@ -4,15 +4,16 @@ import { flushDriveCache } from "../../../host/sys/mod.ts";
 /** The steps between two turns of the event loop. They take a few milliseconds, and a fraction of a second on a slow card. */
 export const STEPS_PER_TURN = 16;
 
-/** Something that may wait for the disk for seconds, in a form that blocks and one that does not. */
+/** A disk operation that may take seconds, in a blocking and a non-blocking form. */
 interface DiskWait {
   blocking(): void;
   inBackground(): Promise<void>;
 }
 
 /**
- * Work on the files of a package, of which there may be thousands. It yields after each file or chunk, and yields what waits
- * for the disk. A command runs it with `atOnce`. The agent has to answer its peers meanwhile, and uses `inTurns`.
+ * A task over a package's files, of which there may be thousands. It yields after each file or chunk, and yields a
+ * `DiskWait` for slow operations. Commands run it with `atOnce`. The agent uses `inTurns`, so that it keeps answering
+ * its peers.
  */
 export type DiskSteps<T> = Generator<DiskWait | undefined, T, void>;
 

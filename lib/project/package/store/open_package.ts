@@ -20,12 +20,12 @@ import { isBehindLink, PROJECT_FOLDER } from "../format/tree_manifest.ts";
 import { atOnce, type DiskSteps, inTurns } from "./disk_steps.ts";
 import { linksToData } from "./writable_paths.ts";
 
-/** A package that has been found to be what its name says. */
+/** A package whose contents have been verified against its hash. */
 export interface Package {
   readonly sha256: string;
-  /** Its folder. */
+  /** The package's folder. */
   readonly path: string;
-  /** The code, if `serviceFiles` says that there is an entry. */
+  /** The path of the code to run. Valid only if `serviceFiles` reports an entry. */
   readonly entry: string;
   readonly manifest: PackageManifest;
   readonly schema: Schema;
@@ -75,7 +75,10 @@ export async function packageSchema(sha256: string): Promise<Schema> {
   return readSchema(packagePath(sha256), packageManifest(sha256));
 }
 
-/** Where the package of this name is, if there is one. Throws INVALID_ARGUMENT unless it is a SHA-256 in hexadecimal. */
+/**
+ * Returns the folder of a package, which need not exist. Throws INVALID_ARGUMENT unless `sha256` is a SHA-256 in
+ * hexadecimal.
+ */
 export function packagePath(sha256: string): string {
   if (!/^[0-9a-f]{64}$/.test(sha256)) {
     throw new CellError(
@@ -142,7 +145,7 @@ function readPart<T>(folder: string, name: string, bytesMax: number, read: (file
   try {
     const found = lstatSync(path, { throwIfNoEntry: false });
     if (found === undefined) throw damaged(folder, name, "it is missing");
-    // A link may lead anywhere, and to something else after it was looked at.
+    // A symbolic link could point anywhere, and could change after the check.
     if (!found.isFile()) throw damaged(folder, name, "it is not a plain file");
     if (found.size > bytesMax) throw damaged(folder, name, `it has ${found.size} bytes`);
     return read(path);
@@ -160,7 +163,7 @@ function readSchema(folder: string, { files }: PackageManifest): Schema {
   }
 }
 
-/** Makes the links and the executables of a tree what its manifest says. Archives and backups hold plain files only. */
+/** Restores a tree's links and executable bits from its manifest. Archives and backups hold only plain files. */
 function* completion(folder: string, manifest: PackageManifest): DiskSteps<void> {
   const { service, tree } = manifest;
   if (tree === undefined) return;

@@ -6,11 +6,11 @@ import { type DiskSteps, flush, inTurns, removal } from "./disk_steps.ts";
 import { packagePath, verification } from "./open_package.ts";
 import { temporaryName } from "./temporary_name.ts";
 
-/** Nobody writes into a package, its owner included. */
+/** A package's files are read-only, even for their owner. */
 const FILE_MODE = 0o400;
 const FOLDER_MODE = 0o700;
 
-/** Where a package is. */
+/** The hash and folder of a stored package. */
 export interface StoredPackage {
   readonly sha256: string;
   readonly path: string;
@@ -18,7 +18,7 @@ export interface StoredPackage {
   readonly isNew: boolean;
 }
 
-/** Whether every byte of a package is there. It counts as new again, so that it is not removed as forgotten. */
+/** Whether a package is stored and intact. Also refreshes its timestamp, so that it is not pruned. */
 export async function isStoredWhole(sha256: string): Promise<boolean> {
   return await inTurns(storedState(sha256)) === "whole";
 }
@@ -37,9 +37,9 @@ export function* storedState(sha256: string): DiskSteps<"missing" | "whole" | "d
 }
 
 /**
- * A package that is being written. Nobody sees any of it before `place`, and nothing is left of it after the end of its
- * scope otherwise, also after a crash or a loss of power at any point. Everything throws RESOURCE_EXHAUSTED when the disk is
- * full, FAILED_PRECONDITION when it cannot be written.
+ * A package that is being written. It is invisible until `place`, even after a crash or a power cut, and is deleted if
+ * it is disposed first. All methods throw RESOURCE_EXHAUSTED if the disk is full, and FAILED_PRECONDITION if it is not
+ * writable.
  */
 export class PackageDraft implements Disposable, AsyncDisposable {
   readonly #packages = packagesDirectory();
@@ -72,11 +72,11 @@ export class PackageDraft implements Disposable, AsyncDisposable {
     file.write(bytes);
   }
 
-  /** Gives the package its name. One that is stored and damaged is replaced; another one that is whole stays. */
+  /** Moves the draft to its final name. An existing package is replaced only if it is damaged. */
   *place(sha256: string): DiskSteps<StoredPackage> {
     const path = packagePath(sha256);
     try {
-      // All at the end: the first sync commits the journal for thousands of files, which each would do for itself.
+      // Sync all files at the end, so that one commit of the file system's journal covers thousands of them.
       const written = [...this.#files, ...this.#folders];
       for (const one of written) yield flush(one, { isLast: one === written.at(-1) });
       if ((yield* storedState(sha256)) === "damaged") yield* moveAway(path, join(this.#packages, temporaryName()));
@@ -101,7 +101,7 @@ export class PackageDraft implements Disposable, AsyncDisposable {
     this.#folders.add(folder);
   }
 
-  /** False when somebody else has just stored the same. */
+  /** Renames the draft into place. Returns false if another process has just stored the same package. */
   *#moveIn(path: string, sha256: string): DiskSteps<boolean> {
     try {
       renameSync(this.#folder, path);
@@ -128,7 +128,7 @@ export interface DraftFile extends Disposable {
   write(bytes: Uint8Array): void;
 }
 
-/** A damaged package is replaced; that somebody else was faster is as good. */
+/** Removes a damaged package, unless another process has already done so. */
 function* moveAway(path: string, trash: string): DiskSteps<void> {
   try {
     renameSync(path, trash);

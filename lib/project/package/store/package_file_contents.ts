@@ -14,8 +14,8 @@ export function packageFiles(sha256: string, path: string = packagePath(sha256))
 }
 
 /**
- * Stores the package of this name from files that nobody has checked yet; files that its manifest does not list are left out.
- * Throws DATA_LOSS, which names the file, unless they are what the name says. Then nothing was stored.
+ * Verifies untrusted files against `sha256` and stores them as a package. Files that the manifest does not list are
+ * ignored. On a mismatch it stores nothing, and throws DATA_LOSS with the file's name.
  */
 export function storeFiles(sha256: string, files: ReadonlyMap<string, Uint8Array>): StoredPackage {
   const checked = (name: string, hash: string): [string, Uint8Array] => {

@@ -6,15 +6,15 @@ import { removal } from "./disk_steps.ts";
 import { isTemporaryName, temporaryName } from "./temporary_name.ts";
 
 /**
- * A package is built before it is deployed, and a build takes a while; and whoever runs one that is needed no more takes a
- * while to end, and may load parts of it until then. What is younger than this may still be wanted.
+ * The minimum age of an unused package before it is pruned. A package is built some time before it is deployed, and a
+ * draining instance may still load parts of its package.
  */
 export const FORGOTTEN_AGE_MS_MIN = 60 * MINUTE;
 
 /**
- * Removes packages that are not in `keep` and what interrupted builds left behind, as far as they are older than
- * `FORGOTTEN_AGE_MS_MIN`; those in `keep` count as young from now on. Returns the hashes of the packages that it removed.
- * A folder that cannot be removed stays. The packages are renamed at once, and the promise resolves when their files are deleted.
+ * Removes the packages that are not in `keep`, and the remains of interrupted builds, if they are older than
+ * `FORGOTTEN_AGE_MS_MIN`. Refreshes the timestamps of the packages in `keep`. Returns the removed hashes. A folder that
+ * cannot be removed stays. The packages are renamed at once, and the promise resolves when their files are deleted.
  */
 export async function prunePackages(keep: ReadonlySet<string>): Promise<string[]> {
   const packages = packagesDirectory();
@@ -35,20 +35,20 @@ export async function prunePackages(keep: ReadonlySet<string>): Promise<string[]
   return removed.sort();
 }
 
-/** A package that cannot be marked is kept as long as it is needed, and may go at once after that. */
+/** Refreshes a package's timestamp. If that fails, the package may be pruned as soon as it is no longer needed. */
 function renew(path: string): void {
   const now = new Date();
   try {
     utimesSync(path, now, now);
   } catch {
-    // Somebody has taken it away: whoever opens it is told.
+    // The package was removed. Opening it will report that.
   }
 }
 
 function moveIfForgotten(path: string, trash: string): boolean {
   try {
     if (Date.now() - statSync(path).mtimeMs < FORGOTTEN_AGE_MS_MIN) return false;
-    // Whoever opens it meanwhile finds it whole or not at all.
+    // Rename first, so that a concurrent reader finds the whole package or none of it.
     renameSync(path, trash);
     return true;
   } catch {

@@ -20,11 +20,17 @@ import { dataDirectory, HERE_SUFFIX, ownersOf } from "../../../host/home/mod.ts"
 import { textIfReadable, tryLockExclusive } from "../../../host/sys/mod.ts";
 import type { Package } from "./open_package.ts";
 
-/** After a rollback the working directory shows the files of the failed release for so long at most. */
+/**
+ * How often the links are checked. It bounds how long the working directory shows a failed release's files after a
+ * rollback.
+ */
 const POLL_MS = 1 * SECOND;
-/** See `holdFiles`. The record has the end of this time as its mtime. */
+/**
+ * How long the links stay held for a release's first instance; see `holdFiles`. The record's mtime is the end of this
+ * time.
+ */
 const HAND_OVER_MS = 10 * SECOND;
-/** What a link of ours says, from the working directory of a service. */
+/** Matches the target of a link that Cell made from a service's working directory into a package. */
 const INTO_PACKAGE = /^(?:\.\.\/)+packages\/[0-9a-f]{64}\//;
 /** Holds the hash of the package that is shown, then the paths of the links. The folder may be too large to search. */
 const RECORD_FILE = `.shown${HERE_SUFFIX}`;
@@ -77,7 +83,10 @@ export function showFilesUnlessHeld(opened: Package): void {
   }
 }
 
-/** Returns the names that something else has. `onRecord` gets the new record before others see it. */
+/**
+ * Links a package's files into the working directory, and returns the names that were already taken. `onRecord` gets
+ * the new record before other processes can see it.
+ */
 function show({ sha256, path, manifest }: Package, onRecord?: (draft: string) => void): string[] {
   const folder = dataDirectory(manifest.service);
   const { shown = {}, writable = {} } = manifest.tree ?? {};
@@ -101,7 +110,7 @@ export function isLinkIntoPackage(path: string | Buffer): boolean {
   return INTO_PACKAGE.test(targetOf(path) ?? "");
 }
 
-/** False when something else has the name, or that of a folder on the way. */
+/** Links `name` to `file`. Returns false if something else occupies the name or one of its parent folders. */
 function point(folder: string, name: string, file: string): boolean {
   if (!makeFolder(folder, dirname(name))) return false;
   const link = join(folder, name);
@@ -122,7 +131,7 @@ function copyOnce(folder: string, name: string, file: string): void {
   rmSync(draft);
 }
 
-/** False when a file or a link of the service is in the way. */
+/** Creates a folder and its parents. Returns false if a file or link of the service is in the way. */
 function makeFolder(folder: string, name: string): boolean {
   if (name === ".") return true;
   if (!makeFolder(folder, dirname(name))) return false;
@@ -149,7 +158,7 @@ function replace(path: string, make: (draft: string) => void): void {
   renameSync(draft, path);
 }
 
-/** The number is random, because workers in sandboxes have the same pid. */
+/** Returns a temporary name beside `path`. It is random, because workers in sandboxes share the same pid. */
 function draftBeside(path: string): string {
   return join(dirname(path), `.draft-${Math.floor(Math.random() * Number.MAX_SAFE_INTEGER)}`);
 }

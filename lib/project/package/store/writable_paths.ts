@@ -1,4 +1,4 @@
-/** Keeps a program's data in its view from one release to the next. */
+/** Keeps a program's data visible at the same paths from one release to the next. */
 import { type Dirent, lstatSync, readdirSync, symlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { CellError, orElse, succeeds } from "../../../base/mod.ts";
@@ -7,17 +7,20 @@ import type { PackageManifest } from "../format/manifest.ts";
 import { isBehindLink } from "../format/tree_manifest.ts";
 import type { DiskSteps } from "./disk_steps.ts";
 
-/** Modules and caches belong to one release, and SQLite looks for its journals beside the database itself. */
+/**
+ * Matches the names that get no link. Modules and caches belong to one release, and SQLite finds its journals beside
+ * the real database.
+ */
 const UNLINKED_NAME = /^(?:node_modules|__pycache__|\.draft-\d+)$|-(?:wal|shm|journal)$/;
-/** No more entries of one folder get a link. */
+/** The maximum number of links for one folder. */
 const LINKS_MAX = 1000;
 /** The search for a file ends at this depth. */
 const DEPTH_MAX = 8;
 
 /**
- * Gives the package in `folder` a link to each file and folder of the program's data whose name is free there. So a database
- * stays where the program has left it, also when the folder that is deployed has it no longer. A worker in a sandbox can make
- * no link, and finds those of the agent.
+ * Links each file and folder of the program's data into the package in `folder`, where the name is free. So a database
+ * stays at its path even if the deployed folder no longer has it. A sandboxed worker cannot create links, and uses
+ * those that the agent made.
  */
 export function* linksToData(folder: string, { service, tree }: PackageManifest): DiskSteps<void> {
   if (tree?.writable === undefined || tree.entry !== undefined) return;

@@ -7,9 +7,9 @@ import { packagePath } from "./open_package.ts";
 import { PackageDraft, type StoredPackage, storedState } from "./package_draft.ts";
 
 /**
- * Stores a package under the hash of its content. Whoever looks sees all of it or nothing, also after a crash or a loss
- * of power at any point; several that store the same at once all find it stored. A stored one that was damaged is
- * replaced. Throws RESOURCE_EXHAUSTED when it is too large or the disk is full, and leaves nothing behind.
+ * Stores a package under the hash of its content. The write is atomic, even across a crash or a power cut, and
+ * concurrent writers of the same package all succeed. A damaged copy is replaced. Throws RESOURCE_EXHAUSTED, and leaves
+ * nothing behind, if the package is too large or the disk is full.
  */
 export function writePackage(
   manifest: Omit<PackageManifest, "files">,

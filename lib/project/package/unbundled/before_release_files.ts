@@ -4,7 +4,10 @@ import { beforeReleaseOf } from "../config/before_release.ts";
 import type { ServiceConfig } from "../config/service_config.ts";
 import { isInside, kindOf } from "./file_patterns.ts";
 
-/** Other arguments may name the developer's own database, which must not be packed. */
+/**
+ * Matches the arguments that name source files. Other arguments may name the developer's own database, which must not
+ * be packed.
+ */
 const SOURCE_NAME = /\.(?:[cm]?[jt]s|py|rb|php|sh|sql)$/;
 
 /**

@@ -9,17 +9,20 @@ import { isInside, kindOf } from "./file_patterns.ts";
 import type { FolderListing } from "./folder_files.ts";
 import type { TreeContent } from "./tree_layout.ts";
 
-/** A start script may test for such a folder before it fills it, so an empty one would mislead. */
+/**
+ * Matches folders that tools create. A start script may test whether one exists before filling it, so it must not be
+ * created empty.
+ */
 const TOOL_FOLDER = /^(?:node_modules|\.?venv|env|vendor|target|build|dist|\..*cache)$/;
 const DATA_NAME = /\.(?:jsonl?|csv|log)$/i;
 const KEEP_NAME = /^\.(?:git)?keep$/;
-/** Flask keeps such files in the folder `instance`. */
+/** Matches code that stores data in Flask's `instance` folder. */
 const FLASK_INSTANCE = /\binstance_path\b|sqlite:\/\/\/\w/;
 
-/** Absolute paths. */
+/** The absolute paths in a program's folder that link into its data folder. */
 export interface DataPaths {
   readonly folders: string[];
-  /** The packed databases. Each begins as a copy. */
+  /** The packed databases, which the data folder gets as initial copies. */
   readonly seeded: string[];
   /** The files that the program makes itself. */
   readonly unseeded: string[];

@@ -3,12 +3,12 @@ import { join, relative, resolve } from "node:path";
 import { CellError, orElse } from "../../../base/mod.ts";
 import { PACKAGE_FILES_MAX } from "../format/package_limits.ts";
 
-/** Where a path stops being literal. */
+/** Matches a glob's wildcard characters. */
 const WILDCARD = /[*{?[]/;
-/** Links that lead in a circle are followed so far. */
+/** The maximum depth of a walk, which also ends link cycles. */
 const DEPTH_MAX = 24;
 
-/** The folder in which a pattern begins; a path without wildcards is its own. */
+/** Returns the folder before a pattern's first wildcard, or the path itself if it has none. */
 export function baseOf(pattern: string): string {
   const wildcard = kindOf(pattern) === undefined ? pattern.search(WILDCARD) : -1;
   return wildcard === -1 ? pattern.replace(/(?<=.)\/$/, "") : pattern.slice(0, pattern.lastIndexOf("/", wildcard));
@@ -44,13 +44,19 @@ export function filesMatching(pattern: string): string[] {
   return files;
 }
 
-/** What a path leads to; undefined for nothing, and for sockets, devices and pipes. */
+/**
+ * Returns whether a path is a file or a folder, following links. Undefined for missing paths, sockets, devices and
+ * pipes.
+ */
 export function kindOf(path: string): "file" | "folder" | undefined {
   const stats = orElse(() => statSync(path), undefined);
   return stats?.isFile() ? "file" : stats?.isDirectory() ? "folder" : undefined;
 }
 
-/** A test of whether patterns that are relative to `folder` mean a path, or a folder above it. Dots are no exception. */
+/**
+ * Returns a test of whether a path or one of its parent folders matches any pattern. Patterns are relative to `folder`,
+ * and also match dotfiles.
+ */
 export function matcherOf(folder: string, patterns: readonly string[]): (path: string) => boolean {
   const texts = patterns.map((pattern) => relative(folder, resolve(folder, pattern)));
   const globs = texts.map((text) => new Bun.Glob(text));

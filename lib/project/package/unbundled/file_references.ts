@@ -8,9 +8,9 @@ import { OWN, PathEvaluator, UNKNOWN } from "./path_evaluator.ts";
 
 /** A place where the user's code names files that the bundler does not follow. */
 export interface Reference {
-  /** FILE:LINE */
+  /** The source position, as FILE:LINE. */
   readonly place: string;
-  /** Absolute, with `*` for what is computed; undefined when nothing is known of it. */
+  /** The absolute path, with `*` for computed parts. Undefined if no part is known. */
   readonly pattern: string | undefined;
   /** "worker" is a thread that is started from a path in the working directory; "write" is a path that is written. */
   readonly kind: "import" | "path" | "worker" | "write";
@@ -18,20 +18,20 @@ export interface Reference {
 
 /** A `require` of an npm package, which the bundler does not follow when `createRequire` has made the function. */
 export interface Requirement {
-  /** FILE:LINE */
+  /** The source position, as FILE:LINE. */
   readonly place: string;
   readonly specifier: string;
-  /** Whether it stands in a `try` or in a function. */
+  /** Whether the call is inside a `try` or a function. */
   readonly isLazy: boolean;
 }
 
-/** What one file of the user's names. */
+/** The paths and packages that one of the user's files refers to. */
 export interface OwnReferences {
   readonly references: Reference[];
   readonly requirements: Requirement[];
 }
 
-/** Functions that take the module's own place and open nothing there. */
+/** Matches calls that take the module's own path but open no file. */
 const HARMLESS = /^[\w.]*\b(?:createRequire|basename|log)\(/;
 const WRITER = /\b(?:(?:writeFile|appendFile|truncate)(?:Sync)?|createWriteStream|Bun\.write)$/;
 /** A call of `createRequire`, and a name that is given to its result. */
@@ -55,7 +55,7 @@ export function referenceReader(compiler: typeof ts, edges: readonly Edge[]): (f
   return (file) => ownReferences(compiler, file, valuesOf(file));
 }
 
-/** Finds the paths that a file makes from its own place, its computed imports, its workers, and what it requires. */
+/** Finds the paths that a file derives from its own location, and its computed imports, workers and `require` calls. */
 function ownReferences(compiler: typeof ts, file: string, values: PathEvaluator): OwnReferences {
   const { source } = values;
   const references: Reference[] = [];

@@ -8,7 +8,7 @@ import { PACKAGE_FILES_MAX } from "../format/package_limits.ts";
 import { isDatabase, isJournal } from "./database_files.ts";
 import { isInside, kindOf } from "./file_patterns.ts";
 
-/** No walk takes these, at any depth. The variables in a cell.toml may be passwords. */
+/** Matches the names that are never listed, at any depth. The variables in a cell.toml may be passwords. */
 const PRIVATE_NAME = /^(?:\.git|\.env(?:\..*)?|\.cell|cell\.toml|__pycache__)$/;
 const PLACEHOLDER = /^\.(?:gitkeep|keep|gitignore)$/;
 
@@ -16,11 +16,11 @@ const PLACEHOLDER = /^\.(?:gitkeep|keep|gitignore)$/;
 export interface FolderListing {
   readonly files: string[];
   readonly links: string[];
-  /** Also those of which everything stays out, or that have only a placeholder for git. */
+  /** The empty folders, including those whose contents are all excluded or are only a placeholder for git. */
   readonly emptyFolders: string[];
 }
 
-/** Tells whether a path stays out. A walk does not enter a folder that stays out. */
+/** Returns true if a path is excluded. A walk does not enter an excluded folder. */
 export type PathFilter = (path: string, isFolder: boolean) => boolean;
 
 /** Lists a folder. Throws RESOURCE_EXHAUSTED when it has more files than a package holds. */

@@ -1,27 +1,29 @@
 /**
- * Packs a service whose code depends on where its files lie.
+ * Packs a service whose code depends on the location of its files.
  *
- * **The problem.** A native addon loads its libraries from beside it. pdfkit reads its fonts, pino starts a thread from a
- * file, and TypeORM imports its driver by a computed name. In a bundle all of these look in the wrong place.
+ * **The problem.** A native addon loads its libraries from its own folder. pdfkit reads its fonts, pino starts a thread
+ * from a file, and TypeORM imports its driver by a computed name. In a bundle, all of these look in the wrong place.
  *
- * **The answer.** The package holds the files as they were, in the same folders, and an instance runs them as `cell run`
- * does. Nothing is rewritten, so the only question is which files are needed (`pack_tree.ts`):
+ * **The solution.** The package holds the original files in their original folders, and an instance runs them as `cell
+ * run` does. Nothing is rewritten, so the only question is which files are needed (`pack_tree.ts`):
  *
  * 1. Every file that the bundler reaches from the entry.
- * 2. The files that the user's code names by a path that begins at its own place (`file_references.ts`,
- *    `path_evaluator.ts`), and those of `[cell] files`. Code among these is followed like the entry.
- * 3. The whole of each npm package that depends on its place, with the packages that its manifest names
- *    (`npm_packages.ts`). The same goes for `[cell] external`, and for dependencies that the user's code names in a text.
+ * 2. The files that the user's code names by a path relative to its own location (`file_references.ts`,
+ *    `path_evaluator.ts`), and those of `[cell] files`. The imports of code among these files are followed too.
+ * 3. All files of each npm package that depends on its location, with the packages that its manifest names
+ *    (`npm_packages.ts`). This also applies to `[cell] external`, and to dependencies that the user's code names in a
+ *    string.
  * 4. The files that the npm packages open while they are loaded in a trial start (`npm_trial_start.ts`).
  *
- * Steps 2 to 4 guess, so they keep to the project and leave out what `[cell] files` excludes.
+ * Steps 2 to 4 are heuristics, so they stay within the project and omit what `[cell] files` excludes.
  *
- * A second trial loads the npm packages from the stored package. So a package that cannot run there fails the deploy.
+ * A second trial loads the npm packages from the stored package. So an npm package that cannot run there fails the
+ * deploy.
  *
- * **A foreign program or a site** has no imports to follow, so its folder is the package (`pack_folder.ts`).
+ * **A foreign program or a site** has no imports to follow, so its whole folder is the package (`pack_folder.ts`).
  *
  * **Turned down** (decision 0045): a bundle beside copied packages, which would load a shared dependency twice; copying
- * all of `node_modules`; and running the user's own code on trial, which would migrate databases and send mail.
+ * all of `node_modules`; and running the user's own code in a trial, which would migrate databases and send mail.
  */
 export { packFolder } from "./pack_folder.ts";
 export { listTreeInputs, packTree } from "./pack_tree.ts";

@@ -24,9 +24,9 @@ import { listStaticFolder } from "./folder_files.ts";
 import { TreeContent } from "./tree_layout.ts";
 import { beforeReleaseFiles } from "./before_release_files.ts";
 
-/** What an import without an extension may mean. */
+/** The extensions that an import without one may resolve to. */
 const IMPORTABLE = "{ts,tsx,mts,cts,js,jsx,mjs,cjs,json}";
-/** No pattern of a computed import means these. */
+/** Matches tests and declarations, which are never the target of a computed import. */
 const NO_MODULE = /\.(?:test|spec|d)\.[cm]?[jt]sx?$/;
 const TEXT = /["'`]([@\w][\w@./-]*)["'`]/g;
 const FILES_ADVICE = 'Name what it needs in cell.toml: [cell] files = ["FOLDER/**"]';
@@ -42,7 +42,10 @@ export class NeededFiles {
   readonly services = new Set<string>();
   /** The imports of npm packages by the user's files, in the order of the source. */
   readonly packageImports: Edge[] = [];
-  /** The folders of the packages that are taken whole, each with that of the package that has named it, if one has. */
+  /**
+   * The folders of the npm packages that are included whole, each mapped to the folder of the package that needs it, if
+   * any.
+   */
   readonly wholePackages = new Map<string, string | undefined>();
   /** The files that the working directory shows, by their path there. */
   readonly shown = new Map<string, string>();
@@ -55,7 +58,7 @@ export class NeededFiles {
   readonly #visited = new Set<string>();
   /** Code that was found by its path. */
   readonly #scripts = new Set<string>();
-  /** Those of the other files that were found by their path. */
+  /** The extensions of the non-code files that were found by their path. */
   readonly #extensions = new Set<string>();
   /** The paths that the user's code writes to. */
   readonly #written = new Set<string>();
@@ -72,7 +75,10 @@ export class NeededFiles {
     this.#isExcluded = (path) => !isInstalled(path) && (matches(path) || matches(realpathSync(path)));
   }
 
-  /** Throws INVALID_ARGUMENT for mistakes in the source, and for what `cell.toml` names in vain. */
+  /**
+   * Collects the needed files. Throws INVALID_ARGUMENT for errors in the source, and for entries of `cell.toml` that
+   * match nothing.
+   */
   async find(): Promise<void> {
     const { files = [], external = [] } = this.request.config;
     await this.#visit(await this.#graphOf([this.entry], isInstalled));
@@ -88,7 +94,7 @@ export class NeededFiles {
     }
   }
 
-  /** Takes a package with all its files, and the packages that it may load. */
+  /** Includes an npm package with all its files, and the packages that it may load. */
   addPackage(path: string, dependent?: string): void {
     const folder = this.content.follow(path);
     if (this.wholePackages.has(folder)) return;
@@ -102,7 +108,7 @@ export class NeededFiles {
     }
   }
 
-  /** Takes a file, and each package.json above it that says what its imports mean. Returns its real path. */
+  /** Includes a file, and each package.json above it that affects its imports. Returns the file's real path. */
   addFile(path: string): string {
     const file = this.content.add(path);
     const top = packageFolderOf(file) ?? dirname(findAbove(file, "package.json").path ?? file);
@@ -115,7 +121,7 @@ export class NeededFiles {
     return file;
   }
 
-  /** Takes a file that an npm package has opened, if it is installed or lies in the project. */
+  /** Includes a file that an npm package opened, if it is installed or inside the project. */
   addOpened(path: string): void {
     const isOfProject = isInside(path, this.projectFolder) && !hasDotName(this.projectFolder, path);
     if (!isInstalled(path) && !isOfProject) return;
@@ -150,7 +156,7 @@ export class NeededFiles {
     await this.#followReferences(own.filter((file) => CODE_NAME.test(file) && !unreadable.has(file)), edges);
   }
 
-  /** Takes the links that an import leads over. */
+  /** Includes the symbolic links that an import resolves through. */
   #followImport(edge: Edge): void {
     const { importer, specifier, file } = edge;
     const name = packageInSpecifier(specifier);
@@ -175,7 +181,7 @@ export class NeededFiles {
     }
   }
 
-  /** Takes what the user's code names beside the imports that the bundler has followed. */
+  /** Includes the files that the user's code refers to, apart from the imports that the bundler followed. */
   async #followReferences(files: readonly string[], edges: readonly Edge[]): Promise<void> {
     const dependent = new Set(files.filter((file) => locationDependence(file) !== undefined));
     if (dependent.size === 0 && !this.packageImports.some(({ isRequired }) => isRequired)) return;
@@ -211,13 +217,16 @@ export class NeededFiles {
     this.#followImport({ importer, specifier, file, isRequired: true, isLazy });
   }
 
-  /** Takes the dependencies that a file names in a text and does not import: a transport, a driver, a view engine. */
+  /**
+   * Includes the dependencies that a file names in a string without importing them, such as a transport, a driver or a
+   * view engine.
+   */
   #addNamedPackages(file: string): void {
     const text = readFileSync(file, "utf8").replace(/\b(?:from|import|require)\s*\(?\s*["'][^"'\n]+["']/g, "");
     this.#addDependencies([...text.matchAll(TEXT)].map(([, specifier]) => packageInSpecifier(specifier!) ?? ""), file);
   }
 
-  /** Takes those of the names that the project depends on, or the workspace package that `file` belongs to. */
+  /** Includes those of `names` that are dependencies of the project, or of the workspace package of `file`. */
   #addDependencies(names: readonly string[], file: string): void {
     const nearest = npmManifestOf(dirname(findAbove(file, "package.json").path ?? file));
     const known = Object.assign(
@@ -349,7 +358,7 @@ export class NeededFiles {
     }
   }
 
-  /** Has the working directory show a file, as it is seen from where the service is run on a developer's machine. */
+  /** Makes a file appear in the working directory, at the relative path that it has on the developer's machine. */
   #show(path: string): void {
     const folder = this.#workingFolders().find((folder) => path.startsWith(`${folder}/`));
     if (folder === undefined) return;
@@ -365,7 +374,7 @@ export class NeededFiles {
   }
 }
 
-/** Undefined when the package has no such file. */
+/** Resolves a `require`. Returns undefined if the package has no such file. */
 function requiredFile(specifier: string, importer: string): string | undefined {
   return orElse(() => createRequire(importer).resolve(specifier), undefined);
 }

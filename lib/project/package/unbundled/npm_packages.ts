@@ -5,7 +5,7 @@ import { foldersAbove, type UntrustedPackageFilter } from "../../../host/file_tr
 import { CODE_NAME } from "../bundler/location_dependence.ts";
 import { exclusionsOf, hasDotName, kindOf, matcherOf } from "./file_patterns.ts";
 
-/** What matters of a package.json. */
+/** The fields of a package.json that Cell uses. */
 export interface NpmManifest {
   readonly os?: unknown;
   readonly cpu?: unknown;
@@ -77,7 +77,10 @@ export function filesOfPackage(folder: string): string[] {
   return packageFolderOf(folder) === undefined ? publishedOf(folder, files) : files;
 }
 
-/** A linked package is somebody's working folder, with keys and notes. Its code counts, and what it would publish. */
+/**
+ * Filters a linked package to its code and the files that it would publish. It is a working folder, which may hold keys
+ * and notes.
+ */
 function publishedOf(folder: string, files: readonly string[]): string[] {
   const listed = npmManifestOf(folder).files;
   const patterns = Array.isArray(listed) ? listed.map((pattern) => String(pattern).replace(/^(!?)\//, "$1")) : ["*"];

@@ -16,9 +16,15 @@ import {
 } from "../npm_trial_start_child.ts";
 import type { CodeRequest } from "../pack_bundle_or_tree.ts";
 
-/** A small board loads the largest packages in less. A service that may take longer to start gets that time. */
+/**
+ * The timeout of a trial, enough for the largest packages on a small board. A service with a longer start timeout gets
+ * that time.
+ */
 const TRIAL_MS = 1 * MINUTE;
-/** Packages find their tools and libraries by these. Nothing else of the user's environment decides what is packed. */
+/**
+ * The variables that a trial inherits, with which packages find their tools and libraries. No other variable affects
+ * what is packed.
+ */
 const INHERITED = ["PATH", "HOME", "LD_LIBRARY_PATH", "DYLD_LIBRARY_PATH"];
 /** A process that ends by one of these has run native code that does not work with this runtime. */
 const CRASHES = new Set(["SIGSEGV", "SIGABRT", "SIGILL", "SIGBUS", "SIGTRAP"]);
@@ -37,8 +43,8 @@ export class TrialStarts {
   }
 
   /**
-   * Loads packages in an empty folder. `read` has the files that they need. When one of them ends the child, that is its
-   * failure, and the report has no entry for the imports behind it.
+   * Loads npm packages in a child process with an empty working folder. `read` lists the files that they need. A
+   * package that kills the child counts as failed, and the report has no entries for the later imports.
    */
   async run(request: TrialRequest, read: readonly string[]): Promise<TrialReport> {
     const folder = realpathSync(makeTemporaryFolder("cell-trial-"));
@@ -56,7 +62,7 @@ export class TrialStarts {
       const child = this.#spawn(launch, cwd, complaints);
       await child.exited;
       killProcessGroup(child.pid);
-      // A package can write the report. It must not have a file packed that its sandbox hides.
+      // An npm package could forge the report, so drop the files that its sandbox hides.
       const report = jsonIfReadable(join(folder, "report.json"), (written: TrialReport) => ({
         failures: written.failures,
         opened: written.opened.filter(canRead),

@@ -18,13 +18,13 @@ import { assertSize, sizeText } from "./tree_size.ts";
 
 /** The part of a path that the working directory links to: a whole npm package, and any other file by itself. */
 const SHOWN_PART = /^node_modules\/(?:@[^/]+\/)?[^/]+|^.*/s;
-/** Holds the files whose own places in the package lead to the data folder. */
+/** The folder with the initial contents of files whose paths in the package link to the data folder. */
 const SEEDS_FOLDER = `${LINKED_FOLDER}/seeds`;
 const NO_FILES = { files: [], links: [], emptyFolders: [], databases: [] };
 
 /**
- * Packs the folder of a program, or the static files of a site. `folder` has no links in its path. Throws INVALID_ARGUMENT for
- * what `cell.toml` names in vain, and RESOURCE_EXHAUSTED when all is too large.
+ * Packs a program's folder or a site's static files. `folder` must be a real path. Throws INVALID_ARGUMENT for entries
+ * of `cell.toml` that match nothing, and RESOURCE_EXHAUSTED if the package is too large.
  */
 export async function packFolder(folder: string, config: ServiceConfig): Promise<PackedCode> {
   const { command, http } = programSettings(config);
@@ -122,7 +122,7 @@ function listOwnFiles(folder: string, isExcluded: (path: string) => boolean, ign
   });
 }
 
-/** A cell.toml has to be named by itself. */
+/** Returns the files that the patterns match. A cell.toml is included only if a pattern names it exactly. */
 function configuredFiles(folder: string, patterns: readonly string[]): string[] {
   return patterns.filter((pattern) => !pattern.startsWith("!")).flatMap((pattern) => {
     const found = filesMatching(resolve(folder, pattern));

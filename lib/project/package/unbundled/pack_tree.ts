@@ -17,11 +17,11 @@ import { assertSize, listed, sizeText } from "./tree_size.ts";
 import { TrialStarts } from "./npm_trial_start.ts";
 import { trialPaths } from "./trial_paths.ts";
 
-/** The package that people miss most: its addon is written against V8. */
+/** The most commonly used package that cannot load, because its addon is written against V8. */
 const SQLITE = "better-sqlite3";
 /** The errors of a write to a stored package, under bubblewrap and under Landlock. */
 const READ_ONLY = /\b(?:EROFS|EACCES)\b/;
-/** Every Linux that runs cell has these. */
+/** Matches the shared libraries that every Linux which runs Cell has. */
 const USUAL_LIBRARY = /^(?:lib(?:c|m|dl|rt|pthread|resolv|util|stdc\+\+|gcc_s)[.-]|ld-)/;
 
 /**
@@ -102,7 +102,7 @@ export async function listTreeInputs(
   };
 }
 
-/** Undefined if there is nothing to load, or no command for it. */
+/** Creates the trial runner. Returns undefined if there is nothing to load, or no trial command. */
 function trialsOf({ request, packageImports }: NeededFiles): TrialStarts | undefined {
   const { trialCommand } = request;
   return trialCommand === undefined || packageImports.length === 0 ? undefined : new TrialStarts(trialCommand, request);
@@ -130,7 +130,7 @@ async function tryInPlace(needed: NeededFiles, trials: TrialStarts): Promise<Tri
       if (!isLazy) throw unloadable(packageNameOf(folder), failure.message);
       needed.warnings.push(`${importer}: ${packageNameOf(folder)} fails when it is loaded: ${failure.message}`);
     }
-    // The trial has not shown what it opens.
+    // The failed trial did not show which files the package opens, so include all of them.
     if (failure !== null) needed.addPackage(folder);
   }
   for (const path of [...opened, ...libraries]) needed.addOpened(path);

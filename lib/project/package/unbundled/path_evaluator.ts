@@ -1,11 +1,11 @@
 import { dirname, join } from "node:path";
 import type ts from "typescript";
 
-/** Stands in a value for a part that is only known when the code runs. */
+/** A placeholder for a part of a value that is known only at run time. */
 export const UNKNOWN = "\0";
-/** Stands in front of a path that was made from the place of the module. */
+/** A prefix that marks a path as derived from the module's own location. */
 export const OWN = "\x01";
-/** Constants that are made of constants are followed so far. */
+/** The maximum depth for following constants that are defined by other constants. */
 const DEPTH_MAX = 16;
 /** Functions that give the same path in another form. */
 const CONVERSIONS = new Set(["fileURLToPath", "pathToFileURL", "normalize", "String"]);
@@ -15,7 +15,7 @@ export type Imported = (specifier: string) => PathEvaluator | undefined;
 
 /** Works out as much of the paths in one source file as can be known without running it. */
 export class PathEvaluator {
-  /** Null for a name that is declared more than once. */
+  /** The initializer of each constant. Null for a name that is declared more than once. */
   readonly #constants = new Map<string, ts.Expression | null>();
   /** Where each imported or re-exported name comes from. A whole module has no `name`. */
   readonly #imports = new Map<string, { specifier: string; name?: string }>();
@@ -105,7 +105,7 @@ export class PathEvaluator {
   #from(specifier: string, name: string, depth: number): string {
     const other = depth > DEPTH_MAX ? undefined : this.imported(specifier);
     if (other === undefined) return UNKNOWN;
-    // The entry comes first: modules that pass on each other's names would be searched without end.
+    // Store a placeholder first, so that circular re-exports do not recurse endlessly.
     if (!other.#exported.has(name)) other.#exported.set(name, UNKNOWN).set(name, other.#named(name, depth + 1));
     return other.#exported.get(name)!;
   }

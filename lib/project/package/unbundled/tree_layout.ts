@@ -8,7 +8,7 @@ import { isInside, kindOf } from "./file_patterns.ts";
 
 /** The files and the links that a tree will hold, by their paths on this machine. */
 export class TreeContent {
-  /** Without links in their paths. */
+  /** The real paths of the files. */
   readonly files = new Set<string>();
   /** Where each link leads. */
   readonly links = new Map<string, string>();
@@ -69,7 +69,7 @@ export class TreeLayout {
     this.#outside = parents.filter((parent) => !this.#isInside(parent)).sort();
   }
 
-  /** Undefined for a path that lies outside of the tree. */
+  /** Returns a path's name in the package, or undefined if it is outside the tree. */
   nameOf(path: string): string | undefined {
     if (this.#isInside(path)) return join(PROJECT_FOLDER, relative(this.root, path));
     const index = isInstalled(`${path}/`) ? this.#outside.indexOf(parentOfModules(path)) : -1;

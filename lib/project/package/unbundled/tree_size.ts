@@ -4,7 +4,7 @@ import { PACKAGE_BYTES_MAX, PACKAGE_FILES_MAX } from "../format/package_limits.t
 import { packageNameOf } from "./npm_packages.ts";
 import type { TreeContent } from "./tree_layout.ts";
 
-/** Lists in messages name so many. */
+/** The maximum number of names that a message lists. */
 const NAMES_LISTED_MAX = 6;
 
 /** Throws RESOURCE_EXHAUSTED, which names the largest parts, when no package can hold the files. */
