@@ -21,7 +21,7 @@ export interface RootListSyncOptions {
 
 /** Synchronizes this node's list of root keys with the other nodes. */
 export class RootListSync {
-  /** The roots that `merge` has reported as `defiant`, kept so that each is logged only once. */
+  /** The demoted root keys whose ignored statements have already been logged. */
   readonly #defiant = new Set<string>();
   #lastFault = "";
 

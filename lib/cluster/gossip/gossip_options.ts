@@ -87,8 +87,8 @@ export interface GossipOptions {
    */
   readonly roots?: SignedRootList;
   /**
-   * The cluster keys, from `onKeys` or a join answer. Without them, the node creates the cluster's first key. @default
-   * none
+   * The cluster keys, from `onKeys` or a join answer. Without them, the node creates the cluster's first key.
+   * @default none
    */
   readonly keys?: Uint8Array;
   /** Whether a node without `keys` waits for another node's keys instead of creating a key. @default false */
