@@ -8,25 +8,25 @@
  *     polling/            when a process spins, polls or sleeps
  *     link/               the `Link` over socket and rings; dialing and listening
  *
- * **A connection moves while it is used.** It begins on the service's Unix socket. After a few frames client and server
- * agree to move it: `transport_upgrade/` is that conversation, `link/transport_upgrade_driver.ts` carries it out. The
- * protocol above (`lib/rpc`) sees one `Link` all the time, `LocalLink`. The socket stays as the doorbell that wakes a
- * sleeping side, and as the kernel's word that the peer is gone. A connection that cannot move stays on its socket.
- * `lib/host/sys` says how two processes share memory without a name that could be guessed or left behind;
- * `link/segment_fd_mailbox.ts` gets it into a sandbox.
+ * **A connection is upgraded while in use.** It starts on the service's Unix socket. After a few frames, client and
+ * server agree to switch to shared memory: `transport_upgrade/` is that handshake, and
+ * `link/transport_upgrade_driver.ts` carries it out. The protocol above (`lib/rpc`) sees the same `Link` throughout, a
+ * `LocalLink`. The socket stays open as the doorbell that wakes a sleeping side, and to detect the peer's death. A
+ * connection that cannot switch stays on its socket. `lib/host/sys` explains how two processes share memory without a
+ * name that could be guessed or leaked; `link/segment_fd_mailbox.ts` passes the memory into a sandbox.
  *
  * **Turned down.**
- * - A futex or a lock in the memory: a process that dies with it blocks the other, and the runtime cannot wait on
- *   memory that it has not made.
- * - Records with a "ready" flag instead of `tail`: the consumer would read lines that are being written, and a ring
- *   must be cleared behind it.
- * - The same memory mapped twice in a row, so that no record meets the end: two mappings, and an ArrayBuffer over both
- *   of which one half changes behind the other's back.
- * - Rings large enough for a message of 1 MiB in place: slower, because pieces overlap the two sides' copying and one
- *   large record does not.
+ * - A futex or a lock in the memory: a process that dies while holding it blocks the other, and the runtime cannot wait
+ *   on memory that it did not allocate.
+ * - Records with a "ready" flag instead of `tail`: the consumer would read cache lines that are being written, and
+ *   consumed records would have to be cleared.
+ * - Mapping the ring twice in a row, so that no record has to wrap: it needs two mappings, and an ArrayBuffer whose
+ *   halves alias each other without the runtime knowing.
+ * - Rings large enough to hold a message of 1 MiB in one record: slower, because with pieces both sides can copy in
+ *   parallel.
  *
- * **Invariants.** Frames arrive once and in order, across the move too. A link that sleeps has asked for the doorbell.
- * Nothing of the poller runs while all connections sleep. The memory is given back when the connection is gone, however
+ * **Invariants.** Frames arrive once and in order, also across the switch. A sleeping link has always requested the
+ * doorbell. The poller does not run while all connections sleep. The memory is freed when the connection ends, however
  * either side died.
  */
 export { dialLocal, listenLocal, type LocalTransport } from "./link/mod.ts";

@@ -2,39 +2,41 @@ import { CellError, type Code, CODES, didYouMean, MINUTE } from "../../base/mod.
 import { PRIORITIES, type Priority } from "../../net/wire/mod.ts";
 import { STRATEGIES, type StrategyName, SUBSET_MAX } from "./core/mod.ts";
 
-/** A call is given to at most so many instances that fail or refuse it. */
+/** The maximum number of attempts of a call that instances fail or refuse. */
 export const ATTEMPTS_MAX = 3;
 const INJECTED_DELAY_MS_MAX = 10 * MINUTE;
 const KEY_LENGTH_MAX = 200;
 
-/** How calls to a service are routed. The service says it for all its callers; what a caller says wins. */
+/**
+ * How calls to a service are routed. The service sets the defaults for all its callers, and a caller can override them.
+ */
 export interface RoutingOptions {
-  /** @default "adaptive" */
+  /** The load-balancing strategy. @default "adaptive" */
   strategy?: StrategyName;
   /** For "consistent-hash": the parameter or field that is a call's key, such as "user.id". @default the first argument */
   key?: string;
-  /** From 1, for no retries, to 3. @default 3 */
+  /** The maximum number of attempts per call, from 1 (no retries) to 3. @default 3 */
   attempts?: number;
   /** Whether a slow call of an idempotent method is also sent to a second instance. @default true */
   hedge?: boolean;
-  /** Of calls that are not part of a call with a priority. @default "medium" */
+  /** The priority of calls that inherit none from a parent call. @default "medium" */
   priority?: Priority;
   /** How many instances one caller connects to. @default 16; 256 for round-robin, random and weighted */
   subset?: number;
   /** For tests of callers: calls wait this long before they are sent. @default 0 */
   injectDelayMs?: number;
-  /** The share of calls that wait, from 0 to 1. @default 1 */
+  /** The fraction of calls that get the injected delay, from 0 to 1. @default 1 */
   injectDelayShare?: number;
   /** For tests of callers: calls fail with this code and are not sent. */
   injectError?: Code;
-  /** The share of calls that fail, from 0 to 1. @default 1 */
+  /** The fraction of calls that get the injected error, from 0 to 1. @default 1 */
   injectErrorShare?: number;
 }
 
-/** The options that count for one client. */
+/** The effective routing options of one client, with the defaults filled in. */
 export type RoutingPolicy = RoutingOptions & typeof DEFAULTS;
 
-/** What counts where nobody says anything. */
+/** The default routing options. */
 export const DEFAULTS: Required<Omit<RoutingOptions, "key" | "priority" | "subset" | "injectError">> = {
   strategy: "adaptive",
   attempts: ATTEMPTS_MAX,
@@ -45,14 +47,14 @@ export const DEFAULTS: Required<Omit<RoutingOptions, "key" | "priority" | "subse
 };
 
 interface Rule {
-  /** Continues "expected ". */
+  /** Describes the valid values. It follows "expected " in errors. */
   readonly expected: string;
   readonly names?: readonly string[];
   holds(value: unknown): boolean;
 }
 
 const SHARE = between(0, 1, "a share from 0 to 1");
-/** The values that each option takes. */
+/** The validation rule of each routing option. */
 export const ROUTING_RULES: { readonly [Name in keyof Required<RoutingOptions>]: Rule } = {
   strategy: oneOf(Object.keys(STRATEGIES)),
   key: {
@@ -70,7 +72,7 @@ export const ROUTING_RULES: { readonly [Name in keyof Required<RoutingOptions>]:
   injectErrorShare: SHARE,
 };
 
-/** What is wrong with the value of an option, as "expected ..., found ..."; undefined for one that can be. */
+/** Validates an option's value. Returns "expected ..., found ...", or undefined if it is valid. */
 export function routingProblem(name: keyof RoutingOptions, value: unknown): string | undefined {
   const { expected, names = [], holds } = ROUTING_RULES[name];
   if (value === undefined || holds(value)) return undefined;
@@ -83,7 +85,10 @@ export function routingProblem(name: keyof RoutingOptions, value: unknown): stri
   }`;
 }
 
-/** The options that a program gave, without undefined ones. Throws INVALID_ARGUMENT for one that is unknown or cannot be. */
+/**
+ * Validates a caller's routing options, and drops undefined ones. Throws INVALID_ARGUMENT for an unknown or invalid
+ * option.
+ */
 export function checkedRouting(given: RoutingOptions): RoutingOptions {
   if (typeof given !== "object" || given === null) {
     throw new CellError("INVALID_ARGUMENT", `the option routing: expected an object, found ${String(given)}`);
@@ -97,7 +102,7 @@ export function checkedRouting(given: RoutingOptions): RoutingOptions {
   return usableRouting(given);
 }
 
-/** The options that an instance has sent, without those that this version does not know or that cannot be. */
+/** Returns the routing options that an instance has sent, without unknown or invalid ones. */
 export function usableRouting(sent: unknown): RoutingOptions {
   if (typeof sent !== "object" || sent === null) return {};
   return Object.fromEntries(

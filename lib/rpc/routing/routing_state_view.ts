@@ -8,14 +8,14 @@ export interface InstanceRoute {
   release: number | null;
   distance: Distance;
   transport: LinkTransport;
-  /** What one more call is expected to take; null before a call was timed. */
+  /** The expected latency of the next call; null until a call has been timed. */
   latencyMs: number | null;
-  /** This client's calls, and all callers' as far as the instance has said. */
+  /** This client's calls in flight. `load` includes those of other callers, as the instance reports them. */
   inFlight: number;
   load: number;
   health: Health;
   breaker: "closed" | "open" | "half-open";
-  /** Of an open breaker: why, and when it lets a trial through, in epoch milliseconds. */
+  /** If the breaker is open: the reason, and the time of the next trial call in epoch milliseconds. */
   ejectedFor: EjectionReason | null;
   ejectedUntil: number | null;
   ejections: number;
@@ -23,13 +23,13 @@ export interface InstanceRoute {
   /** Whether its release is on trial, and gets a fixed share. */
   isOnTrial: boolean;
   picks: number;
-  /** Its part of the picks of all these instances, from 0 to 1. */
+  /** The instance's fraction of the picks among the connected instances, from 0 to 1. */
   share: number;
   failures: number;
   refusals: number;
 }
 
-/** The latency of one method's successful calls. Of very frequent calls some are timed in place of all. */
+/** The latency of one method's successful calls. Very frequent calls are sampled. */
 export interface MethodRoute {
   p50Micros: number;
   p95Micros: number;
@@ -38,20 +38,20 @@ export interface MethodRoute {
   histogram: [micros: number, calls: number][];
 }
 
-/** Where one client sends its calls, and why. */
+/** A snapshot of one client's routing state. */
 export interface RouteView {
   service: string;
   strategy: StrategyName;
   /** How many instances run. The client is connected to those in `instances`. */
   listed: number;
   instances: InstanceRoute[];
-  /** Instances that it has tried to connect to in vain. */
+  /** The instances to which the client has failed to connect. */
   unreachable: string[];
   counters: RouteCounters & { calls: number };
   methods: { [name: string]: MethodRoute };
 }
 
-/** What a pool knows at this moment. */
+/** Returns a snapshot of a pool's routing state. */
 export function viewOf(service: string, { endpointSet, traffic }: Pool): RouteView {
   const nowMs = traffic.clock.now();
   const picks = endpointSet.usable.reduce((sum, connection) => sum + connection.picks, 0);

@@ -26,7 +26,7 @@ import { InstanceProber } from "./instance_stats_prober.ts";
 import { chooseTransport, TRANSPORT_VARIABLE, type TransportChoice } from "./transport_choice.ts";
 import { watchStreams } from "./retry/replayable_arguments.ts";
 
-/** See `RemoteService`. Gives calls to the connections of a pool, and makes those again that may be made again. */
+/** Implements `RemoteService`: sends calls over the connections of a pool, and retries those that are safe to retry. */
 export class ServiceClient implements RemoteService {
   readonly #pool: Pool;
   readonly #hedger: Hedger;
@@ -89,8 +89,8 @@ export class ServiceClient implements RemoteService {
   callSync(method: string, args: readonly unknown[], options?: RemoteCallOptions): unknown {
     const keyHash = this.#keyHash(method, args, options);
     let connection = this.#pool.pick(method, keyHash);
-    // A further instance's connection has to be used before it moves; until then the others have the synchronous calls.
-    // It cannot wait for a connection to the owner of its key either.
+    // A new connection switches to shared memory only after some use, so synchronous calls use the others until then.
+    // They also cannot wait for a connection to the owner of their key.
     if (connection === undefined && keyHash !== undefined) connection = this.#pool.pickMoved(method, keyHash);
     if (connection?.client.transport === "uds") {
       if (this.#transport === "uds") throw this.#cannotCallSync(method, this.#whyOnSocket());
@@ -163,7 +163,7 @@ export class ServiceClient implements RemoteService {
     return connection.client.call(method, args, options, connection.fallback);
   }
 
-  /** A call with options, a key or a priority, or whose deadline may be too short. */
+  /** The slow path, for a call with options, a key or a priority, or whose deadline may be too short. */
   #callWithCare(method: string, args: readonly unknown[], options: RemoteCallOptions): Promise<unknown> {
     const { endpointSet, traffic } = this.#pool;
     const problem = this.#problemOf(method, options);
@@ -197,7 +197,7 @@ export class ServiceClient implements RemoteService {
       : { ...options, priority };
   }
 
-  /** The error for options of one call that cannot be. */
+  /** Returns the error for invalid call options, if any. */
   #problemOf(method: string | undefined, { priority, attempts }: RemoteCallOptions): CellError | undefined {
     if (priority === undefined && attempts === undefined) return undefined;
     const [name, problem] =
@@ -208,7 +208,9 @@ export class ServiceClient implements RemoteService {
     return new CellError("INVALID_ARGUMENT", message, { data: { started: false } });
   }
 
-  /** Undefined unless the strategy has keys. A call without a key gets a random one. */
+  /**
+   * Returns the hash of a call's key; undefined unless the strategy uses keys. A call without a key gets a random hash.
+   */
   #keyHash(method: string, args: readonly unknown[], options: RemoteCallOptions | undefined): number | undefined {
     const { isKeyed, policy, usable } = this.#pool.endpointSet;
     if (!isKeyed || usable.length === 0) return undefined;
@@ -227,7 +229,7 @@ export class ServiceClient implements RemoteService {
     return new CellError("FAILED_PRECONDITION", message, { data: { started: false } });
   }
 
-  /** Of a client that never leaves the socket. */
+  /** Explains why a client that is restricted to Unix sockets cannot call synchronously. */
   #whyOnSocket(): string {
     const chosenBy = this.defaults.transport === undefined
       ? `${TRANSPORT_VARIABLE}=uds`
@@ -235,7 +237,7 @@ export class ServiceClient implements RemoteService {
     return `this client keeps to Unix sockets, by ${chosenBy}; connect with transport "shm", or await call() instead`;
   }
 
-  /** What is done about calls whose first attempt was made on `connection` and failed. */
+  /** Creates the fallback that retries calls whose first attempt on `connection` has failed. */
   #fallbackOf(connection: PooledConnection): Fallback {
     return {
       takeOver: (error, call) => {
@@ -257,7 +259,7 @@ export class ServiceClient implements RemoteService {
     isUnread = true,
   ): Request<unknown> {
     const { args, areUntouched } = watchStreams(given);
-    // What need not be watched can be read any number of times.
+    // Arguments that `watchStreams` did not wrap can be read any number of times.
     const isReplayable = isUnread || args === given;
     return {
       what: `calling ${this.service}.${method}`,

@@ -6,41 +6,49 @@ import type { TransportChoice } from "./transport_choice.ts";
 /** One place where an instance of a service can be reached. */
 export interface Endpoint {
   /**
-   * The instance's, such as "hello@2"; the service's name of one that was not deployed. Of one on another node that node's
-   * id stands in front, as in "NODE/hello@2".
+   * The instance id, such as "hello@2", or the service's name if it was not deployed. On another node it is prefixed
+   * with that node's id: "NODE/hello@2".
    */
   readonly id: string;
-  /** What people call it, where that is not its id: "board/hello@2". */
+  /** The display name, if it differs from the id: "board/hello@2". */
   readonly name?: string;
-  /** Its id as callers on all nodes know it, where that is another one. */
+  /** The id that callers on all nodes use for the instance, if it differs from `id`. */
   readonly globalId?: string;
-  /** The fingerprint of its schema; undefined when it has to be asked. */
+  /** The fingerprint of the instance's schema; undefined if only the instance can report it. */
   readonly species: string | undefined;
-  /** Which of the service's releases it runs; undefined of one that was not deployed. */
+  /** The instance's release number; undefined if it was not deployed. */
   readonly release: number | undefined;
-  /** Near ones are preferred. */
+  /** How far away the instance is. Nearer instances are preferred. */
   readonly distance: Distance;
   /** The estimated round trip, where there is one. It ranks instances of the same distance until they are measured. */
   readonly rttMs?: number | undefined;
   /** The transport that `dial` tries first, for an instance of another node. */
   readonly fasterTransport?: "quic" | "tls";
-  /** What its node says of it, if anything. `load` is from 0 (idle) to 1. */
+  /** The instance's health and load, if its node reports them. `load` is from 0 (idle) to 1. */
   readonly health?: Health;
   readonly load?: number;
-  /** Where it listens: with another place it is another process than before. Undefined where its end shows by itself. */
+  /**
+   * The address at which the instance listens; a new address means a new process. Undefined if the connection itself
+   * detects the instance's end.
+   */
   readonly place?: string;
-  /** Whether its machine answers nobody at the moment: the instance may be dead, or as well as ever. */
+  /** Whether the instance's machine is suspected to be down. The instance may be dead or perfectly healthy. */
   readonly isSilent?: boolean;
   /**
    * Connects. Throws UNAVAILABLE while the instance starts or stops, NOT_FOUND when it is gone, PERMISSION_DENIED when
    * it is another user's, FAILED_PRECONDITION when a transport was asked for that does not work between it and us.
    */
   dial(transport: TransportChoice): Promise<Link>;
-  /** Its schema without asking itself, where that can be had: an instance of another node may answer only to some. */
+  /**
+   * Fetches the schema without calling the instance, if possible. A remote instance may accept only certain callers.
+   */
   schema?(): Promise<Schema>;
 }
 
-/** How far is looked: among what is known here to run, or also where somebody has to be asked. */
+/**
+ * The scope of a search: "near" uses the instances that this node already knows of, and "everywhere" also asks other
+ * nodes.
+ */
 export type SearchScope = "near" | "everywhere";
 
 /** The species and the canary of a kept service that has more than one release running. */
@@ -52,7 +60,7 @@ export interface KeptSpecies {
    * of the release before. The nodes' release numbers cannot tell, because each node has its own.
    */
   readonly newest?: readonly string[] | undefined;
-  /** Set until a canary has passed or failed. */
+  /** The current canary, until it has passed or failed. */
   readonly canary?: KeptCanary | undefined;
 }
 
@@ -65,25 +73,28 @@ export interface KeptCanary {
   /** The cluster's numbers of the canary and of the release before. A node's own numbers are no lower. */
   readonly release: number;
   readonly replacedRelease: number;
-  /** The id of its node, once that has begun. */
+  /** The id of the canary's node, once that node has started it. */
   readonly node?: string | undefined;
 }
 
-/** From a service's name to the places where it can be reached. */
+/** Service discovery: maps a service's name to the endpoints of its instances. */
 export interface Directory {
-  /** The instances that accept connections now; nobody is waited for. */
+  /** Returns the instances that accept connections now, without waiting for any to start. */
   list(service: string): Promise<readonly Endpoint[]>;
   /**
-   * At least one instance: when none accepts connections, one is started if somebody can do that. Throws NOT_FOUND with
-   * near names, UNAVAILABLE while all that there are start or stop, and whatever kept an instance from starting.
+   * Returns at least one instance, starting one if none is running and that is possible. Throws NOT_FOUND with similar
+   * names, UNAVAILABLE while all instances are starting or stopping, and the error of a failed start.
    */
   find(service: string, reach?: SearchScope): Promise<Endpoint[]>;
-  /** Undefined for a service without old species and without a canary. Nobody is asked. */
+  /** Returns a service's species and canary from local data; undefined if it has neither old species nor a canary. */
   keptSpecies?(service: string): KeptSpecies | undefined;
-  /** The instances of one of `keptSpecies`, which is started if it sleeps. None if nobody can be asked. Throws as `find`. */
+  /**
+   * Returns the instances of one of `keptSpecies`, starting it if it sleeps. Empty if no agent can be asked. Throws
+   * like `find`.
+   */
   wake?(service: string, species: string): Promise<Endpoint[]>;
-  /** Calls back when what `list` gives has changed and nobody has asked; a directory that hears of nothing has no such method. */
+  /** Registers a listener for changes of the result of `list`. Absent if the directory gets no change notifications. */
   onChange?(listener: () => void): void;
-  /** Ends what it does beside the calls of its client. */
+  /** Stops the directory's background work. */
   close?(): void;
 }

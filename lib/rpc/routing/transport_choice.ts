@@ -2,21 +2,22 @@ import { CellError, didYouMean } from "../../base/mod.ts";
 import type { LocalTransport } from "../../shm/mod.ts";
 
 /**
- * How a client reaches instances. "auto" takes what is fastest: for those of this machine a Unix socket that moves into shared
- * memory once it is used and where that works, for those of other nodes the faster of QUIC and TLS over TCP, and TLS
- * through the agent of their node where they cannot be reached directly. The others insist: "uds" and "shm" reach this
- * machine only, "quic" and "tls" (the last two of "auto") go over the network even to this machine.
+ * The transport by which a client reaches instances. "auto" chooses the fastest. For local instances that is a Unix
+ * socket, which switches to shared memory once it is in use, if possible. For other nodes it is the faster of QUIC and
+ * TLS over TCP, or TLS relayed by the node's agent if there is no direct path. The other values force a transport:
+ * "uds" and "shm" reach only this machine; "quic" and "tls" (direct or relayed) use the network even for local
+ * instances.
  */
 export type TransportChoice = LocalTransport | "quic" | "tls";
 
-/** Whoever starts a program chooses with this variable for those of its clients that do not choose themselves. */
+/** The environment variable that sets the transport of clients that do not choose one. */
 export const TRANSPORT_VARIABLE = "CELL_TRANSPORT";
 
 const CHOICES: readonly TransportChoice[] = ["auto", "uds", "shm", "quic", "tls"];
 
 /**
- * What `option` says, else the environment, else "auto". Throws INVALID_ARGUMENT for what is no transport, naming the option or
- * the variable that says so.
+ * Returns the transport from `option`, or else from the environment, or else "auto". Throws INVALID_ARGUMENT for an
+ * invalid value, naming its source.
  */
 export function chooseTransport(option?: unknown): TransportChoice {
   if (option !== undefined) return parseTransport(option, "the option transport");
@@ -24,7 +25,7 @@ export function chooseTransport(option?: unknown): TransportChoice {
   return variable === undefined || variable === "" ? "auto" : parseTransport(variable, TRANSPORT_VARIABLE);
 }
 
-/** The transport that `given` names. `what` begins the message of the error: where it was given. */
+/** Parses a transport's name. `what` names the source of the value in the error. */
 export function parseTransport(given: unknown, what: string): TransportChoice {
   const choice = CHOICES.find((name) => name === given);
   if (choice !== undefined) return choice;

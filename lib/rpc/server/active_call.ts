@@ -30,13 +30,13 @@ import { type ServedMethod, UNTIMED } from "./served_method.ts";
 import { runAs, type ServerCall } from "./call_context.ts";
 import type { ServerConnection } from "./connection.ts";
 
-/** A visitor who leaves sooner has changed their mind. One who leaves later has given up. */
+/** An HTTP request counts as unanswered if its client disconnects after waiting at least this long. */
 const UNANSWERED_MS_MIN = 3000;
 
-/** Something that ends early when the call that set it off does. */
+/** A nested call or other work that is aborted together with its parent call. */
 export interface Child {
   abort(error: CellError): void;
-  /** That call has been answered, or has got more time. */
+  /** Called when the parent call has been answered, or its deadline was extended. */
   extendDeadline(): void;
 }
 
@@ -50,33 +50,33 @@ export interface Child {
  */
 export class ActiveCall
   implements Swept, ServerCall, Gated, Sliced, Delivery, IncomingStreamOwner, OutgoingStreamOwner {
-  // What few calls have is not set before they do: with seven such fields a call took 50 ns more.
+  // Rarely used fields are only declared, not initialized: initializing seven of them made each call 50 ns slower.
   /** Items that the caller streams. */
   declare incoming: IncomingStream | undefined;
   /** Items that the handler streams. */
   declare outgoing: OutgoingStream | undefined;
   declare queueEntry: QueueEntry | undefined;
   declare priority: Priority | undefined;
-  /** The caller will ask how long it took. */
+  /** Set if the caller will request this call's timing. */
   declare isTimed: true | undefined;
   /** See `markHealthCheck`. */
   declare isHealthCheck: true | undefined;
-  /** Of a call that delivers an event. */
+  /** The event's metadata, if the call delivers an event. */
   declare event: EventStamp | undefined;
-  /** The size of the arguments of such a call. */
+  /** The size of the arguments, if the call delivers an event. */
   declare private eventBytes: number | undefined;
   /** The HTTP request behind the call, as it arrived and as it was parsed. */
   declare http: Uint8Array | undefined;
   declare private parsedHttp: HttpRequestContext | undefined;
-  /** When the handler of a call was called that had to wait for its turn. */
+  /** The time at which the handler started, if the call was queued first. */
   declare ranAt: number | undefined;
-  /** When the first item of a proxy method left. */
+  /** The time at which a proxy method sent its first item. */
   declare answeredAt: number | undefined;
-  /** How it ended, if it failed. */
+  /** The error code, if the call has failed. */
   declare errorCode: Code | undefined;
-  /** Of a call that its server's tracer has sampled. */
+  /** The call's trace span, if the server's tracer has sampled it. */
   declare span: Span | undefined;
-  /** Of a call that is recorded for the dashboard. */
+  /** The call's dashboard span, if it is recorded. */
   declare recorded: OpenSpan | undefined;
   declare private abortReason: CellError | undefined;
   declare private controller: AbortController | undefined;
@@ -85,9 +85,9 @@ export class ActiveCall
 
   fixedAt: number;
   isOver = false;
-  /** The handler was called: nobody may say any more that nothing was executed. */
+  /** Whether the handler was called. After that, no error may be marked as not started. */
   hasStarted = false;
-  /** Its handler returned before there was an answer. */
+  /** Whether the handler was asynchronous: it returned before its result was ready. */
   hasWaited = false;
   private isRunning = false;
   private args: unknown[] | undefined = undefined;
@@ -96,9 +96,9 @@ export class ActiveCall
     readonly connection: ServerConnection,
     readonly served: ServedMethod,
     readonly id: number,
-    /** In milliseconds of `performance.now`; `UNTIMED` when nobody wants to know how long the call takes. */
+    /** The arrival time in milliseconds of `performance.now`; `UNTIMED` if the call is not timed. */
     public arrivedAt: number,
-    /** The call's time; Infinity without a limit. */
+    /** The call's timeout; Infinity if it has none. */
     private limitMs: number,
     readonly receivedTrace: string | undefined,
     /** The service that the caller claims to be. */
@@ -128,7 +128,7 @@ export class ActiveCall
     return this.fixedAt;
   }
 
-  /** Counts from the call's arrival where that is known. */
+  /** Fixes the deadline, counting from the call's arrival if that is known, or else from `now`. */
   fixDeadline(now: number): void {
     this.fixedAt = (this.arrivedAt === UNTIMED ? now : this.arrivedAt) + this.limitMs;
   }
@@ -138,7 +138,7 @@ export class ActiveCall
     return (this.isOver && this.abortReason === undefined) || this.deadlineAt === Infinity;
   }
 
-  /** The caller waits `extraMs` longer than it said, or without a limit. The method's own limit still holds. */
+  /** Extends the deadline by `extraMs`, or removes it if that is undefined. The method's own timeout still applies. */
   extend(extraMs: number | undefined): void {
     const limitMs = this.served.timeoutMs(extraMs === undefined ? undefined : this.limitMs + extraMs);
     if (!(limitMs > this.limitMs)) return;
@@ -194,22 +194,22 @@ export class ActiveCall
   }
 
   get trace(): string {
-    // A tracer has decided when the call arrived.
+    // If there is a tracer, it has already made the sampling decision when the call arrived.
     const sampled = this.connection.server.tracer === undefined ? undefined : false;
     return this.ownTrace ??= this.span?.traceparent ?? continueTrace(this.receivedTrace, sampled);
   }
 
-  /** A nested call that is to end when this one is aborted. */
+  /** Registers a nested call, to be aborted with this call. */
   adopt(child: Child): void {
     (this.children ??= new Set()).add(child);
   }
 
-  /** The nested call has ended by itself. */
+  /** Unregisters a nested call that has ended. */
   release(child: Child): void {
     this.children?.delete(child);
   }
 
-  /** Takes the arguments, which had `bytes`, and runs the handler now or when its turn comes. */
+  /** Runs the handler with `args`, now or after queueing. `bytes` is their encoded size. */
   begin(args: unknown[], bytes: number): void {
     const { streamParam, method, proxyKind } = this.served;
     if (method.resultStream === true) this.outgoing = new OutgoingStream(this, proxyKind && this.connection.sendWindow);
@@ -261,10 +261,10 @@ export class ActiveCall
       }
       if (isThenable(result)) {
         const thenable = result;
-        // One of user code may throw, may answer twice, and may begin its work when it is asked: as part of this call.
+        // A custom thenable may throw, resolve twice, or start its work in `then`. So wrap it, in this call's context.
         if (!isPlainPromise(thenable)) return this.wait(runAs(this, () => Promise.resolve(thenable)));
         if (Bun.peek.status(thenable) !== "fulfilled") return this.wait(thenable);
-        // An async function that waited for nothing: looking at its promise saves 60 ns for being told of it later.
+        // The async function has finished synchronously. Reading its result directly saves 60 ns.
         result = Bun.peek(thenable);
       }
     } catch (thrown) {
@@ -273,14 +273,14 @@ export class ActiveCall
     this.handlerDone(result);
   }
 
-  /** The time of an event counts from the start of its handler, so that a wait for its turn does not fail it. */
+  /** An event's timeout counts from the start of its handler, so that time in a queue cannot fail it. */
   private restartDeadline(now: number): void {
     this.fixedAt = now + this.limitMs;
     if (this.queueEntry !== undefined) this.connection.server.requeue(this, now);
   }
 
   private get hasKeptVisitorWaiting(): boolean {
-    // An upload may be waiting for its visitor.
+    // Exclude uploads, where the handler may be waiting for the HTTP client.
     return this.served.proxyKind === "http" && this.incoming === undefined && this.answeredAt === undefined &&
       this.arrivedAt !== UNTIMED &&
       performance.now() - this.arrivedAt >= UNANSWERED_MS_MIN;
@@ -295,7 +295,7 @@ export class ActiveCall
       this.connection.server.slicer?.queue.withdraw(this, performance.now());
     }
     const hasCallerLeft = error.code === "CANCELLED" && error.cause !== LATE;
-    // Leaving is the normal way to end an endless stream.
+    // Cancelling is the normal way to end an endless stream.
     const isBlameless = this.served.proxyKind === undefined
       ? hasCallerLeft && this.outgoing !== undefined
       : hasCallerLeft || this.answeredAt !== undefined;
@@ -311,7 +311,7 @@ export class ActiveCall
     else if (this.isRunning) this.served.sequencer.abandon(this, performance.now());
   }
 
-  /** A handler that never returns blocks its key, and this log tells why its successors wait. */
+  /** Releases an event's key. It warns if the event never started, because an earlier handler still blocks the key. */
   private releaseKey({ id }: EventStamp): void {
     const { sequencer } = this.served;
     if (sequencer.isBehind(this)) {
@@ -350,7 +350,7 @@ export class ActiveCall
     return this.connection.sendItem(this, value);
   }
 
-  /** The caller has its last frame, or never gets one. */
+  /** Ends the call, after its last frame was sent or the caller has gone. */
   close(errorCode: Code | undefined): void {
     if (errorCode !== undefined) this.errorCode = errorCode;
     this.isOver = true;
@@ -378,7 +378,7 @@ export class ActiveCall
     );
   }
 
-  /** For what is not there yet. */
+  /** Waits for the result of an asynchronous handler. */
   private wait(promise: Promise<unknown>): void {
     this.hasWaited = true;
     this.served.onWait();
@@ -411,13 +411,16 @@ export class ActiveCall
     this.makeWay();
   }
 
-  /** Lets the calls in that have waited for this one's handler. */
+  /** Releases the concurrency slot and the event key, so that waiting calls can run. */
   private makeWay(): void {
     this.served.gate?.leave();
     if (this.event !== undefined) this.served.sequencer.leave(this);
   }
 
-  /** The handler has returned, thrown or run out of items. Its caller hears of it before another call gets its place. */
+  /**
+   * Records that the handler has returned, thrown or ended its stream. The answer is sent before another call gets its
+   * slot.
+   */
   private settled(): void {
     this.isRunning = false;
     if (this.abortReason !== undefined) this.served.abandoned--;
@@ -444,19 +447,22 @@ function isThenable(value: unknown): value is PromiseLike<unknown> {
 
 const { then } = Promise.prototype;
 
-/** Whether nothing else than the promise itself decides what it is resolved to: a subclass may begin its work in `then`. */
+/** Whether a thenable is a native promise with the standard `then`. A subclass could start its work in `then`. */
 function isPlainPromise(value: PromiseLike<unknown>): value is Promise<unknown> {
   return value.then === then && value instanceof Promise;
 }
 
-/** What a handler threw, as the caller gets it: without stack, and without a claim about this call that it cannot make. */
+/**
+ * Converts a value that a handler has thrown to the error for the caller, without the stack and without any mark "not
+ * started".
+ */
 export function handlerError(thrown: unknown): CellError {
   try {
     const error = toCellError(thrown);
     if (isOwnRefusal(error)) return error;
     const { code, message, retryable, data } = error;
     const isWellFormed = CODES.includes(code) && typeof message === "string" && typeof retryable === "boolean";
-    // What says that it did not start is a call that the handler made; this one did.
+    // A mark "not started" refers to a nested call. This call did start.
     const told = maybeStarted(
       isWellFormed ? passedOn(error) : new CellError("UNKNOWN", String(message), { data, cause: error }),
     );

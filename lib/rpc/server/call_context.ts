@@ -8,39 +8,42 @@ import type { Caller } from "./caller_identity.ts";
 
 /** The call that is being answered, as the handler and whatever it calls see it. */
 export interface ServerCall {
-  /** Epoch milliseconds after which nobody waits for the answer; undefined without a deadline. */
+  /** The call's deadline in epoch milliseconds; undefined if it has none. */
   readonly deadline: number | undefined;
   /** Milliseconds left until the deadline; Infinity without one. */
   remainingMs(): number;
   /** Aborts when the caller cancels or goes away, and at the deadline. Made when it is first asked for. */
   readonly signal: AbortSignal;
   readonly caller: Caller;
-  /** Who is at the other end of the connection, as its transport vouches for it. */
+  /** The identity of the other end of the connection, as verified by the transport. */
   readonly peer: Peer;
   /** W3C `traceparent` of this call; nested calls continue it. */
   readonly trace: string;
-  /** Nested calls inherit it. Undefined stands for "medium". */
+  /** The call's priority, which nested calls inherit. Undefined means "medium". */
   readonly priority: Priority | undefined;
   readonly service: string;
   readonly method: string;
-  /** Of a call that delivers an event. */
+  /** The event's metadata, if the call delivers an event. */
   readonly event?: EventStamp | undefined;
-  /** Of a call that a gateway has made for a request below `[cell.http] methods`. */
+  /** The HTTP request, if a gateway has made this call for a path under `[cell.http] methods`. */
   readonly request?: HttpRequestContext | undefined;
-  /** Of a call that is recorded for the dashboard. */
+  /** The call's dashboard span, if it is recorded. */
   readonly recorded?: OpenSpan | undefined;
 }
 
-/** Made by the first server: a process that only calls has no use for it. */
+/** Holds the current call. It is created on first use, because a pure client does not need it. */
 let storage: AsyncLocalStorage<ActiveCall> | undefined;
 
-/** Runs `call`'s handler, so that everything it sets off finds its call with `currentCall`. */
+/** Runs a function with `call` as the current call, for it and all asynchronous work that it starts. */
 export function runAs<R>(call: ActiveCall, run: (call: ActiveCall) => R): R {
   storage ??= new (process.getBuiltinModule("node:async_hooks").AsyncLocalStorage)();
   return storage.run(call, run, call);
 }
 
-/** Runs a function as part of no call: what several callers share must not end with the call of the first one. */
+/**
+ * Runs a function without a current call. Use it for work that several callers share, which must not be cancelled with
+ * the first one's call.
+ */
 export function outsideCalls<R>(run: () => R): R {
   return storage === undefined ? run() : storage.exit(run);
 }
@@ -51,18 +54,18 @@ export function detached<R>(run: () => R): R {
   return call === undefined ? run() : runAs(call.asAnswered(), () => run());
 }
 
-/** The call that the running code answers, for clients that inherit from it. */
+/** Returns the current call with its internals, for nested calls that inherit from it. */
 export function currentActiveCall(): ActiveCall | undefined {
   return storage?.getStore();
 }
 
-/** The call that the running code answers, while somebody waits for the answer: what goes on afterwards is on its own. */
+/** Returns the current call, unless it has ended. Work that continues after the answer inherits nothing. */
 export function openCall(): ServerCall | undefined {
   const call = currentActiveCall();
   return call?.isOver ? undefined : call;
 }
 
-/** Marks the running call as a health check: it brings no replica nearer to its caller. */
+/** Marks the current call as a health check, so that it does not count when replicas are placed near their callers. */
 export function markHealthCheck(): void {
   const call = currentActiveCall();
   if (call !== undefined) call.isHealthCheck = true;

@@ -1,41 +1,47 @@
 import { COMMAND_SERVICE } from "../../base/mod.ts";
 import type { LocalPeer, Peer } from "../../net/mod.ts";
 
-/** Who makes a call: what a handler may want to know of it. */
+/** The identity of a caller, as a handler sees it. */
 export interface Caller {
   /**
-   * The calling service; undefined for the command line and scripts. A caller from the network has proved it with its
-   * certificate. The kernel tells it of a sandboxed one; another one of this machine says it, and runs as this user or as root.
+   * The calling service; undefined for the command line and scripts. A remote caller has proved it with its
+   * certificate, and the kernel identifies a sandboxed caller. Any other local caller merely claims it, but runs as
+   * this user or as root.
    */
   readonly service: string | undefined;
-  /** The process that calls; undefined when it is another node's. */
+  /** The caller's process id; undefined for a remote caller. */
   readonly pid: number | undefined;
-  /** Its user; undefined when it is another node's. */
+  /** The caller's user id; undefined for a remote caller. */
   readonly uid: number | undefined;
-  /** The id of the node that the caller runs on, as its certificate says; undefined over this machine's own transports. */
+  /** The id of the caller's node, from its certificate; undefined over a Unix socket or shared memory. */
   readonly node: string | undefined;
 }
 
-/** The kernel's word on a process of this machine. */
+/** The identity of a local process, based on information from the kernel. */
 export interface ProcessOrigin {
-  /** As the node agent sees it. */
+  /** The process id in the node agent's pid namespace. */
   readonly pid: number;
   readonly isSandboxed: boolean;
-  /** The service that it speaks for, COMMAND_SERVICE for a person's command; undefined if it is nobody's. May be slow once. */
+  /**
+   * Returns the service to which the process belongs: COMMAND_SERVICE for a user's command, or undefined if unknown.
+   * The first call may be slow.
+   */
   service(): string | undefined;
 }
 
-/** Whom a caller without a certificate counts as: no service can be called so, and no access list can name it. */
+/** The service name of an unidentified caller. It is not a valid name, so no service or access list can match it. */
 const NOBODY = "?";
 
-/** A process that calls. Its own word counts unless it is in a sandbox. */
+/** Returns the `Caller` for a local process. The service that it claims is trusted unless the process is sandboxed. */
 export function localCallerOf({ uid }: LocalPeer, origin: ProcessOrigin, claimed: string | undefined): Caller {
   const service = origin.isSandboxed ? origin.service() ?? NOBODY : claimed ?? origin.service();
   const isCommand = claimed === undefined && service === COMMAND_SERVICE;
   return { service: isCommand ? undefined : service, pid: origin.pid, uid, node: undefined };
 }
 
-/** `claimed` is what the caller says of itself, which counts only where nothing was proved. */
+/**
+ * Returns the `Caller` for a peer. The `claimed` service is used only for a local process, which has no certificate.
+ */
 export function callerOf(peer: Peer, claimed: string | undefined): Caller {
   if (peer.kind === "process") return { service: claimed, pid: peer.pid, uid: peer.uid, node: undefined };
   if (peer.kind === "anonymous") return { service: NOBODY, pid: undefined, uid: undefined, node: undefined };

@@ -50,32 +50,32 @@ const OPEN = { refusal: undefined };
 
 /** One client of a server: its calls in flight, and every frame from and to it. */
 export class ServerConnection implements LinkReceiver, KeepAliveOwner {
-  /** Of the last call that asked to be timed. */
+  /** The timing of the last call that requested it. */
   timing: CallTiming | undefined;
-  /** Of the service that made the first call. */
+  /** The statistics of the service that made this connection's first call. */
   caller: CallerStats | undefined = undefined;
   /** The calls that `Server.takeCallsByNode` has yet to collect. */
   endedCalls = 0;
-  /** By call id. */
+  /** The calls in flight, by id. */
   private readonly calls = new CallTable<ActiveCall>();
-  /** By method index, the gene of the client's own signature that was found compatible. */
+  /** By method index: the fingerprint of the client's signature, once negotiation has found it compatible. */
   private readonly negotiated = new Map<number, Gene>();
   private readonly metadata = new RequestMetadata();
   private readonly keepAlive: KeepAlive;
   private readonly deadPeerDetector: DeadPeerDetector | undefined;
   private readonly frames: ServerFrames;
-  /** What waits until the client takes bytes again, first come, first served. */
+  /** The callbacks that wait for the link to become writable, in order. */
   private waiting: (() => void)[] = [];
   private paused = false;
   private closed = false;
   private goawaySent = false;
-  /** Undefined until the peer was looked at. */
+  /** The cached result of the access check; undefined before the first check. */
   private access: { readonly refusal: CellError | undefined } | undefined;
   private isRefusalLogged = false;
   /** The newest request that was accepted. */
   private lastCallId = 0;
   private window: SendWindow | undefined;
-  /** How many an unauthenticated peer may still make. */
+  /** The number of requests that an unauthenticated peer may still make. */
   private requestsLeft: number;
   private handshakeTimer: ReturnType<typeof setTimeout> | undefined;
 
@@ -93,7 +93,10 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     this.handshakeTimer.unref();
   }
 
-  /** The window that the streams of proxy methods share. Undefined within one machine, where no network has a queue. */
+  /**
+   * The send window that the streams of proxy methods share. Undefined for a local peer, where there is no network
+   * queue.
+   */
   get sendWindow(): SendWindow | undefined {
     if (this.link.peer.kind === "process") return undefined;
     return this.window ??= new SendWindow(() => this.sendPing(WINDOW_PING_ID), () => performance.now());
@@ -108,12 +111,12 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     return messageBytesMaxOf(this.link.peer, this.server.limits);
   }
 
-  /** Whether it was told to go, and may still be taking its last answers. */
+  /** Whether the client was sent a goaway. It may still be reading its last answers. */
   get isLeaving(): boolean {
     return this.goawaySent;
   }
 
-  /** The client, which says that it is the service `claimed`, or names none. */
+  /** Returns the client's identity, given the service name that it claims, if any. */
   callerClaiming(claimed: string | undefined): Caller {
     const { peer } = this.link;
     if (peer.kind !== "process") return callerOf(peer, claimed);
@@ -213,7 +216,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     );
   }
 
-  /** Says that this side ends the connection; requests that come later are refused. */
+  /** Sends a goaway, which announces the end of the connection. Later requests are refused. */
   goaway(reason: GoawayReason, message: string): void {
     if (this.goawaySent || this.closed) return;
     // User code may stop its server while its answer is being written.
@@ -230,12 +233,12 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     this.link.close();
   }
 
-  /** Calls back when the client has taken enough of what is queued for it; never when it goes away before. */
+  /** Calls `callback` when the link is writable again; never if the client disconnects first. */
   whenWritable(callback: () => void): void {
     if (!this.closed) this.waiting.push(callback);
   }
 
-  /** The call has left; when it was the last one of a connection that is being given up, so has the connection. */
+  /** Removes a call that has ended. After a goaway, the last call also closes the connection. */
   forget(call: ActiveCall, errorCode: Code | undefined): void {
     this.calls.delete(call.id);
     this.server.onCallEnded(call, errorCode);
@@ -251,7 +254,10 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     this.finish(call, undefined);
   }
 
-  /** Sends one item of a result stream; returns what it takes from the credit. Throws INTERNAL when it does not fit. */
+  /**
+   * Sends one item of a result stream, and returns the credit that it uses. Throws INTERNAL if it does not match its
+   * type.
+   */
   sendItem(call: ActiveCall, value: unknown): number {
     const cost = this.frames.item(call, value);
     if (call.served.proxyKind !== undefined) countStreamGarbage(cost);
@@ -279,7 +285,10 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     this.commit();
   }
 
-  /** Answers with what the handler threw, and logs it with its stack when it is no answer of the handler's own choice. */
+  /**
+   * Answers a call with the error that its handler threw, and logs it. Unexpected errors are logged as errors, with
+   * their stack.
+   */
   failCall(call: ActiveCall, thrown: unknown): void {
     const error = call.event === undefined ? handlerError(thrown) : deliveryError(thrown);
     const isBug = error.code === "UNKNOWN" || error.code === "INTERNAL" || error.code === "DATA_LOSS";
@@ -293,7 +302,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     this.finish(call, error.code);
   }
 
-  /** Ends a call before its handler has: its handler learns it from its signal, its caller from the answer. */
+  /** Fails a call before its handler has finished: aborts the handler's signal, and sends the error to the caller. */
   refuseCall(call: ActiveCall, reason: CellError): void {
     if (call.isOver) return;
     const error = call.hasStarted ? reason : notStarted(reason);
@@ -339,7 +348,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     }
   }
 
-  /** Throws what the server has against the peer. */
+  /** Throws if the peer may not call this server. */
   private checkAccess(method: number): void {
     const { peer } = this.link;
     if (method >= REFLECTION_FIRST && peer.kind === "process") return;
@@ -447,7 +456,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     if ((flags & Flag.last) !== 0) incoming.end();
   }
 
-  /** The last frame of a call is written. The call is counted while that frame travels. */
+  /** Sends a call's last frame, and then does the bookkeeping while the frame travels. */
   private finish(call: ActiveCall, errorCode: Code | undefined): void {
     this.commit();
     // A link that breaks in the commit has ended its calls.
@@ -459,7 +468,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     this.commit();
   }
 
-  /** Sends what was written; a client that does not take its answers is not read from until it does. */
+  /** Sends the written frames. If the client is not reading its answers, stops reading its requests. */
   private commit(): void {
     const { link } = this;
     link.commit();
@@ -474,7 +483,9 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
     this.link.close();
   }
 
-  /** A client that does not take its last answers yet is waited for: until the time for draining is up, or it stalls. */
+  /**
+   * Closes the link once the client has read its last answers. The drain timeout and the stall check limit the wait.
+   */
   private lingerThenClose(): void {
     setTimeout(() => {
       if (this.closed) return;
@@ -484,7 +495,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
   }
 }
 
-/** What a caller is told whose request came after the goaway. */
+/** Returns the error for a request that arrives after the goaway. */
 export function drainingError(service: string): CellError {
   return new CellError("UNAVAILABLE", `${service} is stopping and takes no further calls`, {
     data: { started: false },

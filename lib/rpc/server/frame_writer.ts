@@ -14,7 +14,7 @@ import type { ActiveCall } from "./active_call.ts";
 import { type LoadReport, writeError } from "../call_conventions/mod.ts";
 import { itemCost } from "../connection/mod.ts";
 
-/** Writes a server's frames into its link. Nothing is committed here: whoever decides that a frame is sent does it. */
+/** Encodes a server's frames into its link's buffer. The caller must commit them. */
 export class ServerFrames {
   /** A value is being written: user code that runs meanwhile must not write another frame into this one. */
   isEncoding = false;
@@ -25,15 +25,15 @@ export class ServerFrames {
     private readonly messageBytesMax: number,
   ) {}
 
-  /** Throws INTERNAL when the value does not fit its type; nothing is written then. */
+  /** Writes a call's response. Throws INTERNAL, and writes nothing, if the value does not match its type. */
   response(call: ActiveCall, value: unknown): void {
     const start = this.answer(call, Kind.response);
-    // Nobody reads a handler's result, and one that does not fit must not fail an event that was handled.
+    // An event handler's result is unused, so a type mismatch in it must not fail the event.
     if (call.event === undefined) this.value(start, call, value);
     else endFrame(this.link.writer, start);
   }
 
-  /** One item of a result stream; returns what it takes from the credit. Throws like `response`. */
+  /** Writes one item of a result stream, and returns the credit that it uses. Throws like `response`. */
   item(call: ActiveCall, value: unknown): number {
     const { writer } = this.link;
     const start = beginFrame(writer, Kind.item, 0, call.served.index, call.id, 0, 0);
@@ -45,7 +45,7 @@ export class ServerFrames {
     endFrame(this.link.writer, this.answer(call, Kind.end));
   }
 
-  /** The error that answers a call. */
+  /** Writes the error frame that answers a call. */
   failure(call: ActiveCall, error: CellError): void {
     const start = this.answer(call, Kind.error);
     this.isEncoding = true;
@@ -57,7 +57,7 @@ export class ServerFrames {
     endFrame(this.link.writer, start);
   }
 
-  /** The error of a call that never came to life. */
+  /** Writes the error frame for a request that was refused before it became a call. */
   refusal(method: number, callId: number, error: CellError): void {
     const { writer } = this.link;
     const start = beginFrame(writer, Kind.error, 0, method, callId, this.load.inFlight, this.load.latencyMicros);
@@ -65,7 +65,7 @@ export class ServerFrames {
     endFrame(writer, start);
   }
 
-  /** The answer of a method that every server has. Throws what `encode` throws; nothing is written then. */
+  /** Writes the response of a reserved method. If `encode` throws, nothing is written. */
   reflection({ method, callId }: Frame, encode: (writer: GrowableBuffer) => void): void {
     const { writer } = this.link;
     const start = beginFrame(writer, Kind.response, 0, method, callId, this.load.inFlight, this.load.latencyMicros);
@@ -85,7 +85,7 @@ export class ServerFrames {
     endFrame(writer, start);
   }
 
-  /** The handler reads no further items of its caller's stream. */
+  /** Writes a cancel frame, which tells the caller to stop sending its stream. */
   cancel(call: ActiveCall): void {
     endFrame(this.link.writer, beginFrame(this.link.writer, Kind.cancel, 0, call.served.index, call.id, 0, 0));
   }

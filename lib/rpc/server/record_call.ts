@@ -10,7 +10,10 @@ export function recordCall(call: ActiveCall, callerSpan: string | undefined, sam
   call.recorded = OpenSpan.begin({ parent, kind, service: call.service, name, isStream });
 }
 
-/** A nested call has a `traceparent`. Its caller has decided against recording, and so has a gateway. */
+/**
+ * Whether a call may begin a trace. A nested call (it has a `traceparent`) or a gateway's call may not, because its
+ * caller has already decided against recording.
+ */
 function isFirstOfTrace(call: ActiveCall): boolean {
   return (call.receivedTrace === undefined || call.event !== undefined) && call.served.proxyKind === undefined &&
     call.callerService !== "gateway";

@@ -17,7 +17,7 @@ import type { ActiveCall } from "./active_call.ts";
 import type { Server } from "./server.ts";
 import { assertAnswered, isUnauthenticated, messageBytesMaxOf } from "./unauthenticated_peer.ts";
 
-/** Answers the reserved methods, which every server has: who it is, what it offers, whether a signature fits, how it does. */
+/** Implements the reserved methods of every server: its identity, its schema, signature negotiation and statistics. */
 export class ServerReflection {
   private codec: Codec | undefined;
   private earlier: Schema | undefined;
@@ -26,8 +26,8 @@ export class ServerReflection {
   constructor(private readonly server: Server) {}
 
   /**
-   * The answer to the reserved method `method`; negotiating adds to `negotiated`. Throws NOT_FOUND for one that does not
-   * exist, PERMISSION_DENIED for one that `peer` is not answered.
+   * Returns the result of a reserved method; a negotiation also updates `negotiated`. Throws NOT_FOUND for an unknown
+   * method, and PERMISSION_DENIED if `peer` may not call it.
    */
   answer(
     peer: Peer,
@@ -60,7 +60,9 @@ export class ServerReflection {
     }
   }
 
-  /** Gives one of the connection's `calls` more time. One that is over is no error. Throws INVALID_ARGUMENT. */
+  /**
+   * Extends the deadline of one of the connection's `calls`. A call that has ended is ignored. Throws INVALID_ARGUMENT.
+   */
   extend(calls: { get(id: number): ActiveCall | undefined }, bytes: Uint8Array, start: number, end: number): null {
     const [id, extraMs] = this.args(bytes, start, end);
     if (typeof id !== "number" || !(extraMs === null || (typeof extraMs === "number" && extraMs <= TIMEOUT_MS_MAX))) {
@@ -76,8 +78,8 @@ export class ServerReflection {
   }
 
   /**
-   * An unauthenticated peer learns nothing of the process. Its client expects the fields all the same. Any argument
-   * asks for usage.
+   * Builds the hello. An unauthenticated peer gets placeholders for the details of the process, because its client
+   * expects the fields. A request with any argument also gets the CPU and memory use.
    */
   private hello(peer: Peer, wantsUsage: boolean): Hello {
     const { schema, instance, limits, startedAt, advice, uptimeMs } = this.server;
@@ -104,7 +106,7 @@ export class ServerReflection {
     throw new CellError("PERMISSION_DENIED", message, { data: { started: false } });
   }
 
-  /** The schema as a client can read it that understands these forms of types. */
+  /** Returns the schema in a version that a client can read, given the `forms` of types that it supports. */
   private schemaFor(forms: unknown): Schema {
     const isCurrent = Array.isArray(forms) && READER_FORMS.every((form) => forms.includes(form));
     return isCurrent ? this.server.schema : this.earlierSchema();

@@ -1,11 +1,11 @@
 import { type EventStamp, Flag, type Frame, type Metadata, type Priority, readMetadata } from "../../net/wire/mod.ts";
 
-/** Longer maps are read every time. */
+/** The maximum size of a cached metadata map. Longer maps are parsed every time. */
 const REMEMBERED_BYTES_MAX = 64;
 
 /**
- * What travels beside the arguments of one connection's requests, read for one request at a time. A client that has no more
- * to say than which service it is says so in the same bytes with every call: comparing them takes 50 ns less than reading.
+ * The metadata of a connection's current request. A client that sends only its service name sends the same bytes with
+ * every call, so they are cached: comparing them is 50 ns faster than parsing.
  */
 export class RequestMetadata implements Metadata {
   deadlineMs: number | undefined = undefined;
@@ -58,7 +58,7 @@ export class RequestMetadata implements Metadata {
     return argsStart;
   }
 
-  /** A map says where it ends, so bytes that begin with one are that one. */
+  /** Whether the bytes begin with the cached map. A prefix match is enough, because a map encodes its own length. */
   private isRemembered(bytes: Uint8Array, start: number, end: number): boolean {
     const { rememberedBytes } = this;
     const { length } = rememberedBytes;

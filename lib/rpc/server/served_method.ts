@@ -11,7 +11,7 @@ import {
   type ServerLimits,
 } from "../call_conventions/mod.ts";
 
-/** Stands for the arrival of a call that is not timed. */
+/** The `arrivedAt` of a call that is not timed. */
 export const UNTIMED = 0;
 
 /** The function behind a method. */
@@ -22,7 +22,7 @@ export interface Handler {
   options?: HandlerOptions;
 }
 
-/** What a method's types cannot say. */
+/** The options of a method that its types cannot express. */
 export interface HandlerOptions {
   idempotent?: boolean;
   /**
@@ -30,7 +30,7 @@ export interface HandlerOptions {
    * seconds; calls with streams have no limit then.
    */
   timeoutMs?: number;
-  /** @default Infinity */
+  /** The maximum number of concurrent calls. @default Infinity */
   maxConcurrency?: number;
   /** The key of an event: deliveries with one key run one at a time. @default events have no key */
   keyOf?: (event: unknown) => string | undefined;
@@ -40,15 +40,18 @@ export interface HandlerOptions {
 export class ServedMethod {
   readonly method: Method;
   readonly gene: Gene;
-  /** Place of the stream parameter among the arguments; -1 without one. */
+  /** The index of the stream parameter; -1 if there is none. */
   readonly streamParam: number;
-  /** Its calls may wait before their handler runs or go on when it has returned: all of them are timed. */
+  /** Whether calls may be queued, or may continue after the handler returns. All such calls are timed. */
   private readonly mayWait: boolean;
   readonly hasStreams: boolean;
   readonly proxyKind: ProxyKind | undefined;
   /** Whether its durations are latencies. How long a stream lasts says nothing of the server's load. */
   readonly hasLatency: boolean;
-  /** With `maxConcurrency`; where the server sheds load, also once a call without streams has waited for something. */
+  /**
+   * The concurrency limiter. It exists with `maxConcurrency` or, if the server sheds load, after the first asynchronous
+   * call without streams.
+   */
   gate: MethodLimiter | undefined;
   private readonly wantsGate: boolean;
 
@@ -58,15 +61,15 @@ export class ServedMethod {
   calls = 0;
   errors = 0;
   inFlight = 0;
-  /** Calls whose caller has its answer while the handler still runs. */
+  /** The number of handlers that still run after their calls have ended. */
   abandoned = 0;
 
-  /** Of calls that are over when their handler returns. */
+  /** Chooses which synchronous calls are timed. */
   private readonly sampler = new LatencySampler();
-  /** Of calls that succeeded. */
+  /** The latencies of successful calls. */
   private histogram: LatencyHistogram | undefined;
   private failures: Map<Code, LatencyHistogram> | undefined;
-  /** The time of the last timed call that succeeded at once. It stands for calls that were not timed. */
+  /** The latency of the last timed synchronous success. It is used for calls that were not timed. */
   private lastMicros = 0;
   private compiled: MethodCodec | undefined;
   private eventSequencer: EventSequencer | undefined;
@@ -98,12 +101,12 @@ export class ServedMethod {
     this.wantsGate = shedsLoad && !hasStreams;
   }
 
-  /** Compiled by the first call. */
+  /** The method's codec, compiled on first use. */
   get codec(): MethodCodec {
     return this.compiled ??= compileMethod(this.schema, this.name);
   }
 
-  /** Made by the first event. */
+  /** The method's event sequencer, created on first use. */
   get sequencer(): EventSequencer {
     return this.eventSequencer ??= new EventSequencer(this.name, this.handler.options?.keyOf ?? (() => undefined));
   }
@@ -114,7 +117,7 @@ export class ServedMethod {
     return this.limitMs === undefined ? callerMs : Math.min(this.limitMs, callerMs);
   }
 
-  /** Throws RESOURCE_EXHAUSTED when too many handlers run for nobody. */
+  /** Throws RESOURCE_EXHAUSTED if too many abandoned handlers are still running. */
   admit(): void {
     if (this.abandoned < this.limits.abandonedCallsMax) return;
     throw new CellError(
@@ -124,28 +127,34 @@ export class ServedMethod {
     );
   }
 
-  /** A call's handler has returned without its answer. Until the first one does, no two calls have run at once. */
+  /**
+   * Called when a handler turns out to be asynchronous. Before that no calls overlap, so the limiter is created only
+   * now.
+   */
   onWait(): void {
     if (this.wantsGate) this.gate ??= new MethodLimiter(this.name, "adaptive", this.limits.queuedCallsMax, 1);
   }
 
-  /** When a call arrived that begins now, or `UNTIMED`. */
+  /** Returns the arrival time for a new call, or `UNTIMED` if it is not sampled. */
   arrival(): number {
     return this.mayWait || this.sampler.isNextTimed ? performance.now() : UNTIMED;
   }
 
-  /** When a call arrived that was not to be timed and waits for something: about now. */
+  /** Returns an approximate arrival time for an untimed call that has turned out to be asynchronous. */
   lateArrival(): number {
     this.sampler.timeNext();
     return performance.now();
   }
 
-  /** A call succeeded that was not timed. */
+  /** Counts a successful call that was not timed. */
   passOver(): void {
     this.sampler.passOver();
   }
 
-  /** A timed call succeeded; whether it had been over when its handler returned. Returns how many calls it stands for. */
+  /**
+   * Records a timed success; `wasAtOnce` means that it was synchronous. Returns the number of calls that the sample
+   * represents.
+   */
   record(micros: number, wasAtOnce: boolean): number {
     const calls = wasAtOnce ? this.sampler.take(this.lastMicros = micros) : 1;
     (this.histogram ??= new LatencyHistogram()).record(micros, calls);
@@ -159,7 +168,7 @@ export class ServedMethod {
     this.failures.get(code)!.record(micros);
   }
 
-  /** Every call that has ended is in exactly one of these. */
+  /** Returns the totals by outcome. Every ended call is counted in exactly one entry. */
   totals(): OutcomeTotals[] {
     const { name: method, histogram, failures = [] } = this;
     const hasStreams = !this.hasLatency;

@@ -3,17 +3,23 @@ import type { Peer } from "../../net/mod.ts";
 import { Reflection, REFLECTION_FIRST, type ServerLimits } from "../call_conventions/mod.ts";
 
 /**
- * Requests that a peer without a certificate may make in the life of its connection. A machine that joins makes two, hello
- * and join; a client that has no schema asks for that, too. More of them let one handshake cause more work.
+ * The maximum number of requests on a connection without a certificate. A joining machine needs hello and join, and
+ * perhaps the schema. A higher limit would let one handshake cause more work.
  */
 export const UNAUTHENTICATED_REQUESTS_MAX = 8;
-/** Longest payload that is read from such a peer: the smallest limit that there is. A request to join has some 300 bytes. */
+/**
+ * The largest payload accepted from an unauthenticated peer. It is the lowest possible limit; a join request has about
+ * 300 bytes.
+ */
 export const UNAUTHENTICATED_MESSAGE_BYTES_MAX = 4 * KIB;
 
-/** Reserved methods that such a peer is answered. Negotiating reads and compares schemas of the caller's making. */
+/**
+ * The reserved methods that an unauthenticated peer may call. `negotiate` is excluded, because it processes schemas
+ * that the caller supplies.
+ */
 const ANSWERED: ReadonlySet<number> = new Set([Reflection.hello, Reflection.schema]);
 
-/** Whether nobody knows who a peer is. */
+/** Whether a peer has connected without a certificate. */
 export function isUnauthenticated(peer: Peer): boolean {
   return peer.kind === "anonymous";
 }
@@ -23,7 +29,7 @@ export function messageBytesMaxOf(peer: Peer, { messageBytesMax }: ServerLimits)
   return isUnauthenticated(peer) ? Math.min(messageBytesMax, UNAUTHENTICATED_MESSAGE_BYTES_MAX) : messageBytesMax;
 }
 
-/** Throws PERMISSION_DENIED for a reserved method that an unauthenticated peer is not answered. */
+/** Throws PERMISSION_DENIED if an unauthenticated peer calls a reserved method that it may not. */
 export function assertAnswered(peer: Peer, method: number): void {
   if (!isUnauthenticated(peer) || method < REFLECTION_FIRST || ANSWERED.has(method)) return;
   throw new CellError(
@@ -33,7 +39,7 @@ export function assertAnswered(peer: Peer, method: number): void {
   );
 }
 
-/** The violation of an unauthenticated peer that goes on asking. */
+/** Returns the error for an unauthenticated peer that exceeds `UNAUTHENTICATED_REQUESTS_MAX`. */
 export function tooManyRequests(): CellError {
   return new CellError(
     "RESOURCE_EXHAUSTED",

@@ -1,13 +1,16 @@
 import type { CallerTotals } from "../../net/wire/mod.ts";
 import { LatencyHistogram } from "./latency_histogram.ts";
 
-/** A client chooses its own name, and the figures of each take 2 KB. */
+/**
+ * The maximum number of calling services with their own statistics. Clients choose their names freely, and each entry
+ * takes 2 KB.
+ */
 export const CALLERS_MAX = 128;
 /** No service has a longer name. */
 const NAME_LENGTH_MAX = 64;
 const OTHERS = "*";
 
-/** The calls of one calling service. Each of its connections holds it, so that a call looks nothing up. */
+/** The statistics of one calling service. Each of its connections keeps a reference, so that a call needs no lookup. */
 export class CallerStats {
   calls = 0;
   errors = 0;

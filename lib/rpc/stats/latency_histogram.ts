@@ -41,7 +41,7 @@ export class LatencyHistogram {
     return [...this.counts].flatMap((calls, bucket) => calls === 0 ? [] : [[upperBound(bucket), calls]]);
   }
 
-  /** The counts as they travel. */
+  /** Returns the histogram in its wire format. */
   durations(): Durations {
     const durations: Durations = { upperMicros: [], counts: [], sumMicros: this.sumMicros };
     for (let bucket = 0, last = bucketOf(this.maxMicros); bucket <= last; bucket++) {

@@ -1,22 +1,22 @@
-/** A call that takes longer is dear enough for its time to be taken. */
+/** Calls that take at least this long are always timed, because the overhead is small for them. */
 const FAST_MICROS = 20;
-/** So many timed calls in a row have to be fast before others are passed over. */
+/** Sampling starts after this many fast calls in a row. */
 const FAST_CALLS = 64;
-/** Then one of 4 to 11 calls is timed. */
+/** While sampling, one call in every 4 to 11 is timed. */
 const PASSED_MIN = 3;
 const PASSED_MASK = 7;
 
 /**
- * Which calls are timed, of those whose handlers return with the answer. Two clock reads take 80 ns, a seventh of
- * such a call; one of seven or eight tells the same about all of them. Each timed call stands for those that were passed
- * over before it, so that percentiles stay those of all calls. The distance is drawn, so that calls which come in a
- * pattern are not seen at one point of it. One slow call, and all that follow are timed until they are fast again.
+ * Chooses which synchronous calls are timed. Two clock reads take 80 ns, a seventh of such a call, and timing one call
+ * in seven or eight is accurate enough. Each timed call also represents the calls skipped before it, so that
+ * percentiles cover all calls. The gap is random, so that sampling cannot lock onto a periodic pattern. After a slow
+ * call, all calls are timed until they are fast again.
  *
- * Calls that wait for something are all timed, and their times are not taken here. When one was to be passed over, what its
- * handler did before it waited is missing from its time; the next ones are timed from their arrival.
+ * Asynchronous calls are always timed, outside this class. If such a call was going to be skipped, its time lacks the
+ * handler's synchronous part; the following calls are timed from their arrival.
  */
 export class LatencySampler {
-  /** Calls passed over since one was timed, and how many are to be. */
+  /** The number of calls skipped since the last timed one, and the number to skip. */
   private passed = 0;
   private toPass = 0;
   private fastCalls = 0;
@@ -42,7 +42,7 @@ export class LatencySampler {
     return represented;
   }
 
-  /** Returns how many calls were passed over and have no timed call to stand for them yet. The next one will not. */
+  /** Returns and resets the number of skipped calls that no timed call represents yet. */
   takePassed(): number {
     const { passed } = this;
     this.toPass = Math.max(0, this.toPass - passed);
@@ -50,12 +50,15 @@ export class LatencySampler {
     return passed;
   }
 
-  /** A call waits that was to be passed over: those that follow are timed until many are fast and wait for nothing. */
+  /**
+   * Stops sampling after a skipped call has turned out to be asynchronous. All calls are then timed until many in a row
+   * are fast and synchronous.
+   */
   timeNext(): void {
     this.toPass = this.fastCalls = 0;
   }
 
-  /** A linear congruential generator's better bits. */
+  /** Returns the high bits of a linear congruential generator. */
   private draw(): number {
     this.random = (Math.imul(this.random, 1_103_515_245) + 12_345) | 0;
     return this.random >>> 16;

@@ -1,6 +1,7 @@
 /**
- * What a server measures. `LatencySampler` chooses the calls that are timed, and `LatencyHistogram` counts their
- * durations. `CallerStatsTable` has the figures by calling service, `UsageMeter` the CPU and memory of the process.
+ * A server's statistics. `LatencySampler` chooses the calls that are timed, and `LatencyHistogram` counts their
+ * durations. `CallerStatsTable` has the figures by calling service, and `UsageMeter` measures the process's CPU and
+ * memory use.
  */
 export { CALLERS_MAX, type CallerStats, CallerStatsTable } from "./caller_stats.ts";
 export { LatencyHistogram } from "./latency_histogram.ts";

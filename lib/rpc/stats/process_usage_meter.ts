@@ -1,21 +1,21 @@
 import { MS } from "../../base/mod.ts";
 
-/** A measurement is repeated after this time at the earliest. */
+/** How long a measurement is cached. */
 const KEPT_MS = 500 * MS;
 
-/** Shares from 0 to 1: of one core, and of the memory that this process could have. */
+/** A process's use of one core and of the memory available to it, each from 0 to 1. */
 export interface Usage {
   readonly cpu: number;
   readonly memory: number;
 }
 
-/** What this process uses, for callers that choose the least loaded instance. */
+/** Measures this process's CPU and memory use, for callers that choose the least loaded instance. */
 export class UsageMeter {
   private usage: Usage | undefined;
   private measuredAt = 0;
   private cpuMs = 0;
 
-  /** The CPU's share is that since the measurement before. */
+  /** Returns the current usage. The CPU figure is the average since the previous measurement. */
   now(): Usage {
     const now = performance.now();
     if (this.usage !== undefined && now - this.measuredAt < KEPT_MS) return this.usage;

@@ -1,9 +1,9 @@
 import { CONTROLS, escapeControl, KIB, orElse, shortened } from "../../base/mod.ts";
 
-/** The rest of a longer body is not read. */
+/** The maximum number of bytes read from a collector's response. */
 const ANSWER_BYTES_MAX = 64 * KIB;
 const REASON_LENGTH_MAX = 300;
-/** A shorter header, such as a tenant's number, is no key. */
+/** Shorter header values, such as a tenant's number, are not redacted as API keys. */
 const KEY_LENGTH_MIN = 6;
 const CONTROL = new RegExp(`[${CONTROLS}]`, "gu");
 
@@ -11,7 +11,7 @@ const CONTROL = new RegExp(`[${CONTROLS}]`, "gu");
 export interface CollectorAnswer {
   /** Spans that the collector has refused in spite of a status of success. */
   readonly rejectedSpans: number;
-  /** The collector's words on one line; empty if there are none. */
+  /** The collector's message on one line; empty if there is none. */
   readonly reason: string;
 }
 

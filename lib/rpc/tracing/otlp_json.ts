@@ -1,7 +1,7 @@
 /** OTLP's JSON: the mapping of protobuf, except that ids are hex digits and enums are numbers. No I/O. */
 import type { TraceContext } from "../call_conventions/mod.ts";
 
-/** Whole numbers and text. */
+/** The attributes of a span or resource: integers and strings. */
 export type Attributes = Record<string, string | number>;
 
 /** A span that has ended. Times are milliseconds of `performance.now`. */

@@ -36,7 +36,7 @@ export interface TracedProcess {
 export class OtlpTracer implements Tracer {
   private constructor(private readonly settings: TraceSettings, private readonly exporter: SpanExporter) {}
 
-  /** Undefined if the environment turns traces off. */
+  /** Creates the tracer of a process; undefined if its environment disables tracing. */
   static of({ service, instance, release, env, log }: TracedProcess): OtlpTracer | undefined {
     const warn = (text: string): void => log(`warn: ${text}`);
     const settings = readTraceSettings(env, warn);

@@ -5,25 +5,25 @@ import { type Attributes, type EndedSpan, exportJson } from "./otlp_json.ts";
 import { readTlsFiles } from "./tls_files.ts";
 import type { TraceSettings } from "./trace_settings.ts";
 
-/** A full batch leaves at once. */
+/** The number of spans in a batch. A full batch is sent immediately. */
 export const BATCH_SPANS = 512;
-/** Spans that wait, beside the batch that is on its way. */
+/** The maximum number of queued spans, not counting the batch in flight. */
 export const QUEUED_SPANS_MAX = 2048;
-/** Of one batch, the first included. */
+/** The maximum number of attempts to send a batch, including the first. */
 export const ATTEMPTS_MAX = 6;
-/** A proxy would look for a collector with such a host on its own machine. */
+/** Matches local hosts, which must bypass an HTTP proxy: the proxy would resolve them to its own machine. */
 const THIS_MACHINE = /^(?:(?:.+\.)?localhost\.?|127(?:\.\d+){3}|0\.0\.0\.0|\[::1?\])$/;
 /** The codes for a certificate that no trusted authority has signed. */
 const UNTRUSTED = /SELF_SIGNED|UNABLE_TO_(?:GET_ISSUER|VERIFY)/;
 /** The statuses that OTLP calls retryable. */
 const RETRIED = new Set([429, 502, 503, 504]);
-/** The pause doubles from the first. The second also bounds Retry-After. */
+/** The delay between attempts doubles from `PAUSE_MS_MIN` to `PAUSE_MS_MAX`, which also caps Retry-After. */
 const PAUSE_MS_MIN = 1 * SECOND;
 const PAUSE_MS_MAX = 1 * MINUTE;
-/** A process that ends waits for so long for its collector. */
+/** How long an exiting process waits for its collector. */
 const CLOSE_MS_MAX = 1 * SECOND;
 const WARNING_MS_MIN = 1 * MINUTE;
-/** A time of day that differs by more has been set. */
+/** A larger change of the wall clock against the monotonic clock means that it was set. */
 const CLOCK_STEP_MS = 2;
 
 /** The outcome of an attempt that failed. */
@@ -31,21 +31,21 @@ interface Failure {
   readonly why: string;
   readonly isRetried: boolean;
   readonly retryAfterMs?: number | undefined;
-  /** Zero if the collector only warns. @default the whole batch */
+  /** The number of spans that were lost; 0 if the collector only warns. @default the whole batch */
   readonly lostSpans?: number;
 }
 
 /** Sends spans to a collector in batches. Its timers keep no process alive. */
 export class SpanExporter {
   readonly #queue: EndedSpan[] = [];
-  /** Rings when the queue has its first span, and when it has a batch. */
+  /** Notified when the queue gets its first span, and when it holds a full batch. */
   readonly #filled = new Notifier();
   readonly #closing = new AbortController();
   readonly #sending: Promise<void>;
   #originMs = performance.timeOrigin;
   #lost = 0;
   #warnedAtMs = -Infinity;
-  /** The cause of the last loss, if the pause between two warnings has kept it out of the log. */
+  /** The cause of the last loss, if rate limiting has kept it out of the log. */
   #untold: string | undefined;
 
   constructor(
@@ -131,7 +131,10 @@ export class SpanExporter {
     }
   }
 
-  /** A board without a clock of its own learns the time of day after its services have started. */
+  /**
+   * Returns the wall-clock time at which `performance.now` was 0. It can change: a board without a real-time clock gets
+   * the time after its services have started.
+   */
   #origin(): number {
     const originMs = Date.now() - performance.now();
     if (Math.abs(originMs - this.#originMs) > CLOCK_STEP_MS) this.#originMs = originMs;

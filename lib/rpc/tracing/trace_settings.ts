@@ -5,19 +5,19 @@ import type { PemFile, TlsFiles } from "./tls_files.ts";
 /** The variables of a process. */
 export type Variables = { readonly [name: string]: string | undefined };
 
-/** The standard variables of OpenTelemetry that count here. */
+/** The tracing settings, read from OpenTelemetry's standard environment variables. */
 export interface TraceSettings {
   readonly url: URL;
   readonly headers: Headers;
   readonly tlsFiles: TlsFiles;
   readonly isGzipped: boolean;
-  /** For one request. @default 10 s */
+  /** The timeout of one export request. @default 10 s */
   readonly timeoutMs: number;
   /** The longest wait of a span for its batch. @default 5 s */
   readonly delayMs: number;
-  /** Of the traces that begin here. @default 0.01 */
+  /** The fraction of new traces that are sampled. @default 0.01 */
   readonly share: number;
-  /** Whether a caller's decision counts, and not the share. @default true */
+  /** Whether a caller's sampling decision overrides `share`. @default true */
   readonly followsCaller: boolean;
   readonly resource: Record<string, string>;
 }

@@ -3,9 +3,12 @@ import { FLUSH_BYTES, type StreamLink } from "../../net/mod.ts";
 import { beginFrame, endFrame, HEADER_BYTES, Kind } from "../../net/wire/mod.ts";
 import type { RingProducer } from "../ring/mod.ts";
 
-/** Items of streams that follow each other within this time share a doorbell. */
+/** Stream items within this time of each other share one wake-up of the peer. */
 const ITEM_FLUSH_MS = 0.2 * MS;
-/** The clock costs a quarter as much as a small item. After so many quick items it is read for one in `ITEMS_PER_CLOCK_READ`. */
+/**
+ * A clock read costs a quarter as much as a small item. After this many quick items, the clock is read only once per
+ * `ITEMS_PER_CLOCK_READ`.
+ */
 const QUICK_ITEMS_MIN = 32;
 const ITEMS_PER_CLOCK_READ = 8;
 
@@ -20,12 +23,12 @@ function onExit(): void {
 }
 
 /**
- * Wakes the other side of a moved connection: an empty upgrade frame over the socket that the connection began on. It rings
- * once for all that a turn commits, since who is woken for the first of eight answers asks again one by one; but not later
- * than after the first ones of many, so that both sides work at the same time.
+ * Wakes the peer of a shared-memory connection by sending an empty upgrade frame over its Unix socket. It rings once
+ * for all frames of a tick, because a peer that is woken for the first of eight answers would send its next requests
+ * one by one. In a long burst it rings after the first frames, so that both sides work in parallel.
  */
 export class Doorbell {
-  /** What was committed when it was last looked whether the other side sleeps. */
+  /** The `committedBytes` at the last check of whether the peer sleeps. */
   #rungBytes = 0;
   #isSettled = true;
   #nextItemFlushMs = 0;
@@ -42,7 +45,7 @@ export class Doorbell {
     producers.add(producer);
   }
 
-  /** Frames were committed. `settle` is called by the end of the code that runs now, by the caller when `settles`. */
+  /** Records a commit, and schedules `settle` in a microtask unless `settles` says that the caller will call it. */
   onCommit(settles: boolean): void {
     if (isExiting) return this.producer.endBurst();
     this.#isSettled = false;
@@ -52,7 +55,10 @@ export class Doorbell {
     queueMicrotask(this.#scheduled);
   }
 
-  /** An item of a stream was committed. A source that only computes lets no turn end, so its items cannot wait for that. */
+  /**
+   * Flushes periodically during a stream. A CPU-bound source never lets the tick end, so its items cannot wait for
+   * that.
+   */
   afterItem(): void {
     if (++this.#quickItems > QUICK_ITEMS_MIN && this.#quickItems % ITEMS_PER_CLOCK_READ !== 0) return;
     const nowMs = performance.now();
@@ -62,7 +68,7 @@ export class Doorbell {
     this.flush();
   }
 
-  /** Like `flush`, if something was committed since. */
+  /** Calls `flush` if anything was committed since the last flush. */
   settle(): void {
     if (!this.#isSettled) this.flush();
   }
@@ -87,7 +93,7 @@ export class Doorbell {
   }
 }
 
-/** One that still waits in the socket is heard as well. */
+/** Sends a wake-up frame, unless one is still queued on the socket. */
 export function ring(socket: StreamLink): void {
   if (socket.queuedBytes >= HEADER_BYTES) return;
   endFrame(socket.writer, beginFrame(socket.writer, Kind.upgrade, 0, 0, 0, 0, 0));

@@ -20,24 +20,24 @@ import { RingConsumer, RingFrameReader, RingProducer } from "../ring/mod.ts";
 import type { RingIndex, Segment } from "../memory/mod.ts";
 
 /**
- * Who waits without the event loop lets others run after so many polls in vain, about 20 us: the peer may have been woken on
- * this one's processor, and would wait there until its time slice is over...
+ * A synchronous call yields the CPU after this many empty polls, about 20 us. The peer may have been woken on the same
+ * core, and would otherwise wait for the end of this process's time slice.
  */
 const POLLS_PER_YIELD = 512;
-/** ...and asks the kernel this often whether the peer is still there: about once in a millisecond. */
+/** A synchronous call checks whether its peer is alive after this many empty polls: about once a millisecond. */
 const POLLS_PER_PEER_CHECK = 16_384;
-/** What is read of a frame that comes before anybody reads. */
+/** The payload limit for a frame that arrives before `start`. */
 const EARLY_PAYLOAD_BYTES_MAX = 16 * MIB;
-/** A link that cannot hear the doorbell polls for space this often. */
+/** The interval at which a link polls for ring space while its socket is paused and cannot receive the doorbell. */
 const PAUSED_POLL_MS = 1 * MS;
 
-/** What a `LocalLink` is made with. */
+/** The options of a `LocalLink`. */
 export type LocalLinkOptions = UpgradeDriverOptions & { readonly poller: Poller };
 
 /**
- * A link between two processes of one machine. It begins on a Unix socket and moves into shared memory while it is used,
- * each direction for itself: what was committed before the switch comes first. The socket then is the doorbell, and tells
- * of the peer's death.
+ * A link between two processes on one machine. It starts on a Unix socket and switches to shared memory while in use,
+ * each direction separately and without reordering frames. The socket then only wakes a sleeping peer (the doorbell)
+ * and detects the peer's death.
  */
 export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, UpgradingLink {
   writer: GrowableBuffer;
@@ -53,11 +53,11 @@ export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, 
   #producer: RingProducer | undefined;
   #doorbell: Doorbell | undefined;
   #consumer: RingConsumer | undefined;
-  /** There once the other side sends in the ring and somebody reads. */
+  /** Reads the incoming ring. It exists once the peer sends through the ring and `start` was called. */
   #inbox: RingFrameReader | undefined;
-  /** Added to the socket's count of bytes it is this link's. */
+  /** Added to the current transport's byte count to give this link's `committedBytes`. */
   #socketOffsetBytes = 0;
-  /** What waited for the ring when the link was lost. */
+  /** The bytes that were still queued for the ring when the link was lost. */
   #lostBytes = 0;
   #isPaused = false;
   #isClosing = false;
@@ -65,7 +65,7 @@ export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, 
   #closeError: CellError | undefined;
   #lingerTimer: ReturnType<typeof setTimeout> | undefined;
   #pausedPollTimer: ReturnType<typeof setTimeout> | undefined;
-  /** Since something came. */
+  /** The number of polls since data last arrived. */
   #emptyPolls = 0;
 
   constructor(private readonly control: StreamLink<LocalPeer>, private readonly options: LocalLinkOptions) {
@@ -86,7 +86,7 @@ export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, 
     return this.#producer !== undefined && this.#consumer !== undefined ? "shm" : "uds";
   }
 
-  /** Resolves when both directions have moved; rejects when they stay on the socket. */
+  /** Resolves when both directions use shared memory; rejects if the link stays on the socket. */
   get moved(): Promise<void> {
     return this.#upgradeDriver.done;
   }
@@ -191,7 +191,7 @@ export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, 
   }
 
   ref(): void {
-    // What is waited for begins now: how long ago the last answer came says nothing about how long this one takes.
+    // A new wait begins now, so the time since the last answer must not count towards it.
     this.isQuiet = false;
     this.isAwaited = true;
     this.control.ref();
@@ -215,7 +215,7 @@ export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, 
     if (this.#isClosed) return;
     if (producer.queuedBytes === 0) return this.control.close(error);
     this.#lingerTimer = setTimeout(() => this.destroy(error), CLOSE_LINGER_MS);
-    // A paused socket hears neither the doorbell nor the peer's end.
+    // A paused socket would notice neither the doorbell nor the peer's disconnect.
     this.control.resume();
     this.options.poller.wake(this);
   }
@@ -229,7 +229,7 @@ export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, 
     this.control.destroy(error);
   }
 
-  // What the poller asks for.
+  // The methods that the poller calls.
 
   poll(): number {
     if (this.#isClosed) return 0;
@@ -272,12 +272,12 @@ export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, 
     }
   }
 
-  // What the socket tells.
+  // The callbacks of the socket.
 
   onFrame(frame: Frame): void {
     if (frame.kind === Kind.upgrade) return this.#onUpgrade(frame);
     if (this.#isClosing) return;
-    // Who finds the ring broken cannot say so in it.
+    // A goaway may still use the socket, because a peer cannot report a corrupt ring through that ring.
     if (this.#consumer !== undefined && frame.kind !== Kind.goaway) {
       throw new CellError(
         "INVALID_ARGUMENT",
@@ -321,7 +321,7 @@ export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, 
     this.#receiver?.onClose(this.#closeError);
   }
 
-  // What the move does.
+  // The methods that the upgrade driver calls.
 
   sendInRing(segment: Segment, index: RingIndex): void {
     const { committedBytes } = this.control;
@@ -343,7 +343,7 @@ export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, 
     if (this.#receiver !== undefined) this.#read();
   }
 
-  // What is common to the above.
+  // Private methods.
 
   #read(): void {
     const onPartial = () => this.#stallWatch.start();
@@ -385,7 +385,7 @@ export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, 
     }
   }
 
-  /** The peer has written what makes no sense where both of us write. */
+  /** Handles invalid data that the peer has written into the shared memory. */
   #onBroken(thrown: unknown): void {
     if (this.#isClosed) return;
     const error = toCellError(thrown, "INTERNAL");
@@ -393,11 +393,11 @@ export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, 
     this.#leaveRing();
     if (!this.#isClosing) this.onViolation(error);
     this.close(error);
-    // What waited for the ring when it was being closed waits no longer.
+    // Close the socket now: a pending close must no longer wait for ring space.
     this.control.close(this.#closeError);
   }
 
-  /** What the peer had sent before it left. */
+  /** Reads the records that the peer sent before it disconnected. */
   #readRest(): void {
     try {
       this.#inbox?.readRest();
@@ -407,8 +407,8 @@ export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, 
   }
 
   /**
-   * Between the accept and the switch a server sends in its ring and reads from the socket: while that is paused, the
-   * doorbell that says that there is space waits behind the frames that are not read.
+   * Whether the link cannot receive the doorbell. Between "accept" and "switch", a server writes to its ring but still
+   * reads from the socket. If that is paused, the doorbell for free space is stuck behind unread frames.
    */
   get #missesDoorbell(): boolean {
     return this.#isPaused && this.#consumer === undefined && !this.#isClosing;
@@ -422,7 +422,7 @@ export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, 
     }, PAUSED_POLL_MS);
   }
 
-  /** From now on what is committed is only counted. */
+  /** Detaches from the rings. Later commits are only counted. */
   #leaveRing(): void {
     const producer = this.#producer;
     if (producer !== undefined) {
@@ -431,7 +431,7 @@ export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, 
       this.#lostBytes = producer.queuedBytes;
       this.#producer = undefined;
       this.writer = this.control.writer;
-      // Doorbells may wait in the socket, and are none of what was committed; what was sent before the move counts as left.
+      // Queued doorbells do not count as committed bytes, and bytes from before the switch count as sent.
       this.#socketOffsetBytes = committedBytes - this.control.leftBytes;
     }
     this.#doorbell = undefined;

@@ -12,23 +12,23 @@ import { LocalLink } from "./local_link.ts";
 import { MemoryBudget } from "../memory/mod.ts";
 import { Poller } from "../polling/mod.ts";
 
-/** A server that is asked for shared memory answers within this, or the connection is not made. */
+/** The timeout for the switch to shared memory with the transport "shm". */
 const MOVE_MS_MAX = 10 * SECOND;
 
 /**
- * How a connection to a process of this machine is made: over the Unix socket alone ("uds"), in shared memory or not at all
- * ("shm"), or over the socket and in shared memory as soon as that pays ("auto").
+ * The transport to a local process: only the Unix socket ("uds"), only shared memory ("shm"), or the socket at first
+ * and shared memory once the connection is busy ("auto").
  */
 export type LocalTransport = "auto" | "uds" | "shm";
 
-/** How a local socket is connected to. */
+/** The options of `dialLocal`. */
 export interface DialLocalOptions extends DialUnixOptions {
   readonly transport: LocalTransport;
-  /** What only this user can read; both sides have to have it before memory is shared. */
+  /** Returns this user's local secret. Both sides must prove that they know it before they share memory. */
   readonly secret: () => Uint8Array;
 }
 
-/** How a local socket is listened on. */
+/** The options of `listenLocal`. */
 export interface ListenLocalOptions extends Omit<ListenUnixOptions, "onLink"> {
   /** Receives each connection whose peer is the same user or root. */
   onLink(link: Link): void;
@@ -40,19 +40,19 @@ export interface ListenLocalOptions extends Omit<ListenUnixOptions, "onLink"> {
 let sharedPoller: Poller | undefined;
 let sharedBudget: MemoryBudget | undefined;
 
-/** All connections of a process are looked after together. */
+/** Returns the poller that all connections of this process share. */
 function poller(): Poller {
   return sharedPoller ??= new Poller();
 }
 
-/** All listeners of a process give out of the same memory. */
+/** Returns the memory budget that all listeners of this process share. */
 function budget(): MemoryBudget {
   return sharedBudget ??= new MemoryBudget();
 }
 
 /**
- * Connects to the socket at `path`. Throws what `dialUnix` throws; with the transport "shm" also FAILED_PRECONDITION when the
- * connection cannot move, with the reason.
+ * Connects to the socket at `path`. Throws like `dialUnix`. With the transport "shm", also throws FAILED_PRECONDITION
+ * if the connection cannot switch to shared memory.
  */
 export async function dialLocal(path: string, options: DialLocalOptions): Promise<Link> {
   const { transport, secret } = options;

@@ -5,9 +5,14 @@ import type { MailedMemory } from "../transport_upgrade/mod.ts";
 
 const NAME_BYTES = 8;
 
-/** The server's side of a segment that travels by SCM_RIGHTS: a mailbox for one connection, from challenge to offer. */
+/**
+ * Receives a client's shared memory descriptor by SCM_RIGHTS. The server keeps one mailbox per connection, from its
+ * challenge until the client's offer.
+ */
 export class SegmentMailbox {
-  /** The mailbox's path from the folder of the server's socket. That folder has another path in a container. */
+  /**
+   * The mailbox's path relative to the folder of the server's socket, whose absolute path differs inside a container.
+   */
   readonly name: string;
   readonly #mailbox: DescriptorMailbox;
 
@@ -19,8 +24,8 @@ export class SegmentMailbox {
   }
 
   /**
-   * The segment that came with the client's proof; undefined when none did. Other processes can post letters, too, but they
-   * do not know this connection's nonces. Throws what `Segment.receive` throws.
+   * Returns the segment that was sent together with the client's proof, if any. Other processes can also send to the
+   * mailbox, but cannot compute this connection's proof. Throws like `Segment.receive`.
    */
   take(proof: Uint8Array, ringBytesMax: number): Segment | undefined {
     let segment: Segment | undefined;

@@ -5,15 +5,15 @@ import { postSegment, SegmentMailbox } from "./segment_fd_mailbox.ts";
 import { type MemoryBudget, type RingIndex, Segment } from "../memory/mod.ts";
 import { ClientUpgrade, ServerUpgrade, type UpgradeAction, writeUpgrade } from "../transport_upgrade/mod.ts";
 
-/** A client asks to move when it has committed this many frames: a command that makes one call sends fewer. */
+/** A client requests shared memory after this many frames. A command that makes a single call sends fewer. */
 export const MOVE_AFTER_FRAMES = 8;
-/** A client that was granted memory and has not offered it by then is none that answers; others may have it. */
+/** How long memory stays reserved for a client between the challenge and its offer. */
 const RESERVED_MS = 1 * SECOND;
 
-/** Which side of a connection moves, and when. */
+/** The options of an `UpgradeDriver`, for a client or a server. */
 export type UpgradeDriverOptions =
   & {
-    /** This user's secret; asked for when it is needed. */
+    /** Returns this user's local secret. It is called only when needed. */
     readonly secret: () => Uint8Array;
     /** The path that clients connect to. */
     readonly socket: string;
@@ -21,7 +21,10 @@ export type UpgradeDriverOptions =
   & (
     | {
       readonly role: "client";
-      /** "asked": at once, and the link ends when it cannot. "auto": when it is used, and if not, not. */
+      /**
+       * When to switch. "asked": immediately, and failure closes the link. "auto": after some use, and failure leaves
+       * it on the socket.
+       */
       readonly when: "auto" | "asked";
     }
     | {
@@ -32,29 +35,32 @@ export type UpgradeDriverOptions =
     }
   );
 
-/** The link that moves. */
+/** The methods through which an `UpgradeDriver` switches its link to shared memory. */
 export interface UpgradingLink {
   sendInRing(segment: Segment, index: RingIndex): void;
   receiveInRing(segment: Segment, index: RingIndex): void;
   onViolation(error: CellError): void;
 }
 
-/** Rings by who produces: the client into the first, the server into the second. */
+/** The ring indexes: the client writes to the first ring, and the server to the second. */
 const CLIENTS = 0;
 const SERVERS = 1;
 
-/** Does what the two state machines of `transport_upgrade/` say: sends, makes and maps memory, and turns the link over to it. */
+/**
+ * Executes the actions of the state machines in `transport_upgrade/`: sends messages, creates and maps memory, and
+ * switches the link over.
+ */
 export class UpgradeDriver {
-  /** Resolves when both directions have moved; rejects, with the reason, when they stay on the socket. */
+  /** Resolves when both directions use shared memory; rejects with the reason if the link stays on the socket. */
   readonly done: Promise<void>;
   readonly #resolve: () => void;
   readonly #reject: (error: CellError) => void;
   readonly #upgrade: ClientUpgrade | ServerUpgrade;
   #framesLeft = MOVE_AFTER_FRAMES;
   #segment: Segment | undefined;
-  /** Of a server that waits for the client's descriptor. */
+  /** The server's mailbox, while it waits for the client's descriptor. */
   #mailbox: SegmentMailbox | undefined;
-  /** What of the server's budget this connection has. */
+  /** The ring size that this connection has reserved from the server's budget. */
   #takenRingBytes: number | undefined;
   #reservationTimer: ReturnType<typeof setTimeout> | undefined;
   #directionsMoved = 0;
@@ -68,7 +74,7 @@ export class UpgradeDriver {
     this.done = promise;
     this.#resolve = resolve;
     this.#reject = reject;
-    // Only who asked for it wants to know.
+    // Avoid an unhandled rejection: only a client that requires shared memory awaits the promise.
     promise.catch(() => {});
     const { secret } = options;
     const isSameUser = control.peer.uid === effectiveUserId();
@@ -82,7 +88,7 @@ export class UpgradeDriver {
     if (!isSameUser) this.#reject(stays("shared memory is for processes of one user"));
   }
 
-  /** The link exists. */
+  /** Starts the upgrade if it is to happen immediately. Call it once the link is constructed. */
   begin(): void {
     if (this.options.role === "client" && this.options.when === "asked" && this.#framesLeft !== Infinity) this.#start();
   }
@@ -97,7 +103,7 @@ export class UpgradeDriver {
     this.#do(this.#upgrade.onPayload(bytes, start, end));
   }
 
-  /** A frame of the protocol above came before anybody reads it: the peer has other things to say. */
+  /** Rejects `done` because the peer has sent an ordinary frame before the link was started. */
   onEarlyFrame(): void {
     this.#reject(stays("the other side said something else first", "UNAVAILABLE"));
   }
@@ -161,7 +167,7 @@ export class UpgradeDriver {
     return upgrade.onMemoryReady(this.#segment.handle);
   }
 
-  /** Reserves what is granted: of many that ask at the same time, each is told what is left after those before it. */
+  /** Chooses the ring size and reserves its memory at once, so that concurrent clients cannot overdraw the budget. */
   #grant({ budget }: UpgradeDriverOptions & { role: "server" }): number | undefined {
     const { ringBytesMax } = budget;
     if (ringBytesMax === undefined || !this.#take(ringBytesMax)) return undefined;

@@ -2,24 +2,24 @@ import { assert, KIB, MIB } from "../../base/mod.ts";
 
 /** The control words have a page of their own; the rings' bytes follow it. */
 export const CONTROL_BYTES = 4 * KIB;
-/** What a ring begins with: enough for hundreds of small calls, little enough for hundreds of connections. */
+/** The initial size of a ring: enough for hundreds of small calls, and small enough for hundreds of connections. */
 export const RING_BYTES_INITIAL = 32 * KIB;
-/** What a ring grows to at most. */
+/** The maximum size to which a ring grows. */
 export const RING_BYTES_MAX = 1 * MIB;
 /** Every record begins at a multiple of this, so its first word never straddles two cache lines. */
 export const RECORD_ALIGNMENT = 8;
-/** In front of every record: how many bytes it has, or a marker. */
+/** The size of a record's header, which holds its length or a `Marker`. */
 export const RECORD_HEADER_BYTES = 4;
 
 /**
- * Markers instead of a record's length. Both end the lap: the next record lies where the next lap begins. After `grow` the
- * ring has twice as many bytes.
+ * Special values of a record's header. Both skip the rest of the current lap around the ring. `grow` also doubles the
+ * ring's size.
  */
 export const Marker = { wrap: -1, grow: -2 } as const;
 
 /**
- * Where a ring's control words are, as indices of 32-bit words from the ring's first one. Positions and wishes have a
- * pair of cache lines each (processors fetch them in pairs), so that neither side takes a line away that the other one is writing.
+ * The indexes of a ring's 32-bit control words. Each position and each wake-up flag has its own pair of cache lines
+ * (processors fetch them in pairs), to avoid false sharing.
  */
 export const Word = {
   /** Bytes ever produced, modulo 2^32. Written by the producer. */
@@ -36,10 +36,10 @@ export const Word = {
   producerWaits: 96,
 } as const;
 
-/** Control words of one ring. */
+/** The number of control words of one ring. */
 export const RING_WORDS = 128;
 
-/** A segment with two rings of at most `ringBytesMax`. */
+/** Returns the size of a segment with two rings of at most `ringBytesMax` each. */
 export function segmentBytes(ringBytesMax: number): number {
   return CONTROL_BYTES + 2 * ringBytesMax;
 }

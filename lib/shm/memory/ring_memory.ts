@@ -1,19 +1,19 @@
 import { CellError } from "../../base/mod.ts";
 import { RECORD_ALIGNMENT, RECORD_HEADER_BYTES, RING_BYTES_INITIAL } from "./layout.ts";
 
-/** The memory of one direction. */
+/** The memory of one ring, which carries one direction of a connection. */
 export interface RingMemory {
-  /** From this ring's first control word on, as many as a ring has. See `Word`. */
+  /** This ring's control words, indexed by `Word`. */
   readonly words: Int32Array<ArrayBuffer>;
-  /** Where the ring's bytes are, and the other ring's. */
+  /** The whole segment, which contains both rings. */
   readonly buffer: ArrayBuffer;
-  /** Where in `buffer` they begin. */
+  /** The offset of this ring's data in `buffer`. */
   readonly dataOffset: number;
-  /** How many there are when the ring has grown as far as it can: a power of two. */
+  /** The maximum size of the ring: a power of two. */
   readonly bytesMax: number;
 }
 
-/** Who is given a ring's records. */
+/** The receiver of a ring's records. */
 export interface RecordSink {
   /** A record's bytes, in the ring or in a copy: they may be overwritten as soon as this returns. */
   onRecord(bytes: Uint8Array<ArrayBuffer>, start: number, end: number): void;
@@ -29,7 +29,7 @@ export function initialCapacity({ bytesMax }: RingMemory): number {
   return Math.min(RING_BYTES_INITIAL, bytesMax);
 }
 
-/** One side's own position at the start. Throws INVALID_ARGUMENT when no record can begin there. */
+/** Reads this side's initial position from a control word. Throws INVALID_ARGUMENT if it is misaligned. */
 export function ownPosition({ words }: RingMemory, word: number, name: string): number {
   const position = Atomics.load(words, word);
   if ((position & (RECORD_ALIGNMENT - 1)) === 0) return position;
@@ -39,7 +39,7 @@ export function ownPosition({ words }: RingMemory, word: number, name: string): 
   );
 }
 
-/** The peer wrote a position that it cannot have reached. */
+/** Returns the error for an impossible position that the peer has written. */
 export function impossibleDistance(name: string, distance: number, bytesMax: number): CellError {
   return new CellError(
     "INVALID_ARGUMENT",

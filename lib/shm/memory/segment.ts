@@ -25,8 +25,8 @@ export class Segment {
   }
 
   /**
-   * Creates one whose rings may grow to `ringBytesMax`, and allocates what both begin with. Throws INVALID_ARGUMENT for a
-   * size that no ring can have, and what `createSharedMemory` throws: RESOURCE_EXHAUSTED above all.
+   * Creates a segment whose rings may grow to `ringBytesMax`, and allocates their initial memory. Throws
+   * INVALID_ARGUMENT for an invalid size, and the errors of `createSharedMemory`, chiefly RESOURCE_EXHAUSTED.
    */
   static create(ringBytesMax: number, kind?: SharedMemoryKind): Segment {
     verifyRingBytesMax(ringBytesMax);
@@ -34,8 +34,8 @@ export class Segment {
   }
 
   /**
-   * Opens the one that a peer has created with the same `ringBytesMax`. Throws INVALID_ARGUMENT for a size that no ring
-   * can have, and what `openSharedMemory` throws for a handle that is not what it should be.
+   * Opens a segment that a peer has created with the same `ringBytesMax`. Throws INVALID_ARGUMENT for an invalid size,
+   * and like `openSharedMemory` for an invalid handle.
    */
   static open(handle: SharedMemoryHandle, ringBytesMax: number, peer: Credentials): Segment {
     verifyRingBytesMax(ringBytesMax);
@@ -48,7 +48,7 @@ export class Segment {
     return new Segment(receiveMemfd(fd, segmentBytes(ringBytesMax)), ringBytesMax);
   }
 
-  /** One in memory that is there already and of the right size; releases it when its first bytes cannot be allocated. */
+  /** Creates a segment in existing memory of the right size. Releases the memory if the initial allocation fails. */
   static over(memory: SharedMemory, ringBytesMax: number): Segment {
     const segment = new Segment(memory, ringBytesMax);
     try {
@@ -61,7 +61,7 @@ export class Segment {
     return segment;
   }
 
-  /** How the peer finds it. */
+  /** The handle with which the peer opens the segment. */
   get handle(): SharedMemoryHandle {
     return this.#memory.handle;
   }
@@ -78,8 +78,8 @@ export class Segment {
   }
 
   /**
-   * Puts memory behind a ring's bytes from `fromBytes` to `toBytes`, before it grows to that size. False when the kernel has
-   * none, or when the segment was released: the ring stays as it is.
+   * Allocates a ring's memory from `fromBytes` to `toBytes` before it grows. Returns false if memory is short or the
+   * segment was released.
    */
   allocateRing(index: RingIndex, fromBytes: number, toBytes: number): boolean {
     try {
@@ -91,12 +91,14 @@ export class Segment {
     }
   }
 
-  /** Both sides have it, or never will: removes its name, where it has one. Either side may call it. */
+  /**
+   * Removes the segment's name, if it has one. Either side calls it once both have mapped the segment, or never will.
+   */
   unlink(): void {
     this.#memory.unlink();
   }
 
-  /** This side needs it no longer; what is still looked at through `ring` is zeros then. Idempotent. */
+  /** Releases this side's mapping. Existing views from `ring` then read zeros. Idempotent. */
   release(): void {
     this.#memory.release();
   }
@@ -106,10 +108,10 @@ export class Segment {
   }
 }
 
-/** What allocating a ring may end in without anybody being wrong. */
+/** The errors of `allocate` that are not bugs. */
 const EXPECTED: ReadonlySet<string> = new Set(["RESOURCE_EXHAUSTED", "FAILED_PRECONDITION"]);
 
-/** The peer may have said this number. */
+/** Validates a ring size, which may come from the peer. */
 function verifyRingBytesMax(ringBytesMax: number): void {
   const isPowerOfTwo = Number.isInteger(Math.log2(ringBytesMax));
   if (isPowerOfTwo && ringBytesMax >= RING_BYTES_INITIAL && ringBytesMax <= RING_BYTES_MAX) return;

@@ -1,17 +1,26 @@
 import { MS, SECOND } from "../../base/mod.ts";
 
-/** A yield that takes longer than this has let another process run... */
+/** A yield that takes at least this long has let another process run. */
 const HANDOVER_MS_MIN = 0.0015 * MS;
-/** ...and one that gives the core back within this waits awake, too: most likely it is the other side. */
+/** If the core comes back within this time, the other process is also spinning, and is most likely the peer. */
 const HANDOVER_MS_MAX = 0.1 * MS;
-/** So many handovers, and up to four times as many, within `WINDOW_MS` show that both sides share a core. */
+/**
+ * Both sides are assumed to share a core after a random number of handovers, from this to four times this, within
+ * `WINDOW_MS`.
+ */
 export const HANDOVERS_MIN = 8;
 const WINDOW_MS = 1 * MS;
-/** With no idle core, taking turns is the best there is. The question takes some 20 us, and is asked again after this. */
+/**
+ * The delay before looking for an idle core again. The check takes about 20 us; without an idle core, taking turns is
+ * best.
+ */
 const BUSY_STAY_MS = 2 * MS;
-/** Moves are so many times as far apart as the last one took. A move to a core that is busy after all takes a time slice. */
+/**
+ * The pause after a migration, as a multiple of its duration. Migrating to a core that turns out to be busy takes a
+ * time slice.
+ */
 export const STAY_FACTOR = 10;
-/** They are no further apart than this, which is also the pause after a move that was not possible. */
+/** The longest pause between migrations, and the pause after a failed one. */
 const STAY_MS_MAX = 1 * SECOND;
 
 /** The system calls by which a process changes its core; tests give their own. */
@@ -29,9 +38,9 @@ export interface CoreHost {
 }
 
 /**
- * Makes way for the other side while a process waits awake. The kernel likes to wake a process on the core of its waker, where
- * it would wait for as long as that one spins. Two processes that take turns on one core need several times as long for a call,
- * and the kernel may leave them there for good. So a process that finds itself taking turns moves to an idle core.
+ * Yields the core to the peer while this process spins. The kernel tends to wake a process on its waker's core, where
+ * it must wait as long as the waker spins. Two processes that take turns on one core need several times as long per
+ * call, and the kernel may never separate them. So a process that detects this migrates to an idle core.
  */
 export class CoreSharing {
   #isShared = false;
@@ -41,12 +50,12 @@ export class CoreSharing {
 
   constructor(private readonly host: CoreHost) {}
 
-  /** Whether the last yield was a handover: the other side cannot answer before the next one. */
+  /** Whether the last yield ran the peer on this core. If so, the peer cannot answer until the next yield. */
   get isShared(): boolean {
     return this.#isShared;
   }
 
-  /** Lets others have this core, or leaves it to them. Gives the time afterwards. */
+  /** Yields the core, and migrates if it is shared with the peer. Returns the current time. */
   yieldCore(): number {
     const { host } = this;
     const beforeMs = host.now();
@@ -57,7 +66,7 @@ export class CoreSharing {
     if (!this.#isShared || nowMs < this.#stayUntilMs) return nowMs;
     if (nowMs > this.#windowEndMs) {
       this.#windowEndMs = nowMs + WINDOW_MS;
-      // Both sides count the same handovers, and only one of them is to move.
+      // Randomize the threshold, because both sides count the same handovers and only one should migrate.
       this.#handoversLeft = HANDOVERS_MIN * (1 + 3 * host.random());
     }
     if (--this.#handoversLeft > 0) return nowMs;
@@ -66,7 +75,7 @@ export class CoreSharing {
     return host.now();
   }
 
-  /** Moves if that is of use; gives the time until the next try. */
+  /** Migrates to an idle core if there is one. Returns the delay before the next attempt. */
   #leave(nowMs: number): number {
     const { host } = this;
     if (!host.hasIdleCore()) return BUSY_STAY_MS;

@@ -1,9 +1,9 @@
 /**
- * How a process waits for what arrives in shared memory: it spins, polls once per turn of the event loop, or sleeps until
- * the doorbell rings.
+ * How a process waits for data in shared memory: it spins, polls once per event-loop tick, or sleeps until the peer
+ * wakes it through the socket (the doorbell).
  *
- * **Waiting** decides the latency. `Poller` looks after all connections of a process, and `SpinPolicy` decides for each
- * whether it is worth staying awake for. `CoreSharing` makes way for a peer on the same core, and leaves that core.
- * `docs/internals/decisions/0018-waiting-is-a-guess.md` has the options and their figures.
+ * **The way of waiting** determines the latency. `Poller` polls all connections of a process, and `SpinPolicy` decides
+ * for each whether polling is worthwhile. `CoreSharing` yields to a peer on the same core, and migrates away from that
+ * core. `docs/internals/decisions/0018-waiting-is-a-guess.md` has the options and their measurements.
  */
 export { Polled, Poller } from "./poller.ts";

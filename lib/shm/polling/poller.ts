@@ -4,47 +4,50 @@ import { drainMicrotasks, leaveProcessor, runnableThreads, yieldProcessor } from
 import { type CoreHost, CoreSharing } from "./cpu_core_sharing.ts";
 import { SpinPolicy } from "./spin_policy.ts";
 
-/** After this long the event loop gets a turn, however much arrives: timers and other connections wait no longer. */
+/**
+ * The longest time that the poller runs before it returns to the event loop, so that timers and other connections are
+ * not delayed further.
+ */
 export const TURN_MS_MAX = 0.2 * MS;
 /** How many records are handled between two clock reads, which cost as much as a small call's decoding. */
 const RECORDS_PER_CLOCK_READ = 16;
-/** The same for rounds in which nothing arrived. */
+/** The number of empty polling rounds between two clock reads. */
 const QUIET_ROUNDS_PER_CLOCK_READ = 32;
-/** After this long without an arrival it is no longer unlikely that the other side waits for this processor. */
+/** The poller yields after this long without data, because the peer may be waiting for this core. */
 const YIELD_AFTER_MS = 0.002 * MS;
 
 /** One connection, as its poller sees it. */
 export abstract class Polled {
-  /** Owned by the poller. */
+  /** Decides how long to spin for this connection. Only the poller uses it. */
   readonly spinPolicy = new SpinPolicy();
-  /** Is looked at in every round. Owned by the poller. */
+  /** Whether the connection is polled in every round. Only the poller sets it. */
   isAwake = false;
   /** Nothing has arrived since the last poll. Owned by the poller. */
   isQuiet = false;
-  /** What `movedBytes` was when it became quiet last. Owned by the poller. */
+  /** The `movedBytes` when the connection last became quiet. Only the poller sets it. */
   movedBytesBefore = 0;
 
   /** Bytes ever sent and received. */
   abstract readonly movedBytes: number;
-  /** Somebody waits for what will arrive. Only then is it waited for otherwise than by sleeping. */
+  /** Whether the process is waiting for data on this connection. Only then does the poller spin or poll for it. */
   abstract readonly isAwaited: boolean;
-  /** Is looked at from now on: the other side need not ring. */
+  /** Called when polling starts, so that the peer need not ring the doorbell. */
   abstract wakeUp(): void;
-  /** A round is over: what it sent is there, so the other side is woken once for all of it. */
+  /** Called after each round, to wake the peer once for everything that the round has sent. */
   abstract afterRound(): void;
-  /** Handles what has arrived, at most a bounded part of it; how many records that were, 0 when there was nothing to do. */
+  /** Handles a bounded number of received records, and returns that number; 0 if there was nothing to do. */
   abstract poll(): number;
-  /** Asks the other side for its doorbell; false, without asking, when there is something to do. */
+  /** Requests the doorbell before sleeping. Returns false instead if there is work to do. */
   abstract sleep(): boolean;
 }
 
-/** What a poller runs on; tests give their own. */
+/** The runtime functions that a `Poller` depends on. Tests supply their own. */
 export interface PollerHost extends CoreHost {
   /** Runs something in the next turn of the event loop. */
   nextTurn(run: () => void): void;
-  /** Runs something when the code that runs now has come to its end. */
+  /** Runs a function in a microtask. */
   soon(run: () => void): void;
-  /** Runs what promises wait for. */
+  /** Runs the pending microtasks. */
   drain(): void;
   /** Whether the other side can run while this one spins. */
   readonly hasOtherCore: boolean;
@@ -65,10 +68,10 @@ const HOST: PollerHost = {
 };
 
 /**
- * Looks after the shared memory of all connections of a process that something is expected from. One turn looks at each in
- * rounds, runs the promises that wait for what was delivered, and goes on while there is something to do, for at most
- * `TURN_MS_MAX`. What is quiet is spun for, then looked at once per turn of the event loop, then left to the doorbell, as
- * its spin policy suggests. When all sleep, nothing of the poller runs.
+ * Polls the shared memory of all active connections of a process. A turn polls each connection in rounds and runs the
+ * resulting microtasks, for as long as there is work but at most `TURN_MS_MAX`. For a quiet connection it first spins,
+ * then polls once per event-loop tick, and finally sleeps until the doorbell, as the connection's `SpinPolicy` decides.
+ * The poller does not run while all connections sleep.
  */
 export class Poller {
   #awake: Polled[] = [];
@@ -87,38 +90,41 @@ export class Poller {
   };
   readonly #pollAll = () => this.#retire(this.#rounds());
 
-  /** For all code of this process that waits awake. */
+  /** Shared by all code in this process that spins. */
   readonly core: CoreSharing;
 
   constructor(private readonly host: PollerHost = HOST) {
     this.core = new CoreSharing(host);
   }
 
-  /** Whether code runs that a round has set off: `afterRound` follows. */
+  /** Whether the running code was triggered by a polling round, so that `afterRound` will follow. */
   get isInTurn(): boolean {
     return this.#inTurn;
   }
 
   /**
-   * Turns run in the asynchronous context of the first call of this. Handlers run in them: in the context of whoever happened
-   * to wake the poller they would see what belongs to another call.
+   * Makes all turns run in the async context of the first call to this method. Otherwise handlers would run in the
+   * context of whichever code woke the poller, and see another call's state.
    */
   keepContext(): void {
     this.#context ??= process.getBuiltinModule("node:async_hooks").AsyncLocalStorage.snapshot();
   }
 
-  /** Something was sent that will be answered: waits for it awake if that is worth it, else leaves it to the doorbell. */
+  /**
+   * Announces that a reply is expected. Starts polling if that is worthwhile; otherwise the doorbell will signal the
+   * reply.
+   */
   expect(polled: Polled): void {
     if (!polled.isAwake && this.host.hasOtherCore && polled.spinPolicy.isTrusted) this.wake(polled);
   }
 
-  /** Something is to be done: looks at `polled` from the next turn on. */
+  /** Starts polling a connection from the next turn on. */
   wake(polled: Polled): void {
     this.#markAwake(polled);
     if (!this.#isScheduled && !this.#inTurn) this.#schedule();
   }
 
-  /** The doorbell rang: looks as soon as everything has been heard that came with it, however often it rang. */
+  /** Handles the doorbell. It polls in a microtask, once for all rings that arrived together. */
   answer(polled: Polled): void {
     if (!polled.isAwake) polled.spinPolicy.onDoorbell();
     this.#markAwake(polled);
@@ -127,7 +133,7 @@ export class Poller {
     this.host.soon(this.#answer);
   }
 
-  /** Never looks at it again. */
+  /** Stops polling a connection. */
   forget(polled: Polled): void {
     polled.isAwake = false;
   }
@@ -135,7 +141,7 @@ export class Poller {
   #markAwake(polled: Polled): void {
     if (polled.isAwake) return;
     polled.isAwake = true;
-    // What comes first was not waited for awake.
+    // The first arrival was not spun for, so the spin policy must not count it.
     polled.isQuiet = false;
     polled.wakeUp();
     this.#awake.push(polled);
@@ -157,7 +163,7 @@ export class Poller {
     }
   }
 
-  /** Looks until it is time for the event loop; returns about what time it is. */
+  /** Polls until it is time to return to the event loop. Returns the approximate current time. */
   #rounds(): number {
     const { host } = this;
     let nowMs = host.now();
@@ -196,7 +202,7 @@ export class Poller {
     }
   }
 
-  /** Looks at each connection once; how many records were handled. */
+  /** Polls each connection once, and returns the number of records handled. */
   #round(nowMs: number): number {
     const awake = this.#awake;
     let records = 0;
@@ -212,7 +218,7 @@ export class Poller {
     return records;
   }
 
-  /** Notes which connections have become quiet; until when one of them is worth spinning for. */
+  /** Marks the connections that have become quiet, and returns the time until which any is worth spinning for. */
   #quiet(nowMs: number): number {
     let spinUntilMs = 0;
     for (const polled of this.#awake) {
@@ -228,7 +234,7 @@ export class Poller {
     return this.host.hasOtherCore ? spinUntilMs : 0;
   }
 
-  /** Sends those to sleep from which nothing is expected soon. */
+  /** Puts connections to sleep on which no data is expected soon. */
   #retire(nowMs: number): void {
     const awake = this.#awake;
     let kept = 0;

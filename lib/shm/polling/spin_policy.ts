@@ -1,78 +1,89 @@
 import { KIB, MIB, MS } from "../../base/mod.ts";
 
-/** While what is waited for usually comes within this, it is spun for, and for this long. */
+/** How long to spin. A connection is spun for only while its data usually arrives within this time. */
 export const SPIN_MS = 0.02 * MS;
 /**
- * How long it is waited for awake in all, before the doorbell has to wake who waits. An answer by doorbell takes 10 us when
- * both sides share a core and 60 us when each has its own: who gives up before that never finds out that waiting pays.
+ * How long to spin and poll in total before sleeping. A reply by doorbell takes 10 us if both sides share a core and 60
+ * us otherwise; with a shorter wait, the policy would never learn that polling pays.
  */
 export const WAIT_MS = 0.1 * MS;
-/** An arrival in time saves a doorbell, which costs each side more processor time than this. It is credit for longer waits. */
+/**
+ * The credit for longer waits that each timely arrival earns. It is less than the CPU time that the saved doorbell
+ * would cost each side.
+ */
 const SAVED_MS = 0.005 * MS;
-/** Enough for some hiccups in a row: a garbage collection, a compilation, the other side's waking up after them. */
+/**
+ * The maximum credit: enough for several delays in a row, such as a garbage collection, a compilation and the peer's
+ * wake-up after them.
+ */
 const CREDIT_MS_MAX = 8 * MS;
-/** One wait is longer by this share of the credit. Waiting out a whole garbage collection was no faster than sleeping. */
+/**
+ * The fraction of the credit by which one wait is extended. Polling through a whole garbage collection was no faster
+ * than sleeping.
+ */
 const CREDIT_SHARE = 1 / 32;
-/** So many bytes are a large message: copying it and collecting what it leaves behind takes a while now and then. */
+/** The size from which a message counts as large. Copying it and collecting its garbage sometimes takes long. */
 const LARGE_BYTES = 64 * KIB;
-/** The longer for what was sent or received before: large messages take the other side as long to copy. */
+/** The extra wait per byte recently sent or received, which is the time that the peer needs to copy it. */
 const WAIT_MS_PER_BYTE = (0.5 * MS) / MIB;
-/** More than this is never waited for. */
+/** The upper limit of one wait. */
 const WAIT_MS_MAX = 1 * MS;
 /** Weight of one pause in the moving average. */
 const GAP_WEIGHT = 1 / 8;
-/** After a wait in vain it is tried again when the doorbell has rung so often; without credit, twice as often each time... */
+/**
+ * The number of doorbells to sleep through after a wasted wait, before polling again. It doubles with each wasted wait
+ * that the credit does not cover.
+ */
 const DOORBELLS_MIN = 1;
-/** ...up to this: few enough of the calls wait in vain for the slowest percent of them not to be those. */
+/** The limit of that back-off. With it, wasted waits are too rare to affect the 99th percentile. */
 const DOORBELLS_MAX = 1024;
 
 /**
- * Whether it is worth waiting awake for what one connection will bring. Each pause is a guess that it will be like the ones
- * before; a process that waits awake for what does not come keeps the processor from whom it waits for. On a machine
- * whose cores are busy that is the usual case: then trust is lost at once, and a connection without it is as good as a Unix
- * socket.
+ * Decides whether busy-waiting is worthwhile for one connection, assuming that the next pause will be like the previous
+ * ones. A wasted wait takes the CPU away from the peer. On a machine with busy cores that is the usual case, so the
+ * policy backs off at once, and the connection then performs like a Unix socket.
  */
 export class SpinPolicy {
-  /** How long the pauses are that ended in time; a new connection has the benefit of the doubt. */
+  /** The moving average of the pauses that ended in time. It starts at 0, so a new connection is spun for. */
   #gapMs = 0;
-  /** The time that arrivals in time have saved, less the time of long waits. */
+  /** The time saved by timely arrivals, minus the time spent in long waits. */
   #creditMs = 0;
-  /** Doorbells that have to ring before it is waited for awake. */
+  /** The number of doorbells left before busy-waiting is tried again. */
   #doorbellsLeft = 0;
-  /** How many that will be after the next wait in vain. */
+  /** The value of `#doorbellsLeft` after the next wasted wait. */
   #doorbellsNext = DOORBELLS_MIN;
   #quietSinceMs = 0;
-  /** Bytes that the other side may be busy with: those of the last pause or, when it was short, of those before. */
+  /** The bytes that the peer may still be processing: a decaying maximum of the recent transfers. */
   #busyBytes = 0;
 
-  /** Whether to wait awake at all. */
+  /** Whether to busy-wait at all. */
   get isTrusted(): boolean {
     return this.#doorbellsLeft <= 0;
   }
 
-  /** Until when it is worth spinning; not after now when it is not. */
+  /** The time until which to spin; 0 if spinning is not worthwhile. */
   get spinUntilMs(): number {
     return this.#gapMs <= SPIN_MS && this.isTrusted ? this.#quietSinceMs + SPIN_MS : 0;
   }
 
-  /** Until when it is worth looking in every turn of the event loop. */
+  /** The time until which to poll in every event-loop tick. */
   get waitUntilMs(): number {
     if (!this.isTrusted) return 0;
     return this.#quietSinceMs + Math.min(this.#usualWaitMs + this.#creditMs * CREDIT_SHARE, WAIT_MS_MAX);
   }
 
-  /** How long it is waited without credit. */
+  /** The length of a wait without credit. */
   get #usualWaitMs(): number {
     return WAIT_MS + this.#busyBytes * WAIT_MS_PER_BYTE;
   }
 
-  /** Nothing more is there. Since it was quiet before, `movedBytes` were sent and received. */
+  /** Records that the connection has become quiet. `movedBytes` were sent and received since it last did. */
   onQuiet(nowMs: number, movedBytes: number): void {
     this.#quietSinceMs = nowMs;
     this.#busyBytes = Math.max(movedBytes, this.#busyBytes / 2);
   }
 
-  /** Something came while it was waited for awake. */
+  /** Records that data has arrived during a busy-wait. */
   onArrival(nowMs: number): void {
     const pauseMs = nowMs - this.#quietSinceMs;
     if (pauseMs <= this.#usualWaitMs) {
@@ -80,23 +91,23 @@ export class SpinPolicy {
       this.#creditMs = Math.min(this.#creditMs + SAVED_MS, CREDIT_MS_MAX);
       return;
     }
-    // A process that made way for another had the processor back too late: asleep it would have been woken in time.
+    // The process may have yielded and got the core back too late. Had it slept, it would have been woken in time.
     if (!this.#pay(pauseMs)) this.#distrust();
   }
 
-  /** Nothing came while it was waited for awake. */
+  /** Records that a busy-wait has ended without data. */
   onMiss(nowMs: number): void {
     if (!this.#pay(nowMs - this.#quietSinceMs)) this.#distrust();
   }
 
-  /** Something came while nobody waited for it awake. */
+  /** Records that data has arrived while the connection slept. */
   onDoorbell(): void {
     this.#doorbellsLeft--;
   }
 
   /** Takes a long wait out of the credit; false when that does not cover it. */
   #pay(waitedMs: number): boolean {
-    // Beside the copying of a large message a wait in vain costs little.
+    // Compared with copying a large message, a wasted wait costs little.
     const isCovered = waitedMs <= this.#creditMs || this.#busyBytes >= LARGE_BYTES;
     this.#creditMs = Math.max(this.#creditMs - waitedMs, 0);
     if (isCovered) this.#doorbellsNext = DOORBELLS_MIN;

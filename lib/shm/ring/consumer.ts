@@ -13,7 +13,7 @@ import {
 } from "../memory/mod.ts";
 import { COPY_BYTES_MAX, takeCopy } from "./small_record_inline_copy.ts";
 
-/** Bits of a distance that must not be set. */
+/** The bits that are zero in an aligned distance between two positions. */
 const MISALIGNED = RECORD_ALIGNMENT - 1;
 
 /**
@@ -30,11 +30,11 @@ export class RingConsumer {
   private readonly copyWords = new Int32Array(this.copyBytes.buffer);
   private readonly bytesMax: number;
   private capacity: number;
-  /** Where the next record begins. */
+  /** The position of the next record to read. */
   private head: number;
-  /** What the producer knows of `head`. */
+  /** The last `head` that was published to the producer. */
   private published: number;
-  /** What is known of the producer's position; checked. */
+  /** The producer's position, as last read and validated. */
   private tail: number;
   private paused = false;
   private delivering = false;
@@ -50,9 +50,9 @@ export class RingConsumer {
   }
 
   /**
-   * Hands at most `recordsMax` records to `sink`, and at most as many as there were when it was called. Gives how many;
-   * markers count. Inside of itself it gives 0. Throws INVALID_ARGUMENT when the control words or a record's header make
-   * no sense. A sink that throws has had its record.
+   * Passes up to `recordsMax` of the already published records to `sink`, and returns their number, including markers.
+   * A reentrant call returns 0. Throws INVALID_ARGUMENT for invalid control words or an invalid header. If the sink
+   * throws, its record counts as consumed.
    */
   poll(sink: RecordSink, recordsMax: number): number {
     if (this.delivering) return 0;
@@ -77,24 +77,24 @@ export class RingConsumer {
     return this.tail === this.head && Atomics.load(this.words, Word.tail) === this.head;
   }
 
-  /** Asks for the doorbell; false, without asking, when there is a record already. */
+  /** Sets the flag that asks the producer for a wake-up. Returns false instead if a record is available. */
   sleep(): boolean {
     if (this.tail !== this.head) return false;
     Atomics.store(this.words, Word.consumerSleeps, 1);
-    // After the wish, never before it: the producer looks for the wish after its record.
+    // Load `tail` only after storing the flag, because the producer loads the flag after storing `tail`.
     if (Atomics.load(this.words, Word.tail) === this.head) return true;
     this.wake();
     return false;
   }
 
-  /** Takes the wish for the doorbell back. */
+  /** Clears the wake-up flag. */
   wake(): void {
     Atomics.store(this.words, Word.consumerSleeps, 0);
   }
 
   /**
-   * Whether the producer waits for space and at least half of the ring is free now; clears the wish then. To be asked after
-   * every poll.
+   * Whether to wake the producer: it waits for space, and at least half of the ring is free. If so, clears its flag.
+   * Call it after every poll.
    */
   takeSpaceWake(): boolean {
     const { words } = this;
@@ -103,7 +103,7 @@ export class RingConsumer {
     return Atomics.exchange(words, Word.producerWaits, 0) !== 0;
   }
 
-  /** False when there is no copy of all that is unread. */
+  /** Delivers the inline copy. Returns false unless it holds the only unread record. */
   private deliverCopy(sink: RecordSink): boolean {
     const length = takeCopy(this.words, this.head, this.tail, this.copyWords);
     if (length === 0) return false;
@@ -150,7 +150,10 @@ export class RingConsumer {
     Atomics.store(this.words, Word.head, this.head);
   }
 
-  /** The header at `head` is no length that fits: a marker, or nothing that a correct peer writes. Gives what follows it. */
+  /**
+   * Handles a header that is not a valid length. For a marker, returns the next position; anything else is a protocol
+   * violation.
+   */
   private passMarker(header: number, head: number, available: number): number {
     const { capacity } = this;
     const rest = capacity - (head & (capacity - 1));

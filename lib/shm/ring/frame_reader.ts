@@ -6,7 +6,7 @@ import type { RingConsumer } from "./consumer.ts";
 /** Records of one connection that are handled before the next connection has its turn. */
 export const RECORDS_PER_POLL = 32;
 
-/** Makes frames of a ring's records and hands them on where they lie. */
+/** Parses a ring's records into frames, and delivers them without copying. */
 export class RingFrameReader implements RecordSink {
   /** Bytes ever received. */
   receivedBytes = 0;
@@ -14,7 +14,7 @@ export class RingFrameReader implements RecordSink {
   #isStopped = false;
   readonly #reader: FrameReader;
 
-  /** `onPartial` hears of each record after which a frame is incomplete. */
+  /** `onPartial` is called after each record that leaves a frame incomplete. */
   constructor(
     private readonly consumer: RingConsumer,
     receiver: LinkReceiver,
@@ -28,12 +28,15 @@ export class RingFrameReader implements RecordSink {
     return this.#reader.midFrame;
   }
 
-  /** Hands on some of what is there; how many records that were. Throws what the ring throws when it makes no sense. */
+  /** Delivers up to `RECORDS_PER_POLL` records, and returns their number. Throws if the ring is corrupt. */
   poll(): number {
     return this.#isPaused || this.#isStopped ? 0 : this.consumer.poll(this, RECORDS_PER_POLL);
   }
 
-  /** What the peer had sent before it left: no more than a ring holds, whatever the peer still writes. */
+  /**
+   * Delivers the records that the peer sent before it disconnected: at most one ring's worth, even if the peer keeps
+   * writing.
+   */
   readRest(): void {
     let recordsLeft = RING_BYTES_MAX / RECORD_ALIGNMENT;
     while (recordsLeft > 0) {
@@ -54,19 +57,19 @@ export class RingFrameReader implements RecordSink {
     this.#reader.resume();
   }
 
-  /** Hands nothing on any more, not even the rest of what is being handed on. */
+  /** Stops delivery permanently, even in the middle of a poll. */
   stop(): void {
     this.#isStopped = true;
     this.#reader.stop();
     this.consumer.pause();
   }
 
-  /** Asks for the doorbell when something comes; false, without asking, when there is something. */
+  /** Requests a wake-up for the next record. Returns false instead if a record is available. */
   sleep(): boolean {
     return this.#isPaused || this.#isStopped || this.consumer.sleep();
   }
 
-  /** The doorbell need not ring any more. */
+  /** Cancels the request for a wake-up. */
   wake(): void {
     this.consumer.wake();
   }

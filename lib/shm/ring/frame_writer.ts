@@ -2,9 +2,11 @@ import { GrowableBuffer, KIB, MIB, SpareBuffer } from "../../base/mod.ts";
 
 /** First size of the heap buffer, which is only made when a frame cannot be encoded in the ring. */
 const HEAP_BYTES_MIN = 4 * KIB;
-/** A heap buffer that grew past this is let go of when it is empty. */
+/** A heap buffer larger than this is released when it is empty. */
 export const HEAP_BYTES_KEPT = 32 * KIB;
-/** One that was let go of is kept for all writers of the process, up to this: enough for messages of 1 MiB in a row. */
+/**
+ * The size limit of the released buffer that the process keeps for reuse. It is enough for repeated messages of 1 MiB.
+ */
 const SPARE_BYTES_MAX = 2 * MIB;
 /** The queue is moved to the front of its buffer when at least this much in front of it has left. */
 const COMPACT_BYTES_MIN = 256 * KIB;

@@ -9,10 +9,10 @@ import {
 } from "../memory/mod.ts";
 import { putCopy } from "./small_record_inline_copy.ts";
 
-/** Bits of a distance that must not be set. */
+/** The bits that are zero in an aligned distance between two positions. */
 const MISALIGNED = RECORD_ALIGNMENT - 1;
 
-/** What a producer knows of its ring: how far it has come, what is free, and how the ring grows. */
+/** The producer's view of its ring: its position, the free space, and the ring's growth. */
 export class RingSpace {
   protected readonly words: Int32Array<ArrayBuffer>;
   protected readonly bytes: Uint8Array<ArrayBuffer>;
@@ -23,7 +23,7 @@ export class RingSpace {
   protected tail: number;
   /** The last `tail` that the consumer can have seen. */
   protected published: number;
-  /** What is known of the consumer's position; checked. */
+  /** The consumer's position, as last read and validated. */
   protected head: number;
   private readonly bytesMax: number;
   /** Above `capacity` when the ring is to grow as soon as it can. */
@@ -40,9 +40,9 @@ export class RingSpace {
     this.reloadHead();
   }
 
-  /** Everything before `tail` is the consumer's. */
+  /** Makes all records before `tail` visible to the consumer. */
   protected publish(tail: number): void {
-    // A stamp that stayed would fit another record when the positions come round.
+    // Clear the stamp, or it could match another record after the positions wrap around.
     this.words[Word.stamp] = 0;
     this.storeTail(tail);
   }
@@ -78,12 +78,15 @@ export class RingSpace {
     return this.capacity - (this.tail & (this.capacity - 1));
   }
 
-  /** From now on the ring is to have this many bytes, as far as it may. */
+  /** Requests that the ring grow to at least `bytes`, up to its maximum. */
   protected wantCapacity(bytes: number): void {
     while (this.capacityWanted < bytes && this.capacityWanted < this.bytesMax) this.capacityWanted *= 2;
   }
 
-  /** Grows as far as is wanted and possible: only an even lap can end with more bytes, and only when its rest is free. */
+  /**
+   * Grows the ring towards the requested size. It can grow only at the end of an even lap, and only if the rest of that
+   * lap is free.
+   */
   protected grow(): void {
     while (
       this.capacityWanted > this.capacity && (this.tail & this.capacity) === 0 && this.rest() <= this.freeSpace()

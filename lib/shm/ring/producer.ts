@@ -6,13 +6,18 @@ import { RingSpace } from "./free_space.ts";
 import { RingFrameWriter } from "./frame_writer.ts";
 
 /**
- * A frame is only begun in the ring where at least this much lies free in one piece. Nearly every small call fits, so moves
- * to the heap are rare; and a lap that ends up to this much early wastes 3 % of the smallest ring.
+ * The contiguous free space needed to encode a frame directly in the ring. Nearly every small call fits, so frames
+ * rarely spill to the heap. Ending a lap this much early wastes 3 % of the smallest ring.
  */
 export const IN_PLACE_BYTES_MIN = 1 * KIB;
-/** What does not fit into a quarter of the ring goes through it in pieces of this size: the consumer copies the first while the next comes. */
+/**
+ * A message larger than a quarter of the ring is sent in pieces of at most this size, so that the consumer copies one
+ * while the producer writes the next.
+ */
 export const PIECE_BYTES_MAX = 64 * KIB;
-/** Records are published at the latest when so many bytes of them wait: the consumer works on them while more are made. */
+/**
+ * The maximum number of unpublished bytes in a burst, so that the consumer can work while more records are produced.
+ */
 export const BATCH_BYTES_MAX = 4 * KIB;
 
 /** Puts records into a ring. The peer may write anything anywhere: its position is checked whenever it is read. */
@@ -69,7 +74,7 @@ export class RingProducer extends RingSpace {
     } else this.settle(length);
   }
 
-  /** Moves as much of what waits as there is space for; true when it moved anything. Throws as `commit` does. */
+  /** Moves as many queued bytes into the ring as fit, and returns whether it moved any. Throws like `commit`. */
   flush(): boolean {
     const writer = this.ringWriter;
     if (writer.inPlace || writer.sent === writer.start) return false;
@@ -80,27 +85,30 @@ export class RingProducer extends RingSpace {
     return moved;
   }
 
-  /** Nothing more is committed for now: publishes what was held back. */
+  /** Ends a burst, and publishes its remaining records. */
   endBurst(): void {
     this.batchBytes = 0;
     this.publishHeld();
   }
 
   /**
-   * Whether the consumer sleeps and has to be woken; clears its wish. To be asked after `endBurst` and `flush`, and in a long
-   * burst now and then.
+   * Whether the consumer sleeps and must be woken; clears its flag. Call it after `endBurst` and `flush`, and
+   * periodically in a long burst.
    */
   takeWake(): boolean {
     const { words } = this;
     return Atomics.load(words, Word.consumerSleeps) !== 0 && Atomics.exchange(words, Word.consumerSleeps, 0) !== 0;
   }
 
-  /** Asks to be woken when there is space for what waits; false when nothing waits or there is space already. */
+  /**
+   * Requests a wake-up when there is space for the queued bytes. Returns false if nothing is queued or there is space
+   * already.
+   */
   waitForSpace(): boolean {
     if (this.queuedBytes === 0) return false;
     this.waits = true;
     Atomics.store(this.words, Word.producerWaits, 1);
-    // After the wish, never before it: the consumer looks for the wish after it made space.
+    // Load `head` only after storing the flag, because the consumer loads the flag after storing `head`.
     this.reloadHead();
     if (this.freeSpace() < this.spaceNeeded()) return true;
     this.stopWaiting();
@@ -128,7 +136,7 @@ export class RingProducer extends RingSpace {
   /** Decides where the next frame is encoded, after a message of `length` bytes. Nothing is being written. */
   private settle(length: number): void {
     const writer = this.ringWriter;
-    // The consumer makes space only by reading what it knows of.
+    // The consumer can free space only by reading published records.
     this.publishHeld();
     if (!writer.inPlace && writer.sent < writer.start) return writer.compact();
     const isLarge = length > this.capacity >> 2;
@@ -137,7 +145,7 @@ export class RingProducer extends RingSpace {
     if (isLarge || !this.findPlace()) writer.enterHeap();
   }
 
-  /** Lets the next frame be encoded in the ring if there is a place. */
+  /** Points the writer into the ring for the next frame. Returns false if there is not enough space. */
   private findPlace(): boolean {
     this.grow();
     if (this.enterRing()) return true;
@@ -152,7 +160,7 @@ export class RingProducer extends RingSpace {
     return false;
   }
 
-  /** Goes to the place at the ring's end if what is known to be free in one piece is enough. */
+  /** Points the writer at `tail` if the known contiguous free space there is large enough. */
   private enterRing(): boolean {
     const { capacity } = this;
     const offset = this.tail & (capacity - 1);
@@ -174,7 +182,10 @@ export class RingProducer extends RingSpace {
     return recordBytes(length);
   }
 
-  /** Less space than this is not worth a record: it would be crumbs. At most an eighth of the ring, so it always comes. */
+  /**
+   * Returns the minimum free space that is worth a record. It is at most an eighth of the ring, so it always becomes
+   * available.
+   */
   private spaceNeeded(): number {
     return Math.min(this.rest(), this.pieceBytes(), this.capacity >> 3);
   }

@@ -9,7 +9,10 @@
 import { assert } from "../../base/mod.ts";
 import { RECORD_ALIGNMENT, recordBytes, RING_BYTES_MAX, Word } from "../memory/mod.ts";
 
-/** The longest record that has a copy. Up to 56 bytes lie in the line of `tail`, the others in its twin. */
+/**
+ * The longest record that gets an inline copy. The first 56 bytes share the cache line of `tail`, and the rest are in
+ * the adjacent line.
+ */
 export const COPY_BYTES_MAX = (Word.head - Word.copy) * Int32Array.BYTES_PER_ELEMENT;
 
 /** A stamp has the record's length in its low byte, and above it the low bits of the position where the record ends. */

@@ -10,8 +10,7 @@ export interface RingView {
 }
 
 /**
- * Views of the ring's beginnings, by where they end. Making a view costs more than encoding a small call, so each is made
- * once.
+ * Caches views of the ring's prefixes by their length, because creating a view costs more than encoding a small call.
  */
 export class RingViewCache {
   private views: (RingView | undefined)[] = [];
@@ -19,12 +18,12 @@ export class RingViewCache {
 
   constructor(private readonly memory: RingMemory) {}
 
-  /** The last end of a place at or before `offset`. */
+  /** Rounds `offset` down to the boundary of a part. */
   floor(offset: number, capacity: number): number {
     return offset & -(capacity / PARTS);
   }
 
-  /** The place [0, endOffset), which ends where a part does. */
+  /** Returns the view of [0, endOffset). `endOffset` must be the boundary of a part. */
   at(endOffset: number, capacity: number): RingView {
     if (capacity !== this.capacity) {
       this.capacity = capacity;

@@ -5,16 +5,16 @@ import { isRingBytes, UPGRADE_VERSION } from "./message_fields.ts";
 import { type MemoryHandle, readUpgrade, type UpgradeChallenge, type UpgradeMessage } from "./upgrade_message.ts";
 import { freshNonce, isProof, prove } from "./secret_proof.ts";
 
-/** What the client's side of an upgrade needs. */
+/** The options of a `ClientUpgrade`. */
 export interface ClientUpgradeOptions {
-  /** The user's secret, asked for when there is a challenge. Where it throws, the connection stays on the socket. */
+  /** Returns the user's secret when the challenge arrives. If it throws, the connection stays on the socket. */
   secret(): Uint8Array;
   /**
-   * What a ring may grow to, in bytes: a power of two. The server may want less.
+   * The maximum ring size in bytes: a power of two. The server may lower it.
    * @default RING_BYTES_MAX
    */
   ringBytesMax?: number;
-  /** @default random bytes */
+  /** Generates the client's nonce. @default random bytes */
   nonce?(): Uint8Array;
 }
 
@@ -27,12 +27,12 @@ type State =
   | { readonly name: "onSocket" }
   | { readonly name: "broken" };
 
-/** The secret is a file of the user's, which the two sides may have found in different places, or at different times. */
+/** The two sides may have read the secret from different homes, or before and after it was replaced. */
 const WRONG_PROOF =
   "the server's proof is wrong: it has another secret than keys/local.key in this process's home of " +
   "Cell. Use one CELL_HOME for both, or restart the service.";
 
-/** What may come from the server, by state. */
+/** The server's messages that are valid in each state, for errors. */
 const EXPECTED: { readonly [name in State["name"]]: string } = {
   idle: "nothing before a hello",
   greeted: "challenge or refuse",
@@ -44,7 +44,8 @@ const EXPECTED: { readonly [name in State["name"]]: string } = {
 };
 
 /**
- * The client's side of moving a connection, without I/O: what was received comes in, what to do goes out.
+ * The client's state machine for switching a connection to shared memory. It does no I/O: it takes messages and returns
+ * actions.
  *
  * | state    | event                         | next     | actions                                               |
  * | -------- | ----------------------------- | -------- | ----------------------------------------------------- |
@@ -59,8 +60,8 @@ const EXPECTED: { readonly [name in State["name"]]: string } = {
  * | broken   | anything                      | broken   |                                                       |
  * | any else | any other message             | broken   | violation                                             |
  *
- * A server whose proof is wrong learns nothing and gets no memory, but keeps its connection: the kernel says that it is
- * the same user, and one that read the secret before it was replaced is wrong without being hostile.
+ * A server with a wrong proof learns nothing and gets no memory, but keeps its connection. The kernel has confirmed
+ * that it is the same user, and it may simply have read the secret before that was replaced.
  */
 export class ClientUpgrade {
   private state: State = { name: "idle" };
@@ -71,7 +72,7 @@ export class ClientUpgrade {
     assert(isRingBytes(this.ringBytesMax), "a ring has a power of two of bytes within the layout's bounds");
   }
 
-  /** Asks the server. Once. */
+  /** Starts the upgrade with a hello. Call it only once. */
   start(): readonly UpgradeAction[] {
     assert(this.state.name === "idle", "a connection is moved once");
     const nonce = (this.options.nonce ?? freshNonce)();
@@ -79,7 +80,7 @@ export class ClientUpgrade {
     return [{ kind: "send", message: { step: "hello", version: UPGRADE_VERSION, nonce } }];
   }
 
-  /** An upgrade frame with a payload came: the bytes from `start` to `end`, of which nothing is kept. */
+  /** Handles the payload of an upgrade frame, from `start` to `end`. It keeps no reference to `bytes`. */
   onPayload(bytes: Uint8Array, start = 0, end = bytes.length): readonly UpgradeAction[] {
     if (this.state.name === "broken") return NO_ACTIONS;
     let message: UpgradeMessage;
@@ -91,7 +92,7 @@ export class ClientUpgrade {
     return this.onMessage(message);
   }
 
-  /** The memory of the last `createMemory` exists: `handle` is how the server finds it. */
+  /** Reports that `createMemory` has succeeded. The server opens the memory with `handle`. */
   onMemoryReady(handle: MemoryHandle): readonly UpgradeAction[] {
     const { state } = this;
     assert(state.name === "creating", "memory was asked for");
@@ -100,7 +101,7 @@ export class ClientUpgrade {
     return [{ kind: "send", message: { step: "offer", proof, memory: handle, ringBytesMax } }];
   }
 
-  /** There is no memory. */
+  /** Reports that `createMemory` has failed. */
   onMemoryFailed(error: unknown): readonly UpgradeAction[] {
     assert(this.state.name === "creating", "memory was asked for");
     return this.giveUp(messageOf(error));

@@ -2,20 +2,20 @@ import { CellError, shortened } from "../../base/mod.ts";
 import type { SharedMemoryHandle } from "../../host/sys/mod.ts";
 import { RING_BYTES_INITIAL, RING_BYTES_MAX } from "../memory/mod.ts";
 
-/** The version of what a hello begins, and of the segment's layout. */
+/** The version of the upgrade protocol and of the segment's layout. */
 export const UPGRADE_VERSION = 1;
-/** What memory with a name is called; `lib/host/sys` looks closer. */
+/** Matches the name of named shared memory. `lib/host/sys` checks it more strictly. */
 const MEMORY_NAME = /^\/cell-[A-Za-z0-9_-]{1,24}$/;
 /** A path that stays in the folder of the server's socket, or below it. */
 const MAILBOX_NAME = /^(?:\.?[\w@-][\w@.-]*\/){0,4}[0-9a-f]{16}\.mailbox$/;
 
-/** Whether rings may grow to so many bytes: a power of two that the layout knows. */
+/** Whether a value is a valid maximum ring size: a power of two within the layout's bounds. */
 export function isRingBytes(byteCount: unknown): byteCount is number {
   return isCount(byteCount) && byteCount >= RING_BYTES_INITIAL && byteCount <= RING_BYTES_MAX &&
     (byteCount & (byteCount - 1)) === 0;
 }
 
-/** The fields of a message from outside, each asked for with what it has to be. */
+/** Validating accessors for the fields of an untrusted upgrade message. */
 export class Fields {
   private readonly values: { readonly [name: string]: unknown };
 

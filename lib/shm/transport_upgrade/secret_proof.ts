@@ -1,15 +1,14 @@
 import { assert, CellError } from "../../base/mod.ts";
 
-/** How long a nonce is. */
 export const NONCE_BYTES = 32;
-/** How long a proof is: HMAC-SHA256 (RFC 2104, FIPS 180-4). */
+/** The size of a proof: an HMAC-SHA256 (RFC 2104, FIPS 180-4). */
 export const PROOF_BYTES = 32;
-/** How long the secret is. */
+/** The size of the user's local secret. */
 export const SECRET_BYTES = 32;
 
 /**
- * What each side's proof begins with. They differ, so that nobody can answer one side with what it said itself, and have
- * one length, as the nonces have, so that no two different inputs are the same bytes.
+ * The prefix of each side's HMAC input. The labels differ, so that a proof cannot be reflected. Like the nonces they
+ * have equal lengths, so that the concatenation is unambiguous.
  */
 const LABELS = {
   client: "cell shared memory 1: client",
@@ -19,20 +18,20 @@ const LABELS = {
 /** The two sides of a connection. */
 export type Side = keyof typeof LABELS;
 
-/** What makes this connection different from every other one: random bytes, from each side. */
+/** The random nonces of both sides, which bind a proof to one connection. */
 export interface Nonces {
   readonly client: Uint8Array;
   readonly server: Uint8Array;
 }
 
-/** Random bytes that were never used. */
+/** Returns a new random nonce. */
 export function freshNonce(): Uint8Array {
   return crypto.getRandomValues(new Uint8Array(NONCE_BYTES));
 }
 
 /**
- * What shows that `side` has the secret on the connection with these nonces: HMAC-SHA256 with the secret as key, over the
- * side's label, the client's nonce and the server's nonce.
+ * Computes the proof that `side` has the secret: HMAC-SHA256, keyed with the secret, over the side's label, the
+ * client's nonce and the server's nonce.
  */
 export function prove(side: Side, secret: Uint8Array, nonces: Nonces): Uint8Array {
   if (secret.length !== SECRET_BYTES) {
@@ -46,9 +45,9 @@ export function prove(side: Side, secret: Uint8Array, nonces: Nonces): Uint8Arra
     .digest();
 }
 
-/** Whether `proof` is `side`'s. How long that takes says nothing of where a wrong proof differs. */
+/** Whether `proof` is the valid proof of `side`. The comparison takes constant time. */
 export function isProof(proof: Uint8Array, side: Side, secret: Uint8Array, nonces: Nonces): boolean {
-  // The runtime's global has it: node:crypto takes milliseconds to load.
+  // Use the global `crypto`, because node:crypto takes milliseconds to load.
   return proof.length === PROOF_BYTES && crypto.timingSafeEqual(proof, prove(side, secret, nonces));
 }
 

@@ -11,23 +11,26 @@ import { isRingBytes } from "./message_fields.ts";
 import { readUpgrade, refusal, type UpgradeHello, type UpgradeMessage, type UpgradeOffer } from "./upgrade_message.ts";
 import { freshNonce, isProof, type Nonces, prove } from "./secret_proof.ts";
 
-/** What the server's side of an upgrade needs. */
+/** The options of a `ServerUpgrade`. */
 export interface ServerUpgradeOptions {
-  /** Whether the kernel says that the client is this process's own user: nobody else's memory is mapped, root's neither. */
+  /**
+   * Whether the kernel reports the client as this process's own user. No other user's memory is mapped, not even
+   * root's.
+   */
   readonly isSameUser: boolean;
-  /** The user's secret, asked for when a client says hello. Where it throws, the client is refused. */
+  /** Returns the user's secret when a hello arrives. If it throws, the client is refused. */
   secret(): Uint8Array;
   /**
-   * What a ring may grow to now, in bytes; undefined when there is no memory left for this connection. Asked at a hello;
-   * what it gives is the connection's until it gives up or ends. `openMemory` may still fail for want of memory.
+   * Reserves memory when a hello arrives, and returns the maximum ring size; undefined if none is left. The reservation
+   * lasts until the upgrade fails or the connection ends. `openMemory` can still run out of memory.
    */
   grant(): number | undefined;
   /**
-   * Makes a mailbox for the client's descriptor if one is needed, and gives its name. Asked at a hello; where it throws, the
-   * client is refused. @default none is needed
+   * Creates a mailbox for the client's descriptor, if needed, when a hello arrives, and returns its name. If it throws,
+   * the client is refused. @default none is needed
    */
   openMailbox?(): string | undefined;
-  /** @default random bytes */
+  /** Generates the server's nonce. @default random bytes */
   nonce?(): Uint8Array;
 }
 
@@ -46,7 +49,7 @@ type State =
   | { readonly name: "onSocket" }
   | { readonly name: "broken" };
 
-/** What may come from the client, by state. */
+/** The client's messages that are valid in each state, for errors. */
 const EXPECTED: { readonly [name in State["name"]]: string } = {
   waiting: "hello",
   challenged: "offer",
@@ -58,14 +61,15 @@ const EXPECTED: { readonly [name in State["name"]]: string } = {
 };
 
 /**
- * The server's side of moving a connection, without I/O: what was received comes in, what to do goes out.
+ * The server's state machine for switching a connection to shared memory. It does no I/O: it takes messages and returns
+ * actions.
  *
  * | state      | event                                          | next       | actions                         |
  * | ---------- | ---------------------------------------------- | ---------- | ------------------------------- |
  * | waiting    | hello                                          | challenged | send challenge                  |
  * | waiting    | hello of another version, from another user,   | onSocket   | send refuse, giveUp             |
  * |            | without secret or memory for it here           |            |                                 |
- * | challenged | offer, proof right, rings no larger than said  | opening    | openMemory                      |
+ * | challenged | offer, proof right, rings within the grant     | opening    | openMemory                      |
  * | challenged | offer, proof wrong                             | broken     | send refuse, violation          |
  * | challenged | offer of larger rings                          | broken     | violation                       |
  * | opening    | `onMemoryReady`                                | accepted   | send accept, startSendingInRing |
@@ -74,15 +78,15 @@ const EXPECTED: { readonly [name in State["name"]]: string } = {
  * | broken     | anything                                       | broken     |                                 |
  * | any else   | any other message                              | broken     | violation                       |
  *
- * A client that offers memory has seen a right proof, so it has no excuse for a wrong one of its own. One that does not go
- * on after a challenge holds nothing here but the state.
+ * A correct client offers memory only after it has verified the server's proof, so a wrong proof of its own is a
+ * violation. A client that stops after the challenge ties up only this object's state.
  */
 export class ServerUpgrade {
   private state: State = { name: "waiting" };
 
   constructor(private readonly options: ServerUpgradeOptions) {}
 
-  /** An upgrade frame with a payload came: the bytes from `start` to `end`, of which nothing is kept. */
+  /** Handles the payload of an upgrade frame, from `start` to `end`. It keeps no reference to `bytes`. */
   onPayload(bytes: Uint8Array, start = 0, end = bytes.length): readonly UpgradeAction[] {
     if (this.state.name === "broken") return NO_ACTIONS;
     let message: UpgradeMessage;
@@ -104,7 +108,7 @@ export class ServerUpgrade {
     return [{ kind: "send", message: { step: "accept" } }, { kind: "startSendingInRing" }];
   }
 
-  /** The memory of the last `openMemory` is not there, or not as it must be, or too much. */
+  /** Reports that `openMemory` has failed: the memory is missing, invalid or too large. */
   onMemoryFailed(error: unknown): readonly UpgradeAction[] {
     assert(this.state.name === "opening", "memory was asked for");
     return this.refuse(messageOf(error));

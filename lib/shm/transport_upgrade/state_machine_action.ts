@@ -1,22 +1,24 @@
 import { CellError, type Code, toCellError } from "../../base/mod.ts";
 import type { MemoryHandle, UpgradeMessage } from "./mod.ts";
 
-/** How memory travels to a server that cannot open the client's descriptors. */
+/** The details for sending a memory descriptor to a server that cannot open it through /proc. */
 export interface MailedMemory {
-  /** The name that the challenge gave. */
+  /** The mailbox's name, from the server's challenge. */
   readonly mailbox: string;
-  /** The client's proof, which the descriptor comes with. */
+  /** The client's proof, which is sent with the descriptor. */
   readonly proof: Uint8Array;
 }
 
 /**
- * What the driver does, in the order given. One that works on memory is the last of its list; its outcome is told to the
- * upgrade by `onMemoryReady` or `onMemoryFailed`, which give the actions that follow.
+ * An action for the driver, which performs a list of them in order. A memory action is always last in its list; the
+ * driver reports its outcome with `onMemoryReady` or `onMemoryFailed`, which return the next actions.
  */
 export type UpgradeAction =
   /** Commit this frame to the socket. */
   | { readonly kind: "send"; readonly message: UpgradeMessage }
-  /** The client only: make memory with rings that may grow to so many bytes, and post it if it is `mailed`. */
+  /**
+   * Client only: create memory whose rings may grow to `ringBytesMax`, and send it to the mailbox if `mailed` is set.
+   */
   | { readonly kind: "createMemory"; readonly ringBytesMax: number; readonly mailed?: MailedMemory }
   /** The server only: map the client's memory, after checking everything about it. */
   | {
@@ -25,11 +27,14 @@ export type UpgradeAction =
     readonly ringBytesMax: number;
     readonly mailed?: MailedMemory;
   }
-  /** From now on encode frames into the own ring. What was committed before stays in the socket, in front. */
+  /**
+   * From now on, send frames through this side's ring. Frames committed earlier still go through the socket, and arrive
+   * first.
+   */
   | { readonly kind: "startSendingInRing" }
-  /** The peer's next frame is in its ring; the memory is mapped by both, so its name may go. */
+  /** From now on, read frames from the peer's ring. Both sides have mapped the memory, so its name can be removed. */
   | { readonly kind: "startReceivingInRing" }
-  /** The connection stays on the socket, for good: let go of the memory, if there is any. */
+  /** The connection stays on the socket permanently. Release the memory, if there is any. */
   | { readonly kind: "giveUp"; readonly reason: string }
   /** The peer broke a rule: end the connection with this error. */
   | { readonly kind: "violation"; readonly error: CellError };
@@ -37,12 +42,12 @@ export type UpgradeAction =
 /** Nothing to do. */
 export const NO_ACTIONS: readonly UpgradeAction[] = [];
 
-/** The connection has to end. */
+/** Returns the action that ends the connection with an error. */
 export function violation(code: Code, message: string): UpgradeAction {
   return { kind: "violation", error: new CellError(code, message) };
 }
 
-/** The peer said what it may not say now. */
+/** Returns the violation for a message that is not valid in the current state. */
 export function outOfOrder({ step }: UpgradeMessage, expected: string): UpgradeAction {
   return violation(
     "INVALID_ARGUMENT",
@@ -50,7 +55,7 @@ export function outOfOrder({ step }: UpgradeMessage, expected: string): UpgradeA
   );
 }
 
-/** What the peer said is no message. */
+/** Returns the violation for a malformed message. */
 export function unreadable(thrown: unknown): UpgradeAction {
   return violation("INVALID_ARGUMENT", messageOf(thrown));
 }

@@ -10,7 +10,7 @@ export const REASON_LENGTH_MAX = 200;
 /** How the server finds the client's memory: a descriptor of the client's process, or a name. */
 export type MemoryHandle = SharedMemoryHandle;
 
-/** The client asks. */
+/** The client's request to switch to shared memory. */
 export interface UpgradeHello {
   readonly step: "hello";
   readonly version: number;
@@ -23,7 +23,10 @@ export interface UpgradeChallenge {
   readonly nonce: Uint8Array;
   readonly proof: Uint8Array;
   readonly ringBytesMax: number;
-  /** Of a server that cannot open the client's descriptors: the mailbox to post one to, from its socket's folder. */
+  /**
+   * Set if the server cannot open the client's descriptors: the mailbox to send the descriptor to, relative to the
+   * socket's folder.
+   */
   readonly mailbox?: string;
 }
 
@@ -45,13 +48,13 @@ export interface UpgradeSwitch {
   readonly step: "switch";
 }
 
-/** The server does not want to, or cannot: the connection stays on the socket. */
+/** The server declines the upgrade, and the connection stays on the socket. */
 export interface UpgradeRefuse {
   readonly step: "refuse";
   readonly reason: string;
 }
 
-/** What the two sides say to each other in upgrade frames. */
+/** A message in an upgrade frame. */
 export type UpgradeMessage =
   | UpgradeHello
   | UpgradeChallenge
@@ -71,8 +74,8 @@ export function writeUpgrade(writer: GrowableBuffer, message: UpgradeMessage): v
 }
 
 /**
- * Reads an upgrade frame's payload, the bytes from `start` to `end`, and keeps nothing of them. Fields that it does not
- * know are skipped. Throws UNIMPLEMENTED for a hello of another version, INVALID_ARGUMENT for what is no message.
+ * Parses an upgrade frame's payload, from `start` to `end`, without keeping a reference to it. Unknown fields are
+ * skipped. Throws UNIMPLEMENTED for a hello of another version, and INVALID_ARGUMENT for a malformed message.
  */
 export function readUpgrade(bytes: Uint8Array, start = 0, end = bytes.length): UpgradeMessage {
   const fields = new Fields(codec().decode(bytes, start, end));
@@ -110,7 +113,7 @@ export function refusal(reason: string): UpgradeRefuse {
   return { step: "refuse", reason: shortReason(reason) };
 }
 
-/** One line without anything that a terminal would obey. */
+/** Truncates a reason to one line without control characters. */
 function shortReason(reason: string): string {
   return reason.replace(/\p{C}+/gu, " ").slice(0, REASON_LENGTH_MAX).toWellFormed();
 }

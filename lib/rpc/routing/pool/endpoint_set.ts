@@ -10,12 +10,12 @@ import type { TrafficStats } from "./traffic_stats.ts";
 import type { UnreachableInstances } from "./unreachable_instances.ts";
 
 /**
- * An instance of another machine that is no longer listed while calls wait for it, or whose machine has fallen silent, either
- * lives, and then answers a ping, or is gone, which nothing tells before the transport gives up after a quarter of a minute.
+ * The ping timeout for a remote instance that has disappeared from the listing, or whose machine is suspected to be
+ * down. Without the ping, calls to a dead instance would wait 15 s for the transport's timeout.
  */
 export const DOUBT_MS = 3 * SECOND;
 
-/** The parts of an endpoint set. */
+/** The settings and dependencies of an `EndpointSet`. */
 export interface EndpointSetOptions {
   readonly traffic: TrafficStats;
   readonly unreachable: UnreachableInstances;
@@ -23,25 +23,28 @@ export interface EndpointSetOptions {
   readonly seed: number;
   /** The species that the caller was compiled against. */
   readonly pinned: Species;
-  /** What the caller itself says. */
+  /** The caller's own routing options. */
   readonly routing: RoutingOptions;
 }
 
-/** Which instances are listed, which are connected, and which connections are wanted. It makes none itself. */
+/**
+ * Tracks a service's listed instances and open connections, and decides which connections are wanted. It does not
+ * connect itself.
+ */
 export class EndpointSet {
   /** The instances that ran when they were last listed. */
   listed: readonly Endpoint[] = [];
   releaseGroups: ReleaseGroups = { onTrial: [], settled: [], ranked: [], unasked: [], canary: undefined };
   /** Connections that take new calls. */
   usable: readonly PooledConnection[] = [];
-  /** Those of them that the balancer picks from: of the best species, and not on trial. */
+  /** The usable connections that the balancer picks from: those of the best species that are not on trial. */
   preferred: readonly PooledConnection[] = [];
-  /** Those of a release on trial, and the share of calls that they get. */
+  /** The usable connections to a release on trial. `trialShare` is the fraction of calls that they get. */
   onTrial: readonly PooledConnection[] = [];
   trialShare = 0;
   /** The listed instances on trial that this caller would call. */
   nearTrial: readonly Endpoint[] = [];
-  /** The species of what is listed or usable, the best first. */
+  /** The species of the listed and connected instances, most preferred first. */
   order: readonly Species[] = [];
   /** The service's kept species and canary, as of the last listing. */
   kept: KeptSpecies | undefined;
@@ -51,7 +54,7 @@ export class EndpointSet {
   /** Whether the policy has nothing to add to a call: no key, no priority, no fault. */
   isPlain = true;
   readonly owners = new KeyOwners();
-  /** Not closed yet: some finish their last calls. */
+  /** All open connections, including retired ones that are finishing their calls. */
   readonly open = new Set<PooledConnection>();
   readonly #releases = new TrialReleases();
   /** The listed instances of the best species that are not on trial. */
@@ -61,7 +64,10 @@ export class EndpointSet {
     this.#follow({});
   }
 
-  /** Whether the cluster tries a canary of the service. It may be far away, and has to be asked for its share all the same. */
+  /**
+   * Whether the cluster is running a canary of the service. The pool must then ask it for its share, however far away
+   * it is.
+   */
   get hasKeptCanary(): boolean {
     return this.kept?.canary !== undefined;
   }
@@ -80,7 +86,7 @@ export class EndpointSet {
     return this.policy.subset ?? subsetFor(this.options.traffic.balancer.kind);
   }
 
-  /** Takes a listing. */
+  /** Applies a new listing of the instances. */
   learn(endpoints: readonly Endpoint[]): void {
     this.listed = endpoints;
     const listed = new Map(endpoints.map((endpoint) => [endpoint.id, endpoint]));
@@ -88,10 +94,10 @@ export class EndpointSet {
     this.sort();
   }
 
-  /** Takes a new connection, in the place of an older one to its instance. */
+  /** Adds a connection, replacing any older one to the same instance. */
   add(connection: PooledConnection): void {
     const others = this.usable.filter(({ id }) => id !== connection.id);
-    // Each distance may have a subset, and as many again that are ejected.
+    // Allow a subset for each of the four distances, and as many again for ejected instances.
     const connectionsMax = this.isKeyed ? SUBSET_MAX : 8 * this.#subset;
     if (others.length >= connectionsMax) others.sort((a, b) => b.lastPick - a.lastPick).length = connectionsMax - 1;
     this.usable = [...others, connection];
@@ -109,7 +115,7 @@ export class EndpointSet {
     this.sort();
   }
 
-  /** Closes and retires what the last period had no use for, and returns the instances to connect to. */
+  /** Closes and retires the connections that the last period did not need, and returns the instances to connect to. */
   endPeriod(): Endpoint[] {
     const nowMs = this.options.traffic.clock.now();
     for (const connection of this.open) {
@@ -148,7 +154,7 @@ export class EndpointSet {
     traffic.balancer.update(this.preferred, this.#spare(nowMs), nowMs);
   }
 
-  /** Takes what the service says of its routing. */
+  /** Applies the service's routing options. */
   #follow(advised: RoutingOptions | undefined): void {
     const policy = this.policy = { ...DEFAULTS, ...advised, ...this.options.routing };
     this.options.traffic.balancer.use(STRATEGIES[policy.strategy]);
@@ -157,8 +163,8 @@ export class EndpointSet {
   }
 
   /**
-   * A release on trial that is no canary gets as many calls as its instances would get in turn, from callers near it. The canary
-   * of a kept service gets its share from all callers of the species that it replaces.
+   * Computes the share of a release on trial. If it is not a canary, nearby callers give it its round-robin share. The
+   * canary of a kept service gets its share from all callers of the species that it replaces.
    */
   #sortTrial(): void {
     const { onTrial, canary, replacedSpecies } = this.releaseGroups;
@@ -173,7 +179,7 @@ export class EndpointSet {
     this.trialShare = near.length === 0 ? 0 : canary ?? near.length / (near.length + this.#near(this.#best).length);
   }
 
-  /** Those of some instances that the strategy would call, by their distance. */
+  /** Returns the endpoints that are near enough for the strategy. */
   #near(endpoints: readonly Endpoint[]): Endpoint[] {
     const nearest = this.#best.reduce((least: number, { distance }) => Math.min(least, distance), Infinity);
     const farthest = Math.max(nearest, this.options.traffic.balancer.reach ?? Infinity);
@@ -206,7 +212,7 @@ export class EndpointSet {
 
   #learnOf(connection: PooledConnection, endpoint: Endpoint | undefined): void {
     const { isListed: wasListed, isSilent: wasSilent } = connection;
-    // A process that listens elsewhere now is another one of the same name.
+    // An instance with the same name but a new address is a different process.
     connection.isListed = endpoint !== undefined && endpoint.place === connection.place;
     connection.isSilent = endpoint?.isSilent ?? false;
     connection.fasterTransport = endpoint?.fasterTransport ?? connection.fasterTransport;
@@ -215,16 +221,19 @@ export class EndpointSet {
     connection.estimateTrip(endpoint?.rttMs);
     const isGone = wasListed && !connection.isListed;
     const hasFallenSilent = !wasSilent && connection.isSilent;
-    // One of this machine says itself when it ends.
+    // A local instance needs no ping: its socket closes when it ends.
     if (connection.distance === 0) return;
     if (isGone || hasFallenSilent) connection.client.doubt(DOUBT_MS);
     else if (connection.isListed && !connection.isSilent) connection.client.believe();
-    // It drains, or is dead and says nothing. Where there are others it gets no calls any more.
+    // The instance is draining or dead. If there are others, it gets no more calls.
     if (isGone && this.listed.length > 0) this.usable = this.usable.filter((other) => other !== connection);
   }
 }
 
-/** The options that most instances advise: nodes may run different releases. Of equally many, those that came last. */
+/**
+ * Returns the routing options that most instances advertise, since nodes may run different releases. In a tie, the
+ * latest win.
+ */
 function mostAdvised(connections: readonly PooledConnection[]): RoutingOptions | undefined {
   const groups = [...Map.groupBy(connections, ({ advice }) => JSON.stringify(advice.options)).values()];
   return groups.reduce((most, group) => group.length >= most.length ? group : most)[0]!.advice.options;

@@ -2,8 +2,8 @@ import { HashRing } from "../core/mod.ts";
 import type { Endpoint } from "../service_directory.ts";
 
 /**
- * Which listed instance owns a key, connected or not. The owner among all instances is also the owner among any part of them
- * that it belongs to. So once the pool has connected to it, the strategy picks it.
+ * Finds the listed instance that owns a hash key, whether or not it is connected. That instance also owns the key in
+ * any subset that contains it, so the strategy picks it once the pool has connected.
  */
 export class KeyOwners {
   #ring: HashRing | undefined;
@@ -16,7 +16,10 @@ export class KeyOwners {
     if (!isSame) this.#ring = undefined;
   }
 
-  /** The first instance from a key on that is not passed over; undefined when all are. */
+  /**
+   * Returns the first instance on the ring from a key's hash for which `isPassedOver` is false; undefined if there is
+   * none.
+   */
   ownerOf(keyHash: number, isPassedOver: (id: string) => boolean): Endpoint | undefined {
     if (this.#byId.size === 0) return undefined;
     const ring = this.#ring ??= new HashRing([...this.#byId.keys()]);

@@ -1,22 +1,20 @@
 import { SECOND } from "../../../base/mod.ts";
 import { LatencyHistogram } from "../../stats/mod.ts";
 
-/** The recent latencies are those of a generation of at least so many samples... */
+/** The minimum number of samples in a generation, from which the recent latencies are computed. */
 export const SAMPLES_MIN = 20;
-/** ...which ends after this many, or after this time. */
+/** A generation of samples ends after this many samples or this much time. */
 const GENERATION = { samples: 1_000, ms: 5 * SECOND };
-/**
- * After a call has missed its deadline, calls whose deadline is too short are held back for this long. Then one is tried again.
- */
+/** After a call has missed its deadline, calls with too short a deadline fail without being sent for this long. */
 export const DEADLINE_CHECK_MS = 1 * SECOND;
 
 /** How long one caller's calls of one method take, on all instances together. */
 export class MethodLatency {
-  /** Since the client was made. */
+  /** The latencies of all calls since the client was created. */
   readonly all = new LatencyHistogram();
-  /** Of the recent calls; Infinity while there are too few. */
+  /** The 95th percentile of the recent calls; Infinity while there are too few. */
   p95Ms = Infinity;
-  /** Of the recent calls; 0 while there are too few. */
+  /** The latency of the fastest recent call; 0 while there are too few. */
   fastestMs = 0;
   /** When a call last missed its deadline. */
   missedAtMs = -Infinity;
@@ -25,7 +23,7 @@ export class MethodLatency {
   #samples = 0;
   #beganAtMs = -Infinity;
 
-  /** A call that stands for `calls` calls has succeeded. */
+  /** Records the latency of a successful call that was sampled to represent `calls` calls. */
   add(tookMs: number, calls: number, nowMs: number): void {
     this.all.record(tookMs * 1000, calls);
     this.#recent.record(tookMs * 1000, calls);
@@ -41,7 +39,10 @@ export class MethodLatency {
     this.#beganAtMs = nowMs;
   }
 
-  /** Whether a call with so much time cannot be answered: no recent call was that fast, and one has just been too late. */
+  /**
+   * Whether a call with `leftMs` left is bound to time out: no recent call was that fast, and one has just missed its
+   * deadline.
+   */
   cannotFinishIn(leftMs: number, nowMs: number): boolean {
     return leftMs < this.fastestMs && nowMs - this.missedAtMs < DEADLINE_CHECK_MS;
   }

@@ -1,28 +1,29 @@
 /**
- * The connections of one client of a service. `Pool` lists the instances and gives each call a connection, `Connector` makes
- * the connections, `EndpointSet` decides which are wanted, and each `PooledConnection` tells the balancer of its calls.
+ * The connection pool of one service client. `Pool` lists the instances and assigns each call a connection, `Connector`
+ * makes the connections, `EndpointSet` decides which are wanted, and each `PooledConnection` reports its calls to the
+ * balancer.
  *
- * **Cost.** The first call connects to one instance, and is as fast as with one instance. A client that goes on calling
- * lists the instances again after `SPREAD_AFTER_MS`, then every `REFRESH_MS`, and at the next call after an instance
- * left. All of that happens beside the calls. An instance gets calls only when it has said who it is. A client that makes
- * no calls does nothing.
+ * **Cost.** The first call connects to a single instance, so it is as fast as if there were only one. A client that
+ * keeps calling lists the instances again after `SPREAD_AFTER_MS`, then every `REFRESH_MS`, and at the next call after
+ * an instance has left. All of that happens in the background. An instance gets calls only after it has answered
+ * `hello`. A client that makes no calls does nothing.
  *
- * **One species.** The balancer picks among the instances of one species (`species_preference.ts`): the species that
- * the caller was compiled against, else that of the newest release. When a method does not fit a species, the client
- * does not try it there again, and takes the next best species. A release on trial gets a fixed share beside that
- * (`trial_releases.ts`).
+ * **One species.** The balancer picks among the instances of one species, or schema version (`species_preference.ts`):
+ * the one that the caller was compiled against, or else that of the newest release. If a method is incompatible with a
+ * species, the client remembers that and uses the next best species. A release on trial additionally gets a fixed share
+ * of the calls (`trial_releases.ts`).
  *
- * **Instances in doubt.**
- * - An instance that the nodes' catalog no longer lists may have died unheard, and calls to it would wait for their
+ * **Instances that may be dead.**
+ * - An instance that the nodes' catalog no longer lists may have died unnoticed, and calls to it would wait for their
  *   deadlines. It is used only while there is no other.
- * - An instance whose machine answers nobody at the moment (a suspect) is pinged when calls wait for it, and given up
- *   three seconds later. While it answers, nothing changes, because most suspects are well. Turned down: no calls for
- *   suspects, because one false suspicion would send everybody to another region.
+ * - An instance on a machine that is suspected to be down is pinged if it has calls in flight, and disconnected after
+ *   three seconds without an answer. While it answers, nothing changes, because most suspicions are false. Turned down:
+ *   sending no calls to suspects, because one false suspicion would send all callers to another region.
  * - An instance that could not be reached is tried last for a while (`unreachable_instances.ts`).
- * - While one instance is silent during connecting, others are tried as well (`staggered_dial.ts`).
+ * - While one instance does not answer a dial, others are dialed in parallel (`staggered_dial.ts`).
  *
- * **Invariants.** A connection that has heard a goaway is never picked. At most one connection to an instance is made
- * at a time, and all callers that need it share it. Only `close` ends a connection that has calls in flight.
+ * **Invariants.** A connection that has received a goaway is never picked. At most one connection to an instance is
+ * being made at a time, and all callers that need it share it. Only `close` ends a connection that has calls in flight.
  */
 export { CoarseClock } from "./coarse_clock.ts";
 export { PooledConnection } from "./connection.ts";

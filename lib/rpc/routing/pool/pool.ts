@@ -15,12 +15,15 @@ import { type Clock, TrafficStats } from "./traffic_stats.ts";
 export const REFRESH_MS = 1 * SECOND;
 /** A client that is still calling after this long connects to further instances; a single call never does. */
 export const SPREAD_AFTER_MS = 100 * MS;
-/** When none nearby was reached after so long, the other nodes are asked as well. */
+/** If no nearby instance is reached within this time, the pool also searches the other nodes. */
 export const NEAR_MS_MAX = 1 * SECOND;
-/** A call connects so often at most before it takes what it has: to learn of a canary, of the strategy, and to a key's owner. */
+/**
+ * The maximum number of dials for one call. It may need several: to ask a canary for its share, to learn the strategy,
+ * and to reach a key's owner.
+ */
 const STEPS_MAX = 4;
 
-/** The parts of a pool. */
+/** The settings and dependencies of a `Pool`. */
 export interface PoolOptions {
   readonly service: string;
   readonly directory: Directory;
@@ -29,22 +32,25 @@ export interface PoolOptions {
   readonly connect: (endpoint: Endpoint) => Promise<RpcClient>;
   /** The species that the caller was compiled against. */
   readonly pinned: Species;
-  /** What the caller itself says; it wins over what the service says. */
+  /** The caller's routing options, which override the service's. */
   readonly routing: RoutingOptions;
 }
 
-/** What a connection is needed for. */
+/** The call for which a connection is needed. */
 export interface Need {
-  /** Undefined for what every server answers. */
+  /** The method's name; undefined for a reserved method, which every server answers. */
   readonly method: string | undefined;
-  /** The hash of the call's key, if the strategy has keys. That is known only when an instance has answered. */
+  /**
+   * Returns the hash of the call's key, if the strategy uses keys. The strategy is known only after an instance has
+   * answered.
+   */
   keyHash?(): number | undefined;
   readonly options?: { readonly trialLot?: number };
 }
 
 const NONE: ReadonlySet<string> = new Set();
 
-/** The connections of one client of a service, and which one a call is given to. */
+/** The connection pool of one service client. It chooses the connection for each call. */
 export class Pool {
   /** Whether an instance was ever reached. */
   wasReached = false;
@@ -54,7 +60,7 @@ export class Pool {
   readonly #closing = new AbortController();
   readonly #mismatches = new SchemaMismatches();
   readonly #finding = new Map<SearchScope, Promise<Endpoint[]>>();
-  /** Each call adds the share of a release on trial, and the call that fills it goes there. */
+  /** Each call adds the trial release's share. The call that brings it to 1 goes to that release. */
   #trialCredit = Math.random();
   #waking: Promise<Endpoint[]> | undefined;
   #tickAt = Infinity;
@@ -62,7 +68,7 @@ export class Pool {
   #isRefreshing = false;
   /** Whether all instances are known: the first call looks only until it has found some. */
   #hasListed = false;
-  /** Something was said to have changed while the instances were being listed. */
+  /** Whether another refresh was requested during the current one. */
   #hasChanged = false;
   /** The kept species that this caller needs, while it has no instance. The next call wakes it. */
   #asleep: string | undefined;
@@ -85,15 +91,15 @@ export class Pool {
     return this.#closing.signal;
   }
 
-  /** What the connections use that calls are given to; undefined without one. */
+  /** The transport of the connections that get calls; "mixed" if they differ, and undefined if there are none. */
   get transport(): LinkTransport | "mixed" | undefined {
     const [first, ...others] = this.traffic.balancer.candidates.map(({ client }) => client.transport);
     return others.every((other) => other === first) ? first : "mixed";
   }
 
   /**
-   * A connection for a call of `method` (undefined for what every server answers), other than to the instances `tried`.
-   * Undefined when there is none, or none to the owner of the call's key.
+   * Picks an existing connection for a call of `method` (undefined for a reserved method), excluding the instances in
+   * `tried`. Undefined if there is none, or none to the owner of the call's key.
    */
   pick(
     method: string | undefined,
@@ -114,34 +120,36 @@ export class Pool {
     }
   }
 
-  /** Like `pick`, of the connections that are in shared memory. */
+  /** Like `pick`, but only among the connections in shared memory. */
   pickMoved(method: string, keyHash: number | undefined): PooledConnection | undefined {
     const moved = this.#fitting(method, NONE).filter(({ client }) => client.transport === "shm" && !client.draining);
     return this.traffic.balancer.pickAmong(moved, this.traffic.clock.now(), keyHash);
   }
 
   /**
-   * Like `pick`, but looks for instances and connects to one where there is no connection; callers that need the same one
-   * share it. Undefined when there is none but `tried`, or none whose species has the method as the caller knows it.
-   * Throws what `Directory.find` and connecting throw.
+   * Like `pick`, but discovers and connects to an instance if needed; concurrent callers share the dial. Undefined if
+   * all instances are in `tried`, or none has a compatible method. Throws the errors of `Directory.find` and of
+   * connecting.
    */
   async acquire(need: Need, tried: ReadonlySet<string> = NONE): Promise<PooledConnection | undefined> {
     const connecting = this.#acquireFrom("near", need, tried);
     const isSilent = await answerWithin(connecting.then(() => false, () => false), NEAR_MS_MAX, () => true);
-    // Where nothing is being connected to, the service is still starting.
+    // If no dial is in progress, the delay means that the service is still starting.
     if (isSilent && this.#connector.dialing.length > 0) return await this.#acquireBeside(connecting, need, tried);
     const near = await connecting;
     // All instances nearby were tried, or are of another species than the caller was compiled against.
     return near === undefined && tried.size > 0 ? await this.#acquireFrom("everywhere", need, tried) : near;
   }
 
-  /** Whether an instance runs that is none of `tried`. */
+  /** Whether any running instance is not in `tried`. */
   async listsOthers(tried: ReadonlySet<string>): Promise<boolean> {
     if (!this.#hasListed) await this.#list();
     return this.endpointSet.listed.some(({ id }) => !tried.has(id));
   }
 
-  /** Does what is due: pings, ejections, a new listing. Calls drive it, so a client that makes none does nothing. */
+  /**
+   * Runs the due pings, ejections and listings, and returns the time. Calls drive it, so an idle client does nothing.
+   */
   tick(): number {
     const nowMs = this.traffic.nowMs = this.traffic.clock.now();
     if (nowMs >= this.#tickAt) this.#onTick(nowMs);
@@ -181,7 +189,10 @@ export class Pool {
     return balancer.pickAmong(this.#fitting(method, tried), nowMs, keyHash);
   }
 
-  /** An instance of the release on trial, if this call is of its share. A key stays on its side. */
+  /**
+   * Returns a connection to the release on trial, if this call falls into its share. Calls with the same key always get
+   * the same decision.
+   */
   #onTrial(
     method: string,
     keyHash: number | undefined,
@@ -227,7 +238,7 @@ export class Pool {
     return fitting.length === 0 && tried.size === 0 ? order : fitting;
   }
 
-  /** The instances nearby may be busy, or hang: whichever is reached first, one of them or one from elsewhere. */
+  /** Races the pending dial to nearby instances, which may be busy or hung, against a dial to instances elsewhere. */
   async #acquireBeside(
     near: Promise<PooledConnection | undefined>,
     need: Need,
@@ -300,7 +311,9 @@ export class Pool {
     this.#asleep = undefined;
   }
 
-  /** Takes a listing. A connection to another species must not get the calls while the needed one can be had. */
+  /**
+   * Applies a listing, and notes if the needed species must be woken, so that another species does not get its calls.
+   */
   #learn(listed: readonly Endpoint[]): void {
     const { endpointSet, options: { directory, service, pinned } } = this;
     const kept = endpointSet.kept = directory.keptSpecies?.(service);
@@ -310,7 +323,7 @@ export class Pool {
     this.#asleep = isRunning ? undefined : needed.at(-1);
   }
 
-  /** A connection to another node than that of an instance of weight 0, if one can be had. */
+  /** Tries to connect to an instance on another node, to avoid using a standby (an instance of weight 0). */
   async #insteadOfStandby(
     standby: PooledConnection,
     need: Need,
@@ -324,7 +337,7 @@ export class Pool {
     return other.weight > 0 ? other : await this.#insteadOfStandby(standby, need, tried);
   }
 
-  /** An instance that has to say which share its release gets, before even a single call can be placed. */
+  /** Returns an instance on trial that must be asked for its release's share before any call can be routed. */
   #unaskedTrial(tried: ReadonlySet<string>): Endpoint | undefined {
     const { releaseGroups: { unasked }, nearTrial, hasKeptCanary } = this.endpointSet;
     return (hasKeptCanary ? unasked : nearTrial).find((endpoint) =>
@@ -342,7 +355,7 @@ export class Pool {
     return onTrial.filter(({ id }) => !tried.has(id) && !usable.some((connection) => connection.id === id));
   }
 
-  /** Callers that look for the same share what is found. */
+  /** Searches for instances. Concurrent searches with the same scope share one request. */
   #find(reach: SearchScope): Promise<Endpoint[]> {
     let finding = this.#finding.get(reach);
     if (finding === undefined) {
@@ -372,10 +385,10 @@ export class Pool {
     this.#refreshAt = this.traffic.clock.now() + REFRESH_MS;
     try {
       await this.#list();
-      // Waiting for a connection would hide the other changes.
+      // Do not await the dials, which would delay the handling of further changes.
       for (const endpoint of this.endpointSet.endPeriod()) this.#connector.spreadTo(endpoint);
     } catch {
-      // A directory that cannot be read stops nobody who is connected already.
+      // If the directory fails, existing connections keep working.
     } finally {
       this.#isRefreshing = false;
     }
@@ -390,7 +403,10 @@ export class Pool {
     for (const connection of listed.length > 1 ? endpointSet.usable : []) connection.askServed();
   }
 
-  /** A caller that waits picks no connection, so nothing else would look. */
+  /**
+   * Refreshes the listing when the directory changes. A caller that is only waiting makes no picks, which would trigger
+   * it.
+   */
   #onChanged(): void {
     if (!this.isClosed && this.endpointSet.open.size > 0) void this.#refresh();
   }
@@ -410,7 +426,7 @@ export class Pool {
     return connection;
   }
 
-  /** Gives no more calls to an instance that leaves, and looks at the next call which one has taken its place. */
+  /** Retires the connection to a departing instance, and makes the next call refresh the listing. */
   #drop(connection: PooledConnection): void {
     this.endpointSet.retire((other) => other === connection);
     this.#tickAt = this.#refreshAt = -Infinity;

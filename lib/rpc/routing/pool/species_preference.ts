@@ -1,16 +1,16 @@
 import type { KeptSpecies } from "../service_directory.ts";
 
-/** A schema's fingerprint; undefined of an instance that has to be asked. */
+/** A schema's fingerprint; undefined if only the instance itself can report it. */
 export type Species = string | undefined;
 
-/** What an instance is a version of. */
+/** The schema version and release of an instance. */
 export interface Versioned {
   readonly species: Species;
-  /** Undefined of an instance that was not deployed. */
+  /** The release number; undefined if the instance was not deployed. */
   readonly release: number | undefined;
 }
 
-/** More facts than this about species and methods are forgotten; they are found out again. */
+/** The maximum number of remembered mismatches. Beyond it, the cache is cleared. */
 const MISMATCHES_MAX = 1_024;
 
 /**
@@ -27,8 +27,8 @@ export function speciesInOrder(instances: Iterable<Versioned>, pinned: Species, 
 }
 
 /**
- * The species of which a caller has to reach one, although others may run. If none runs, it wakes the last. Empty if any
- * instance will do, as for a service without old species.
+ * Returns the species that are acceptable to a caller, even if others are running. If none of them runs, the caller
+ * wakes the last. Empty if any instance will do, as for a service without old species.
  */
 export function speciesToReach(listed: readonly Versioned[], pinned: Species, kept?: KeptSpecies): readonly string[] {
   if (kept === undefined) return [];
@@ -36,7 +36,10 @@ export function speciesToReach(listed: readonly Versioned[], pinned: Species, ke
   return pinned !== undefined && listed.some(({ species }) => species === pinned) ? [] : kept.newest ?? [];
 }
 
-/** Which methods a caller cannot call on which species. A species is a whole schema's fingerprint: this never changes. */
+/**
+ * Caches which methods are incompatible with which species. A species is the fingerprint of a whole schema, so an entry
+ * never becomes stale.
+ */
 export class SchemaMismatches {
   readonly #known = new Set<string>();
 
@@ -44,14 +47,17 @@ export class SchemaMismatches {
     return this.#known.size === 0;
   }
 
-  /** Remembers that `method` of a species does not fit. An instance whose species is unknown may be another next time. */
+  /** Records that `method` is incompatible with a species. An unknown species is not recorded. */
   add(species: Species, method: string): void {
     if (species === undefined) return;
     if (this.#known.size >= MISMATCHES_MAX) this.#known.clear();
     this.#known.add(key(species, method));
   }
 
-  /** Those species on which `method` may fit; undefined stands for what every server answers. */
+  /**
+   * Returns the species in `order` that are not known to be incompatible with `method`. An undefined method is
+   * reserved, and fits all.
+   */
   fitting(order: readonly Species[], method: string | undefined): Species[] {
     return order.filter((species) =>
       method === undefined || species === undefined || !this.#known.has(key(species, method))

@@ -1,7 +1,6 @@
 /**
- * What `reach` gives for the first candidate that is reached. They are tried in order: the next one when one has failed, or
- * when it has kept quiet for `staggerMs`, and then both go on. Throws the error of the first candidate when all have failed.
- * There is at least one.
+ * Returns the first successful result of `reach`. Candidates are tried in order: the next starts when an attempt fails,
+ * or in parallel after `staggerMs`. If all fail, throws the first candidate's error. `candidates` must not be empty.
  */
 export function dialStaggered<T, R>(
   candidates: readonly T[],

@@ -3,12 +3,12 @@ import { DEFAULTS } from "../routing_options.ts";
 import type { PooledConnection } from "./connection.ts";
 import { MethodLatency } from "./method_latency.ts";
 
-/** Latencies are kept for so many methods: a hostile schema may have any number. */
+/** The maximum number of methods whose latencies are kept, because a hostile schema can have any number. */
 const METHODS_MAX = 256;
 
-/** What a client has done beside first attempts, since it was made. */
+/** A client's counters of retries, hedges and other extra work since it was created. */
 export interface RouteCounters {
-  /** Attempts after one that an instance refused, failed or took with it when it ended. */
+  /** The attempts made after an instance refused a call, failed it, or died during it. */
   retries: number;
   /** Calls that were sent anew because their instance drained before it began them, or had another species. */
   reroutes: number;
@@ -23,17 +23,17 @@ export interface RouteCounters {
   injectedErrors: number;
   pings: number;
   connections: number;
-  /** Time that calls have waited for a listing, and for a connection. */
+  /** The total time that calls have waited for a listing, and for a connection. */
   findingMs: number;
   connectingMs: number;
 }
 
-/** Milliseconds of `performance.now`, perhaps some too few. */
+/** A clock in milliseconds of `performance.now`, which may lag slightly. */
 export interface Clock {
   now(): number;
 }
 
-/** What one client has learned from its calls, over all its connections. */
+/** A client's balancer, latencies and counters, shared by all its connections. */
 export class TrafficStats {
   readonly balancer = new Balancer<PooledConnection>(STRATEGIES[DEFAULTS.strategy], Math.random);
   readonly methods = new Map<string, MethodLatency>();
@@ -51,7 +51,7 @@ export class TrafficStats {
     findingMs: 0,
     connectingMs: 0,
   };
-  /** What the clock said at the last pick. */
+  /** The time of the last pick. */
   nowMs = 0;
   /** When a call of any method last missed its deadline. */
   missedAtMs = -Infinity;
@@ -59,7 +59,7 @@ export class TrafficStats {
 
   constructor(readonly clock: Clock) {}
 
-  /** First attempts. */
+  /** The number of first attempts. */
   get calls(): number {
     const { retries, reroutes, hedges } = this.counters;
     return Math.max(0, this.balancer.picks - retries - reroutes - hedges);
@@ -70,7 +70,7 @@ export class TrafficStats {
     return this.#budget.take(this.calls, this.clock.now());
   }
 
-  /** Undefined when too many methods have latencies already. */
+  /** Returns a method's latency statistics, creating them if needed; undefined beyond `METHODS_MAX`. */
   latencyOf(method: string): MethodLatency | undefined {
     let latency = this.methods.get(method);
     if (latency === undefined && this.methods.size < METHODS_MAX) {

@@ -1,36 +1,36 @@
 import type { Endpoint, KeptCanary } from "../service_directory.ts";
 import type { Canary, InstanceAdvice } from "../instance_routing_advice.ts";
 
-/** What tells the releases of instances apart. Each node numbers its own. */
+/** The fields that identify an instance's release. Each node numbers its releases separately. */
 type Released = Pick<Endpoint, "id" | "species" | "release">;
 
-/** The listed instances in two parts. */
+/** The listed instances, grouped by whether their release is on trial. */
 export interface ReleaseGroups {
   /** Instances of a release that is on trial: its agent compares it with the one before, and may roll it back. */
   readonly onTrial: readonly Endpoint[];
   readonly settled: readonly Endpoint[];
-  /** All but canaries: these decide which species is the best. */
+  /** All instances except canaries. They determine the preferred species. */
   readonly ranked: readonly Endpoint[];
   /** Instances of a new release that has not said yet whether it is a canary. */
   readonly unasked: readonly Endpoint[];
   /** The share of calls that the canaries among `onTrial` ask for; undefined without one. */
   readonly canary: number | undefined;
-  /** Set if they are those of a kept service. See `Canary.species`. */
+  /** The species that the canaries replace, if the cluster keeps the service. See `Canary.species`. */
   readonly replacedSpecies?: string | undefined;
 }
 
 /**
- * Which instances belong to a release that is on trial: the newest release of a node on which an older one still runs, if it
- * is a canary or has the same species. A release with another species gets the callers that prefer that species.
+ * Determines which instances belong to a release on trial: the newest release on a node that still runs an older one,
+ * if it is a canary or has the same species. A release with another species gets the callers that prefer that species.
  *
- * Such a release gets a fixed share of the calls. A balancer would avoid one that fails, and then its agent would see no
- * errors and let it take over.
+ * A release on trial gets a fixed share of the calls. The balancer would avoid a failing release, and then its agent
+ * would see no errors and promote it.
  */
 export class TrialReleases {
-  /** By node and release: what it has said. */
+  /** The routing hints of each release, by node and release. */
   #advice = new Map<string, InstanceAdvice>();
 
-  /** An instance has said whether it is a canary. */
+  /** Records an instance's routing hints, which say whether it is a canary. */
   learn(instance: Released, advice: InstanceAdvice): void {
     this.#advice.set(keyOf(instance), advice);
   }
@@ -79,7 +79,10 @@ export class TrialReleases {
     };
   }
 
-  /** The instances of the cluster's canary, if the release before runs on any node. It may be down on the canary's own. */
+  /**
+   * Returns the instances of the cluster's canary, if the previous release runs on any node. It need not run on the
+   * canary's node.
+   */
   #keptCanaries(listed: readonly Endpoint[], { replaces, replacedRelease }: KeptCanary): Endpoint[] {
     const canaries = listed.filter((endpoint) => {
       const canary = this.#advice.get(keyOf(endpoint))?.canary;
@@ -89,7 +92,7 @@ export class TrialReleases {
   }
 }
 
-/** Equal for the instances of one node. */
+/** Returns the node prefix of an instance's id. */
 export function nodeOf({ id }: Pick<Endpoint, "id">): string {
   return id.slice(0, id.lastIndexOf("/") + 1);
 }

@@ -1,13 +1,13 @@
 import { SECOND } from "../../../base/mod.ts";
 
-/** For so long an instance is passed over that could not be reached; each further time for twice as long... */
+/** How long an unreachable instance is skipped at first. The time doubles with each further failure. */
 export const PASSED_OVER_FIRST_MS = 1 * SECOND;
-/** ...up to this. */
+/** The longest time for which an unreachable instance is skipped. */
 export const PASSED_OVER_MS_MAX = 30 * SECOND;
-/** Of more instances than this all is forgotten; it is found out again. */
+/** The maximum number of remembered instances. Beyond it, the table is cleared. */
 export const UNREACHABLE_MAX = 1_024;
 
-/** Which instances could not be reached of late: trying a machine that is gone takes seconds, one that refuses does not. */
+/** Remembers recently unreachable instances, because dialing a dead machine takes seconds. */
 export class UnreachableInstances {
   readonly #known = new Map<string, { readonly untilMs: number; readonly waitMs: number }>();
 
@@ -18,7 +18,7 @@ export class UnreachableInstances {
     this.#known.set(id, { untilMs: nowMs + waitMs, waitMs });
   }
 
-  /** The instance was reached. */
+  /** Clears the back-off of an instance that was reached. */
   forget(id: string): void {
     this.#known.delete(id);
   }

@@ -4,8 +4,8 @@ import { answerWithin, CellError } from "../../../base/mod.ts";
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /**
- * `answerWithin` for what comes before a call starts: it also throws CANCELLED as soon as `signal` aborts, or
- * DEADLINE_EXCEEDED if that is its reason. `what` is the call, for the error.
+ * Like `answerWithin`, for a step before a call is sent. If `signal` aborts, it throws CANCELLED, or DEADLINE_EXCEEDED
+ * if that is the signal's reason. `what` names the call in the error.
  */
 export async function waitFor<T, Late>(
   answer: Promise<T>,

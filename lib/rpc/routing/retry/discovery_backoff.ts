@@ -2,36 +2,44 @@ import { backoffMs, CellError, MS, SECOND } from "../../../base/mod.ts";
 import { isBrokenFile } from "../errors/broken_service_source.ts";
 import { isServiceNotFound } from "../errors/service_not_found.ts";
 
-/** The longest wait before the second lookup; each further one may be twice as long... */
+/** The longest wait before the second lookup. The limit doubles with each further lookup. */
 export const WAIT_FIRST_MS = 5 * MS;
-/** ...up to this. */
+/** The longest wait between two lookups. */
 export const WAIT_MS_MAX = 250 * MS;
-/** With the waits above, a service may be away for about 15 s. */
+/** The maximum number of lookups for one call. With the waits above, they cover an outage of about 15 s. */
 export const LOOKUPS_MAX = 128;
-/** A service that was there a moment ago and whose name nobody holds now may be coming back; longer than this it is not. */
+/** How long a call waits for a previously reached service that is no longer found, in case it is restarting. */
 export const VANISHED_MS_MAX = 2 * SECOND;
-/** A change of a file is noticed within this, mostly at once: a caller that comes just after the correction gets its answer. */
+/**
+ * How long a call waits for a service with a broken source file. A fix is detected within this time, so a call made
+ * right after the fix succeeds.
+ */
 export const CORRECTED_MS_MAX = 2 * SECOND;
 
-/** What bounds the waiting of one call. */
+/** The limits on how long one call waits for an instance. */
 export interface DiscoveryBackoffBounds {
   /** What is attempted, for errors: "calling hello.greet". */
   readonly what: string;
-  /** How long the call has, which may depend on what is learned meanwhile; Infinity: only the number of lookups is bounded. */
+  /**
+   * Returns the call's timeout, which can change once its method is known. With Infinity, only the number of lookups is
+   * limited.
+   */
   timeoutMs(): number;
-  /** Whether this client has ever reached the service: only then can it be said to have vanished. */
+  /** Whether this client has ever reached the service. Only then does it wait for a missing service to return. */
   readonly wasReached: boolean;
 }
 
-/** Decides when a call looks again for a service that has no instance for it. Knows no clock: elapsed time comes in, waits go out. */
+/**
+ * The back-off between a call's lookups of a service that has no usable instance. The caller supplies the elapsed time.
+ */
 export class DiscoveryBackoff {
   #count = 1;
 
   constructor(private readonly bounds: DiscoveryBackoffBounds) {}
 
   /**
-   * How long to wait before the next attempt, when the last one failed with `error` and the call began `elapsedMs` ago.
-   * `random` is from 0 to below 1: callers that wait together do not return together. Throws what the caller gets when there shall be no further one.
+   * Returns the delay before the next lookup, after the last failed with `error` and `elapsedMs` into the call.
+   * `random`, in [0, 1), supplies the jitter. Throws the call's final error if it should not try again.
    */
   nextWaitMs(error: CellError, elapsedMs: number, random: number): number {
     const { what, wasReached } = this.bounds;

@@ -1,7 +1,7 @@
 import { CellError } from "../../../base/mod.ts";
 import type { Pool } from "../pool/mod.ts";
 
-/** What happens to one call before it is sent. */
+/** The delay and the error to inject into one call before it is sent. */
 export interface Faults {
   readonly delayMs: number;
   readonly error: CellError | undefined;

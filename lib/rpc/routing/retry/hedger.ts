@@ -6,16 +6,19 @@ import { TICK_MS } from "../core/mod.ts";
 import type { Pool, PooledConnection } from "../pool/mod.ts";
 import type { RemoteCallOptions } from "../remote_service_interface.ts";
 
-/** No call is hedged sooner, however fast its method is: a process waits that long for a busy processor. */
+/** The minimum delay before a hedge, however fast the method is. A process can wait this long for a busy CPU. */
 export const HEDGE_MS_MIN = 10 * MS;
-/** A release on trial is overtaken only after this time, and then counts an error: its agent has to see that it hangs. */
+/**
+ * The minimum delay before a call to a release on trial is hedged. If the hedge wins, that release counts an error, so
+ * that its agent sees that it hangs.
+ */
 export const TRIAL_HEDGE_MS = 1 * SECOND;
 /** Looking for slow calls takes about this share of the time at most. */
 const SWEEP_SHARE_MAX = 0.01;
 /** How often slow calls are looked for while calls are in flight. */
 export const HEDGE_SWEEP_MS = 5 * MS;
 
-/** The attempts that have run beside a call's first one. */
+/** The hedged attempts of one call. */
 export interface Hedges {
   /** The instances that have had the call, the first one included. */
   readonly tried: Set<string>;
@@ -24,9 +27,9 @@ export interface Hedges {
 }
 
 /**
- * Sends a call of an idempotent method to a second instance when it takes longer than 95 % of that method's calls (Dean and
- * Barroso, "The Tail at Scale", 2013). The first answer counts, and the other attempt is cancelled. One that fails leaves the
- * other its chance. One timer looks through the calls in flight, so a call that is answered in time pays nothing.
+ * Hedges idempotent calls: sends a call to a second instance when it exceeds its method's 95th percentile (Dean and
+ * Barroso, "The Tail at Scale", 2013). The first answer wins, and the other attempt is cancelled. If one attempt fails,
+ * the other continues. One timer scans the calls in flight, so a call that is answered in time has no overhead.
  */
 export class Hedger {
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -40,7 +43,7 @@ export class Hedger {
     if (this.#timer === undefined && listed.length > 1 && (options?.hedge ?? policy.hedge)) this.#wait(HEDGE_SWEEP_MS);
   }
 
-  /** Undefined for a call that was never hedged. */
+  /** Returns a call's hedges; undefined if it was never hedged. */
   hedgesOf(call: FailedCall): Hedges | undefined {
     return this.#hedges.get(call);
   }
@@ -83,7 +86,7 @@ export class Hedger {
     return now - madeAt > Math.max(leastMs, p95Ms);
   }
 
-  /** Returns false when no hedge can be had at the moment. */
+  /** Hedges a call if that is useful. Returns false if no hedge is possible at the moment. */
   #hedge(call: RunningCall, slow: PooledConnection, now: number): boolean {
     const { traffic } = this.pool;
     const { name, args, options } = call;

@@ -1,4 +1,4 @@
-/** Arguments in which every stream is watched: one that was read from cannot be sent a second time. */
+/** A call's arguments with their streams wrapped to detect reads. A stream that has been read cannot be sent again. */
 export interface WatchedArguments {
   readonly args: readonly unknown[];
   readonly areUntouched: () => boolean;
@@ -34,7 +34,7 @@ function isAsyncStream(value: unknown): value is AsyncIterable<unknown> {
   return typeof value === "object" && value !== null && Symbol.asyncIterator in value;
 }
 
-/** What can be iterated over only once, unlike an array or a set. */
+/** Whether a value can be iterated only once, unlike an array or a set. */
 function isGenerator(value: unknown): value is IterableIterator<unknown> {
   return typeof value === "object" && value !== null && Symbol.iterator in value && "next" in value;
 }

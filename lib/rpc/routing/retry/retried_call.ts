@@ -29,30 +29,33 @@ import { wait, waitFor } from "./cancellable_wait.ts";
 export const RETRY_WAIT_MS = 5 * MS;
 
 /**
- * A call that could not be made at once, or whose first attempt failed. It goes on until it is answered, may not be made
- * again, or its time is up.
+ * Runs a call that could not be sent at once, or whose first attempt failed, until it is answered, cannot be retried,
+ * or times out.
  *
- * An instance that was leaving never saw the call. Then the call goes to the next one at once, and waits when there is none:
- * that is no attempt and costs no token. A call that an instance has refused, failed or lost has used one of its attempts.
+ * If a draining instance never saw the call, the call moves to the next instance at once, or waits for one; that uses
+ * neither an attempt nor a retry token. A call that an instance has refused, failed or lost has used one attempt.
  */
 export class RetriedCall<T> {
-  /** The call that this one is part of. */
+  /** The parent: the incoming call whose handler makes this call. */
   readonly #caller = openCall();
   readonly #signal: AbortSignal | undefined;
   readonly #time: TimeBudget;
-  /** Why there was no answer so far. */
+  /** The most recent error, for the message if the call times out. */
   #lastError: CellError | undefined;
   /** The instances that were tried since it last waited. */
   readonly #tried = new Set<string>();
   readonly #failedAttempts: FailedAttempt[] = [];
   #attempts = 0;
-  /** Which counter the next sending belongs to; undefined for the first one. */
+  /** The counter that the next send increments; undefined for the first send. */
   #repeatedAs: "retries" | "reroutes" | undefined;
   #mayHaveRun = false;
-  /** What the best species said against the call: the others are not what the caller has to look at. */
+  /**
+   * The incompatibility error of the preferred species, which is more relevant to the caller than those of other
+   * species.
+   */
   #mismatch: CellError | undefined;
 
-  /** `defaultTimeoutMs` is the client's; `schema` is what it calls with, as far as that is known. */
+  /** `defaultTimeoutMs` is the client's timeout, and `schema` its schema, if known. */
   constructor(
     private readonly pool: Pool,
     private readonly request: Request<T>,
@@ -86,8 +89,8 @@ export class RetriedCall<T> {
   }
 
   /**
-   * Goes on after an attempt that failed with `first`; `used` is undefined when there was no connection to make it on.
-   * `hedged` are the instances that have had a call with hedges, that of `used` included.
+   * Continues after an attempt that failed with `first` on the connection `used`, which is undefined if there was none.
+   * If the call was hedged, `hedged` has all instances that got it.
    */
   async again(first: CellError, used: PooledConnection | undefined, hedged?: ReadonlySet<string>): Promise<T> {
     for (const id of hedged ?? []) this.#tried.add(id);
@@ -98,13 +101,13 @@ export class RetriedCall<T> {
     } catch (thrown) {
       const error = withFailedAttempts(toCellError(thrown), this.#failedAttempts);
       if (certainlyNotStarted(error)) markUnserved(error);
-      // The last attempt may not have started; that says nothing of an earlier one.
+      // Remove the mark "not started" if an earlier attempt may have run.
       const told = this.#mayHaveRun ? markTransient(maybeStarted(error), isTransient(error)) : error;
       throw markNested(told, this.#attempts > 1);
     }
   }
 
-  /** Like `again`, for a stream. Its first attempt may have taken long, and that time was not spent on looking. */
+  /** Like `again`, for a stream. The duration of its first attempt does not count against the time for discovery. */
   againAfterStream(first: CellError, used: PooledConnection): Promise<T> {
     this.#learn(used.schema);
     this.#time.spend(this.#elapsedMs());
@@ -152,7 +155,7 @@ export class RetriedCall<T> {
     throw error;
   }
 
-  /** Writes down that an instance did not answer the call. Throws its error when that was the last attempt. */
+  /** Records a failed attempt on an instance. Throws its error if no attempts are left. */
   #note(error: CellError, { id, name }: PooledConnection, decision: RetryDecision): void {
     const isAttempt = decision === "retry" || decision === "lost";
     const { attempts = this.pool.endpointSet.policy.attempts } = this.request.options;
@@ -163,19 +166,19 @@ export class RetriedCall<T> {
     if (isAttempt && ++this.#attempts >= attempts) throw error;
   }
 
-  /** A connection to an instance that was not tried; undefined when there is none, or enough were. */
+  /** Returns a connection to an untried instance; undefined if there is none, or after `DIALS_MAX` instances. */
   async #next(): Promise<PooledConnection | undefined> {
     return this.#tried.size < DIALS_MAX ? this.#pick() ?? await this.#acquire() : undefined;
   }
 
-  /** The next best instance. Without one it is the same one again, if that has said when to come back. */
+  /** Returns the connection for a retry: the next best instance, or else the same one if it has given a retry delay. */
   async #nextForRetry(error: CellError, failed: PooledConnection): Promise<PooledConnection | undefined> {
     const { traffic } = this.pool;
     const restMs = retryAfterMs(error);
     // For a call that has run, no sleeping instance is started.
     const mayHaveOthers = certainlyNotStarted(error) || await this.#within(this.pool.listsOthers(this.#tried));
     if (!mayHaveOthers && restMs === undefined) return undefined;
-    // The next attempt would take as long as those before it.
+    // Assume that the next attempt takes as long as the earlier ones.
     if (!this.#hasTimeFor(this.#elapsedMs() / this.#attempts)) return undefined;
     if (!traffic.mayRepeat()) {
       traffic.counters.retriesDenied++;
@@ -202,7 +205,7 @@ export class RetriedCall<T> {
     );
   }
 
-  /** Whether the call can still be answered after so long. */
+  /** Whether the call's remaining time exceeds both `neededMs` and the method's fastest latency. */
   #hasTimeFor(neededMs: number): boolean {
     const fastestMs = this.pool.traffic.methods.get(this.request.method ?? "")?.fastestMs ?? 0;
     return this.#withinCaller(this.#time.remainingMs(this.#elapsedMs())) > Math.max(neededMs, fastestMs);
@@ -212,7 +215,7 @@ export class RetriedCall<T> {
     return Math.min(ownMs, this.#caller?.remainingMs() ?? Infinity);
   }
 
-  /** Whether an error is the caller's own doing. */
+  /** Whether an error means that the caller has cancelled the call. */
   #isOver(thrown: unknown): boolean {
     return toCellError(thrown).code === "CANCELLED";
   }
@@ -236,7 +239,7 @@ export class RetriedCall<T> {
     return this.pool.pick(this.request.method, this.request.keyHash?.(), this.#tried, this.request.options.trialLot);
   }
 
-  /** Asks the instance itself. One that dies instead of answering was not given the call. */
+  /** Asks the instance whether the method is idempotent. If that fails, the call has not been sent to it. */
   async #mayRunAgain({ client }: PooledConnection): Promise<boolean> {
     try {
       return await this.#within(isServedIdempotent(client, this.request));
@@ -257,12 +260,12 @@ export class RetriedCall<T> {
     return decision;
   }
 
-  /** A connection to an instance that was not tried; none only if some were. */
+  /** Acquires a connection to an untried instance. It can be undefined only after some were tried. */
   #acquire(): Promise<PooledConnection | undefined> {
     return this.#within(this.pool.acquire(this.request, this.#tried));
   }
 
-  /** Waits for a step before an attempt no longer than the call may take. */
+  /** Awaits a preparatory step, bounded by the call's remaining time. */
   #within<A>(answer: Promise<A>): Promise<A> {
     const remainingMs = this.#time.remainingMs(this.#elapsedMs());
     return waitFor(answer, this.request.what, remainingMs, this.#signal, () => this.#late());
@@ -307,7 +310,10 @@ export class RetriedCall<T> {
     }
   }
 
-  /** An attempt has what finding and connecting have left: that alone would surprise the caller. */
+  /**
+   * Adds the total timeout to a deadline error. Otherwise it would name only the time left after discovery and
+   * connecting.
+   */
   #inItsTime(error: CellError, attemptMs: number): CellError {
     const [limitMs, leftMs] = [Math.round(this.#time.limitMs), Math.round(attemptMs)];
     const isLate = error.code === "DEADLINE_EXCEEDED" && error.message.endsWith(` did not answer within ${leftMs} ms`);

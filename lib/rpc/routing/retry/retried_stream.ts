@@ -1,6 +1,6 @@
 import type { CellError } from "../../../base/mod.ts";
 
-/** What the first answer of a stream brought. */
+/** A stream that has begun, with its first result. */
 interface Beginning {
   readonly items: AsyncGenerator<unknown, void, void>;
   readonly first: IteratorResult<unknown, void>;
@@ -11,18 +11,18 @@ type Begin = (items: AsyncGenerator<unknown, void, void>) => Promise<Beginning>;
 
 /** How the attempts of one stream are made. */
 export interface StreamAttempts {
-  /** The stream of a first attempt on a connection that exists; undefined if the call needs more than that. */
+  /** Starts the first attempt on an existing connection; undefined if the call needs the slow path. */
   atOnce(): AsyncGenerator<unknown, void, void> | undefined;
   /** Makes attempts until one succeeds, and calls `begin` with the stream of each. `error` is that of the attempt `atOnce`. */
   retried(begin: Begin, error: CellError | undefined): Promise<Beginning>;
 }
 
 /**
- * A stream whose call may be made again until its first answer arrives, and never afterwards: the items that were handed
- * out cannot be taken back. Once it has begun, `next` costs nothing more than that of the stream behind it.
+ * A stream that is retried until its first item arrives, but never afterwards, because delivered items cannot be taken
+ * back. Once it has begun, `next` adds no overhead to the underlying stream.
  */
 export class RetriedStream implements AsyncGenerator<unknown, void, void> {
-  /** It was returned, or its call failed: no further attempt is made. */
+  /** Whether the consumer has called `return` or the call has failed, so that no further attempt is made. */
   isOver = false;
   /** The stream of the attempt that succeeded. */
   #items: AsyncGenerator<unknown, void, void> | undefined;
@@ -71,7 +71,7 @@ export class RetriedStream implements AsyncGenerator<unknown, void, void> {
       this.#items = items;
       return first;
     } catch (error) {
-      // Whoever has returned the stream does not want to hear why it did not begin.
+      // A consumer that has already called `return` does not get the error.
       if (this.isOver) return done();
       this.isOver = true;
       throw error;

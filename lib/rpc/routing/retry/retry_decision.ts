@@ -4,11 +4,11 @@ import { certainlyNotStarted, fieldOf, isRefusal } from "../errors/call_outcome.
 import type { Need } from "../pool/mod.ts";
 import type { RemoteCallOptions } from "../remote_service_interface.ts";
 
-/** A call as the retries see it. */
+/** A call in the form in which `RetriedCall` can repeat it. */
 export interface Request<T> extends Need {
   /** What is attempted, for errors. */
   readonly what: string;
-  /** Asks about the service, and does no harm twice. */
+  /** Whether this is a query about the service, such as its schema, which is always safe to repeat. */
   readonly isQuestion: boolean;
   readonly options: RemoteCallOptions;
   /** Whether the arguments can be sent once more. */
@@ -16,21 +16,23 @@ export interface Request<T> extends Need {
   invoke(client: RpcClient, options: CallOptions): Promise<T>;
 }
 
-/** What a retry decision is about. */
+/** The fields of a request on which a retry decision depends. */
 export type RequestKind = Pick<Request<unknown>, "method" | "isQuestion">;
 
 /**
- * What may be done about a call that failed:
+ * How a failed call may be retried:
  *
- * - "again": send it anew, at once to another instance, else after a while. Its instance was leaving and never saw it.
- * - "lost": the same, as one of its attempts. Its instance ended with it, and it does no harm twice.
- * - "retry": make another attempt, if the budget allows. A living instance has refused it, or has failed an idempotent call.
- * - "other species": make it on an instance with another schema, if there is one. This one's does not fit the caller.
- * - "never": the error is the answer.
+ * - "again": resend it, at once to another instance or else after a delay. Its instance was draining and never saw it.
+ * - "lost": like "again", but it uses an attempt. Its instance died during the call, and the method is idempotent.
+ * - "retry": make another attempt if the budget allows. A live instance has refused the call, or has failed an
+ *   idempotent call.
+ * - "other species": send it to an instance with another schema, if there is one. This instance's schema is
+ *   incompatible.
+ * - "never": return the error to the caller.
  */
 export type RetryDecision = "again" | "lost" | "retry" | "other species" | "never";
 
-/** The retry decision on a call that `client` could not be asked at all: there was none. */
+/** Returns the retry decision for a call that failed before it had a connection. */
 export function retryDecisionWithoutClient({ code }: CellError): RetryDecision {
   return code === "UNAVAILABLE" || code === "NOT_FOUND" ? "again" : "never";
 }
@@ -58,7 +60,10 @@ export async function retryDecisionOn(
   }
 }
 
-/** Whether the instance that would run the call again says that it does no harm: another version may serve the name by now. */
+/**
+ * Whether the method is idempotent in the schema of the instance that would get the retry, which may be another
+ * version.
+ */
 export async function isServedIdempotent(client: RpcClient, { method, isQuestion }: RequestKind): Promise<boolean> {
   return isQuestion || (await client.servedSchema()).methods[method!]?.idempotent === true;
 }
@@ -67,7 +72,7 @@ async function isIdempotent(client: RpcClient, { method, isQuestion }: RequestKi
   try {
     return isQuestion || (await client.schema()).methods[method!]?.idempotent === true;
   } catch {
-    // The connection broke before the schema had arrived: then the call was never made, but nobody can vouch for that.
+    // The connection broke before the schema arrived, so it is unknown whether a retry is safe.
     return false;
   }
 }

@@ -4,42 +4,42 @@ import type { Method } from "../../../schema/mod.ts";
 /** A call without a deadline of its own looks for an instance and connects for no longer than this, over all attempts. */
 export const DISCOVERY_MS_MAX = DEFAULT_TIMEOUT_MS;
 
-/** What bounds a call before anybody knows its method. */
+/** The options of a `TimeBudget`. */
 export interface TimeBudgetOptions {
-  /** What the caller or its client says; undefined when both say nothing. */
+  /** The timeout from the call's or the client's options, if any. */
   readonly givenMs: number | undefined;
 }
 
 /**
- * The time that a call has for everything: finding an instance, connecting, waiting and being answered. Without a word of
- * the caller it is that of the method, 30 s when that says nothing either. Calls with streams last as long as they want;
- * what they spend on looking is bounded all the same. Knows no clock: elapsed time comes in.
+ * The total time of a call, for discovery, connecting, waiting and the answer. It is the caller's timeout, or else the
+ * method's, or else 30 s. A streaming call has no limit by default, but its time for discovery is still limited. The
+ * caller supplies the elapsed time.
  *
- * The deadline of an enclosing call is no part of it, since that deadline lapses when the enclosing call is answered.
+ * The deadline of a parent call is not included, because it stops applying once the parent call is answered.
  */
 export class TimeBudget {
-  /** Whether an answer may take as long as it wants. */
+  /** Whether the call has no deadline for its answer. */
   #isEndless = false;
   #isLearned = false;
   #limitMs: number;
-  /** Spent on attempts; it is none of the looking. */
+  /** The time spent in attempts, as opposed to discovery. */
   #attemptsMs = 0;
 
   constructor(private readonly options: TimeBudgetOptions) {
     this.#limitMs = options.givenMs ?? DISCOVERY_MS_MAX;
   }
 
-  /** Whether the method decides, and nobody has said yet which it is. */
+  /** Whether the timeout depends on the method's schema, which is not known yet. */
   get isUnknown(): boolean {
     return this.options.givenMs === undefined && !this.#isLearned;
   }
 
-  /** All the time there is, for errors. */
+  /** The total timeout, for error messages. */
   get limitMs(): number {
     return this.#limitMs;
   }
 
-  /** The method became known. */
+  /** Applies the method's timeout once its schema is known. */
   learn({ timeoutMs, resultStream, params }: Pick<Method, "timeoutMs" | "resultStream" | "params">): void {
     if (!this.isUnknown) return;
     this.#isLearned = true;
@@ -48,22 +48,25 @@ export class TimeBudget {
     this.#limitMs = timeoutMs ?? DISCOVERY_MS_MAX;
   }
 
-  /** An attempt has taken this long. */
+  /** Records the duration of an attempt. */
   spend(attemptMs: number): void {
     this.#attemptsMs += attemptMs;
   }
 
-  /** What of `elapsedMs`, since the call began, counts. */
+  /**
+   * Returns the part of `elapsedMs` that counts against the limit. For a call without a deadline, that excludes its
+   * attempts.
+   */
   countedMs(elapsedMs: number): number {
     return this.#isEndless ? elapsedMs - this.#attemptsMs : elapsedMs;
   }
 
-  /** What is left for looking. */
+  /** Returns the time left for finding and connecting to an instance. */
   remainingMs(elapsedMs: number): number {
     return Math.max(0, this.#limitMs - this.countedMs(elapsedMs));
   }
 
-  /** What is left for the next attempt; undefined: as long as it wants, or as the method says. */
+  /** Returns the timeout for the next attempt; undefined if there is none, or if the method's own applies. */
   attemptMs(elapsedMs: number): number | undefined {
     const remainingMs = this.remainingMs(elapsedMs);
     return this.#isEndless || this.isUnknown || remainingMs === Infinity ? undefined : remainingMs;

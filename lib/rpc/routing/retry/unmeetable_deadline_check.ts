@@ -1,7 +1,7 @@
 import { CellError } from "../../../base/mod.ts";
 import type { Pool } from "../pool/mod.ts";
 
-/** The error for a call whose deadline cannot be met, and which is not sent; undefined for one that has a chance. */
+/** Returns an error if a call cannot meet its deadline and so should not be sent; otherwise undefined. */
 export function checkDeadline(
   { traffic }: Pool,
   what: string,
