@@ -7,7 +7,7 @@ export interface Party {
   readonly service: string;
   /** The time at which the release was deployed or the process started. */
   readonly sinceMs: number;
-  /** Whether the release is a canary that may still be rolled back. */
+  /** Whether the release is still on trial, and may be rolled back. */
   readonly isCandidate?: boolean;
   /** `ServiceEvents` as JSON. */
   readonly events: string;
@@ -38,7 +38,7 @@ export interface KnownHandler {
   readonly service: string;
   readonly method: string;
   /**
-   * The options of the newest release or process, preferring one that is not a canary. All but `only` apply to every
+   * The options of the newest release or process, preferring one that is not on trial. All but `only` apply to every
    * instance.
    */
   readonly options: Handling;

@@ -33,7 +33,7 @@ export interface EventCluster {
  */
 export class HandlerSyncer {
   readonly registry: HandlerRegistry;
-  /** Whether this node needs the registry. Until it does, it only answers syncs and starts none. */
+  /** Whether this node needs the registry. Until it does, it starts syncs only if it has a declaration of its own. */
   #isAsking = false;
   #isClosed = false;
   #saved: number;

@@ -19,7 +19,8 @@ export interface ListenTlsOptions {
   /** The port to listen on. 0 picks any free port, and a range picks its first free port. */
   readonly port: number | PortRange;
   /**
-   * A Unix socket to listen on instead of the port, which must then be 0. Its clients count as coming from loopback.
+   * A Unix socket to listen on instead of the port; the listener's `port` is then 0. Its clients count as coming from
+   * loopback.
    */
   readonly path?: string;
   readonly credentials: CredentialsSource;

@@ -1,8 +1,8 @@
 import { TIMEOUT_MS_MAX } from "../call_conventions/mod.ts";
 
 /**
- * Returns the timer resolution for a deadline that is `leftMs` away: about a sixteenth of that time at most, but no
- * less than 8 ms.
+ * Returns the timer resolution for a deadline that is `leftMs` away: at most about a sixteenth of that time, but at
+ * least 8 ms.
  */
 function bucketWidthMs(leftMs: number): number {
   return leftMs < 1000 ? 8 : leftMs < 10_000 ? 64 : 512;
