@@ -1,10 +1,11 @@
 /**
- * The registry: services as signed packages, kept in git and fetched from any node that has them.
+ * The registry: services as signed packages, stored in git and fetched from any node that has them.
  *
- * **The author's key decides; places are hints.** An author is an Ed25519 key, the authority. All that it has published is one
- * file, a chain of signed lines (`core/`). A line names a package by its hash. So mirrors and peers need no trust: they can
- * withhold, but not change. Turned down: a server with accounts, because it is one more thing to run and to believe; signed git
- * commits, because peers have no commits, and several authors share one branch.
+ * **Trust comes from the author's key; locations are only hints.** An author is an Ed25519 key, the authority.
+ * Everything that an author has published is one file, a chain of signed lines (`core/`). A line names a package by its
+ * hash. So mirrors and peers need not be trusted: they can withhold data, but cannot change it. Turned down: a server
+ * with accounts, because it is one more thing to run and to trust; and signed git commits, because peers have no
+ * commits, and several authors share one branch.
  *
  * **Parts**, each of which imports only earlier ones:
  *
@@ -22,16 +23,16 @@
  * **Files in the home:**
  *
  *     registry/offered/HASH             marks a package that this node serves
- *     registry/sources/HASH             its sources
+ *     registry/sources/HASH             that package's sources
  *     registry/owners/NAME              the service whose files `data/NAME` holds
- *     registry/pushing.json             a line that is on its way to a mirror        mirror/push_journal.ts
+ *     registry/pushing.json             a line that is being pushed to a mirror        mirror/push_journal.ts
  *     registry/trusted.json             names, keys and mirrors of trusted authors
  *     registry/authors/7a/7a8f...       the stored histories, laid out as in a mirror
  *     keys/registry-release.pem         this machine's release key                     authors/own_signer.ts
  *     keys/registry-authority.pem       the authority's key, until it is exported
- *     keys/registry-author.json         the author for whom it signs, and the mirrors
+ *     keys/registry-author.json         the author for whom this machine signs, and the mirrors
  *
- * Importing this module loads neither the curve nor git: their first use does.
+ * The signature library and the git library load on first use, not when this module is imported.
  */
 export {
   addKey,

@@ -33,18 +33,18 @@ const THOROUGH_BYTES_MAX = 100_000;
 
 /** A service in a search's result. */
 export interface SearchHit extends ServiceMatch {
-  /** Undefined for an author whom only other nodes know. */
+  /** The author's local name. Undefined for an author whom only other nodes know. */
   readonly author: string | undefined;
 }
 
 /** The result of a search. */
 export interface SearchResult {
-  /** The best first; those of trusted authors before all others. */
+  /** The matches, best first. Those of trusted authors come before all others. */
   readonly hits: readonly SearchHit[];
   /** Whether the limit has cut the list. */
   readonly isCut: boolean;
   readonly warnings: readonly string[];
-  /** For each trusted author whose history was refused or not found. */
+  /** An error for each trusted author whose history was refused or not found. */
   readonly failures: readonly CellError[];
 }
 

@@ -6,7 +6,7 @@ import type { PublishedRelease } from "./core/mod.ts";
 import { peerSourceProviders } from "./peers/mod.ts";
 import { assertSigned, bytesIfThere, signedSources } from "./authors/mod.ts";
 
-/** A signed source that gives the signed package. */
+/** A signed source that was rebuilt into the signed package. */
 export interface Verification {
   readonly source: PackageSource;
   /** The name of the mirror or peer that delivered the source. */

@@ -4,7 +4,7 @@ import { ANSWER_BYTES_MAX, SILENCE_MS_MAX } from "./git_limits.ts";
 /** The two programs of a git server: one for fetching, one for pushing. */
 export type GitService = "git-upload-pack" | "git-receive-pack";
 
-/** The way to a server, for one job. Both steps speak version 0 of git's protocol. */
+/** A connection to a git server for one job. Both steps use version 0 of git's protocol. */
 export interface GitTransport {
   /** The server's list of refs, as pkt-lines. */
   advertise(service: GitService): Promise<Uint8Array>;
@@ -20,8 +20,8 @@ export async function unlessSilent<T>(step: Promise<T>): Promise<T> {
 }
 
 /**
- * Reads an answer to its end, or until `isWhole` says so of a chunk. Throws RESOURCE_EXHAUSTED for one that is too large,
- * and like `unlessSilent` once it has begun.
+ * Reads a response to its end, or until `isWhole` returns true for a chunk. Throws RESOURCE_EXHAUSTED if it is too
+ * large, and like `unlessSilent` after its first byte.
  */
 export async function readAnswer(
   next: () => Promise<{ done?: boolean; value?: Uint8Array | undefined }>,

@@ -6,13 +6,13 @@ import { HASH_BYTES, type ObjectReader } from "./pack_entry.ts";
 
 /** A repository as isomorphic-git takes it, with the library itself. */
 export interface Store {
-  /** The objects that it had before the job. */
+  /** The objects that the repository had before the job. */
   readonly objects: ObjectReader;
   readonly git: typeof Git;
   readonly at: { readonly fs: Git.FsClient; readonly gitdir: string; readonly cache: object };
 }
 
-/** A name stays in bytes: a branch that is changed may hold names in any encoding. */
+/** An entry of a git tree. The name stays in bytes, because an existing branch may have names in any encoding. */
 interface Entry {
   readonly mode: string;
   readonly name: Buffer;
@@ -25,7 +25,7 @@ const FOLDER_MODE = "40000";
 const DOT_GIT = /^(?:\.git|git~1)[. ]*(?::|$)/i;
 const IGNORED_BY_HFS = /[\u200c-\u200f\u202a-\u202e\u206a-\u206f\ufeff]/g;
 
-/** Whether a commit can hold a file of this path, and no way leads out of the folder that it is written to. */
+/** Whether a path is valid in a commit, and stays inside the folder that it is written to. */
 export function isGitPath(path: string): boolean {
   return path.split(/[/\\]/).every((name) =>
     !["", ".", ".."].includes(name) && !name.includes("\0") && !DOT_GIT.test(name.replace(IGNORED_BY_HFS, ""))

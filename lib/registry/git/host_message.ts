@@ -1,7 +1,7 @@
 import { CONTROLS, escapeControl, KIB, shortened } from "../../base/mod.ts";
 import { COMPLAINT_LENGTH_MAX } from "./git_limits.ts";
 
-/** The most bytes that are read of a refusal's body. */
+/** The maximum number of bytes read from the body of an error response. */
 const BODY_BYTES_MAX = 16 * KIB;
 const HIDDEN = "(hidden)";
 const CONTROL = new RegExp(`[${CONTROLS}]`, "gu");

@@ -19,7 +19,7 @@ export class HttpTransport implements GitTransport {
   readonly #waits: RetryWaits;
   readonly #isAnonymous: boolean;
   readonly #signal: AbortSignal;
-  /** Changes when the repository has moved. */
+  /** The repository's URL, which changes after a redirect. */
   #url: string;
   #credentials: GitCredentials | undefined;
 
@@ -122,7 +122,7 @@ export class HttpTransport implements GitTransport {
         method: body === undefined ? "GET" : "POST",
         headers: {
           ...headers,
-          // Some hosts serve an address without ".git" only to this kind of name.
+          // Some hosts serve an address without ".git" only to a user agent that begins with "git/".
           "user-agent": "git/cell",
           ...(this.#credentials && { authorization: this.#credentials.authorization }),
         },

@@ -7,7 +7,7 @@ const COUNTS_AT = 8;
 const HASHES_AT = COUNTS_AT + 256 * 4;
 /** Marks an offset that stands in the table of large ones. */
 const IS_LARGE = 0x8000_0000;
-/** Git makes no longer chain of deltas. */
+/** The maximum length of a delta chain, as in git. */
 const DELTAS_MAX = 4095;
 
 /** Reads the objects of a repository on this machine, and only those that are asked for. */

@@ -23,7 +23,7 @@ export type PackBytes = (offset: number, length: number) => Buffer;
 
 const TYPES = [undefined, "commit", "tree", "blob", "tag", undefined, "offset delta", "hash delta"];
 export const HASH_BYTES = 20;
-/** Type, size and base take no more. */
+/** The maximum size of an entry's header, with its type, size and base. */
 const HEAD_BYTES_MAX = 64;
 /** The high bit of a number's byte says that another byte follows. */
 const MORE = 0x80;
@@ -57,7 +57,7 @@ export class Unpacker {
     return { type, content: buffer, base, end: offset + head.at + engine.bytesWritten };
   }
 
-  /** The object that a delta makes of its base. Throws like `entry`. */
+  /** Applies a delta to its base object. Throws like `entry`. */
   patched({ type, content: base }: GitObject, delta: Buffer): GitObject {
     const steps = new Cursor(delta);
     if (steps.size() !== base.length) throw new Error("a delta does not fit its base");
@@ -76,7 +76,7 @@ export class Unpacker {
     return { type, content };
   }
 
-  /** The object in a file of its own: its type and size, a zero, and its content. Throws like `entry`. */
+  /** Parses a loose object: its type and size, a zero, and its content. Throws like `entry`. */
   loose(deflated: Buffer): GitObject {
     const bytes = inflateSync(deflated, { maxOutputLength: this.#roomBytes + 1 });
     this.#take(bytes.length);
@@ -92,7 +92,7 @@ export class Unpacker {
   }
 }
 
-/** The bytes before an object's content, where it is hashed or lies in a file of its own. */
+/** Returns the header that precedes an object's content in its hash and in a loose object. */
 export function objectHead({ type, content }: GitObject): Buffer {
   return Buffer.from(`${type} ${content.length}\0`);
 }

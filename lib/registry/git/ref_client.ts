@@ -10,7 +10,7 @@ export interface RefClient {
   /** The commit of the ref; undefined when the server has no such ref. */
   readonly commit: string | undefined;
   readonly http: HttpClient;
-  /** Nothing is ever sent to it. */
+  /** A placeholder URL for isomorphic-git. No request is ever sent to it. */
   readonly url: string;
 }
 

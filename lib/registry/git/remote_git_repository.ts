@@ -25,7 +25,7 @@ export type Change = JobHost["change"];
 const anonymousJobs = { running: 0, ends: new Notifier() };
 
 /**
- * A git repository elsewhere. Its methods throw CellError with a message that goes on after the repository's name:
+ * A remote git repository. Its methods throw CellError with a message that is phrased to follow the repository's name:
  * NOT_FOUND, UNAVAILABLE, UNAUTHENTICATED, PERMISSION_DENIED, DEADLINE_EXCEEDED, RESOURCE_EXHAUSTED or DATA_LOSS.
  */
 export class RemoteGitRepository {

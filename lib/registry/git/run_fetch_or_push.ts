@@ -16,7 +16,7 @@ import { listRefs, refClient } from "./ref_client.ts";
 const COMMITTER = { name: "cell", email: "cell@localhost", timezoneOffset: 0 };
 /** The time of every snapshot, so that the same files make the same commit. */
 const SNAPSHOT_SECONDS = 946_684_800;
-/** The words of git servers for a ref that moved, or is locked, during a push. */
+/** Matches the messages of git servers for a ref that moved or was locked during a push. */
 const LOST_RACE =
   /failed to (?:update|lock)|cannot lock|non-fast-forward|fetch first|incorrect old value|already exists/i;
 

@@ -25,7 +25,7 @@ export interface JobHost extends GitTransport {
 /** The result of each kind of job. */
 export interface JobResults {
   list: ReadonlySet<string>;
-  /** Of the first of the refs that exists; undefined when none does. */
+  /** The files of the first ref that exists, or undefined if none does. */
   read: GitFiles | undefined;
   /** "lost" when another push came between the fetch and the push. */
   change: "pushed" | "unchanged" | "lost";

@@ -15,12 +15,12 @@ import { type InstallOutcome, installReleases, type InstallTerms } from "./insta
 import { releasesAt, renamedService } from "./installed_releases.ts";
 import { RegistryFetcher } from "./registry_fetcher.ts";
 
-/** So many untrusted authors are looked through for the advice whom to trust. */
+/** The maximum number of untrusted authors to search when suggesting whom to trust. */
 const UNTRUSTED_AUTHORS_MAX = 100;
 
 /** How a service is installed. */
 export interface InstallOptions extends InstallTerms {
-  /** Its name on the node. @default its author's name for it */
+  /** The service's name on the node. @default its author's name for it */
   readonly name?: string | undefined;
   /** Mirrors beside those of the trusted authors. */
   readonly mirrors: readonly string[];

@@ -30,11 +30,14 @@ export interface PlanInput {
 
 /** The plan for one release under one name. */
 export interface PlanStep extends NamedRoot {
-  /** Absent where the node has the release, or a later one that answers its callers. */
+  /**
+   * The request to the agent. Absent if the node already has the release, or a later one that is compatible with its
+   * callers.
+   */
   readonly request?: InstallRequest;
-  /** The number of that later release. */
+  /** The number of the later release that the node keeps instead. */
   readonly successor?: number;
-  /** Whether it takes the place of a release whose callers it does not accept. */
+  /** Whether this release replaces one whose callers it breaks. */
   readonly breaksCallers?: boolean;
 }
 
@@ -46,12 +49,13 @@ interface PresentRelease extends Omit<NamedRelease, "name" | "origin"> {
 }
 
 /**
- * Gives each release its name on the node, and says how it meets the releases that are there. Throws ALREADY_EXISTS if two
- * authors' services need one name. A name that the node has given to another author is for the agent to refuse.
+ * Gives each release its name on the node, and decides how it relates to the installed releases. Throws ALREADY_EXISTS
+ * if two authors' services need the same name. The agent itself refuses a name that already belongs to another author.
  *
- * - A later release that accepts the callers of an earlier one replaces it. The earlier one comes back only if it is pinned.
- * - Any other release of another species stays beside the new one: it may have callers.
- * - A withdrawn release gives way.
+ * - A later release that is compatible with an earlier one's callers replaces it. The earlier one returns only if it is
+ *   pinned.
+ * - Any other release of another species stays beside the new one, since it may have callers.
+ * - A withdrawn release is replaced.
  */
 export function planInstall(input: PlanInput): PlanStep[] {
   return [...namesOf(input)].filter(([name, { authority }]) => !input.isProvided(name, authority)).flatMap((

@@ -14,21 +14,21 @@ import { rollOut, type RollOutTerms } from "./roll_out.ts";
 /** The releases to install, and where. */
 export interface Installation extends Pick<PlanInput, "roots" | "releases" | "isProvided" | "pinned"> {
   readonly agent: AgentClient;
-  /** The environment of the roots, instead of the one before. */
+  /** The environment variables of the requested services. They replace the previous ones. */
   readonly env?: Record<string, string> | undefined;
-  /** The hosts of the roots, instead of those before. */
+  /** The hosts of the requested services. They replace the previous ones. */
   readonly hosts?: string[] | undefined;
 }
 
-/** The caller's part in an installation. */
+/** The options and callbacks of an installation. */
 export interface InstallTerms extends RollOutTerms {
-  /** Events that do not fit are a warning, and no refusal. @default false */
+  /** Whether incompatible event types only cause a warning. @default false */
   readonly isForced?: boolean | undefined;
 }
 
 /** The outcome for one release. */
 export interface InstallOutcome {
-  /** Its name on the node. */
+  /** The service's name on the node. */
   readonly name: string;
   readonly service: string;
   readonly authority: string;
@@ -37,13 +37,13 @@ export interface InstallOutcome {
   readonly species: string;
   /** "beside": other species of it stay. "superseded": the node keeps a later release, which answers its callers. */
   readonly action: "installed" | "beside" | "unchanged" | "superseded";
-  /** Of "superseded": the number of the later release. */
+  /** For "superseded", the number of the later release. */
   readonly successor: number | null;
   /** The peer or mirror that delivered the package; null if this node had it. */
   readonly from: string | null;
-  /** False for a dependency of another one. */
+  /** Whether the release was requested directly, and is not just a dependency. */
   readonly isRoot: boolean;
-  /** The numbers of the releases whose place it took. */
+  /** The numbers of the releases that this one replaced. */
   readonly replaced: readonly number[];
   /** Warnings that its sandbox on the node is incomplete or missing. Absent without any, and for an unchanged service. */
   readonly sandboxWarnings?: readonly string[];
@@ -140,7 +140,7 @@ function storedReleases({ authority, service }: Pick<Origin, "authority" | "serv
   return history === undefined ? [] : releasesOf(history, service);
 }
 
-/** A release that the authority has struck out is in the history no more. */
+/** Whether a release is still in its author's history and not withdrawn. A revocation can remove releases. */
 function isStanding(origin: Origin, sha256: string): boolean {
   const found = storedReleases(origin)[origin.release - 1];
   return found !== undefined && found.package === sha256 && found.withdrawal === undefined;

@@ -30,7 +30,7 @@ import { RegistryFetcher } from "./registry_fetcher.ts";
 
 /** A source file with dependencies. */
 export interface DependentProject {
-  /** Absolute. */
+  /** The absolute path of the source file. */
   readonly file: string;
   /** The folder of its `cell.toml`. */
   readonly folder: string;
@@ -41,13 +41,13 @@ export interface DependentProject {
   readonly isPartial?: boolean;
 }
 
-/** How far dependencies are provided. */
+/** The options of `provideDependencies`. */
 export interface DependencyOptions extends Omit<InstallTerms, "deploy"> {
-  /** Needed unless `install` is "no". */
+  /** The function that deploys the releases. Required unless `install` is "no". */
   readonly deploy?: InstallTerms["deploy"];
-  /** "if-up" leaves them uninstalled where no agent runs, and "no" always does. */
+  /** Whether to install the dependencies. "if-up" installs them only if an agent runs. */
   readonly install: "yes" | "if-up" | "no";
-  /** The files of the project that it writes. A dry run that builds needs the types. @default "all" */
+  /** Which files of the project to write. A dry run that builds needs the types. @default "all" */
   readonly writes?: "all" | "types" | "nothing" | undefined;
   /** Chooses the newest releases, whatever the lock file and the recorded types say. @default false */
   readonly isUpdate?: boolean | undefined;
@@ -59,9 +59,9 @@ export interface DependencyOptions extends Omit<InstallTerms, "deploy"> {
 
 /** The dependencies of a project, as they were chosen. */
 export interface ProvidedDependencies {
-  /** By the name that the code imports. */
+  /** The dependencies' schemas, by the name that the code imports. */
   readonly schemas: ReadonlyMap<string, Schema>;
-  /** Empty if the node has exactly the locked releases. */
+  /** The outcomes of the installation. Empty if the node already had exactly the locked releases. */
   readonly installed: readonly InstallOutcome[];
 }
 
@@ -107,7 +107,10 @@ export async function provideDependencies(
   return { schemas: await record(project, choice, options), installed };
 }
 
-/** Services of one author may share a folder and its `cell.toml`. Throws INVALID_ARGUMENT if the namesake is another author's. */
+/**
+ * Removes the service itself from its dependencies, since one author's services may share a `cell.toml`. Throws
+ * INVALID_ARGUMENT if the dependency of that name is another author's.
+ */
 function withoutItself(project: DependentProject): DependentProject {
   const { name, folder, dependencies } = project;
   if (name === undefined || !Object.hasOwn(dependencies, name)) return project;
@@ -120,7 +123,10 @@ function withoutItself(project: DependentProject): DependentProject {
   );
 }
 
-/** The locked releases, if the lock file is complete and the node needs none of them. Not exact: later releases stand in for some. */
+/**
+ * Returns the locked releases if the lock file is complete and nothing needs installing. `isExact` is false if later
+ * releases stand in for some.
+ */
 async function settledChoice(
   project: DependentProject,
   locked: readonly LockedRelease[],
@@ -196,7 +202,7 @@ async function providerOf(
   return (name, authority) => authority === own && isFromFiles(name);
 }
 
-/** A folder that cannot be written keeps nothing from running, but fails an update. */
+/** Writes the lock file and the types. An unwritable folder fails only an update. */
 async function record(
   { file, folder, isPartial }: DependentProject,
   { roots, releases }: Choice,

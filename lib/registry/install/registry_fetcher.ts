@@ -12,7 +12,7 @@ import {
 import { GitMirror, publicMirrorText } from "../mirror/mod.ts";
 import { fetchPackage, peerHistorySources } from "../peers/mod.ts";
 
-/** Packages that are fetched at once. A peer sends 32 items to one address at a time. */
+/** The number of packages fetched concurrently. A peer sends at most 32 items to one address at a time. */
 const FETCHES_MAX = 4;
 /** The mirrors that records may add to one installation: one for each dependency of the largest release. */
 const HINTS_MAX = 256;
@@ -31,7 +31,7 @@ export class RegistryFetcher implements ReleaseCatalog {
   /** `everywhere` are mirrors that are asked about every author. */
   constructor(readonly warn: (line: string) => void, private readonly everywhere: readonly string[] = []) {}
 
-  /** Takes mirrors that the user has named for an author. */
+  /** Adds mirrors that the user has named for an author. */
   name(authority: PublicKey, mirrors: readonly string[]): void {
     const trusted = knownAuthors().find((author) => author.authority === authority)?.mirrors ?? [];
     const known = this.#mirrorsOf.get(authority) ?? new Set();
@@ -47,7 +47,7 @@ export class RegistryFetcher implements ReleaseCatalog {
     return [...this.#mirrorsOf.get(authority) ?? [], ...await peerHistorySources(authority)];
   }
 
-  /** Takes a history that was just fetched. */
+  /** Caches a history that was just fetched. */
   adopt(history: History): void {
     this.#histories.set(history.authority, Promise.resolve(history));
   }

@@ -7,7 +7,7 @@ import { isSame } from "./install_plan.ts";
 /** Hands releases to the agent, and follows them. Resolves to the agent's answers, or to undefined in a dry run. */
 export type DeployReleases = (agent: AgentClient, requests: InstallRequest[]) => Promise<DeployAnswer[] | undefined>;
 
-/** The caller's part in a roll-out. */
+/** The options and callbacks of a roll-out. */
 export interface RollOutTerms {
   readonly deploy: DeployReleases;
   /** The node of the agent. @default this node */

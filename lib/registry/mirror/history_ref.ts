@@ -5,9 +5,9 @@ import { runChild } from "../../host/sys/mod.ts";
 import { authorPath, type PublicKey } from "../core/mod.ts";
 import { type GitAddress, parseGitAddress, type RemoteGitRepository } from "../git/mod.ts";
 
-/** The histories of a repository that holds nothing else. The release fdf4ef19 reads only this ref. */
+/** The ref with the histories in a repository that holds nothing else. The release fdf4ef19 reads only this ref. */
 export const MAIN_REF = "refs/heads/main";
-/** The histories of a project's repository, whose branches belong to its developers. */
+/** The ref with the histories in a project's repository, whose branches belong to its developers. */
 export const AUTHORS_REF = "refs/cell/authors";
 
 const HISTORY_PATH = /^authors\/[0-9a-f]{2}\/[0-9a-f]{64}$/;

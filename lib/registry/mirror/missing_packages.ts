@@ -6,7 +6,7 @@ import { type History, type PublishedRelease, releasesByService } from "../core/
 import { GIT_FILES_BYTES_MAX, type GitFiles } from "../git/mod.ts";
 import { type GitMirror, packageRef } from "./git_mirror.ts";
 
-/** The size of a commit's files together. Git takes `GIT_FILES_BYTES_MAX`. */
+/** Returns the total size of a commit's files. The limit for a push is `GIT_FILES_BYTES_MAX`. */
 export function treeBytes(files: GitFiles): number {
   return files.values().reduce((sum, { length }) => sum + length, 0);
 }

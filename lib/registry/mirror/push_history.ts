@@ -6,25 +6,25 @@ import { PushJournal } from "./push_journal.ts";
 import { type HistoryChange, type NewRelease, pushToMirror, type UpdatedMirror } from "./push_to_mirror.ts";
 import { adoptValidParts, damageOf } from "./valid_history_prefix.ts";
 
-/** Further parts of a push. */
+/** The options of `pushHistory`. */
 export interface PushOptions {
-  /** Only `mirrors` get it before the line is signed. */
+  /** The release being published. Only `mirrors` get its files before the line is signed. */
   readonly release?: NewRelease;
   /** Mirrors that get the history once the new line counts. Their failures are warnings. */
   readonly followers?: readonly string[];
-  /** Places that get nothing, and may know a longer history. */
+  /** Sources that are only read, since they may have a longer history. */
   readonly sources?: readonly HistorySource[];
 }
 
 /** The outcome of `pushHistory`. */
 export interface PushedHistory {
-  /** It is stored. */
+  /** The new history, which has been stored locally. */
   readonly history: History;
   /** The mirrors of `mirrors` that have the history now. */
   readonly pushed: readonly string[];
-  /** For each other one, the reason with its name. */
+  /** An error with the mirror's name for each mirror that failed. */
   readonly failures: readonly CellError[];
-  /** All mirrors that have it now, followers included. */
+  /** All mirrors that now have the history, including followers. */
   readonly updated: readonly UpdatedMirror[];
   readonly warnings: readonly string[];
 }

@@ -6,7 +6,7 @@ import { readJsonFile, refreshHistory, storeHistory } from "../authors/mod.ts";
 import { compareHistories, type History, parseHistory, type PublicKey, recordText } from "../core/mod.ts";
 import { GitMirror } from "./git_mirror.ts";
 
-/** The lock's holder may be pushing a large package. */
+/** The maximum wait for the lock, whose owner may be pushing a large package. */
 const WAIT_MS_MAX = 15 * MINUTE;
 const RETRY_MS = 50 * MS;
 
@@ -17,8 +17,9 @@ interface OpenPush {
 }
 
 /**
- * The right to sign in this home, and a note of the push that is under way. A publisher that is killed does not know whether the
- * mirror took its line. Another line of the same number, pushed to another mirror, would be a fork.
+ * The home's signing lock, and a durable record of the push in progress. A publisher that is killed does not know
+ * whether the mirror accepted its line. Pushing a different line with the same number to another mirror would create a
+ * fork.
  */
 export class PushJournal implements Disposable {
   readonly #path = join(registryDirectory(), "pushing.json");
@@ -56,7 +57,7 @@ export class PushJournal implements Disposable {
 
   /** Notes a history, durably, before it is sent. */
   begin(mirror: string, history: History): void {
-    // The doubt about an earlier mirror remains.
+    // Keep the existing record: the earlier mirror may still have accepted this history.
     if (this.#open?.history === history) return;
     writeJson(this.#path, { mirror, history: Buffer.from(history.bytes).toString("base64") });
     this.#open = { mirror, history };

@@ -16,13 +16,16 @@ import { findSnapshots, missingReleases } from "./missing_packages.ts";
 import type { PushJournal } from "./push_journal.ts";
 import { adoptValidParts, damageOf, validPart } from "./valid_history_prefix.ts";
 
-/** Each lost push is another publisher's success, so five publishers at once all get through. */
+/**
+ * The maximum number of push attempts. Each lost race is another publisher's success, so five concurrent publishers all
+ * succeed.
+ */
 const PUSHES_MAX = 5;
 /** The longest pause after the first lost push; it grows with each. The winner may still hold the server's lock. */
 const PAUSE_MS_MAX = 100 * MS;
 const FORK_ADVICE = "The authority ends a fork by signing keys where the branches part: cell registry key --help";
 
-/** Makes the next history of the best known one. It is called again after a lost race, so it must store nothing. */
+/** Derives the next history from the best known one. It is called again after a lost race, so it must store nothing. */
 export type HistoryChange = (current: History | undefined) => History;
 
 /** A release that is being published. */
@@ -54,7 +57,7 @@ export interface Push {
 interface Target {
   readonly name: string;
   readonly repository: RemoteGitRepository;
-  /** It grows with each snapshot that is pushed. */
+  /** The mirror's refs, including those pushed so far. */
   readonly refs: Set<string>;
   /** See `UpdatedMirror`. */
   readonly completed: Set<string>;
@@ -63,7 +66,7 @@ interface Target {
 /** A mirror that has taken the history. */
 export interface UpdatedMirror {
   readonly name: string;
-  /** The services of which it has got missing releases. */
+  /** The services whose missing releases were pushed to the mirror. */
   readonly completed: ReadonlySet<string>;
   /** The services of which it lacks a release that is not withdrawn, and which this machine does not send to it. */
   readonly lacking: readonly string[];
@@ -126,7 +129,10 @@ export async function pushToMirror(name: string, push: Push): Promise<UpdatedMir
   return { name, completed: target.completed, lacking: [...incomplete.difference(services)] };
 }
 
-/** A package that nobody has is a warning: it must not hold a revocation or a withdrawal back. */
+/**
+ * Pushes the packages that the mirror lacks. An unavailable package only causes a warning, so that it cannot block a
+ * revocation or a withdrawal.
+ */
 async function pushMissing(
   target: Target,
   services: ReadonlySet<string>,

@@ -3,12 +3,14 @@ import { offeredPackages } from "../../project/package/mod.ts";
 import { storedAuthorities } from "../authors/mod.ts";
 import { callDht } from "./dht_peers.ts";
 
-/** So often the server looks for new packages, and for a role `dht` that has started since. */
+/** How often the server checks for new packages, and for a newly started `dht` role. */
 const POLL_MS = 2 * SECOND;
-/** The role repeats an announcement for so long. It ends by itself after the server was killed. */
+/** How long the role keeps repeating an announcement. So announcements expire if the server is killed. */
 const TTL_MS = 60 * MINUTE;
 const RENEW_MS = TTL_MS / 2;
-/** The most keys that one server announces, authors first. The role holds 10,000 publications of all kinds. */
+/**
+ * The maximum number of keys that one server announces, authors first. The role holds 10,000 publications of all kinds.
+ */
 const ANNOUNCED_MAX = 4000;
 
 /**

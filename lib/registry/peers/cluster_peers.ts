@@ -41,7 +41,7 @@ function useAgent(): { agent: Promise<AgentClient> } & AsyncDisposable {
     async [Symbol.asyncDispose]() {
       if (--connection.users > 0) return;
       shared = undefined;
-      // Each user has been told of a failure to connect.
+      // A failure to connect has already been reported to each caller.
       const [outcome] = await Promise.allSettled([connection.agent]);
       if (outcome.status === "fulfilled") await outcome.value.close();
     },

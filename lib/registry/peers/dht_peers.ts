@@ -9,9 +9,9 @@ import type { PeerSource } from "./peer_source.ts";
 /** The path below which `cell registry serve` offers items. */
 export const ITEMS_PATH = "/cell/registry/1/";
 
-/** Anybody can announce, so only so many of the announced addresses are asked. */
+/** The maximum number of announced addresses to ask, since anybody can announce. */
 const DHT_PEERS_MAX = 20;
-/** A small network paces its few nodes. */
+/** The timeout of a DHT call. It is long because rate limits slow down a small network. */
 const DHT_CALL_MS_MAX = 1 * MINUTE;
 
 /** The machines that have announced a key in the DHT: an author's key, or a package's hash. None without the role `dht`. */

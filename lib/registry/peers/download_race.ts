@@ -1,26 +1,29 @@
 import { CellError, KIB, MIB, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 
-/** So many sources send side by side in the probe phase: the first to answer may be the slowest to send. */
+/** The number of sources that send concurrently in the probe phase. The first to answer may be the slowest to send. */
 export const PROBE_SLOTS = 3;
 /** The first source to send so much ends the probe phase, and the others stop. */
 export const PROBE_BYTES = 1 * MIB;
-/** A peer of the same network delivers a small package within this time, and no thread is started for git. */
+/**
+ * The head start of peers over mirrors. A peer on the same network delivers a small package within it, so no git thread
+ * is started.
+ */
 export const HEAD_START_MS = 250 * MS;
 /** After so long without progress, the next source joins. */
 export const SILENCE_MS = 2 * SECOND;
-/** Less than this in `SILENCE_MS` is silence, too: a byte now and then must not hold a download. */
+/** The minimum progress per `SILENCE_MS`, so that a trickle of bytes cannot stall a download. */
 const PROGRESS_BYTES_MIN = 16 * KIB;
 
 /**
  * Bytes are checked only at the end of a file. So after each round without a winner, another source is tried beside the leader.
  */
 export const ROUND_MS = 10 * SECOND;
-/** A source on trial stays if it is so many times as fast as any other. Else it only takes their share of the bandwidth. */
+/** How many times faster than all others a source on trial must be to stay. A slower one only takes their bandwidth. */
 const TRIAL_LEAD_MIN = 2;
 
 /** A machine or a mirror that may have a package. */
 export interface DownloadSource {
-  /** For people: "node pi". */
+  /** The source's name in messages, such as "node pi". */
   readonly name: string;
   /** Whether a peer has the package. Throws if it cannot say, or offers a wrong manifest. A mirror is not asked. */
   has?(signal: AbortSignal): Promise<boolean>;
@@ -34,7 +37,7 @@ export interface SourceFailure {
   readonly error: CellError;
 }
 
-/** The end of a race. */
+/** The result of `raceDownloads`. */
 export interface RaceResult<Kind extends DownloadSource> {
   /** The source that delivered; undefined if none did. */
   readonly winner: Kind | undefined;
@@ -168,7 +171,7 @@ class DownloadRace<Kind extends DownloadSource> {
     return download;
   }
 
-  /** The source waits again: the others may yet fail. */
+  /** Stops a download and queues its source again, in case the others fail. */
   #requeue({ source, stop }: Download<Kind>): void {
     if (stop.signal.aborted) return;
     stop.abort();

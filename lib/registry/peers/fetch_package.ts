@@ -17,9 +17,9 @@ import { type DownloadSource, raceDownloads, type SourceFailure } from "./downlo
 import { fetchItem, fetchItemInto, type PeerSource } from "./peer_source.ts";
 import { fetchSourceFromPeer, packagePeers } from "./find_peers.ts";
 
-/** A peer or mirror that drips its manifest or the source files must not keep an installation from ending. */
+/** The timeout for fetching a manifest or source files, so that a slow peer or mirror cannot stall an installation. */
 const EXTRA_MS_MAX = 1 * MINUTE;
-/** An error names so many of the sources that failed. */
+/** The maximum number of failed sources that an error names. */
 const NAMED_MAX = 8;
 /** Codes that mean wrong bytes, or too many. */
 const DAMAGE = ["DATA_LOSS", "INVALID_ARGUMENT", "RESOURCE_EXHAUSTED"];
@@ -30,9 +30,9 @@ interface PackageDownloadSource extends DownloadSource {
 }
 
 /**
- * Makes sure that the package of a release is whole in `packages/`, and offers it to peers. Resolves to the name of the
- * source that delivered it; undefined if it was there. `warn` hears of sources that failed. Throws DATA_LOSS if only
- * damaged copies were found, or the package is not what its record says, and UNAVAILABLE if there was none.
+ * Ensures that a release's package is intact in `packages/`, and offers it to peers. Returns the name of the source
+ * that delivered it, or undefined if it was already stored. Failed sources are reported to `warn`. Throws DATA_LOSS if
+ * only damaged copies were found or the package does not match its record, and UNAVAILABLE if no copy was found.
  */
 export async function fetchPackage(
   release: PublishedRelease,

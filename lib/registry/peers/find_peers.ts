@@ -6,12 +6,12 @@ import { clusterPeers } from "./cluster_peers.ts";
 import { fetchItemInto, fetchWholeItem, type PeerSource } from "./peer_source.ts";
 import { dhtPeers } from "./dht_peers.ts";
 
-/** A peer has so long for an answer, and for a source the time that its size takes at the lowest speed. */
+/** The timeout for a peer's answer. A source archive gets the time that its size needs at the minimum speed. */
 const ANSWER_MS_MAX = 30 * SECOND;
 const BYTES_PER_SECOND_MIN = 64 * KIB;
 /** As one file, a source also has the list of its paths, and the schemas of its dependencies. */
 const SOURCE_FILE_BYTES_MAX = SOURCE_BYTES_MAX * 9 / 8;
-/** A list of some 14,000 authors. */
+/** The maximum size of a peer's list of authors, about 14,000 keys. */
 const AUTHORS_BYTES_MAX = 1024 * KIB;
 
 /** The nodes of the cluster and the peers in the DHT, as sources of an author's history. */

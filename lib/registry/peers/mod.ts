@@ -3,8 +3,8 @@
  * (`serve_package_or_history.ts`), to its cluster through the agents, and to unauthenticated peers over HTTP
  * (`public_download_server.ts`, `announce_to_dht.ts`).
  *
- * A `PeerSource` is such a node as the fetching side sees it. `find_peers.ts` lists those of the cluster (`cluster_peers.ts`) and
- * of the DHT (`dht_peers.ts`). All peers and mirrors that have a package race to deliver it (`download_race.ts`), and
+ * A `PeerSource` is the client for such a node. `find_peers.ts` lists the peers in the cluster (`cluster_peers.ts`) and
+ * in the DHT (`dht_peers.ts`). All peers and mirrors that have a package race to deliver it (`download_race.ts`), and
  * `fetch_package.ts` checks the winner's copy against the signed release.
  */
 export { announceToDht } from "./announce_to_dht.ts";

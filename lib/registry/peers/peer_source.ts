@@ -1,11 +1,11 @@
 import { answerWithin, CellError, MIB, SECOND, toCellError } from "../../base/mod.ts";
 
-/** A peer that sends nothing for so long has gone. */
+/** The idle timeout for a peer. */
 const PEER_SILENCE_MS_MAX = 15 * SECOND;
 
-/** Another machine that offers the items of `serveItem`. Nothing that it sends is believed. */
+/** Another machine that offers the items of `serveItem`. Everything that it sends is untrusted. */
 export interface PeerSource {
-  /** For people: "node pi", "peer 192.0.2.7:9046". */
+  /** The peer's name in messages, such as "node pi" or "peer 192.0.2.7:9046". */
   readonly name: string;
   /** The bytes of an item. Throws NOT_FOUND if the peer has none. It ends soon after `signal` aborts. */
   open(item: string, signal: AbortSignal): AsyncIterable<Uint8Array>;

@@ -2,7 +2,7 @@ import { CellError, ConnectionQuota, errorCode, toCellError } from "../../base/m
 import { serveItem } from "./serve_package_or_history.ts";
 import { ITEMS_PATH } from "./dht_peers.ts";
 
-/** Items that are sent at once, and how many of them to one address. Each holds a file open. */
+/** The maximum number of concurrent downloads, in total and for one address. Each holds a file open. */
 export const DOWNLOADS_MAX = 256;
 export const ADDRESS_DOWNLOADS_MAX = 32;
 /** An unauthenticated peer that reads nothing for so long loses its connection. */

@@ -10,13 +10,16 @@ import {
 } from "../core/mod.ts";
 import { type PushedHistory, pushHistory } from "../mirror/mod.ts";
 
-/** Half a day short of a week, so that a gap stays within a week although the agent looks only now and then. */
+/**
+ * The age of the last line at which `alive` is signed. It is half a day short of a week, because the agent checks only
+ * periodically.
+ */
 const ALIVE_AFTER_MS = 6.5 * 24 * 60 * MINUTE;
 
 /** This machine's keys, and the mirrors to push to. */
 export interface Amendment {
   readonly signer: OwnSigner;
-  /** Beside those that the signer has pushed to before. */
+  /** Extra mirrors, in addition to those that the signer has pushed to before. */
   readonly mirrors: readonly string[];
 }
 

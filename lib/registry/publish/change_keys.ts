@@ -30,7 +30,10 @@ export function addKey(change: KeyChange, key: PublicKey): Promise<PushedHistory
   return amendHistory(change, (history) => withKeys(history, [...keysInForce(history).keys, key], change));
 }
 
-/** Retires a release key that is in good hands. Its lines stay. Throws NOT_FOUND, and as `addKey`. */
+/**
+ * Retires a release key that is not compromised. The lines that it signed stay valid. Throws NOT_FOUND, and as
+ * `addKey`.
+ */
 export function removeKey(change: KeyChange, key: PublicKey): Promise<PushedHistory> {
   return amendHistory(change, (history) => {
     admissionOf(history, key);
@@ -39,8 +42,9 @@ export function removeKey(change: KeyChange, key: PublicKey): Promise<PushedHist
 }
 
 /**
- * Ends a stolen release key, and strikes out the lines after `lastKept`. If it is this machine's, a new one takes its place. The
- * new key is stored before the push and used after it, so an interrupted revocation can be repeated. Throws as `removeKey`.
+ * Revokes a stolen release key, and cancels the lines after `lastKept`. If it is this machine's key, a new key replaces
+ * it. The new key is stored before the push and used after it, so an interrupted revocation can be repeated. Throws as
+ * `removeKey`.
  */
 export async function revokeStolenKey(change: KeyChange, stolen: PublicKey, lastKept: number): Promise<PushedHistory> {
   const successors = stolen === change.signer.releaseKey.publicKey ? [nextReleaseKey().publicKey] : [];
@@ -66,7 +70,7 @@ function withKeys(history: History, keys: readonly PublicKey[], change: KeyChang
   return isSame ? history : appendRecord(history, body, [change.authorityKey], Date.now());
 }
 
-/** A threshold is never lowered in silence. */
+/** Builds a `keys` record. Throws if there are too few keys, rather than lower the threshold silently. */
 function keysBody(history: History, listed: readonly PublicKey[], change: KeyChange): KeysBody {
   const keys = [...new Set(listed)];
   const threshold = change.threshold ?? keysInForce(history).threshold;

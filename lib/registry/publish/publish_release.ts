@@ -29,7 +29,7 @@ import {
 import { peerHistorySources } from "../peers/mod.ts";
 import { withoutProxyMethods } from "../../service/proxy_protocol/mod.ts";
 
-/** A record lists so much for `search`. The rest is in the package. */
+/** The limits of the description and the method list that a record has for `search`. The package has the rest. */
 const DESCRIPTION_LENGTH_MAX = 200;
 const METHODS_LISTED_MAX = 100;
 
@@ -37,7 +37,10 @@ const METHODS_LISTED_MAX = 100;
 export interface PublishRequest extends Omit<WorkingSource, "name" | "schemas"> {
   /** `sourceEntry` of the path. */
   readonly entry: SourceEntry;
-  /** As `mirrorText` gives them. If undefined, `defaultMirrors` chooses. If empty, no mirror gets anything. */
+  /**
+   * The mirrors to push to, normalized by `mirrorText`. If undefined, `defaultMirrors` chooses. If empty, nothing is
+   * pushed.
+   */
   readonly mirrors: readonly string[] | undefined;
   /** See `buildIsolated`. */
   readonly buildCommand: readonly string[];

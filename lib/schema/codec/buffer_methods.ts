@@ -1,10 +1,13 @@
-/** What the runtime's Buffer offers on any Uint8Array, without making a view for each use. */
+/** Buffer methods that work on any Uint8Array, so that no Buffer view has to be created for each use. */
 interface NativeBytes {
-  /** Writes as much of the text as there is room for, and gives how many bytes that are. */
+  /** Writes as much of the text as fits, and returns the number of bytes written. */
   utf8Write(this: Uint8Array, text: string, offset: number): number;
-  /** Only for memory that nobody else writes: it is measured first and converted afterwards. */
+  /**
+   * Decodes UTF-8. Use it only on memory that no other process writes, because it measures first and converts
+   * afterwards.
+   */
   utf8Slice(this: Uint8Array, start: number, end: number): string;
-  /** One character for each byte, whatever becomes of the bytes meanwhile. */
+  /** Decodes one character per byte. It is safe even if the bytes change meanwhile. */
   latin1Slice(this: Uint8Array, start: number, end: number): string;
   copy(this: Uint8Array, target: Uint8Array, targetStart: number, start: number, end: number): number;
 }

@@ -2,8 +2,8 @@ import { type GrowableBuffer, KIB } from "../../base/mod.ts";
 import { copy } from "./buffer_methods.ts";
 
 /**
- * Makes room for `count` bytes at `position`, which generated code keeps in a local variable. Gives the buffer, which
- * may be a new one.
+ * Reserves `count` bytes at `position`, which generated code keeps in a local variable. Returns the buffer, which may
+ * be new.
  */
 export function grow(writer: GrowableBuffer, position: number, count: number): Uint8Array<ArrayBuffer> {
   const { length } = writer;
@@ -33,10 +33,10 @@ export function writeBytes(writer: GrowableBuffer, position: number, value: Uint
   return position + count;
 }
 
-/** From here on making a view costs less than clearing the copy before it is filled. */
+/** The size from which copying through a view is cheaper than allocating zeroed memory and filling it. */
 const VIEWED_BYTES_MIN = 1 * KIB;
 
-/** A copy that holds on to nothing of the frame. */
+/** Copies a range of bytes, so that the result does not keep the frame alive. */
 export function copyBytes(bytes: Uint8Array, start: number, end: number): Uint8Array {
   const count = end - start;
   if (count >= VIEWED_BYTES_MIN) return new Uint8Array(bytes.subarray(start, end));
@@ -45,7 +45,7 @@ export function copyBytes(bytes: Uint8Array, start: number, end: number): Uint8A
   return own;
 }
 
-/** Whether `expected` stands at `position`. */
+/** Whether the bytes at `position` equal `expected`. */
 export function matches(bytes: Uint8Array, position: number, expected: Uint8Array): boolean {
   for (let index = 0; index < expected.length; index++) {
     if (bytes[position + index] !== expected[index]) return false;

@@ -1,22 +1,25 @@
 import type { GrowableBuffer } from "../../base/mod.ts";
 
-/** Turns values of one type into MessagePack and back, checking them on both ways. */
+/** Encodes and decodes values of one type as MessagePack, and validates them in both directions. */
 export interface Codec<T = unknown> {
   /**
-   * Appends the value at `writer.length`. Throws INVALID_ARGUMENT with the path of what is wrong, such as
-   * `args[0].items[3].price: expected number, found string "12"`; the writer's length then is what it was.
+   * Appends the value at `writer.length`. Throws INVALID_ARGUMENT with the path of the invalid part, such as
+   * `args[0].items[3].price: expected number, found string "12"`. The writer's length is then unchanged.
    */
   encode(value: T, writer: GrowableBuffer): void;
-  /** The value that exactly the bytes from `start` to `end` hold. Throws INVALID_ARGUMENT, with the path likewise. */
+  /**
+   * Decodes a value that fills exactly the bytes from `start` to `end`. Throws INVALID_ARGUMENT with the path of the
+   * invalid part.
+   */
   decode(bytes: Uint8Array, start: number, end: number): T;
 }
 
 /** The codecs of one method. */
 export interface MethodCodec {
-  /** Its paths begin with `args`. */
+  /** The codec of the argument list. Paths in its errors begin with `args`. */
   args: Codec<unknown[]>;
-  /** Of the result, or with `resultStream` of one item of it. Its paths begin with `result` or `item`. */
+  /** The codec of the result, or of one item of a result stream. Paths in its errors begin with `result` or `item`. */
   result: Codec;
-  /** Of one item of the stream that the method takes. Its paths begin with `item`. */
+  /** The codec of one item of the method's input stream. Paths in its errors begin with `item`. */
   streamParam?: Codec;
 }

@@ -7,8 +7,8 @@ const SHOWN_LENGTH_MAX = 40;
 const SHOWN_PATH_LENGTH_MAX = 100;
 
 /**
- * What is wrong at one place in a value. One member of a union refuses what the next one takes, so this must cost less
- * than an error.
+ * A validation failure at one path in a value. It is cheaper than an Error, because trying union members fails
+ * routinely.
  */
 export class Refusal {
   constructor(readonly at: string, readonly problem: string) {}
@@ -22,18 +22,18 @@ export class Refusal {
   }
 }
 
-/** A refusal, for code that is made from types. */
+/** Creates a refusal. Generated codecs call it. */
 export function failure(at: string, problem: string): Refusal {
   return new Refusal(at, problem);
 }
 
-/** "expected number, found string "12"". */
+/** Creates a refusal such as `expected number, found string "12"`. */
 export function mismatch(at: string, expected: string, found: unknown): Refusal {
   if (found === undefined) return failure(at, `missing, expected ${expected}`);
   return failure(at, `expected ${expected}, found ${showValue(found)}`);
 }
 
-/** A refusal of the one key that no object may have. */
+/** Creates a refusal of the key `__proto__`. */
 export function forbiddenKey(at: string): Refusal {
   return failure(at, 'expected no key "__proto__", which would set a prototype');
 }
@@ -51,7 +51,7 @@ export function patternFailure(at: string, { source, lengthMax }: Pattern, text:
   return failure(at, `expected at most ${lengthMax} characters to match with /${source}/, found ${text.length}`);
 }
 
-/** A value in a few words: its type, and what it is where that is short. */
+/** Describes a value for an error message: its type, and its content if that is short. */
 export function showValue(value: unknown): string {
   switch (typeof value) {
     case "string":
@@ -84,7 +84,7 @@ export function showText(text: string): string {
   return JSON.stringify(text.length <= SHOWN_LENGTH_MAX ? text : `${text.slice(0, SHOWN_LENGTH_MAX)}...`);
 }
 
-/** The place of a map's entry. */
+/** Returns the path of a map's entry. */
 export function keyed(at: string, key: unknown): string {
   if (typeof key !== "string") return `${at}.get(${typeof key === "object" ? showObject(key) : String(key)})`;
   return /^[A-Za-z_$][A-Za-z0-9_$]{0,39}$/.test(key) ? `${at}.${key}` : `${at}[${showText(key)}]`;

@@ -4,8 +4,8 @@ import { type Definitions, type Type, typeText } from "../types/mod.ts";
 const STRUCTURES: ReadonlySet<Type["kind"]> = new Set(["object", "array", "set", "map", "tuple", "ref"]);
 
 /**
- * Source text of one codec in the making. Nothing that comes from a schema stands in it as it is: names and literals
- * go through `quote`, bytes and counts are numbers, everything else is a constant that is handed to the code.
+ * Builds the source code of one codec. Nothing from a schema enters the code verbatim: names and literals go through
+ * `quote`, bytes and counts are numbers, and everything else is passed to the code as a constant.
  */
 export class CodecSourceBuilder {
   private readonly functions: string[] = [];
@@ -17,10 +17,10 @@ export class CodecSourceBuilder {
   private locals = 0;
 
   /**
-   * @param explains Whether the code says what is wrong and where. The code that runs every day does not: it only finds
-   * out that something is wrong, and carries no path.
-   * @param isLenient Whether the code leaves out the constraints that are no part of fingerprints.
-   * @param known Values of unions whose contents are known to be right.
+   * @param explains Whether the code reports what is wrong and where. The fast path only detects a failure, and tracks
+   * no path.
+   * @param isLenient Whether the code skips the constraints that are not part of fingerprints.
+   * @param known Union values that are already known to be valid.
    */
   constructor(
     readonly definitions: Definitions,
@@ -34,7 +34,7 @@ export class CodecSourceBuilder {
     return this.isLenient ? undefined : type.checks;
   }
 
-  /** The name under which the code finds a value. Values with the same key share one. */
+  /** Passes a value to the generated code, and returns its name there. Values with the same key share one name. */
   constant(key: string, value: () => unknown): string {
     const known = this.constantNames.get(key);
     if (known !== undefined) return known;
@@ -43,14 +43,14 @@ export class CodecSourceBuilder {
     return name;
   }
 
-  /** A name that nothing else in the code has. */
+  /** Returns a fresh variable name. */
   local(): string {
     return `v${this.locals++}`;
   }
 
   /**
-   * The name of the function for `key`, whose text `write` gives when its turn comes: types may be nested, or refer to
-   * themselves, in any depth.
+   * Returns the name of the function for `key`. `write` generates its text later, so types may be nested or recursive
+   * to any depth.
    */
   functionFor(key: unknown, write: (name: string) => string): string {
     const known = this.names.get(key);
@@ -61,22 +61,24 @@ export class CodecSourceBuilder {
     return name;
   }
 
-  /** A statement that ends the run when `condition` holds. `explanation` is an expression that makes the error. */
+  /**
+   * Returns a statement that throws if `condition` holds. `explanation` returns the expression that creates the error.
+   */
   refuseIf(condition: string, explanation: () => string): string {
     return `if (${condition}) ${this.refuse(explanation)}`;
   }
 
-  /** A statement that ends the run. */
+  /** Returns a statement that throws a refusal. */
   refuse(explanation: () => string): string {
     return this.explains ? `throw ${explanation()};\n` : "throw REFUSED;\n";
   }
 
-  /** The last argument of every function: the path so far, where the code explains. */
+  /** Returns the trailing path argument of a generated function, or "" in code that does not explain errors. */
   path(expression: string): string {
     return this.explains ? `, ${expression}` : "";
   }
 
-  /** What a type is called in messages, as an expression. */
+  /** Returns an expression for the type's name in error messages. */
   expected(type: Type): string {
     if (!this.explains) return "undefined";
     this.typeNames ??= new Map(
@@ -87,7 +89,7 @@ export class CodecSourceBuilder {
     return quote(typeText(shown, (part) => this.typeNames!.get(part)));
   }
 
-  /** Makes the code and gives the function called `entry`. */
+  /** Compiles the code and returns the function named `entry`. */
   link(entry: string, runtime: { readonly [name: string]: unknown }): unknown {
     for (let next = this.pending.pop(); next !== undefined; next = this.pending.pop()) this.functions.push(next());
     const constants = this.constants.map((_, index) => `k${index}`).join(", ");
@@ -100,15 +102,15 @@ return ${entry};`;
   }
 }
 
-/** Values that a check passes over. */
+/** The values that a check skips, because they are known to be valid. */
 export interface KnownValues {
   has(value: unknown): boolean;
 }
 
-/** What generated code throws when it finds that something is wrong but not what. */
+/** The error that the fast generated code throws for any invalid value, without details. */
 export const REFUSED = new Error("refused");
 
-/** A string as a literal. Line separators are legal in JavaScript strings, but not in what some tools make of them. */
+/** Quotes a string for generated code. It escapes line separators, which JavaScript allows but some tools mishandle. */
 export function quote(text: string): string {
   return JSON.stringify(text).replace(/[\u2028\u2029]/g, (character) => `\\u${character.charCodeAt(0).toString(16)}`);
 }
@@ -123,7 +125,7 @@ export function propertyPath(name: string): string {
   return `at + ${propertySuffix(name)}`;
 }
 
-/** Whether a type says in a few words what fits. The reader of a message does not know what `Age` is, but what a number is. */
+/** Whether a type is short enough to spell out in errors. A reader knows what a number is, but not what `Age` is. */
 function isPlain(type: Type): boolean {
   return type.kind === "union" ? type.members.every(isPlain) : !STRUCTURES.has(type.kind);
 }

@@ -39,16 +39,16 @@ import { ended, overlong, wireMismatch } from "./decode_errors.ts";
 import { isMultiple, repeatedIndex } from "./unique_and_multiple_checks.ts";
 import type { ListShape } from "./wire_layout.ts";
 
-/** What a codec is compiled from: one type, or a list of them. */
+/** The input from which a codec is compiled: one type, or a list of types. */
 export type Shape = { type: Type } | { list: ListShape };
 
-/** Decoders run one at a time, to their end: they call nothing that could begin another one. */
+/** The cursor that all decoders share. A decoder runs to completion, and calls nothing that could start another. */
 const cursor = new Cursor();
 
 /**
- * A codec whose code is made when it is first needed, each direction on its own: a client never decodes arguments. The
- * code that explains what is wrong is made when something first is. `decodesLeniently` is for results: what a service of
- * the same species answers may differ in the constraints that are no part of fingerprints.
+ * A codec that compiles each direction on first use, since a client never decodes arguments. The code that explains
+ * errors is compiled at the first error. `decodesLeniently` is for results, because a service of the same species may
+ * differ in the constraints that are not part of fingerprints.
  */
 export class CompiledCodec implements Codec {
   private encoder: Encode | undefined;
@@ -74,7 +74,7 @@ export class CompiledCodec implements Codec {
     }
   }
 
-  /** Says what is wrong with a value, unless it has changed meanwhile. */
+  /** Encodes a refused value again to explain the error. It may succeed if the value has changed meanwhile. */
   private encodeAgain(value: unknown, writer: GrowableBuffer, start: number): number {
     this.explainingEncoder ??= this.makeEncoder(true);
     try {
@@ -98,7 +98,10 @@ export class CompiledCodec implements Codec {
     return this.explain(bytes, start, end);
   }
 
-  /** Reads a copy: what is said of a message must hold for one and the same message, and tell of no byte behind it. */
+  /**
+   * Decodes a refused message again to explain the error. It reads a copy, which cannot change and has no bytes past
+   * the message's end.
+   */
   private explain(bytes: Uint8Array, start: number, end: number): never {
     this.explainingDecoder ??= this.makeDecoder(true);
     const own = copyBytes(bytes, start, end);
@@ -139,8 +142,8 @@ function linkEncoder(program: CodecSourceBuilder, shape: Shape): Encode {
 }
 
 /**
- * The function that says whether a type takes a value. Inside the value it passes over `known` values of unions: those
- * that were found right before. Whether items are unique is not looked at.
+ * Returns a function that tests whether a value matches a type. It skips the `known` union values, which were validated
+ * before, and does not check that items are unique.
  */
 export function compileCheck(type: Type, definitions: Definitions, known: KnownValues): (value: unknown) => boolean {
   let encoder: Encode | undefined;
@@ -156,7 +159,7 @@ export function compileCheck(type: Type, definitions: Definitions, known: KnownV
   };
 }
 
-/** What an object type without required properties must not be given. */
+/** Whether a value is a built-in container, which must not pass for an object without required properties. */
 function isContainer(value: unknown): boolean {
   return Array.isArray(value) || value instanceof Map || value instanceof Set || value instanceof Date ||
     ArrayBuffer.isView(value);

@@ -9,7 +9,7 @@ type BigintType = Extract<ResolvedType, { kind: "bigint" }>;
 type TextType = Extract<ResolvedType, { kind: "string" }>;
 type BytesType = Extract<ResolvedType, { kind: "bytes" }>;
 
-/** A bound that a value breaks. */
+/** Returns a statement that refuses a value outside a bound. */
 function bound(program: CodecSourceBuilder, condition: string, expected: string, found: string, at: string): string {
   return program.refuseIf(condition, () => `failure(${at}, ${quote(`expected ${expected}, found `)} + ${found})`);
 }
@@ -73,7 +73,7 @@ export function checkText(program: CodecSourceBuilder, type: TextType, value: st
   if (pattern !== undefined) {
     const compiled = compilePattern(pattern);
     const whole = program.constant(`pattern ${pattern}`, () => compiled);
-    // The engine knows a regular expression that it calls directly, and is three times as fast.
+    // The engine optimizes a regular expression that is called directly, which is three times as fast.
     const direct = program.constant(`expression ${pattern}`, () => compiled.expression);
     const { nativeLengthMax } = compiled;
     const test = nativeLengthMax === Infinity

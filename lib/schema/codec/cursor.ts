@@ -1,16 +1,16 @@
 /**
- * How many values that live on the heap one message may hold in its arrays, maps and sets. An element takes one byte on
- * the wire and up to a hundred in memory: without this bound 16 MiB of empty objects would become a gigabyte.
+ * The maximum number of heap values in the arrays, maps and sets of one message. An element takes one byte on the wire
+ * and up to a hundred in memory, so 16 MiB of empty objects would otherwise become a gigabyte.
  */
 export const ELEMENTS_MAX = 2 ** 21;
 
-/** How many values may be passed over in search of discriminating properties that do not come first. */
+/** The maximum number of values to skip while searching for discriminating properties that do not come first. */
 export const SCANNED_MAX = 2 ** 23;
 
-/** Arrays, maps and objects inside one another, in a value or in a message. */
+/** The maximum nesting depth of arrays, maps and objects, in a value or a message. */
 export const NESTING_MAX = 128;
 
-/** Where a decoder stands in a message. */
+/** A decoder's position in a message, and its remaining budgets. */
 export class Cursor {
   bytes: Uint8Array = EMPTY;
   private view: DataView | undefined;
@@ -29,13 +29,13 @@ export class Cursor {
     this.scansLeft = SCANNED_MAX;
   }
 
-  /** Lets go of the message: its memory may be a mapping that ends when nothing looks at it any more. */
+  /** Releases the message, whose memory may be a mapping that is freed only when nothing refers to it. */
   stop(): void {
     this.bytes = EMPTY;
     if (this.view !== undefined) this.view = undefined;
   }
 
-  /** A view of `bytes`, for many floating-point numbers: making it costs as much as some twenty of them. */
+  /** Returns a DataView of `bytes`, for reading many floats. Creating it costs as much as reading about twenty. */
   makeView(): DataView {
     const { bytes } = this;
     return this.view ??= new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);

@@ -9,10 +9,12 @@ import { type ListShape, requiredCount } from "./wire_layout.ts";
 /** Arrays of up to this many elements are made at once; longer ones grow with what really is in the message. */
 const PREALLOCATED_MAX = 1024;
 
-/** From so many numbers on, a view of the message that reads each of them faster is worth being made. */
+/** The array length from which it pays to create a DataView for reading numbers. */
 const VIEWED_NUMBERS_MIN = 64;
 
-/** Code that reads a count with `reader`, and refuses one that cannot be in what is left. Leaves it in `n`. */
+/**
+ * Returns code that reads a count into `n` with `reader`, and refuses a count that cannot fit in the remaining bytes.
+ */
 export function countCode(
   source: DecoderSource,
   reader: "arrayCount" | "mapCount",
@@ -38,7 +40,7 @@ ${
   }`;
 }
 
-/** Code that takes `n` elements from what one message may hold. */
+/** Returns code that charges `n` elements to the message's budget. */
 export function chargeCode(source: DecoderSource, at: string): string {
   return source.program.refuseIf(
     "(s.elementsLeft -= n) < 0",
@@ -73,7 +75,7 @@ ${after}`,
   );
 }
 
-/** Code that reads one of `n` items into `x`, and what comes before the first one. */
+/** Returns the set-up code of a loop over `n` items, and the code that reads one item into `x`. */
 function readItem(source: DecoderSource, written: Type, at: string): [before: string, item: string] {
   const { program } = source;
   const type = resolve(written, program.definitions);
@@ -146,7 +148,7 @@ export function listFunction(source: DecoderSource, name: string, list: ListShap
   return source.defineNested(name, code, "r");
 }
 
-/** Whether values of this type live in the array that holds them. */
+/** Whether values of this type are stored inline in an array, and not on the heap. */
 function isPlain(type: Type, program: CodecSourceBuilder): boolean {
   return unionMembers(type, program.definitions).every((member) => {
     switch (member.kind) {

@@ -23,7 +23,7 @@ export function overlong(at: string, what: string, claimed: number, cursor: Curs
   return failure(at, `${what} of ${claimed} cannot be in the ${left} bytes that are left of the message`);
 }
 
-/** A value on the wire in a few words, in the words of `showValue`. */
+/** Describes a value on the wire, in the same wording as `showValue`. */
 function showWire(cursor: Cursor, start: number): string {
   const { bytes, end } = cursor;
   const lead = bytes[start]!;
@@ -31,7 +31,7 @@ function showWire(cursor: Cursor, start: number): string {
   cursor.position = start + 1;
   try {
     const shown = showFrom(cursor, lead);
-    // A header that goes on past the end would tell of bytes that are not the message's.
+    // A header that extends past the end would reveal bytes from outside the message.
     return cursor.position > end ? "the beginning of a value" : shown;
   } finally {
     cursor.position = before;

@@ -8,7 +8,7 @@ import { KeyTable } from "./property_key_table.ts";
 import { propertyPath, quote } from "./codec_source_builder.ts";
 import { type ObjectType, textBytes, wireOrder } from "./wire_layout.ts";
 
-/** Objects of more properties than bits in a small integer keep several masks of what they have seen. */
+/** The number of properties that one bit mask of seen properties covers, so that the mask stays a small integer. */
 const MASK_BITS = 30;
 
 function readProperty(source: DecoderSource, property: Property, name: string, target: string): string {
@@ -17,9 +17,8 @@ function readProperty(source: DecoderSource, property: Property, name: string, t
 }
 
 /**
- * The function that decodes an object. Objects come with their keys in the order in which our own encoder writes them,
- * so each key is compared with the bytes that it should have, in straight code. As soon as one differs, what is left is
- * read in a loop that looks keys up.
+ * Generates the function that decodes an object. The fast path expects the keys in the order of Cell's own encoder, and
+ * compares each with its expected bytes. At the first difference, a loop that looks up keys reads the rest.
  */
 export function objectFunction(source: DecoderSource, name: string, written: Type, type: ObjectType): string {
   const { program } = source;
@@ -145,8 +144,8 @@ function missingChecks(
 }
 
 /**
- * Code that makes the object `r`, its properties as declared, absent ones absent. One literal where all are there, so
- * that all such objects have one shape.
+ * Returns code that builds the object `r` in declaration order, without absent properties. If all are present it uses
+ * one literal, so that such objects share a hidden class.
  */
 function build(type: ObjectType, names: readonly string[], values: readonly string[]): string {
   const declared = Object.keys(type.properties).map((name) => ({
@@ -170,7 +169,7 @@ ${rest.join("")}}
 `;
 }
 
-/** The function that decodes an object with an index signature: every key may be one of its own. */
+/** Generates the function that decodes an object with an index signature, which accepts undeclared keys. */
 export function indexedObjectFunction(
   source: DecoderSource,
   name: string,
@@ -194,7 +193,7 @@ ${program.refuseIf("y === undefined", () => `failure(at, "expected UTF-8 in a ke
   }${checkFurtherText(program, program.checks(type)?.propertyNames ?? {}, "y", 'at + " key"')}${
     source.read(index, "x", "keyed(at, y)")
   }r[y] = x;\n`;
-  // By the string that was made: bytes that are looked at twice may be another key the second time.
+  // Look up the decoded string, because bytes in shared memory may change between two reads.
   const indexes = program.constant(
     `name indexes ${JSON.stringify(names)}`,
     () => new Map(names.map((property, at) => [property, at])),

@@ -7,7 +7,7 @@ import { textBytes } from "./wire_layout.ts";
 /** Longer names are compared in a loop: their code would grow with what a schema from outside says. */
 const COMPARED_BYTES_MAX = 40;
 
-/** A condition that known bytes stand at `p`. */
+/** Returns a condition that tests for these bytes at `p`. */
 export function equals(program: CodecSourceBuilder, bytes: readonly number[], offset = 0): string {
   if (bytes.length > COMPARED_BYTES_MAX) {
     const constant = program.constant(`bytes ${bytes.join()}`, () => Uint8Array.from(bytes));
@@ -17,7 +17,10 @@ export function equals(program: CodecSourceBuilder, bytes: readonly number[], of
   return bytes.map((byte, index) => `B[${place(index + offset)}] === ${byte}`).join(" && ");
 }
 
-/** Code that reads a number in any form and checks it. `view` is a variable with a view of the message, or without one. */
+/**
+ * Returns code that reads a number in any encoding and validates it. `view` names a variable that holds a DataView of
+ * the message, or undefined.
+ */
 export function numberCode(
   source: DecoderSource,
   type: Extract<ResolvedType, { kind: "number" | "integer" }>,
@@ -100,7 +103,7 @@ export function bytesCode(
   at: string,
 ) {
   const { program } = source;
-  // Its length is checked as if it was the value, before there is one.
+  // Check the claimed length before the bytes are copied.
   const lengthChecks = checkBytes(program, type, "claimed", at);
   return `c = p;
 s.position = p + 1;

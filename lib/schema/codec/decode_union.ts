@@ -10,7 +10,7 @@ import { textBytes } from "./wire_layout.ts";
 /** More literals than this are looked up instead of being compared one after the other. */
 const COMPARED_LITERALS_MAX = 16;
 
-/** Code that reads a union. `T | null` is a test in front of T; everything else is worth a function. */
+/** Returns code that reads a union. `T | null` is inlined as a test before T; any other union gets a function. */
 export function unionCode(
   source: DecoderSource,
   written: Type,

@@ -11,16 +11,15 @@ import { UTF8_BYTES_MAX } from "./text_codec.ts";
 import type { ListShape } from "./wire_layout.ts";
 
 /**
- * Writes the code of a decoder. Every type with parts becomes a function
+ * Generates the code of a decoder. Every composite type becomes a function
  *
  *     (s: Cursor, d: depth, at?: path) => value
  *
- * that reads at `s.position` and moves it; all others are read in place. Inside a function `B` are the message's bytes,
- * `E` is where it ends and `p` where the code stands; `c` and `n` are scratch.
+ * that reads at `s.position` and advances it. Other types are read inline. Inside a function, `B` is the message's
+ * bytes, `E` is their end, and `p` is the current position; `c` and `n` are scratch variables.
  *
- * Reading one byte is not checked against the end: past it lie the bytes of another message, or undefined, and whatever
- * they decode to, the position is past the end then too, and the run ends in an error. What costs memory or time, a
- * length or a count, is checked each time.
+ * Single-byte reads have no bounds check. Past the end they see another message's bytes or undefined, but the position
+ * is then past the end too, so decoding fails. Lengths and counts, which cost memory or time, are always checked.
  */
 export class DecoderSource {
   constructor(readonly program: CodecSourceBuilder) {}
@@ -127,7 +126,7 @@ else ${refuse("p")}p++;\n`;
     });
   }
 
-  /** For what may be absent nil means absent, unless its type admits null. */
+  /** Returns code that reads an optional value. Nil means absent, unless the type allows null. */
   readOptional(type: Type, target: string, at: string): string {
     const read = this.read(type, target, at);
     if (nilMeaning(type, this.program.definitions) !== "none") return read;

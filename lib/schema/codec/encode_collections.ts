@@ -34,7 +34,7 @@ export function sequenceFunction(
 /** An expression for the items as the receiver will compare them: without what their type does not declare. */
 function arrivingItems(source: EncoderSource, items: Type): string {
   const { program } = source;
-  // Where known values are passed over, there is nothing to compare them by.
+  // A check that skips known values does not encode them, so it cannot compare items.
   if (program.known !== undefined) return "[]";
   if (unionMembers(items, program.definitions).every(arrivesAsItIs)) return "v";
   return `${program.constant(`reader ${program.local()}`, () => source.readBack(items))}(w, start, p)`;
@@ -127,7 +127,7 @@ function tooMany(at: string, unit: string, count: number, found: string): string
   return `failure(${at}, "expected at most ${count} ${unit}${plural}, found " + ${found})`;
 }
 
-/** What `piece` writes, or nil for undefined. */
+/** Returns a piece that writes nil for undefined, and `piece` otherwise. */
 function orNil(program: CodecSourceBuilder, piece: Piece, value: string): Piece {
   return choice(program, `${value} === undefined`, NIL, piece);
 }

@@ -19,7 +19,7 @@ export function objectFunction(source: EncoderSource, name: string, written: Typ
     "at",
   );
   const hasRequired = names.some((property) => !type.properties[property]!.optional);
-  // Nothing else would tell these from an object without any of its properties.
+  // Otherwise an array, a Map or a Date would pass for an object whose properties are all absent.
   if (!hasRequired) before += source.refuse("isContainer(v)", () => program.expected(written), "v", "at");
   const values = names.map((property) => {
     const value = program.local();
@@ -93,12 +93,15 @@ function isUndeclared(program: CodecSourceBuilder, names: readonly string[]): st
   return ` && !${program.constant(`names ${JSON.stringify(names)}`, () => new Set(names))}.has(key)`;
 }
 
-/** How many of an object's entries are there: all but the optional ones that are undefined. */
+/** Returns an expression that counts an object's entries, without the optional ones that are undefined. */
 function present(count: number, optional: readonly string[]): string {
   return [`${count - optional.length}`, ...optional.map((value) => `(${value} === undefined ? 0 : 1)`)].join(" + ");
 }
 
-/** What every object has without having it is not a value: reading `toString` of an object without one gives a function. */
+/**
+ * Returns an expression that reads a property, and treats members inherited from `Object.prototype`, such as
+ * `toString`, as absent.
+ */
 export function propertyValue(name: string, object = "v"): string {
   const access = `${object}[${quote(name)}]`;
   if (!(name in Object.prototype)) return access;

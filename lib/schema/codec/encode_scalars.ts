@@ -86,7 +86,7 @@ export function literal(value: string | number | boolean): string {
   return typeof value === "string" ? quote(value) : `${value}`;
 }
 
-/** And as it is written in a message. */
+/** Returns the MessagePack bytes of a literal. */
 export function literalBytes(value: string | number | boolean): number[] {
   if (typeof value === "string") return textBytes(value);
   return typeof value === "number" ? numberBytes(value) : [value ? 0xc3 : 0xc2];

@@ -7,7 +7,10 @@ import { NUMBER_BYTES_MAX } from "./number_codec.ts";
 import { choice, NIL, type Piece, sequence } from "./encoder_fragments.ts";
 import { type CodecSourceBuilder, propertySuffix, quote } from "./codec_source_builder.ts";
 
-/** Checks and writes a union. `T | null` is a test in front of T; everything else is worth a function. */
+/**
+ * Returns code that validates and writes a union. `T | null` is inlined as a test before T; any other union gets a
+ * function.
+ */
 export function unionPiece(
   source: EncoderSource,
   written: Type,
@@ -141,7 +144,10 @@ b = w.bytes;\n`,
   };
 }
 
-/** The function that encodes a member of a union, and refuses an object of which others would keep more. */
+/**
+ * Returns the function that encodes a union member. It refuses an object of which other members would keep more
+ * properties.
+ */
 function wholeFunction(source: EncoderSource, decision: Decision, member: Alternative): string {
   const { program } = source;
   const encoder = source.functionOf(member, member);

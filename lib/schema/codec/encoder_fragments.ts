@@ -1,8 +1,9 @@
 import type { CodecSourceBuilder } from "./codec_source_builder.ts";
 
 /**
- * Code that writes something at `p` into `b` and moves `p`. With `bytesMax` it relies on that much room; without, it makes
- * room itself, and `b` is the writer's buffer again when it is done. `fixed` are bytes that are always the same.
+ * A fragment of encoder code that writes into `b` at `p` and advances `p`. With `bytesMax`, the caller must reserve
+ * that many bytes. Without it, the fragment reserves space itself and refreshes `b`. `fixed` is a run of constant
+ * bytes.
  */
 export type Piece =
   | { code: string; bytesMax: number; fixed?: undefined }
@@ -15,12 +16,15 @@ export const NIL: Piece = { fixed: [0xc0] };
 /** Longer runs of known bytes are copied; up to here storing them one by one is faster. */
 const STORED_BYTES_MAX = 64;
 
-/** Code that makes room for what follows. */
+/** Returns code that reserves `bytesMax` bytes. */
 function room(bytesMax: number): string {
   return `if (p + ${bytesMax} > b.length) b = grow(w, p, ${bytesMax});\n`;
 }
 
-/** Code for pieces one after the other: known bytes are joined, and room is made once for all that need no more than it. */
+/**
+ * Returns the code of consecutive pieces. Constant bytes are merged, and space is reserved once for each run of bounded
+ * pieces.
+ */
 export function sequence(program: CodecSourceBuilder, pieces: readonly Piece[]): string {
   let code = "";
   let straight: Piece[] = [];
@@ -40,13 +44,13 @@ export function sequence(program: CodecSourceBuilder, pieces: readonly Piece[]):
   return code;
 }
 
-/** Pieces as one, which relies on room if all of them do. */
+/** Combines pieces into one, which has a `bytesMax` if all of them are bounded. */
 export function combine(program: CodecSourceBuilder, pieces: readonly Piece[]): Piece {
   const isStraight = pieces.every((piece) => piece.fixed !== undefined || piece.bytesMax !== undefined);
   return isStraight ? join(program, pieces) : { code: sequence(program, pieces), bytesMax: undefined };
 }
 
-/** One of two pieces; it relies on room if both do. */
+/** Returns a piece that runs `yes` or `no` depending on a condition. It has a `bytesMax` if both are bounded. */
 export function choice(program: CodecSourceBuilder, condition: string, yes: Piece, no: Piece): Piece {
   const [first, second] = [combine(program, [yes]), combine(program, [no])];
   if (first.fixed === undefined && second.fixed === undefined) {

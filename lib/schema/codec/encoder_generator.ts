@@ -127,7 +127,7 @@ else ${program.refuse(() => `mismatch(${at}, ${expected()}, ${value})`)}`,
     }
   }
 
-  /** A union is no level of its own. */
+  /** Returns a call of a generated function. Unions override `depth`, because they add no nesting level. */
   call(name: string, value: string, at: string, depth = "d + 1"): Piece {
     return {
       code: `p = ${name}(${value}, w, p, ${depth}${this.program.path(at)});\nb = w.bytes;\n`,

@@ -7,9 +7,9 @@ const scratch = new DataView(new ArrayBuffer(8));
 const singleBits = new Int32Array(1);
 const single = new Float32Array(singleBits.buffer);
 
-/** Exponents of all bits or none: not a number, infinite, zero, or too small for the usual form. */
+/** The exponent of NaN and the infinities. Exponent 0, for zero and subnormal numbers, is the other special case. */
 const EXPONENT_MAX = 0x7ff;
-/** By its exponent, what the 53 bits of a number's significand are worth, as if they were an integer. */
+/** For each exponent, the factor that scales the 53-bit integer significand. */
 const SCALES = new Float64Array(EXPONENT_MAX);
 // Doubling is exact. `Float64Array.from` with `**` would cost every process a millisecond at its start.
 SCALES[1] = Number.MIN_VALUE;
@@ -52,7 +52,7 @@ export function readBigInt64(bytes: Uint8Array, position: number): bigint {
   return scratch.getBigInt64(0);
 }
 
-/** The eight bytes at `position` as an integer from 0 on. */
+/** The eight bytes at `position` as an unsigned integer. */
 export function readBigUint64(bytes: Uint8Array, position: number): bigint {
   return BigInt.asUintN(64, readBigInt64(bytes, position));
 }
