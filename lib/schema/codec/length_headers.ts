@@ -1,6 +1,6 @@
 import type { Cursor } from "./cursor.ts";
 
-/** The most bytes that the header of an array or a map takes. */
+/** The maximum size of the header of an array or a map. */
 export const HEADER_BYTES_MAX = 5;
 
 function read16(cursor: Cursor): number {
@@ -17,12 +17,15 @@ function read32(cursor: Cursor): number {
     0;
 }
 
-/** Past the end of the buffer there is undefined; as 0 it is found out by the position, which is past the end too. */
+/** Reads a byte, or 0 past the end of the buffer. The position is then past the end too, which reveals the error. */
 function read8(cursor: Cursor): number {
   return cursor.bytes[cursor.position++]! | 0;
 }
 
-/** How many bytes the string takes that begins with `lead`; the cursor stands behind it and is moved. -1: no string. */
+/**
+ * Reads the byte length of a string whose first byte `lead` was just read. Advances the cursor. Returns -1 if it is not
+ * a string.
+ */
 export function textLength(cursor: Cursor, lead: number): number {
   if (lead >= 0xa0 && lead < 0xc0) return lead & 0x1f;
   if (lead === 0xd9) return read8(cursor);
@@ -31,7 +34,7 @@ export function textLength(cursor: Cursor, lead: number): number {
   return -1;
 }
 
-/** The same for binary data. */
+/** Like `textLength`, for binary data. */
 export function bytesLength(cursor: Cursor, lead: number): number {
   if (lead === 0xc4) return read8(cursor);
   if (lead === 0xc5) return read16(cursor);
@@ -39,7 +42,7 @@ export function bytesLength(cursor: Cursor, lead: number): number {
   return -1;
 }
 
-/** How many elements the array has that begins with `lead`; -1: no array. */
+/** Reads the element count of the array that begins with `lead`. Returns -1 if it is not an array. */
 export function arrayCount(cursor: Cursor, lead: number): number {
   if (lead >= 0x90 && lead < 0xa0) return lead & 0x0f;
   if (lead === 0xdc) return read16(cursor);
@@ -47,7 +50,7 @@ export function arrayCount(cursor: Cursor, lead: number): number {
   return -1;
 }
 
-/** How many entries the map has that begins with `lead`; -1: no map. */
+/** Reads the entry count of the map that begins with `lead`. Returns -1 if it is not a map. */
 export function mapCount(cursor: Cursor, lead: number): number {
   if (lead >= 0x80 && lead < 0x90) return lead & 0x0f;
   if (lead === 0xde) return read16(cursor);

@@ -1,7 +1,7 @@
 import type { Cursor } from "./cursor.ts";
 import { readBigInt64, readBigUint64, readFloat32, readFloat64, readInt32 } from "./fixed_width_numbers.ts";
 
-/** The most bytes that a number takes. */
+/** The maximum size of an encoded number. */
 export const NUMBER_BYTES_MAX = 9;
 
 /** Writes an integer of at most 32 bits in its shortest form and gives the position after it. */
@@ -65,8 +65,8 @@ function readUnsigned(bytes: Uint8Array, position: number, count: 1 | 2 | 4): nu
 }
 
 /**
- * The number after the byte `lead`, whatever its form; the cursor stands behind `lead` and is moved. undefined if it is
- * no number, an integer that a number does not hold exactly, or not there in full.
+ * Reads a number in any encoding, whose first byte `lead` was just read, and advances the cursor. Returns undefined if
+ * it is not a number, is truncated, or is an integer that a JavaScript number cannot hold exactly.
  */
 export function readNumber(cursor: Cursor, lead: number): number | undefined {
   const { bytes, position } = cursor;
@@ -110,12 +110,12 @@ export function readNumber(cursor: Cursor, lead: number): number | undefined {
   }
 }
 
-/** Bytes after a lead from 0xca to 0xd3. */
+/** Returns the number of bytes that follow a lead byte from 0xca to 0xd3. */
 function payloadBytes(lead: number): number {
   return lead < 0xcc ? 4 << (lead - 0xca) : 1 << (lead & 3);
 }
 
-/** The integer after the byte `lead` as a bigint, likewise; undefined if it is no integer. */
+/** Like `readNumber`, but returns a bigint, or undefined if the value is not an integer. */
 export function readBigint(cursor: Cursor, lead: number): bigint | undefined {
   const { position } = cursor;
   if (lead === 0xcf || lead === 0xd3) {

@@ -4,9 +4,9 @@ import { matches } from "./byte_buffer_operations.ts";
 import { skip } from "./skip_value.ts";
 import { readText } from "./text_codec.ts";
 
-/** What `KeyTable.find` gives for a key that is not in the table. */
+/** The result of `KeyTable.find` for a key that is not in the table. */
 export const UNKNOWN_KEY = -1;
-/** And for the key that would set a prototype. */
+/** The result of `KeyTable.find` for `__proto__`. */
 export const FORBIDDEN_KEY = -2;
 
 /** Larger tables are looked up by string: comparing with each key would let the sender decide how long that takes. */
@@ -44,8 +44,8 @@ function isKey(bytes: Uint8Array, position: number, count: number, key: Uint8Arr
 }
 
 /**
- * Where in the map at `start` the value of a key stands; -1 if it has none, is no map, or the message has used up what
- * may be scanned. The cursor stays where it is.
+ * Returns the position of a key's value in the map at `start`, without moving the cursor. Returns -1 if the key is
+ * missing, the value is not a map, or the message's scan budget is used up.
  */
 export function findValue(cursor: Cursor, start: number, key: Uint8Array): number {
   const { bytes, end, position } = cursor;

@@ -1,7 +1,7 @@
 import type { Cursor } from "./cursor.ts";
 import { arrayCount, bytesLength, mapCount, textLength } from "./length_headers.ts";
 
-/** Bytes of what begins with 0xc0 to 0xdf, apart from the lead, where that does not depend on a length. -1: it does. */
+/** The payload size for each lead byte from 0xc0 to 0xdf, or -1 if it is variable. */
 const FIXED_BYTES = [
   0,
   -1,
@@ -38,9 +38,8 @@ const FIXED_BYTES = [
 ];
 
 /**
- * Moves the cursor behind the value at which it stands, whatever it is. It takes no stack: elements that are still to
- * come are only counted, and never more of them than bytes are left. Gives how many values that were, counting those
- * inside; -1 if the bytes are not a value.
+ * Advances the cursor past the current value. It uses no recursion: it only counts pending elements, never more than
+ * there are bytes left. Returns the number of values skipped, including nested ones, or -1 for invalid bytes.
  */
 export function skip(cursor: Cursor): number {
   const { bytes, end } = cursor;
@@ -74,7 +73,7 @@ export function skip(cursor: Cursor): number {
   return cursor.position <= end ? passed : -1;
 }
 
-/** Bytes of a string, binary data or an extension of any length; -1: 0xc1, which means nothing. */
+/** Returns the payload size of a string, binary data or a variable-length extension, or -1 for the unused byte 0xc1. */
 function payloadBytes(cursor: Cursor, lead: number): number {
   const text = textLength(cursor, lead);
   if (text >= 0) return text;

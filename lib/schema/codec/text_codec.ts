@@ -6,13 +6,13 @@ import { byteLength, copy, latin1Slice, utf8Slice, utf8Write } from "./buffer_me
 const LOOP_LENGTH_MAX = 16;
 /** Up to here a loop that looks for bytes beyond ASCII beats taking the string for Latin-1 and measuring it. */
 const ASCII_CHECK_BYTES_MAX = 64;
-/** The first bytes of a longer text: mostly they tell already that it is not ASCII. */
+/** The number of leading bytes to check in a longer text. They usually show already if it is not ASCII. */
 const PEEKED_BYTES = 16;
-/** Copies of texts that are not ASCII: the first of a short one makes this much room for all that follow, ... */
+/** The size of the reusable buffer into which short non-ASCII texts are copied. */
 const OWN_BYTES_MIN = 1 * KIB;
-/** ... the first of a longer one this much. Still longer ones get room of their own. */
+/** The size of the reusable buffer once a longer text has been seen. Texts above this size get their own buffer. */
 const OWN_BYTES_MAX = 64 * KIB;
-/** From here on a string is measured before room is made for it, instead of making room for the worst case. */
+/** The length from which a string is measured before space is reserved, instead of reserving for the worst case. */
 const MEASURE_LENGTH_MIN = 4096;
 /** A UTF-16 code unit takes at most this many bytes in UTF-8. */
 export const UTF8_BYTES_MAX = 3;
@@ -42,7 +42,7 @@ function writeLongText(writer: GrowableBuffer, position: number, text: string): 
   if (position + HEADER_BYTES_MAX + bytesMax > bytes.length) {
     bytes = grow(writer, position, HEADER_BYTES_MAX + bytesMax);
   }
-  // The header is as long as an ASCII string needs it; others may have to move.
+  // Assume the header size of an ASCII string. Other strings may have to be moved afterwards.
   const guessedHeader = headerBytes(length);
   const count = utf8Write.call(bytes, text, position + guessedHeader);
   if (count !== length && !text.isWellFormed()) return -1;
@@ -79,11 +79,11 @@ function writeHeader(bytes: Uint8Array, position: number, count: number): void {
 }
 
 /**
- * The string that the bytes from `start` to `end` hold; undefined if they are not UTF-8.
+ * Decodes the bytes from `start` to `end`. Returns undefined if they are not UTF-8.
  *
- * The bytes may change at any moment (`mod.ts`). What the runtime has for UTF-8 measures first and converts afterwards,
- * so it gets only bytes that nobody else can write. Latin-1 needs no measuring: such a string has as many characters as
- * there are bytes, and what was looked at first may only differ from what is in it.
+ * The bytes may change at any moment (see `mod.ts`). The runtime's UTF-8 decoder measures first and converts
+ * afterwards, so it gets only private copies. Latin-1 decoding is safe in place, since it makes one character per byte.
+ * At worst, the string differs from the bytes that were checked.
  */
 export function readText(bytes: Uint8Array, start: number, end: number): string | undefined {
   const count = end - start;
@@ -102,7 +102,7 @@ function readLongText(bytes: Uint8Array, start: number, end: number): string | u
   return byteLength(text) === end - start ? text : readUtf8(bytes, start, end);
 }
 
-/** Reads from a copy of its own. */
+/** Decodes UTF-8 from a private copy of the bytes. */
 function readUtf8(bytes: Uint8Array, start: number, end: number): string | undefined {
   const count = end - start;
   const own = ownBytes(count);
@@ -117,7 +117,10 @@ function ownBytes(count: number): Uint8Array {
   return own;
 }
 
-/** The runtime's slice puts replacement characters where UTF-8 is broken; only now is it worth telling them apart. */
+/**
+ * Decodes strictly, to distinguish real U+FFFD characters from those that the fast decoder substitutes for invalid
+ * UTF-8.
+ */
 function readStrictly(own: Uint8Array): string | undefined {
   strictDecoder ??= new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
   try {
@@ -127,14 +130,14 @@ function readStrictly(own: Uint8Array): string | undefined {
   }
 }
 
-/** Keys of up to this many bytes are kept, each in the one place that its hash says: at most 256 of them. */
+/** The maximum size of a cached key. The cache is direct-mapped by hash, and has 256 slots. */
 const KEPT_KEY_BYTES_MAX = 32;
 const KEPT_KEYS_MASK = 0xff;
 const keptKeys: string[] = [];
 
 /**
- * The same for a key of a dictionary. Keys come again and again, and a string that has been a key before is found in
- * an object much faster than an equal new one. (Other strings are not kept: most values come once.)
+ * Like `readText`, with a cache, for a dictionary's keys. Keys repeat, and a string that was a key before is looked up
+ * much faster than an equal new one. Other strings are not cached, since most occur once.
  */
 export function readKeyText(bytes: Uint8Array, start: number, end: number): string | undefined {
   const count = end - start;

@@ -1,6 +1,6 @@
 import type { Cursor } from "./cursor.ts";
 
-/** The most bytes that a timestamp takes: lead, length, type, 4 of nanoseconds, 8 of seconds. */
+/** The maximum size of a timestamp: lead byte, length, type, 4 bytes of nanoseconds and 8 of seconds. */
 export const TIMESTAMP_BYTES_MAX = 15;
 
 /** The extension type of timestamps, -1. */
@@ -33,8 +33,8 @@ export function writeTimestamp(view: DataView, position: number, timeMs: number)
 }
 
 /**
- * The milliseconds of the timestamp that begins with `lead`; the cursor stands behind it and is moved. Parts of a
- * millisecond are cut off. undefined if it is no timestamp, or no time that a Date holds.
+ * Reads a timestamp whose first byte `lead` was just read, and advances the cursor. Returns whole milliseconds, or
+ * undefined if it is not a timestamp or is outside the range of Date.
  */
 export function readTimestamp(cursor: Cursor, lead: number): number | undefined {
   const { bytes, position } = cursor;

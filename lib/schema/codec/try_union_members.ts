@@ -10,7 +10,10 @@ export type Encode = (value: unknown, writer: GrowableBuffer, position: number, 
 /** A generated decoder. */
 export type Decode = (cursor: Cursor, depth: number, at?: string) => unknown;
 
-/** The functions of the members that a decision has left. If it has left none, all of them say what is wrong. */
+/**
+ * Returns the functions of the union members that are still candidates. If none is, returns all, so that they explain
+ * the error.
+ */
 export function chosen<F>(choice: Choice, functions: readonly F[]): readonly F[] {
   return typeof choice === "number" ? functions : choice.map((index) => functions[index]!);
 }
@@ -23,14 +26,14 @@ interface Attempt {
 }
 
 /**
- * What was refused inside the outermost union that is being tried, by the object or by its position in the message.
- * Unions around it would otherwise try it again, which takes time that doubles with every level. Scalars are tried again:
- * that costs less than remembering them.
+ * The refusals within the outermost union being tried, by object or by position in the message. Without this memo,
+ * enclosing unions would retry them, and the time would double with every level. Scalars are cheaper to retry than to
+ * remember.
  */
 let attempts = new Map<unknown, Attempt>();
 let isInUnion = false;
 
-/** Runs a decoder in the middle of an encoder: what was refused by the one means nothing to the other. */
+/** Runs a decoder inside an encoder, with a separate memo of refusals. */
 export function apart<Result>(run: () => Result): Result {
   const outer = { attempts, isInUnion };
   attempts = new Map();
@@ -43,9 +46,9 @@ export function apart<Result>(run: () => Result): Result {
 }
 
 /**
- * The result of the first function that takes a value. Throws the refusal of the one that got furthest.
+ * Returns the result of the first function that accepts the value. Otherwise throws the refusal that got furthest.
  *
- * @param key What the functions read, if it has parts: the same one is not tried twice on it.
+ * @param key Identifies a composite value, so that no function is tried on it twice.
  */
 function firstThat<F extends Encode | Decode, Result>(
   functions: readonly F[],
@@ -85,12 +88,12 @@ function refusalOf(key: unknown, by: Encode | Decode): unknown {
   return attempt?.refusal;
 }
 
-/** The longer the path of a refusal, the longer the value looked right. */
+/** Returns how far into the value a refusal occurred, measured by the length of its path. */
 function reachOf(refusal: unknown): number {
   return refusal instanceof Refusal ? refusal.at.length : -1;
 }
 
-/** Writes a value by the first function that takes it. */
+/** Encodes a value with the first encoder that accepts it. */
 export function encodeFirst(
   encoders: readonly Encode[],
   value: unknown,
@@ -103,7 +106,7 @@ export function encodeFirst(
   return firstThat(encoders, key, (encode) => encode(value, writer, position, depth, at));
 }
 
-/** Reads a string, a number or binary data by the first function that takes it. */
+/** Decodes a string, a number or binary data with the first decoder that accepts it. */
 export function decodeFirstScalar(decoders: readonly Decode[], cursor: Cursor, depth: number, at?: string): unknown {
   const { position } = cursor;
   return firstThat(decoders, undefined, (decode) => {
@@ -113,15 +116,15 @@ export function decodeFirstScalar(decoders: readonly Decode[], cursor: Cursor, d
 }
 
 /**
- * Reads a value with parts by the first function that takes it. What is read again counts as looked at, so that a message
- * cannot make this take long.
+ * Decodes a composite value with the first decoder that accepts it. Retries are charged to the scan budget, which
+ * bounds the time.
  */
 export function decodeFirst(decoders: readonly Decode[], cursor: Cursor, depth: number, at?: string): unknown {
   const { position, elementsLeft } = cursor;
   let size = -1;
   return firstThat(decoders, position, (decode) => {
     if (size >= 0) cursor.scansLeft -= size;
-    // An error ends the run: another member could only refuse the value for a reason that is none.
+    // Throw an error and not a refusal: with the budget used up, other members would give a misleading reason.
     if (cursor.scansLeft < 0) throw at === undefined ? REFUSED : failure(at, TOO_MANY_SCANS).toError();
     cursor.position = position;
     cursor.elementsLeft = elementsLeft;

@@ -7,13 +7,13 @@ import { type CodecSourceBuilder, quote } from "./codec_source_builder.ts";
  * `CodecSourceBuilder.checks`.
  */
 
-/** Digits that every number of a precision holds: what differs after them is rounding. */
+/** The significant digits that double and single precision always hold. Differences beyond them are rounding. */
 const DOUBLE_DIGITS = 15;
 const SINGLE_DIGITS = 6;
 
 type Of<K extends ResolvedType["kind"]> = Extract<ResolvedType, { kind: K }>;
 
-/** Statements that refuse a number. Written so that NaN is refused too. */
+/** Returns statements that check a number against its type's `checks`. They also refuse NaN. */
 export function furtherNumberCode(
   program: CodecSourceBuilder,
   type: Of<"number" | "integer">,
@@ -36,7 +36,7 @@ export function furtherNumberCode(
       : refusal(program, `!isMultiple(${value}, ${multipleOf}, ${digits})`, `a multiple of ${multipleOf}`, value, at));
 }
 
-/** Statements that refuse a bigint. */
+/** Returns statements that check a bigint against its type's `checks`. */
 export function furtherBigintCode(program: CodecSourceBuilder, type: Of<"bigint">, value: string, at: string): string {
   const checks = program.checks(type);
   if (checks === undefined) return "";

@@ -5,7 +5,7 @@ import { KeyTable } from "./property_key_table.ts";
 import { skip } from "./skip_value.ts";
 import { readLiteral } from "./unknown_codec.ts";
 
-/** The row of each first byte, literals apart. */
+/** The decision table's row for each lead byte, ignoring literals. */
 const ROWS = Uint8Array.from({ length: 256 }, (_, lead) => {
   if (lead === 0xc0) return Row.nil;
   if (lead === 0xc2) return Row.false;
@@ -18,7 +18,9 @@ const ROWS = Uint8Array.from({ length: 256 }, (_, lead) => {
   return lead >= 0xc4 && lead <= 0xc6 ? Row.bytes : Row.date;
 });
 
-/** The row of the value at the cursor, which stays where it is; `absent` behind the end of a message. */
+/**
+ * Returns the decision row of the value at the cursor, without moving it. Past the end of the message it is `absent`.
+ */
 function rowAt(cursor: Cursor, test: Test): number {
   const row = ROWS[cursor.bytes[cursor.position]!] ?? Row.absent;
   if (test.literals.size === 0 || (row !== Row.string && row !== Row.number)) return row;
@@ -28,7 +30,7 @@ function rowAt(cursor: Cursor, test: Test): number {
   return literal === undefined ? row : rowOfPart(test, literal);
 }
 
-/** Moves the cursor behind a value; false if there is none, or the message has used up what may be looked at twice. */
+/** Skips a value. Returns false if there is none, or if the message's scan budget is used up. */
 function pass(cursor: Cursor): boolean {
   const passed = skip(cursor);
   cursor.scansLeft -= passed;
@@ -45,7 +47,7 @@ export class MapChooser {
     this.seen = new Uint8Array(decision.tests.length);
   }
 
-  /** Looks at the map at `start`, as far as it must. The cursor stays where it is. */
+  /** Chooses the members for the map at `start`, reading only as far as needed. Does not move the cursor. */
   choose(cursor: Cursor, start: number): Choice {
     const { decision: { tests }, seen } = this;
     const { position } = cursor;
@@ -69,7 +71,7 @@ export class MapChooser {
       const lead = cursor.bytes[cursor.position++]!;
       const count = textLength(cursor, lead);
       if (count < 0) {
-        // The key of a Map, which is no name.
+        // A non-string key belongs to a Map, so skip the entry.
         cursor.position--;
         if (!pass(cursor) || !pass(cursor)) return finding;
         continue;
@@ -99,7 +101,7 @@ export class ListChooser {
     this.tests = decision.tests.toSorted((one, other) => Number(one.at) - Number(other.at));
   }
 
-  /** Looks at the array at `start`, as far as it must. The cursor stays where it is. */
+  /** Chooses the members for the array at `start`, reading only as far as needed. Does not move the cursor. */
   choose(cursor: Cursor, start: number): Choice {
     const { decision, tests } = this;
     const { position } = cursor;

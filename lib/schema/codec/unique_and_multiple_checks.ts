@@ -1,6 +1,6 @@
 /**
- * The index of the first item that is equal to an earlier one; -1 if all differ. Objects are equal if their properties
- * are, in any order. The items must be values that can be sent: those have an end.
+ * Returns the index of the first duplicate item, or -1. Objects are equal if their properties are, in any order. The
+ * items must be serializable, and so have no cycles.
  */
 export function repeatedIndex(items: readonly unknown[]): number {
   const primitives = new Set<unknown>();
@@ -15,7 +15,7 @@ export function repeatedIndex(items: readonly unknown[]): number {
   });
 }
 
-/** The same text for two values exactly if they are equal. */
+/** Returns a key that is the same for two values exactly if they are equal. */
 function identity(value: unknown): string {
   switch (typeof value) {
     case "string":
@@ -41,7 +41,7 @@ function objectIdentity(value: object): string {
   return `${value instanceof Map ? "map " : ""}{${texts.join()}}`;
 }
 
-/** Whether a number is a multiple of a positive one. Fractions are compared by that many digits. */
+/** Whether `value` is a multiple of the positive `step`. Fractions are compared to `digits` significant digits. */
 export function isMultiple(value: number, step: number, digits: number): boolean {
   if (Number.isInteger(step)) return value % step === 0;
   const near = Math.round(value / step) * step;

@@ -8,7 +8,7 @@ import { isNumberLead, NUMBER_BYTES_MAX, readBigint, readNumber, writeNumber } f
 import { readText, writeText } from "./text_codec.ts";
 import { readTimestamp, TIMESTAMP_BYTES_MAX, writeTimestamp } from "./timestamp_codec.ts";
 
-/** What `readUnknown` gives for bytes that hold no value, or one that is refused. */
+/** The result of `readUnknown` for invalid or refused bytes. */
 export const NOTHING = Symbol("no value");
 
 const LEAST_BIGINT = -(2n ** 63n);
@@ -105,7 +105,7 @@ function writeEntries(
   return end;
 }
 
-/** Objects that hold what no property shows: they would arrive empty, or as something else. */
+/** Whether an object has internal state that no property shows, so that it would arrive empty or changed. */
 function isOpaque(value: object): boolean {
   return ArrayBuffer.isView(value) || value instanceof ArrayBuffer || value instanceof Promise ||
     value instanceof RegExp;
@@ -159,7 +159,10 @@ function explainObject(value: object, at: string, depth: number): Refusal | unde
   return undefined;
 }
 
-/** Reads whatever stands at the cursor and moves it; NOTHING if it is refused, and `cursor.problem` then says why. */
+/**
+ * Reads a value of any type and advances the cursor. Returns NOTHING if it is refused; `cursor.problem` then has the
+ * reason.
+ */
 export function readUnknown(cursor: Cursor, depth: number): unknown {
   const { bytes, end } = cursor;
   if (cursor.position >= end) return refuse(cursor, "expected a value, found the end of the message");
@@ -227,7 +230,7 @@ function readItems(cursor: Cursor, count: number, depth: number): unknown {
   return items;
 }
 
-/** Checked before anything is made: how deep a value may be, and how much one message may hold. */
+/** Checks the nesting depth and charges the element budget, before anything is allocated. */
 function affords(cursor: Cursor, elements: number, depth: number): boolean {
   cursor.elementsLeft -= elements;
   if (depth > NESTING_MAX) cursor.problem = `expected at most ${NESTING_MAX} levels, found more`;

@@ -27,8 +27,8 @@ export function mapHeaderBytes(count: number): number[] {
 }
 
 /**
- * The names of an object's properties in the order in which they are written: those of one literal first, so that a
- * receiver finds out at once which member of a union it is, then as declared.
+ * Returns an object's property names in wire order. Literal tags come first, so that a receiver identifies a union
+ * member at once. The rest follow as declared.
  */
 export function wireOrder(type: ObjectType, definitions: Definitions): string[] {
   const names = Object.keys(type.properties);
@@ -51,7 +51,7 @@ export interface ListShape {
 export interface ListItem {
   type: Type;
   optional?: true;
-  /** Holds nil, whatever the value: the items of a stream travel in frames of their own. */
+  /** Marks a stream argument. It is encoded as nil, because the stream's items travel in their own frames. */
   stream?: true;
 }
 

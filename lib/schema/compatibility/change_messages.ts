@@ -1,31 +1,34 @@
 /**
- * What a difference between the sender's and the receiver's type is called. Arguments go from callers to the server,
- * results the other way; the same difference means something else in each.
+ * The wording of type differences for one direction of data. Arguments go from callers to the server and results go
+ * back, so the same difference means something else in each.
  */
 export interface Direction {
-  /** Whether the receiver may overlook a property it does not know. An argument without effect is a caller's mistake. */
+  /**
+   * Whether the receiver may ignore unknown properties. For arguments it may not, since an ignored argument is a
+   * caller's mistake.
+   */
   readonly overlooksProperties: boolean;
-  /** Values of `sent` are no values of `expected`. */
+  /** The message if the values of `sent` do not fit `expected`. */
   differs(sent: string, expected: string): string;
-  /** Some of what may be sent is no value of `expected`. */
+  /** The message if only some values of `sent` fit `expected`. */
   exceeds(sent: string, expected: string): string;
-  /** Everything that may be sent is a value of `expected`, which is another type. */
+  /** The message if the types differ, but every value of `sent` fits `expected`. */
   fits(sent: string, expected: string): string;
-  /** The receiver takes values that are not sent. */
+  /** The message if the receiver accepts values that are never sent. */
   further(accepted: string): string;
-  /** The receiver requires what is never, or not always, sent. */
+  /** The message if the receiver requires something that is never, or not always, sent. */
   missing(what: string, isSometimesThere: boolean): string;
-  /** What was required no longer is. */
+  /** The message if something required has become optional. */
   relaxed(what: string): string;
-  /** What is optional to the receiver is never sent. */
+  /** The message if something optional for the receiver is never sent. */
   absent(what: string): string;
-  /** What is sent is unknown to the receiver. */
+  /** The message if something is sent that the receiver does not know. */
   unknown(what: string): string;
-  /** The sides check different things without being different species. */
+  /** The message if the two sides check different constraints, but are the same species. */
   checks(sent: string, expected: string): string;
 }
 
-/** From callers to the server, which `server` names: "the new version". */
+/** Returns the wording for arguments. `server` names the receiver, such as "the new version". */
 export function argumentsOf(server: string): Direction {
   return {
     overlooksProperties: false,
@@ -42,7 +45,7 @@ export function argumentsOf(server: string): Direction {
   };
 }
 
-/** From the server to callers. */
+/** Returns the wording for results, which go from the server to callers. */
 export function resultOf(server: string): Direction {
   return {
     overlooksProperties: true,
@@ -59,7 +62,9 @@ export function resultOf(server: string): Direction {
   };
 }
 
-/** From a publisher to a handler. A publisher knows no receiver, so a handler may take only some fields of an event. */
+/**
+ * The wording for events. A publisher does not know its handlers, so a handler may use only some of an event's fields.
+ */
 export const EVENTS: Direction = {
   overlooksProperties: true,
   differs: (sent, expected) => `the publisher sends ${sent}, the handler expects ${expected}`,

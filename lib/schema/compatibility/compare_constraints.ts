@@ -1,14 +1,14 @@
 import type { ResolvedType, Schema } from "../types/mod.ts";
 
-/** The constraints of two types that are no part of fingerprints, as far as they differ. */
+/** The differences between two types in the constraints that are not part of fingerprints. */
 export interface CheckDifference {
-  /** Only the sender's type has them. */
+  /** The constraints that only the sender's type has. */
   sent: string[];
-  /** Only the receiver's type has them. */
+  /** The constraints that only the receiver's type has. */
   expected: string[];
 }
 
-/** Undefined for types that agree. */
+/** Compares the `checks` of two types. Returns undefined if they agree. */
 export function checkDifference(from: ResolvedType, to: ResolvedType): CheckDifference | undefined {
   const [sent, expected] = [checkTexts(from), checkTexts(to)];
   const difference = {
@@ -30,7 +30,7 @@ function textsOf(checks: object): string[] {
   });
 }
 
-/** Whether methods of one gene may differ in these constraints. */
+/** Whether two schemas differ in their `checks`, which methods with the same gene may do. */
 export function haveOtherChecks(old: Schema, current: Schema): boolean {
   return allChecks(old) !== allChecks(current);
 }

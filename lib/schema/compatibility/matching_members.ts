@@ -2,8 +2,8 @@ import { admissionAt, type Alternative, areDisjoint, type Decision, NOTHING_THER
 import type { Definitions } from "../types/mod.ts";
 
 /**
- * The members that a receiver may choose for values of `from`. Its tests never turn away one that can have what is there,
- * and always one that lacks a property which another member declares.
+ * Returns the union members that a receiver may choose for values of `from`. Its tests never reject a member that
+ * allows the value, and always reject one that lacks a property which another member declares.
  */
 export function matchingMembers(
   from: Alternative,
@@ -23,7 +23,7 @@ export function matchingMembers(
   );
 }
 
-/** Whether a member has places of a kind: names or indexes. */
+/** Whether a member is indexed in the same way as `at`: by name or by position. */
 function isIn(member: Alternative, at: string | number): boolean {
   return (typeof at === "string") === (member.kind === "map" || member.kind === "object");
 }

@@ -1,21 +1,21 @@
 /**
- * Whether callers of one version of a service can call another.
+ * Decides whether callers of one version of a service can call another version.
  *
- * A caller's arguments must be values of the server's parameters, and the server's results must be values of the types
- * that the caller was compiled with. So accepting more is compatible, and returning more is not.
+ * A caller's arguments must fit the server's parameters, and the server's results must fit the types that the caller
+ * was compiled with. So accepting more values is compatible, and returning more is not.
  *
- * **Turned down.** Comparing fingerprints and nothing else: every added optional property would be a break. Asking each
- * side for samples: that proves nothing.
+ * **Turned down.** Comparing only fingerprints: every added optional property would be a breaking change. Asking each
+ * side for sample values: that proves nothing.
  *
- * **Assignability** is TypeScript's as far as it survives the wire, with three differences.
+ * **Assignability** follows TypeScript as far as serialization allows, with three differences.
  * - Ranges, lengths and patterns count, because both ends enforce them.
- * - An argument's property that the server does not know is a break, although the decoder would skip it. Dropping
- *   `dryRun: true` in silence is worse than refusing it.
- * - Unions are compared by the member that the receiver would choose, not by any that would do.
+ * - An argument's property that the server does not know is a breaking change, although the decoder would skip it.
+ *   Silently dropping `dryRun: true` is worse than refusing it.
+ * - Unions are compared by the member that the receiver would choose, not by any member that would fit.
  *
- * **Constraints outside the fingerprints** break nobody: both versions are one species, and callers of one are sent to the
- * other. A difference is listed as compatible, with what is checked now, because a value that was accepted before may be
- * refused.
+ * **Constraints outside the fingerprints** are never breaking: both versions are the same species, and either may get a
+ * caller's calls. Such a difference is listed as compatible, with the new constraint, because a value that was accepted
+ * before may now be refused.
  */
 import { didYouMean } from "../../base/mod.ts";
 import type { Definitions, Method, Param, Schema, Type } from "../types/mod.ts";
@@ -32,8 +32,8 @@ export interface MethodWithTypes {
 }
 
 /**
- * All differences from an old version of a service to a new one: what they mean for those who call the new one as if it
- * was the old one. Paths begin with the method's name.
+ * Returns all differences between two versions of a service, and whether each breaks callers of the old version. Paths
+ * begin with the method's name.
  */
 export function compareSchemas(old: Schema, current: Schema): Change[] {
   const changes: Change[] = [];

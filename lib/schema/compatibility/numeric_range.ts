@@ -24,7 +24,9 @@ export function isSame(one: Range, other: Range): boolean {
   return isWithin(one, other) && isWithin(other, one);
 }
 
-/** "at least 1", "at most 150", "1 to 150", with a unit; "any number of" units without bounds. */
+/**
+ * Formats a range with an optional unit: "at least 1", "at most 150", "1 to 150", or "any number of" without bounds.
+ */
 export function showRange({ least, greatest }: Range, unit = ""): string {
   const tail = unit === "" ? "" : ` ${unit}`;
   const hasLeast = unit === "" ? least > -Infinity : least > 0;
@@ -34,13 +36,13 @@ export function showRange({ least, greatest }: Range, unit = ""): string {
   return unit === "" ? "any number" : `any number of ${unit}`;
 }
 
-/** The numbers that a type holds, apart from which of them it holds exactly. */
+/** The range and the format of a numeric type. */
 export interface NumericType extends Range {
   isBigint: boolean;
   format: "number" | "f32" | "integer";
 }
 
-/** undefined for a type that holds no numbers. */
+/** Returns a type's numeric range and format, or undefined if it is not numeric. */
 export function numericType(type: ResolvedType): NumericType | undefined {
   switch (type.kind) {
     case "number": {
@@ -88,7 +90,7 @@ export function numericType(type: ResolvedType): NumericType | undefined {
   }
 }
 
-/** Whether values in one numeric format are values in another one, bounds apart. */
+/** Whether the format of `to` represents every value of `from` exactly, ignoring the bounds of `to`. */
 export function isExact(from: NumericType, to: NumericType): boolean {
   if (from.isBigint !== to.isBigint) return false;
   if (to.format === "number" || from.format === to.format) return true;

@@ -18,7 +18,7 @@ import { coverage, isSent, literalMembers } from "./union_coverage.ts";
 
 /** One difference between two versions of a service. */
 export interface Change {
-  /** Where, such as `greet.args[0].age`. */
+  /** The path of the difference, such as `greet.args[0].age`. */
   path: string;
   /** Whether callers of the old version can go on calling the new one. */
   compatible: boolean;
@@ -26,35 +26,35 @@ export interface Change {
   message: string;
 }
 
-/** Where the types of both sides are defined, and which way values go. */
+/** The type definitions of the sender and the receiver, and the direction of the data. */
 export interface Sides {
   sender: Definitions;
   receiver: Definitions;
   direction: Direction;
 }
 
-/** Elements by position. */
+/** The elements of a tuple or an argument list. */
 export interface ElementList {
   items: readonly { type: Type; optional?: true }[];
   rest?: Type;
 }
 
-/** Pairs of types that one comparison looks at. Two cycles of types can meet in as many pairs as their product. */
+/** The maximum number of type pairs in one comparison. Two cycles of types can produce the product of their lengths. */
 const PAIRS_MAX = 100_000;
-/** Members of unions that one comparison looks at. */
+/** The maximum number of union members that one comparison visits. */
 const MEMBERS_MAX = 16_000_000;
 /** A character of a literal that is matched with a pattern costs as much as this many members. */
 const PATTERN_CHARACTER_COST = 16;
-/** Changes that one comparison lists: their number could grow likewise, and nobody reads more. */
+/** The maximum number of changes that one comparison lists. */
 const CHANGES_MAX = 1000;
 /** A pair of types that is only tried costs as much as this many members: it may be tried again. */
 const TRIED_PAIR_COST = 256;
-/** Members of a union that a message names. */
+/** The maximum number of union members that a message names. */
 const SHOWN_MEMBERS_MAX = 5;
 
 type Kind<K extends ResolvedType["kind"]> = Extract<ResolvedType, { kind: K }>;
 
-/** Two types that are to be compared: as they are written, for messages, and what they are. */
+/** Two types to compare, each as written (for messages) and as resolved. */
 interface Pair extends Sides {
   sent: Type;
   from: ResolvedType;
@@ -64,13 +64,13 @@ interface Pair extends Sides {
 }
 
 /**
- * Finds where values of one type are no values of another. "Is a value of" is TypeScript's assignability as far as it
- * survives the wire: what the sender's encoder writes must be what the receiver's decoder reads as the same value.
+ * Finds where values of one type are not assignable to another. Assignable means that the receiver's decoder reads the
+ * same value that the sender's encoder wrote.
  *
- * Types are graphs with cycles, so the answer is coinductive: a pair that is being looked at is taken for granted when
- * it is met again (Amadio and Cardelli 1993). The plan of a union mostly names the one member that can take a value. So
- * each pair is looked at once, and its differences are told where it is met first, which is where it is nearest to the
- * method. Only where several members can take a value they are tried, each by a comparison of its own.
+ * Types are graphs with cycles, so the check is coinductive: a pair that is being compared is assumed to fit when it
+ * occurs again (Amadio and Cardelli 1993). A union's plan usually selects the one member that can accept a value. So
+ * each pair is compared once, and its differences are reported at its first occurrence, which is nearest to the method.
+ * Only if several members could accept a value is each tried, in a nested comparison.
  */
 export class Comparison {
   private readonly changes: Change[] = [];
@@ -79,7 +79,7 @@ export class Comparison {
   private readonly patterns = new Map<string, Pattern>();
   private readonly budget: { membersLeft: number };
 
-  /** @param outer The comparison that tries a pair with this one. What it has met is taken for granted. */
+  /** @param outer The enclosing comparison of a trial. The pairs that it has visited are assumed to fit. */
   constructor(private readonly outer?: Comparison) {
     this.budget = outer?.budget ?? { membersLeft: MEMBERS_MAX };
   }
@@ -90,13 +90,13 @@ export class Comparison {
     }
   }
 
-  /** All changes. Types are looked at one after the other, not inside one another: how deep they are costs no stack. */
+  /** Compares all queued pairs and returns the changes. It uses a queue, so deep types need no stack. */
   finish(): Change[] {
     for (let index = 0; index < this.queue.length; index++) this.comparePair(this.queue[index]!);
     return this.changes;
   }
 
-  /** Has two types compared. */
+  /** Queues two types for comparison. */
   compare(sent: Type, expected: Type, path: string, sides: Sides): void {
     const { sender, receiver, direction } = sides;
     const from = resolve(sent, sender);
@@ -116,7 +116,7 @@ export class Comparison {
     getOrAdd(metFrom, from, () => new Set<Type>()).add(to);
   }
 
-  /** Has a member compared with the first of several that takes all its values; undefined if none does. */
+  /** Compares a member with the first candidate that accepts all its values. Returns that candidate, or undefined. */
   private compareWithFirst<Member extends ResolvedType>(
     from: ResolvedType,
     candidates: readonly Member[],
@@ -189,8 +189,8 @@ export class Comparison {
   }
 
   /**
-   * Has a member compared with the one that takes its values; false if there is none. `known` are the plan's literals;
-   * members that begin like others are added to `taking` if they take any.
+   * Compares a member with the receiver's member that accepts its values. Returns false if there is none. `known` holds
+   * the plan's literals. Members with ambiguous encodings are added to `taking` if they accept any value.
    */
   private compareMember(
     from: ResolvedType,
@@ -375,13 +375,13 @@ export class Comparison {
     if (from.rest !== undefined) this.compare(from.rest, to.items, `${pair.path}[]`, pair);
   }
 
-  /** Has a value compared with what may be absent, to which undefined is the same as being absent. */
+  /** Compares a type with a slot that may be optional, where undefined counts as absent. */
   private compareOptional(sent: Type, expected: { type: Type; optional?: true }, path: string, sides: Sides): void {
     const present = expected.optional ? withoutUndefined(sent, sides.sender) : sent;
     if (present !== undefined) this.compare(present, expected.type, path, sides);
   }
 
-  /** Has two lists compared position by position. */
+  /** Compares two lists position by position. */
   compareLists(
     from: ElementList,
     to: ElementList,
@@ -442,7 +442,7 @@ export class Comparison {
   }
 }
 
-/** What stands at a list's position. An optional element that is absent is undefined if others follow it. */
+/** Returns the type sent at a list position. An absent optional element is sent as undefined if others follow it. */
 function sentElement(list: ElementList, index: number): Type {
   const item = list.items[index];
   if (item === undefined) return list.rest!;

@@ -10,26 +10,29 @@ import {
 } from "../types/mod.ts";
 
 /**
- * Characters written in all rounds of all methods of one service. A service with 500 methods that each reach 200 types
- * five levels deep needs some thirty millions; the bound keeps a hostile document, which may repeat long names in many
- * methods and rounds, under about a second.
+ * The maximum number of characters written for all methods of a service, over all rounds. A service with 500 methods
+ * that each reach 200 types five levels deep needs about thirty million. The limit keeps a hostile document under about
+ * a second.
  */
 const CANONICAL_WORK_MAX = 128_000_000;
 
-/** Types without their gene. */
+/** A method's parameter and result types, without its gene. */
 export type MethodShape = Pick<Method, "params" | "result" | "resultStream">;
 
-/** What a type consists of: text, and in between the types it refers to, by number. A union's order means nothing. */
+/**
+ * A node of the type graph: text interleaved with the numbers of the nodes that it refers to, or a union's unordered
+ * members.
+ */
 type Node = { parts: (string | number)[] } | { members: number[] };
 
 /**
- * Writes methods canonically. All methods of one service share one instance, so that a type used by many of them is
- * looked into once.
+ * Writes the canonical form of methods. All methods of a service share one instance, so that each type is analysed
+ * once.
  *
- * Types form a graph with cycles. Two of them are the same if no value tells them apart, however they are named and
- * wherever a name interrupts them: that is the coarsest partition of the graph in which equal types have equal parts,
- * and Moore's algorithm for minimising automata finds it by refining round after round. Numbering classes by the sorted
- * order of their text, never by their place in the document, makes the result independent of names and order.
+ * Types form a graph with cycles. Two types are the same if no value distinguishes them, regardless of which parts have
+ * names. That is the coarsest partition of the graph in which equal types have equal parts, and Moore's algorithm for
+ * minimising automata finds it by repeated refinement. The classes are numbered by the sorted order of their text, so
+ * the result does not depend on names or on the document's order.
  */
 export class CanonicalWriter {
   private readonly nodes: Node[] = [];
@@ -80,7 +83,7 @@ export class CanonicalWriter {
     return node;
   }
 
-  /** What may be absent may be undefined: the type of an optional value is written without it. */
+  /** Returns the node of an optional value's type without `undefined`, which being optional already implies. */
   private optionalNode(written: Type): number {
     const type = resolve(written, this.definitions);
     if (type.kind !== "union" || !admits(type, "undefined", this.definitions)) return this.node(type);

@@ -40,8 +40,8 @@ interface Checked {
 }
 
 /**
- * Checks what the shape of a document does not say: names lead somewhere, unions can be told apart, bounds can be met.
- * Throws INVALID_ARGUMENT with the place, such as `methods.greet.params[0].type`.
+ * Checks a document's semantic rules: references resolve, union members can be distinguished, and bounds can be met.
+ * Throws INVALID_ARGUMENT with the path, such as `methods.greet.params[0].type`.
  */
 export function checkSchema(schema: Checked): void {
   const names = Object.keys(schema.methods);
@@ -56,16 +56,16 @@ export function checkSchema(schema: Checked): void {
     params.forEach(({ type }, index) => roots.push([type, `methods.${name}.params[${index}].type`]));
     roots.push([result, `methods.${name}.result`]);
   }
-  // All other checks may look into unions freely, once it is known that there is not too much to be seen.
+  // Bound the size of unions first, so that the other checks may expand them freely.
   const checkUnion = unionCheck(schema.types);
   for (const [type, path] of roots) visitAll(type, path, checkUnion);
   for (const [type, path] of roots) visitAll(type, path, (part, at) => checkNode(part, schema.types, at));
 }
 
-/** A type that is written in no other one, and where. */
+/** A top-level type and its path in the document. */
 type Root = [type: Type, path: string];
 
-/** Checks one type, not what it consists of. */
+/** Checks one type, without its parts. */
 type Visit = (type: Type, path: string) => void;
 
 function checkParams(params: readonly Param[], path: string): void {
@@ -88,7 +88,7 @@ function isRequired(param: Param): boolean {
   return !param.optional && !param.rest && !param.stream;
 }
 
-/** Has a type and all types in it checked. */
+/** Calls `visit` for a type and all types nested in it. */
 function visitAll(type: Type, path: string, visit: Visit): void {
   try {
     visit(type, path);
@@ -125,7 +125,7 @@ function visitAll(type: Type, path: string, visit: Visit): void {
   }
 }
 
-/** Unions can be told apart, and all of them together are not too much work. */
+/** Returns a check that each union's members can be distinguished, within a work budget for all unions. */
 function unionCheck(definitions: Definitions): Visit {
   let left = UNION_WORK_MAX;
   const charge = (steps: number): void => {
@@ -217,7 +217,7 @@ function checkNode(type: Type, definitions: Definitions, path: string): void {
   }
 }
 
-/** Keys that can be compared: a second entry with the same key must be noticed. */
+/** Checks that a map's key type is comparable, so that duplicate keys can be detected. */
 function checkKey(key: Type, definitions: Definitions, path: string): void {
   for (const member of unionMembers(key, definitions)) {
     switch (member.kind) {

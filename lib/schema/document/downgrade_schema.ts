@@ -2,15 +2,15 @@ import { finishSchema } from "./fingerprint.ts";
 import { type Definitions, type Method, partsOf, resolve, type Schema, type Type } from "../types/mod.ts";
 import { unionPlan } from "../unions/mod.ts";
 
-/** What a reader of schema documents says that it understands beyond their first version: unions without a common tag. */
+/** The schema features that this reader supports beyond the first version: unions without a common tag. */
 export const READER_FORMS: readonly string[] = ["untagged"];
 
 const UNKNOWN: Type = { kind: "unknown" };
 
 /**
- * The document for readers that refuse unions without a common tag, and with them the whole document. A method that has
- * one takes and gives `unknown` here, so its gene is another one and the server refuses it, while such a reader can call
- * all others. The same document if there is none.
+ * Rewrites a schema for older readers, which reject a whole document that has a union without a common tag. A method
+ * with such a union gets `unknown` types. Its gene then differs and the server refuses it, but the reader can call all
+ * other methods. Returns the same schema if there is no such union.
  */
 export function schemaForEarlier(schema: Schema): Schema {
   const methods: { [name: string]: Omit<Method, "gene"> } = {};

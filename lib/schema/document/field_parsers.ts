@@ -1,10 +1,10 @@
 import { CellError } from "../../base/mod.ts";
 import { DOC_LENGTH_MAX, LITERAL_LENGTH_MAX, NAME_LENGTH_MAX, PATTERN_LENGTH_MAX } from "../types/mod.ts";
 
-/** An object of a document from outside. */
+/** An object in an untrusted document. */
 export type Fields = { readonly [name: string]: unknown };
 
-/** An error about one place of a document. */
+/** Creates the error for an invalid value at `path` in a document. */
 export function fail(path: string, expected: string, ...found: [] | [unknown]): CellError {
   const at = path === "" ? "" : `${path.replace(/^\./, "")}: `;
   const shown = found.length === 0 ? "" : `, found ${show(found[0])}`;
@@ -17,7 +17,7 @@ function show(value: unknown): string {
   return Array.isArray(value) ? "an array" : "an object";
 }
 
-/** The fields of an object. */
+/** Validates that a value is an object, and returns it. */
 export function record(value: unknown, path: string): Fields {
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
     throw fail(path, "expected an object", value);
@@ -25,7 +25,7 @@ export function record(value: unknown, path: string): Fields {
   return value as Fields;
 }
 
-/** The names of a table's entries. */
+/** Validates and returns the keys of an object. */
 export function namesOf(value: unknown, path: string, countMax: number): string[] {
   const names = Object.keys(record(value, path));
   if (names.length > countMax) throw fail(path, `expected at most ${countMax} entries`, names.length);
@@ -36,7 +36,7 @@ export function namesOf(value: unknown, path: string, countMax: number): string[
   return names;
 }
 
-/** An array, each element read by `read`. */
+/** Validates an array, and reads each element with `read`. */
 export function list<T>(
   value: unknown,
   path: string,
@@ -48,7 +48,7 @@ export function list<T>(
   return value.map((item, index) => read(item, `${path}[${index}]`));
 }
 
-/** A string. */
+/** Validates a well-formed string of at most `lengthMax` characters. */
 export function text(value: unknown, path: string, lengthMax: number): string {
   if (typeof value !== "string") throw fail(path, "expected a string", value);
   if (value.length > lengthMax) throw fail(path, `expected at most ${lengthMax} characters`, value.length);
@@ -56,18 +56,18 @@ export function text(value: unknown, path: string, lengthMax: number): string {
   return value;
 }
 
-/** A fingerprint. */
+/** Validates a fingerprint of 16 hex digits. */
 export function hash(value: unknown, path: string): string {
   if (typeof value !== "string" || !/^[0-9a-f]{16}$/.test(value)) throw fail(path, "expected 16 hex digits", value);
   return value;
 }
 
-/** A description, if there is one. */
+/** Reads the optional `doc` field. */
 export function doc(fields: Fields, path: string): { doc?: string } {
   return fields["doc"] === undefined ? {} : { doc: text(fields["doc"], `${path}.doc`, DOC_LENGTH_MAX) };
 }
 
-/** A flag that is true or left out. */
+/** Reads a flag, and omits it unless it is true. */
 export function flag<K extends string>(fields: Fields, name: K, path: string): { [key in K]?: true } {
   const value = fields[name];
   if (value === undefined || value === false) return {};
@@ -75,7 +75,7 @@ export function flag<K extends string>(fields: Fields, name: K, path: string): {
   return { [name]: true } as { [key in K]?: true };
 }
 
-/** A finite number, if there is one. */
+/** Reads an optional field with a finite number. */
 export function number<K extends string>(fields: Fields, name: K, path: string): { [key in K]?: number } {
   const value = fields[name];
   if (value === undefined) return {};
@@ -83,7 +83,7 @@ export function number<K extends string>(fields: Fields, name: K, path: string):
   return { [name]: value } as { [key in K]?: number };
 }
 
-/** A whole number, if there is one. */
+/** Reads an optional field with a non-negative integer. */
 export function count<K extends string>(fields: Fields, name: K, path: string): { [key in K]?: number } {
   const value = fields[name];
   if (value !== undefined && !(Number.isSafeInteger(value) && (value as number) >= 0)) {
@@ -107,7 +107,7 @@ export function itemBounds(fields: Fields, path: string): { minItems?: number; m
   return { ...count(fields, "minItems", path), ...count(fields, "maxItems", path) };
 }
 
-/** An integer in decimal digits, if there is one. */
+/** Reads an optional field with an integer as a decimal string. */
 export function decimal<K extends string>(fields: Fields, name: K, path: string): { [key in K]?: string } {
   const value = fields[name];
   if (value === undefined) return {};
@@ -117,13 +117,13 @@ export function decimal<K extends string>(fields: Fields, name: K, path: string)
   return { [name]: value } as { [key in K]?: string };
 }
 
-/** A regular expression, if there is one; whether it is one is checked later. */
+/** Reads the optional `pattern` field. Its syntax is checked later. */
 export function pattern(fields: Fields, path: string): { pattern?: string } {
   if (fields["pattern"] === undefined) return {};
   return { pattern: text(fields["pattern"], `${path}.pattern`, PATTERN_LENGTH_MAX) };
 }
 
-/** One of some words, if there is one. */
+/** Reads an optional field that must be one of `values`. */
 export function oneOf<K extends string, const V extends string>(
   fields: Fields,
   name: K,

@@ -11,7 +11,7 @@ export interface SchemaDraft {
   types: Definitions;
 }
 
-/** The canonical JSON of one method: what its gene is the hash of. */
+/** Returns a method's canonical JSON, whose hash is the method's gene. */
 export function canonicalMethod(method: MethodShape, definitions: Definitions): string {
   return new CanonicalWriter(definitions).method(method);
 }

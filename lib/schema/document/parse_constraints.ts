@@ -99,7 +99,7 @@ export function objectChecks(fields: Fields, path: string): { checks?: ObjectChe
   }));
 }
 
-/** What a comment says besides the description. */
+/** Reads the annotations of a doc comment other than its description, such as `title`. */
 export function annotations(fields: Fields, path: string): Annotations {
   const line = <K extends string>(name: K): { [key in K]?: string } =>
     (fields[name] === undefined ? {} : { [name]: text(fields[name], `${path}.${name}`, DOC_LENGTH_MAX) }) as {

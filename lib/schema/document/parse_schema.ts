@@ -51,9 +51,9 @@ import {
 } from "../types/mod.ts";
 
 /**
- * A schema document from outside, checked in full: shape, bounds, names, unions, fingerprints. Fields that this version
- * does not know are left out; were they part of a type, the fingerprints would not match. Throws INVALID_ARGUMENT
- * saying where the document is wrong.
+ * Parses an untrusted schema document, and checks its shape, bounds, names, unions and fingerprints. Unknown fields are
+ * dropped; if they were part of a type, the fingerprints would not match. Throws INVALID_ARGUMENT with the path of the
+ * error.
  */
 export function parseSchema(document: unknown): Schema {
   const reader = new DocumentReader();
@@ -73,8 +73,8 @@ export function parseSchema(document: unknown): Schema {
 }
 
 /**
- * One method with the types that it refers to, from outside: what a caller was compiled against. Checked like a whole
- * document, apart from the gene, which is computed.
+ * Parses an untrusted method with its types, as a caller sends it. It is checked like a whole document, except that its
+ * gene is computed.
  */
 export function parseMethod(document: unknown): { name: string; method: Method; types: Definitions } {
   const reader = new DocumentReader();

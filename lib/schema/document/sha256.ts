@@ -3,7 +3,10 @@
 const INITIAL = [
   0x6a09e667, 0xbb67ae85, 0x3c6ef372, 0xa54ff53a, 0x510e527f, 0x9b05688c, 0x1f83d9ab, 0x5be0cd19,
 ];
-/** And of the cube roots of the first 64 primes; section 4.2.2. Written down, as they are needed at every start. */
+/**
+ * The first 32 bits of the fractions of the cube roots of the first 64 primes; FIPS 180-4 section 4.2.2. They are
+ * precomputed, since every start needs them.
+ */
 // deno-fmt-ignore -- eight to a line, as in the standard
 const ROUND = [
   0x428a2f98, 0x71374491, 0xb5c0fbcf, 0xe9b5dba5, 0x3956c25b, 0x59f111f1, 0x923f82a4, 0xab1c5ed5,

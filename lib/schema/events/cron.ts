@@ -8,11 +8,11 @@ export interface CronRule {
   readonly timeZone?: string | undefined;
 }
 
-/** No zone changes its clocks by more. */
+/** The largest clock change of any time zone. */
 const CLOCK_CHANGE_MS_MAX = 2 * HOUR;
 /** The number of values of each field. */
 const FIELD_SIZES = [60, 24, 31, 12, 7];
-/** By zone, because making one is slow. */
+/** A cache of formatters by time zone, because creating one is slow. */
 const offsetFormats = new Map<string, Intl.DateTimeFormat>();
 
 /** The first occurrence after a time; Infinity if there is none. The rule must have no `cronProblem`. */
@@ -39,7 +39,7 @@ function offsetMs(timeZone: string, atMs: number): number {
   return (sign === "-" ? -1 : 1) * (Number(hours) * HOUR + Number(minutes) * MINUTE);
 }
 
-/** Why a rule cannot be: a wrong expression or zone, or a date that no year has. */
+/** Returns why a rule is invalid: a wrong expression or time zone, or a date that never occurs. */
 export function cronProblem({ cron, timeZone = "UTC" }: CronRule): OptionProblem | undefined {
   if (!succeeds(() => Bun.cron.parse("@daily", 0, { tz: timeZone }))) {
     const message = `there is no time zone ${jsonText(timeZone)}`;

@@ -9,8 +9,8 @@ export type DecoratorName = (typeof DECORATORS)[number];
 const REQUIREMENTS = ["cpu", "memory", "priority", "expectedMs", "timeoutMs", "timeout", "maxConcurrency"];
 
 /**
- * The options of `method` that a decorator with these arguments stands for, or why it stands for none. The reader of the
- * source and the decorators themselves both ask here, so they cannot differ.
+ * Converts a decorator's arguments to options of `method`, or returns an error message. The source reader and the
+ * run-time decorators both use it, so they cannot differ.
  */
 export function decoratorOptions(
   name: DecoratorName,

@@ -18,7 +18,10 @@ export function eventKey({ cron, shardBy, ranges }: Sharding, event: unknown): s
   return `range ${ranges.filter((bound) => (value as number | bigint) >= bound).length}`;
 }
 
-/** Equal for two releases of a handler that give each event the same key. It is stored with waiting events. */
+/**
+ * Returns a text that is equal for two releases of a handler if they give each event the same key. It is stored with
+ * waiting events.
+ */
 export function keyRuleOf({ shardBy = "", ranges = [] }: Sharding): string {
   return `${shardBy} ${ranges}`;
 }

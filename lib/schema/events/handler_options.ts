@@ -19,7 +19,7 @@ export interface WrittenOptions {
   retries?: number;
 }
 
-/** An option that cannot be. */
+/** Describes an invalid option. */
 export interface OptionProblem {
   option: string;
   message: string;
@@ -27,13 +27,13 @@ export interface OptionProblem {
   example: string;
 }
 
-/** An event's name is a word at a shell, in a table and in a log. */
+/** Matches a valid event name, which is a single word in a shell, a table or a log. */
 export const EVENT_NAME = /^[A-Za-z][A-Za-z0-9._-]{0,127}$/;
-/** `EVENT_NAME` in words. */
+/** The rule of `EVENT_NAME`, for error messages. */
 export const EVENT_NAME_RULE = "a name of 1 to 128 letters, digits, dots, hyphens and underscores, a letter first";
-/** The most entries of `only` and `ranges`: they travel to every node. */
+/** The maximum number of entries of `only` and `ranges`, which are sent to every node. */
 export const LIST_LENGTH_MAX = 1024;
-/** At five minutes each, this many retries take most of the week that a dead letter is kept. */
+/** The maximum number of retries. At five minutes each, they take most of the week for which a dead letter is kept. */
 export const RETRIES_MAX = 1000;
 /** The cores that the words of `needs.cpu` stand for. */
 const CORES: { readonly [level in Level]: number } = { low: 0.1, medium: 0.5, high: 1, critical: 2 };
@@ -45,7 +45,7 @@ const OTHER_NAMES = [[/retr[yi]|attempts/i, "retries"], [/^timeout/i, "timeoutMs
 ]] as const;
 
 interface Rule {
-  /** Continues "expected ". */
+  /** The text that follows "expected " in an error. */
   expected: string;
   example: string;
   /** The option without which this one means nothing. */
@@ -129,7 +129,7 @@ const NEEDS: { readonly [name: string]: Pick<Rule, "expected" | "holds"> } = {
   },
 };
 
-/** `shardBy: "customerId"`: an option as it may be written. */
+/** Returns an example of an option, such as `shardBy: "customerId"`. */
 export function optionExample(option: keyof WrittenOptions): string {
   return `${option}: ${RULES[option].example}`;
 }
@@ -158,7 +158,10 @@ export function optionProblems(options: object): OptionProblem[] {
   });
 }
 
-/** The options that lack the one they depend on. Only all options of a method together can tell, its decorators included. */
+/**
+ * Returns the options that conflict, or lack an option that they depend on. Pass all of a method's options, including
+ * its decorators'.
+ */
 export function combinationProblems(options: WrittenOptions): OptionProblem[] {
   const { cron, on = CRON_EVENT, shardBy } = options;
   if (cron !== undefined && (on !== CRON_EVENT || shardBy !== undefined)) {

@@ -33,7 +33,7 @@ export function misfits(published: EventType, { takes, shardBy, only }: EventHan
   const { types } = published;
   const isFiltered = only !== undefined && fieldAt(published, shardBy!)?.every(isKey) === true;
   const type = isFiltered ? narrowed(published, shardBy!.split("."), only) : published.type;
-  // A publisher that never sends one of the handler's keys is none of its concern, unless its keys are of another type.
+  // A publisher that never sends any of the handler's keys is compatible, unless its keys have another type.
   const isWrongKey = (): boolean =>
     fieldAt(published, shardBy!)!.some(isText) !== fieldAt(takes, shardBy!)?.some(isText);
   if (type === undefined && !isWrongKey()) return [];
@@ -132,7 +132,7 @@ function isKey(type: ResolvedType): boolean {
   return ["string", "number", "integer", "bigint", "bigintLiteral"].includes(type.kind);
 }
 
-/** A whole number may be written for a bigint. */
+/** Whether a type accepts a key. An integer is also accepted for a bigint. */
 function admitsKey(type: ResolvedType, value: string | number | bigint): boolean {
   const isWidened = type.kind.startsWith("bigint") && Number.isInteger(value);
   try {

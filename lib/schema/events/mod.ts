@@ -1,9 +1,9 @@
 /**
- * The events that a service handles and publishes, as data.
+ * Describes the events that a service handles and publishes, as data.
  *
- * The agent routes an event before any instance of its handler runs, and refuses a deploy before any code of it has run. So
- * the options are read from the source (`typescript/`) and stand in the package's manifest. They are no part of a
- * fingerprint: a handler is an ordinary method to its callers.
+ * The agent routes an event before any instance of its handler runs, and can refuse a deploy before any of its code has
+ * run. So the handler options are read from the source (`typescript/`) and stored in the package's manifest. They are
+ * not part of any fingerprint: to its callers, a handler is an ordinary method.
  */
 export { cronProblem, type CronRule, nextOccurrenceMs } from "./cron.ts";
 export { eventKey, isForHandler, keyRuleOf } from "./event_routing_key.ts";

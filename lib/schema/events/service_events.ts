@@ -17,24 +17,24 @@ export interface Handling {
   on: string;
   /** The schedule of a handler of `CRON_EVENT`. */
   cron?: string;
-  /** Absent: UTC. */
+  /** The schedule's time zone. UTC if absent. */
   timeZone?: string;
   /** The field whose value is the event's key; dots lead into nested objects. Absent: events have no key and no order. */
   shardBy?: string;
-  /** Only events whose `shardBy` field, as text, is one of these. */
+  /** Restricts the handler to events whose `shardBy` field, as text, is one of these values. */
   only?: string[];
   /** Ascending bounds. The key of a number is the range that it falls into; a bound belongs to the range above it. */
   ranges?: number[];
-  /** "key": a failing event holds up the later ones of its key. "none": they pass it. */
+  /** With "key", a failing event blocks the later events of its key. With "none", they overtake it. */
   order: "key" | "none";
   /** Cores and bytes that the instance's node must have free. */
   needs?: { cpu?: number; memoryBytes?: number };
   priority: Level;
   expectedMs?: number;
   timeoutMs?: number;
-  /** Attempts after the first. */
+  /** The number of attempts after the first. */
   retries: number;
-  /** Absent: no limit. */
+  /** The maximum number of concurrent runs. Unlimited if absent. */
   maxConcurrency?: number;
 }
 
@@ -52,9 +52,9 @@ export interface EventHandler extends Handling {
 
 /** The events of a service, as its source declares them and its manifest lists them. */
 export interface ServiceEvents {
-  /** By method. */
+  /** The event handlers, by method name. */
   handles: { [method: string]: EventHandler };
-  /** By event. */
+  /** The types of the published events, by event name. */
   publishes: { [event: string]: EventType };
 }
 

@@ -37,8 +37,8 @@ export function assignableNames(method: Method, path: readonly string[], definit
 const PART = /[\w$-]+(?=\.|:?=)/y;
 
 /**
- * The declared names that a word begins with, and what stands behind them: `=3` behind `size.max=3`, nothing behind `size.`.
- * A schema may declare names that are no identifiers, with blanks or dots in them: the longest that fits is meant.
+ * Splits a word into its leading path of declared names and the rest: `=3` for `size.max=3`, and "" for `size.`.
+ * Declared names may contain spaces or dots, so the longest match wins.
  */
 export function readNames(
   word: string,

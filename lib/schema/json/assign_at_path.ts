@@ -4,15 +4,15 @@ import { type Definitions, resolve, type Type } from "../types/mod.ts";
 import { alternativesFor, typeOfAny } from "./match_union_members.ts";
 import { jsonOfText } from "./unquoted_text.ts";
 
-/** How an element of a list is named. */
+/** Matches a list index in a path. */
 const INDEX = /^\d{1,6}$/;
 
 /** Makes the value at the end of a path, from its type and from what an earlier word put there. */
 export type Leaf = (type: Type, existing: unknown) => unknown;
 
 /**
- * Puts a value at the end of a path such as `address.city` or `lines.0.sku` into JSON of `type`, making what lies on the
- * way. Returns the JSON with it. Throws INVALID_ARGUMENT where the type has no such place.
+ * Sets the value at a path such as `address.city` or `lines.0.sku` in JSON of `type`, creating missing parents. Returns
+ * the updated JSON. Throws INVALID_ARGUMENT if the type has no such path.
  */
 export function assignAtPath(
   existing: unknown,
@@ -37,7 +37,7 @@ export function assignAtPath(
   return parts;
 }
 
-/** The names that may follow a value of this type; undefined when any may. */
+/** Returns the property names of a type, or undefined if it accepts any name. */
 export function namesWithin(type: Type, definitions: Definitions): string[] | undefined {
   const resolved = resolve(type, definitions);
   if (resolved.kind === "unknown") return undefined;
@@ -71,7 +71,7 @@ export function innerType(type: Type, name: string, existing: unknown, definitio
     const partsOf = (some: readonly Alternative[]): Type[] =>
       some.map((member) => partOf(member, name, definitions)).filter((part) => part !== undefined);
     const types = partsOf(members);
-    // What is there so far may be of none that has this part. The codec then says what is wrong with it.
+    // The value so far may fit no member that has this part. The codec then reports the error.
     return typeOfAny(types.length > 0 ? types : partsOf(decision.members), definitions);
   }
   if (list !== undefined && INDEX.test(name)) return partOf(list, name, definitions);
@@ -107,7 +107,7 @@ function isKey(name: string, type: Type, definitions: Definitions): boolean {
   }
   const plan = unionPlan(type, definitions);
   if (plan.string !== undefined || plan.strings.includes(name)) return true;
-  // What is converted from text is looked at when it is converted.
+  // Keys that are converted from text are validated during that conversion.
   return plan.date !== undefined || plan.bytes !== undefined || (plan.bigint !== undefined && /^-?\d+$/.test(name));
 }
 
@@ -137,7 +137,7 @@ function noSuchPlace(
   if (isList(type, definitions)) {
     return new CellError("INVALID_ARGUMENT", `${where} is a list: expected a number after it, found "${name}"`);
   }
-  // Of a union those that go with what was given before.
+  // For a union, suggest only the names that fit the values given so far.
   const names = (namesWithin(type, definitions) ?? [])
     .filter((known) => innerType(type, known, existing, definitions) !== undefined);
   if (names.length === 0) return new CellError("INVALID_ARGUMENT", `${where} has no parts, found "${name}" after it`);

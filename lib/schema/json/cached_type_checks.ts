@@ -1,7 +1,7 @@
 import { compileCheck } from "../codec/mod.ts";
 import { type Definitions, partsOf, resolve, type Type } from "../types/mod.ts";
 
-/** What is known of each type of a schema. Documents do not change once they are made. */
+/** A cache with an entry for each type of a schema. Schema documents are immutable. */
 class Memory<Known> {
   readonly #known = new WeakMap<Definitions, WeakMap<Type, Known>>();
 
@@ -18,10 +18,13 @@ const checks = new Memory<(value: unknown) => boolean>();
 const keyChecks = new Memory<(value: unknown) => boolean>();
 const plain = new Memory<boolean>();
 
-/** Values that were made from JSON and that their union takes. */
+/** The values converted from JSON that their union has already accepted. */
 const taken = new WeakSet<object>();
 
-/** Whether a member of a union takes an object. What it holds of other unions was looked at when that was made. */
+/**
+ * Whether a union member accepts an object. Nested union values are skipped, since they were checked when they were
+ * converted.
+ */
 export function takes(member: Type, value: object, definitions: Definitions): boolean {
   const isTaken = checks.get(member, definitions, () => {
     return compileCheck(member, definitions, { has: (part) => taken.has(part as object) });
@@ -36,7 +39,7 @@ export function takesKeys(type: Type, map: ReadonlyMap<unknown, unknown>, defini
   return map.keys().every(isKey);
 }
 
-/** Whether JSON of a type is the value itself. */
+/** Whether a type's values are their own JSON, and need no conversion. */
 export function isPlainJson(type: Type, definitions: Definitions): boolean {
   return plain.get(type, definitions, () => {
     const reached = new Set<Type>([resolve(type, definitions)]);

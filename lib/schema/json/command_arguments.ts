@@ -9,24 +9,24 @@ import { fieldsParam, wholeType } from "./object_and_rest_parameters.ts";
 import { assignAtPath, innerType, isList, type Leaf, namesWithin } from "./assign_at_path.ts";
 import { jsonOfText, jsonOfWord } from "./unquoted_text.ts";
 
-/** A file that an argument names is read whole; no message is longer. */
+/** The maximum size of a file that an argument names. It matches the limit for RPC messages. */
 const FILE_BYTES_MAX = 64 * MIB;
 /** `name=text` and `name:=json`, where the name may be a path: `address.city=Oslo`, `lines.0.count:=2`. */
 const ASSIGNMENT = /^([\w$][\w$-]*(?:\.[\w$-]+)*)(:?=)([\s\S]*)$/;
 /** The word for stdin. */
 const STDIN = "-";
 
-/** What the words after a method's name mean. */
+/** A method's arguments, parsed from a command line. */
 export interface CommandArguments {
-  /** By position; a stream's place holds its items as an array, or undefined when they come from stdin. */
+  /** The arguments by position. A stream argument is an array of its items, or undefined if they come from stdin. */
   args: unknown[];
-  /** What stdin's JSON lines are: nothing, the arguments of one call each, or the items of the stream. */
+  /** How the JSON lines of stdin are used: not at all, as the arguments of one call each, or as the stream's items. */
   stdin: "unused" | "calls" | "stream";
 }
 
 /**
- * The arguments that words of a command line give for a method. Words are JSON by position, or assignments by name. They
- * mean the fields of the parameter if the method has one and it is an object, else the parameters. Throws
+ * Parses a method's arguments from command-line words. Each word is a positional JSON value or an assignment by name.
+ * If the method's only parameter is an object, the words set its fields; otherwise they set the parameters. Throws
  * INVALID_ARGUMENT.
  */
 export function readArguments(
@@ -44,7 +44,7 @@ class ArgumentReader {
   readonly #json: unknown[] = [];
   readonly #usesStdin: boolean;
   readonly #streamAt: number;
-  /** Where fields go when the method has a single parameter and it is an object. */
+  /** The index of the method's only parameter if that is an object, or else -1. */
   readonly #fieldsAt: number;
 
   constructor(
@@ -75,7 +75,10 @@ class ArgumentReader {
     return { args: this.#values(), stdin: this.#usesStdin ? "stream" : "unused" };
   }
 
-  /** Undefined for a word that assigns to nothing. Names that the method does not have are refused where they look like one. */
+  /**
+   * Parses a word as an assignment, or returns undefined. An unknown name counts too if it looks like a name, and is
+   * then refused.
+   */
   #assignment(word: string): { path: string[]; operator: string; text: string } | undefined {
     const { path, rest } = readNames(word, this.method, this.definitions);
     const [, operator = "", text = ""] = /^(:?=)([^]*)$/.exec(rest) ?? [];
@@ -96,7 +99,7 @@ class ArgumentReader {
     return { args: [], stdin: "calls" };
   }
 
-  /** A word by position: to the next parameter, or field of the only one, that has no value yet. */
+  /** Assigns a positional word to the next unset parameter, or to the next unset field of the only parameter. */
   #position(word: string): void {
     const field = this.#nextField(word);
     if (field !== undefined) {
@@ -120,7 +123,7 @@ class ArgumentReader {
     } else this.#json[index] = this.#wordValue(word, type);
   }
 
-  /** Fields that must be there come first. Undefined for a word that is the whole object. */
+  /** Returns the next unset field, required fields first. Undefined if the word is the whole object. */
   #nextField(word: string): string | undefined {
     const fields = this.method.params[this.#fieldsAt];
     const type = fields && resolve(fields.type, this.definitions);

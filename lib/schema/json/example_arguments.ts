@@ -10,28 +10,31 @@ import { shellText } from "./shell_quoting.ts";
 import { jsonOfText } from "./unquoted_text.ts";
 import { toJson } from "./to_json.ts";
 
-/** Examples are for one line: beyond this many words the rest is left to the reader. */
+/** The maximum number of words in an example, which should fit on one line. */
 const WORDS_MAX = 16;
 /** Objects inside objects are written as paths down to here. */
 const DEPTH_MAX = 4;
-/** Bytes come from a file. */
+/** The example value for bytes on a command line. */
 const FILE = "@file";
-/** Bytes in JSON. */
+/** The example value for bytes in JSON. */
 const BASE64 = "Ynl0ZXM=";
-/** In the middle of whatever the generator chooses from. */
+/** The constant that replaces random numbers, so that the generator picks the middle choice. */
 const CHANCE = 0.5;
-/** How far the next choice is from that, where values have to differ. */
+/** The step added to CHANCE for values that have to differ. */
 const CHANCE_STEP = 0.13;
 
 /**
- * Words that call a method, for its help: one for everything that is required, quoted for a shell.
- * `greet({ name }: { name: string })` gives `["name=World"]`.
+ * Returns example command-line arguments for a method: a shell-quoted word for each required value. `greet({ name }: {
+ * name: string })` gives `["name=World"]`.
  */
 export function exampleWords(method: Method, definitions: Definitions): string[] {
   return plainWords(method, definitions).slice(0, WORDS_MAX).map(quoted);
 }
 
-/** The same example as JSON by position, for a method without a stream parameter. Throws for types that have none. */
+/**
+ * Returns the example of `exampleWords` as positional JSON, for a method without a stream parameter. Throws if a type
+ * has no example.
+ */
 export function exampleArguments(method: Method, definitions: Definitions): unknown[] {
   const words = plainWords(method, definitions).map((word) => word.replace(/=@.*/s, `=${BASE64}`));
   const { args } = readArguments(words, "the example", method, definitions);
@@ -59,7 +62,7 @@ function wordsFor(param: Param, byField: boolean, definitions: Definitions): str
     : wordsOf([param.name], param.type, definitions);
 }
 
-/** The assignments that make up a value at `path`, the `nth` of those that may have to differ. */
+/** Returns the assignments of an example value at `path`. Different values of `nth` give different examples. */
 function wordsOf(path: readonly string[], type: Type, definitions: Definitions, nth = 0): string[] {
   const scalar = path.length === 0 ? undefined : scalarText(path.at(-1)!, type, definitions, nth);
   if (scalar !== undefined) return [`${path.join(".")}=${scalar}`];
@@ -102,10 +105,10 @@ function oneOfEach(type: Type, definitions: Definitions): Pick<UnionPlan, "list"
   return { list: someList, map: someMap } as Pick<UnionPlan, "list" | "map">;
 }
 
-/** A part of a value: its name, its type, and which one it is of those that may have to differ. */
+/** A part of an example value: its name, its type, and an index that makes sibling examples differ. */
 type Part = [name: string, type: Type, nth?: number];
 
-/** What has to be given for a value in parts. */
+/** Returns the parts that an example of a composite type must have. */
 function partsOf(type: Type, definitions: Definitions): Part[] {
   const { list, map: object } = oneOfEach(type, definitions);
   if (object?.kind === "map") {
@@ -152,7 +155,7 @@ function keyFor(checks: Extract<Type, { kind: "string" }>["checks"], nth: number
   return [word, `${nth + 1}`].find(isKey) ?? textFor("key", type, nth);
 }
 
-/** An example of what is one word; undefined when the type has none. A list is one word when its element is. */
+/** Returns a one-word example of a type, or undefined if it has none. A list is one word if its element is. */
 function scalarText(
   name: string,
   type: Type,

@@ -16,8 +16,8 @@ const SKIPPED = Symbol("skipped");
 /** How strictly JSON is read. */
 export interface FromJsonOptions {
   /**
-   * What becomes of properties that the type does not declare: typed by hand they are mistakes, written by a program they
-   * are another version's. A misspelling of an absent property is always refused (`refuseMisspeltKeys`).
+   * How to treat properties that the type does not declare. In hand-typed JSON they are mistakes; from a program they
+   * may belong to another version. A misspelling of an absent property is always refused (`refuseMisspeltKeys`).
    * @default "refuse"
    */
   undeclared?: "refuse" | "skip";
@@ -25,7 +25,7 @@ export interface FromJsonOptions {
   blankIsPlus?: boolean;
 }
 
-/** The value of `type` that `json` stands for. What fits no type is passed on for the codec to refuse. */
+/** Converts JSON to a value of `type`. Values that do not fit are passed through, for the codec to refuse. */
 export function fromJson(
   json: unknown,
   type: Type,
@@ -41,11 +41,13 @@ export function fromJson(
   );
 }
 
-/** What came of reading JSON as one type. */
+/** The result of reading JSON as one type. */
 type Attempt = { value: unknown } | { problem: CellError };
 
 class JsonReader {
-  /** What came of each object that several members might take: unions around it would otherwise try them again. */
+  /**
+   * The memoized results for objects that several members might accept, so that enclosing unions do not try them again.
+   */
   readonly #tried = new WeakMap<object, Map<Decision | ResolvedType, Attempt>>();
 
   constructor(
@@ -208,12 +210,12 @@ class JsonReader {
     let likeliest: Attempt | undefined;
     for (const member of members) {
       const result = attempt(() => this.#readWhole(json, decision, member, path, depth));
-      // What is read the same for all of them is for the codec to check.
+      // If the JSON needs no conversion for any member, leave the check to the codec.
       if ("value" in result && isPlain && this.undeclared === "skip") return { value: json };
       if ("value" in result && (isPlain || takes(member, result.value as object, this.definitions))) return result;
       likeliest ??= result;
     }
-    // What belongs to none is for the codec to refuse.
+    // If no member fits, the codec refuses the value.
     return likeliest ?? { value: json };
   }
 }
@@ -227,7 +229,7 @@ function attempt(read: () => unknown): Attempt {
   }
 }
 
-/** What tells the members of a union apart to which a list or an object may belong, if there are several. */
+/** Returns the decision table for a list or an object, if several members of the union could accept it. */
 function decisionFor(
   json: unknown,
   union: Extract<ResolvedType, { kind: "union" }>,
@@ -240,7 +242,7 @@ function decisionFor(
   return isPairs(json) && maps?.members.some((member) => member.kind === "map") ? maps : undefined;
 }
 
-/** The member of a union that `json` is converted to; undefined where the value is right as it is, or wrong. */
+/** Returns the union member to convert `json` to. Undefined if the value needs no conversion, or fits no member. */
 function memberFor(
   json: unknown,
   union: Extract<ResolvedType, { kind: "union" }>,

@@ -5,7 +5,7 @@ import { isView, listView } from "./long/mod.ts";
 import { refuseMisspeltKeys } from "./misspelt_key.ts";
 import { isAbsent } from "./read_scalars.ts";
 
-/** JSON that a program wrote may come from another version: what the type does not declare is left out. */
+/** The options for JSON from a program, which may have another version: undeclared properties are dropped. */
 export const FROM_PROGRAM: FromJsonOptions = { undeclared: "skip" };
 
 /**

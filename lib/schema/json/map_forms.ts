@@ -21,7 +21,7 @@ export function isText(type: Type, definitions: Definitions): boolean {
   return resolved.kind === "string" || (resolved.kind === "literal" && typeof resolved.value === "string");
 }
 
-/** Members that are likely for an object or an array, those first that are written in this form. */
+/** Sorts union members so that those normally written in the form of `json`, object or array, come first. */
 export function byForm(members: readonly Alternative[], json: object, definitions: Definitions): Alternative[] {
   const isUsual = (member: Alternative): boolean =>
     member.kind !== "map" || isText(member.key, definitions) !== Array.isArray(json);
@@ -37,7 +37,7 @@ export function mapsBesideLists(json: unknown, union: Type, definitions: Definit
     .filter((member) => member.kind === "map");
 }
 
-/** Of the members that a value may belong to, the one that its keys belong to if it is a Map. */
+/** Picks the first candidate member or, for a Map, the first that accepts its keys. */
 export function memberOfKeys(
   members: readonly Alternative[],
   value: object,

@@ -4,8 +4,8 @@ import type { Definitions, Type } from "../types/mod.ts";
 import { isDate, isDecimal, isNumberWord } from "./scalar_formats.ts";
 
 /**
- * The members that JSON can belong to where only its contents tell, the likeliest first: one in most unions. `isWhole`
- * says that nothing will be added to it, so that what is not there counts too.
+ * Returns the union members that JSON may belong to, judged by its contents, most likely first. Usually there is one.
+ * `isWhole` means that the value is complete, so absent properties count too.
  */
 export function alternativesFor(json: object, decision: Decision, isWhole = true): readonly Alternative[] {
   const choose = (isConverted: boolean): readonly Alternative[] => {
@@ -20,8 +20,8 @@ export function alternativesFor(json: object, decision: Decision, isWhole = true
 }
 
 /**
- * JSON writes dates, bytes and bigints as text: text is one of them where no member has text, and wherever it can be if it
- * is to be converted.
+ * Returns the decision row of a JSON value. JSON writes dates, bytes and bigints as text. Text counts as one of those
+ * if no member accepts text or, with `isConverted`, whenever possible.
  */
 function rowOfJson(test: Test, json: unknown, isConverted: boolean): number {
   const row = rowOfPart(test, json);
@@ -30,7 +30,7 @@ function rowOfJson(test: Test, json: unknown, isConverted: boolean): number {
   return readAs(json).find(occurs) ?? row;
 }
 
-/** What else JSON may stand for, the likeliest first. */
+/** Returns the other kinds of value that a JSON value may represent, most likely first. */
 function readAs(json: unknown): number[] {
   if (typeof json === "number") return [Row.bigint, Row.date];
   if (typeof json === "bigint") return [Row.number];
@@ -45,7 +45,7 @@ function readAs(json: unknown): number[] {
   ];
 }
 
-/** One type for what may be of several; the first one where they do not go together. */
+/** Returns the union of the types, or the first type if they cannot form a union. */
 export function typeOfAny(types: readonly Type[], definitions: Definitions): Type | undefined {
   const distinct = [...new Set(types)];
   if (distinct.length < 2) return distinct[0];

@@ -1,7 +1,7 @@
 /**
- * Typed values as people and shells write them: JSON both ways, and the command line's `key=value` arguments.
+ * Converts typed values to and from JSON, and parses the command line's `key=value` arguments.
  *
- * JSON has fewer kinds of values than a schema, so the schema decides which kind is meant at each place:
+ * JSON has fewer kinds of values than a schema, so the schema decides which kind is meant at each position:
  *
  * | schema | written as JSON | also read |
  * |---|---|---|
@@ -15,15 +15,17 @@
  * | undefined | an absent property; null elsewhere | null |
  *
  * Turned down: guessing from the text (a string that looks like a date would mean different things to different
- * services), and tags such as `{"$date": ...}`, which nobody wants to type or read.
+ * services), and tags such as `{"$date": ...}`, which are tedious to type and read.
  *
- * Reading converts values and leaves checking to the codec, which sees every value anyway, so one place words the
- * errors. This part refuses only values that it cannot convert, with a path in the same form (`args[0].at: expected
- * ..., found ...`).
+ * Reading only converts values. The codec sees every value anyway, so it does the validation, and all errors are worded
+ * in one place. This module refuses only values that it cannot convert, with a path in the same form (`args[0].at:
+ * expected ..., found ...`).
  *
- * **Invariants.** Reading a written value gives an equal value. Three exceptions: in `unknown`, and in unions that take
- * text beside a kind that is written as text, text stays text; in unions of lists and a Map whose keys are not text, an
- * array that can be a list is one. No value becomes a prototype: `__proto__` is a key like any other.
+ * **Invariants.** `__proto__` is an ordinary key, and never sets a prototype. Writing a value and reading it back gives
+ * an equal value, with three exceptions:
+ * - In `unknown`, a value written as text is read back as text.
+ * - The same happens in a union of `string` and a kind that is written as text.
+ * - In a union of lists and a Map with non-string keys, an array that fits a list is read as that list.
  */
 export { readArguments } from "./command_arguments.ts";
 export { exampleArguments, exampleWords } from "./example_arguments.ts";

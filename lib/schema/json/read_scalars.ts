@@ -9,14 +9,13 @@ const DIGITS_MAX = 100;
 const SHOWN_CHARACTERS_MAX = 60;
 
 /**
- * Whether JSON says that an optional element or argument is absent. Before others it has to say null, because JSON has no
- * other word.
+ * Whether a JSON null means that an optional element or argument is absent. JSON has no other way to skip a position.
  */
 export function isAbsent(json: unknown, type: Type, definitions: Definitions): boolean {
   return json === null && nilMeaning(type, definitions) !== "null";
 }
 
-/** A bigint from its digits; what is neither text nor a number is left to the codec, as by the others. */
+/** Converts digits to a bigint. Like the other readers, it leaves values of other types for the codec to refuse. */
 export function readBigint(json: unknown, path: string): unknown {
   if (typeof json === "number" && Number.isSafeInteger(json)) return BigInt(json);
   if (typeof json !== "string") return json;
@@ -40,7 +39,8 @@ export function readDate(json: unknown, path: string): unknown {
 function isInCalendar(text: string): boolean {
   const [, year, month, day] = /^([+-]?\d+)-(\d\d)-(\d\d)/.exec(text) ?? [];
   if (day === undefined) return true;
-  // The calendar repeats every 400 years, and at the ends of time a month is not whole.
+  // Use an equivalent year, since the calendar repeats every 400 years and the months at the ends of Date's range are
+  // incomplete.
   const lastOfMonth = new Date(Date.UTC(2000 + Number(year) % 400, Number(month), 0));
   return Number(day) <= lastOfMonth.getUTCDate();
 }

@@ -1,14 +1,14 @@
 import { CONTROLS } from "../../base/mod.ts";
 
-/** The quotes of bash and zsh in which text can stand; empty outside of all. */
+/** A kind of quote of bash and zsh, or "" for unquoted text. */
 export type ShellQuote = "" | "'" | '"' | "$'";
 
-/** Controls; what a shell, its history and its patterns give no meaning to anywhere in a word; any other character. */
+/** Matches, in order: control characters; characters that are safe anywhere in a shell word; any other character. */
 const PARTS = new RegExp(`([${CONTROLS}]+)|((?:[\\w%+=:,./@-]|[^\\0-\\x7f${CONTROLS}])+)|[^]`, "gu");
 
 /**
- * Text as bash and zsh read it back where `quote` is open, and stays open. Control characters become escapes of their bytes,
- * which mean the same in every locale.
+ * Escapes text for bash and zsh inside an open `quote`, which stays open. Control characters become byte escapes, which
+ * mean the same in every locale.
  */
 export function shellText(text: string, quote: ShellQuote = ""): string {
   return text.replace(PARTS, (part, controls?: string, plain?: string) => {

@@ -2,7 +2,7 @@ import { type Definitions, resolve, type ResolvedType, type Type } from "../type
 import { unionPlan } from "../unions/mod.ts";
 import { isText, memberOfKeys } from "./map_forms.ts";
 
-/** What `JSON.stringify` writes for a value of `type`; nothing that JSON lacks is left in it. */
+/** Converts a value of `type` to plain JSON data for `JSON.stringify`. */
 export function toJson(value: unknown, type: Type, definitions: Definitions): unknown {
   return write(value, resolve(type, definitions), definitions);
 }
@@ -51,7 +51,7 @@ function writeObject(value: object, type: ResolvedType, definitions: Definitions
   return objectOf(written);
 }
 
-/** The member of a union that an object belongs to; the type itself when it is none. */
+/** Returns the union member that an object belongs to, or the type itself if it is not a union. */
 function memberOf(value: object, type: ResolvedType, definitions: Definitions): ResolvedType {
   if (type.kind !== "union") return type;
   const plan = unionPlan(type, definitions);

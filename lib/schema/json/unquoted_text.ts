@@ -7,9 +7,9 @@ import { parseJson } from "./parse_json.ts";
 const JSON_NUMBER = /^-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?$/;
 
 /**
- * The JSON value that `text` stands for where a `type` is expected and nobody wrote quotes. Text stays text wherever a
- * string fits. Where none fits, the type says what it is: a number, true, false, null, or JSON in brackets; a list also
- * takes its single element. What fits nowhere stays text, for the codec to refuse.
+ * Converts unquoted text to the JSON value that `type` expects. It stays text wherever a string fits. Otherwise the
+ * type decides: a number, true, false, null, JSON in brackets, or a single element of a list. Text that fits nothing is
+ * left for the codec to refuse.
  */
 export function jsonOfText(text: string, type: Type, definitions: Definitions): unknown {
   const resolved = resolve(type, definitions);

@@ -30,7 +30,7 @@ function handledEvent({ on }: Method): string[] {
   return on === undefined ? [] : [`@handles ${on}`];
 }
 
-/** A method's description with a line for each parameter that has something to say. */
+/** Returns a method's description, with a line for each parameter that has documentation. */
 export function methodDocumentation(method: Method): string[] {
   const names = parameterIdentifiers(method.params.map((param) => param.name));
   const lines = documentation(method);

@@ -1,7 +1,7 @@
 import { CONTROLS, escapeControl } from "../../base/mod.ts";
 import type { Annotations, TextChecks, Type } from "../types/mod.ts";
 
-/** Who reads the comments: people, or a reader of types that has to find the same fingerprints. */
+/** The audience of printed comments: people, or the schema reader, which must arrive at the same fingerprints. */
 export type Reader = "people" | "types";
 
 const ESCAPED_IN_PATTERN = new RegExp(`[${CONTROLS}\\u2028\\u2029]`, "gu");
@@ -24,7 +24,10 @@ const NAMES = [
   "minProperties",
   "maxProperties",
 ];
-/** A number's format is its type's name. */
+/**
+ * The constraints that are part of fingerprints and printed as tags. A number's format is printed as its type's name
+ * instead.
+ */
 const COUNTED = new Set(["minimum", "maximum", "minLength", "maxLength", "pattern", "minItems", "maxItems"]);
 
 /**
@@ -43,14 +46,14 @@ export function constraintTags(type: Type, reader: Reader = "people"): string[] 
       return [value === true ? tag : `${tag} ${onOneLine(String(value))}`];
     });
   const patterns = (checks.patterns ?? []).flatMap((pattern) => tags({ pattern }, false));
-  // Declarations have no word for them: a caller leaves them to the service.
+  // Declarations have no tag for key constraints, so callers leave that check to the service.
   const ofKeys = reader === "types" || checks.propertyNames === undefined
     ? []
     : constraintTags({ kind: "string", checks: checks.propertyNames }).map((tag) => `@propertyNames ${tag.slice(1)}`);
   return [...tags(type, true), ...tags(checks, false), ...patterns, ...ofKeys];
 }
 
-/** The tags for what else a comment said. */
+/** Returns the JSDoc tags for a title, a deprecation, a default and examples. */
 function annotationTags({ title, deprecated, default: initial, examples = [] }: Annotations): string[] {
   return [
     ...(title === undefined ? [] : [`@title ${title}`]),
@@ -66,8 +69,8 @@ function onOneLine(pattern: string): string {
 }
 
 /**
- * A JSDoc comment of these lines, each line indented, with a line end after it; nothing for no lines. Text from a
- * schema can neither end it nor command the terminal or reorder the text in the editor that shows it.
+ * Formats lines as an indented JSDoc comment with a trailing newline, or returns "" for no lines. Text from a schema
+ * cannot close the comment, control a terminal, or reorder text in an editor.
  */
 export function comment(lines: readonly string[], indent: string): string {
   const safe = lines.flatMap((line) => line.split(/\r\n|[\n\r\u2028\u2029]/)).map((line) =>

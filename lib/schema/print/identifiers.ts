@@ -11,17 +11,17 @@ export const USED_TYPES: ReadonlySet<string> = new Set(
     "AsyncIterable Date Map Promise Set Uint8Array f32 i8 u8 i16 u16 i32 u32 i64 u64").split(" "),
 );
 
-/** Whether a function can be declared under this name. */
+/** Whether a name is a reserved word, under which no function can be declared. */
 export function isReserved(name: string): boolean {
   return RESERVED_WORDS.has(name);
 }
 
-/** An identifier for each name of a type, alike where that is possible, all different. */
+/** Maps each type name to a unique identifier, which is the name itself where possible. */
 export function typeIdentifiers(names: readonly string[]): Map<string, string> {
   return identifiers(names, (name) => RESERVED_WORDS.has(name) || USED_TYPES.has(name));
 }
 
-/** The same for names of parameters. */
+/** Like `typeIdentifiers`, for parameter names. */
 export function parameterIdentifiers(names: readonly string[]): string[] {
   const taken = new Map<string, number>();
   return names.map((name) => unique(identifierOf(name, "value"), taken, (candidate) => RESERVED_WORDS.has(candidate)));
@@ -43,7 +43,10 @@ function identifierOf(name: string, fallback: string): string {
   return /^[\p{ID_Start}_$]/u.test(kept) ? kept : `_${kept}`;
 }
 
-/** `taken` holds with each name the number with which the search for a free one goes on: names may all be alike. */
+/**
+ * Returns a unique name. `taken` maps each name to the next suffix to try, which keeps this fast if many names are
+ * equal.
+ */
 function unique(wanted: string, taken: Map<string, number>, isForbidden: (name: string) => boolean): string {
   let name = isForbidden(wanted) ? `${wanted}_` : wanted;
   let count = taken.get(wanted) ?? 2;

@@ -1,12 +1,12 @@
 /**
- * Schemas as TypeScript, for people and for the type checker.
+ * Prints schemas as TypeScript, for people and for the type checker.
  *
- * Any schema may come from another process, and the printed text goes into files that a checker and an editor read. So
- * no name and no text can end the construct that it stands in: names of types become identifiers, other names and
- * literals are quoted, and descriptions cannot close their comment.
+ * A schema may come from another process, and the printed text goes into files that a checker and an editor read. So no
+ * name or text can inject code: type names become identifiers, other names and literals are quoted, and descriptions
+ * cannot close their comment.
  *
- * The schema reader can read the printed text again. Constraints are printed as the JSDoc tags that it understands, so
- * a type that a service takes over from another service's declarations keeps them.
+ * The schema reader can read the printed text back. Constraints are printed as the JSDoc tags that it understands, so a
+ * type keeps its constraints when a service reuses it from another service's declarations.
  */
 export { declareModule, numberFormats } from "./declare_module.ts";
 export { describeMethod, describeSchema, methodDocumentation } from "./describe_schema.ts";

@@ -29,8 +29,8 @@ export class TypePrinter {
   }
 
   /**
-   * An alias whose constraints are part of the fingerprint in one place and not in another is two types. People see the
-   * one that they wrote.
+   * Merges duplicate types for display. An alias becomes two types if its constraints are part of the fingerprint in
+   * only some places.
    */
   private joinTwins(definitions: Definitions): void {
     for (const [name, { type }] of Object.entries(definitions)) {
@@ -48,7 +48,7 @@ export class TypePrinter {
   /** What the type with this name is called in TypeScript. */
   identifier = (name: string): string => this.identifiers.get(name) ?? name;
 
-  /** `(name: string, age?: number): Promise<void>` */
+  /** Prints a method's signature, such as `(name: string, age?: number): Promise<void>`. */
   signature(method: Method, indent: string, isOnOneLine = false): string {
     const names = parameterIdentifiers(method.params.map((param) => param.name));
     const print = (type: Type): string => isOnOneLine ? typeLine(type, this.identifier) : this.type(type, indent);

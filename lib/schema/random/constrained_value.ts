@@ -2,12 +2,12 @@ import { GrowableBuffer, succeeds } from "../../base/mod.ts";
 import { type Codec, compileCodec } from "../codec/mod.ts";
 import { type Definitions, formatOf, type ResolvedType } from "../types/mod.ts";
 
-/** How often a value is drawn again until it keeps the constraints that the drawing knows nothing of. */
+/** The maximum number of random draws until a value satisfies the type's `checks`. */
 const ATTEMPTS_MAX = 200;
 
 /**
- * A value that also keeps the `checks` of a type. `draw` gives values of a type without them; it gets one whose own
- * constraints are as narrow as possible. Undefined if none was found.
+ * Draws a value that also satisfies a type's `checks`, or returns undefined if none was found. `draw` ignores `checks`,
+ * so it gets a type whose ordinary constraints are as narrow as possible.
  */
 export function drawChecked(
   type: ResolvedType,
@@ -28,7 +28,10 @@ function isValue(codec: Codec, value: unknown): boolean {
   return succeeds(() => codec.encode(value, new GrowableBuffer()));
 }
 
-/** Without `checks`, their bounds and patterns taken over where the type has none of its own. */
+/**
+ * Returns the type with the bounds and pattern of its `checks` moved into its ordinary constraints, where those are
+ * unset.
+ */
 function narrowest(type: ResolvedType): ResolvedType {
   const { checks = {}, ...own } = type as ResolvedType & { checks?: { patterns?: string[] } };
   const { patterns: [pattern] = [], ...bounds } = checks;

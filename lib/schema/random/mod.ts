@@ -1,5 +1,5 @@
 /**
- * Random values of a type. `random_value.ts` draws them, often at the edges of what the type and the wire allow.
- * `constrained_value.ts` makes them keep the constraints in `checks`, too.
+ * Generates random values of a type. `random_value.ts` draws them, often at the limits of the type and of the wire
+ * format. `constrained_value.ts` makes them satisfy the constraints in `checks` too.
  */
 export { randomValue } from "./random_value.ts";

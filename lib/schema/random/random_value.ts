@@ -4,9 +4,9 @@ import { samplePattern } from "../regex/mod.ts";
 import { drawChecked } from "./constrained_value.ts";
 import { type Definitions, partsOf, resolve, type ResolvedType, type Type, unionMembers } from "../types/mod.ts";
 
-/** From this depth on every choice is the one that ends soonest. */
+/** The depth from which the generator always picks the choice that terminates soonest. */
 const DEPTH_MAX = 4;
-/** Elements beyond the least number that a type asks for. */
+/** The maximum number of elements beyond a type's minimum. */
 const FURTHER_ELEMENTS_MAX = 3;
 /** How often a key is drawn again when a dictionary has it already. */
 const KEY_ATTEMPTS_MAX = 20;
@@ -67,7 +67,7 @@ export function randomValue(type: Type, definitions: Definitions, random: () => 
 }
 
 class ValueGenerator {
-  /** How many types lie inside one another in the smallest value of each type; Infinity where there is none. */
+  /** The nesting depth of each type's smallest value, or Infinity if it has no finite value. */
   private readonly heights = new Map<ResolvedType, number>();
 
   constructor(private readonly definitions: Definitions, private readonly random: () => number) {}
@@ -179,7 +179,7 @@ class ValueGenerator {
     return object;
   }
 
-  /** Whether something that may be absent is there. */
+  /** Decides at random whether to include an optional value. */
   private takes(type: Type, depth: number): boolean {
     if (this.height(resolve(type, this.definitions)) === Infinity) return false;
     return depth < DEPTH_MAX && this.chance(0.6);
@@ -255,7 +255,7 @@ class ValueGenerator {
     return text.isWellFormed() ? text.padEnd(minLength, "x") : "x".repeat(minLength);
   }
 
-  /** A value that comes back from the wire as it is although no type says what it is. */
+  /** Draws a value for `unknown` that survives encoding and decoding unchanged. */
   private anything(depth: number): unknown {
     const leaves = [
       () => null,
@@ -277,7 +277,7 @@ class ValueGenerator {
     return this.pick(depth < DEPTH_MAX ? [...leaves, ...containers] : leaves)();
   }
 
-  /** Found by going around until nothing changes: what needs only what is known to end ends too. */
+  /** Returns the nesting depth of a type's smallest value, by fixed-point iteration. */
   private height(type: ResolvedType): number {
     const known = this.heights.get(type);
     if (known !== undefined) return known;

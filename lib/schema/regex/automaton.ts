@@ -16,7 +16,7 @@ export class Automaton {
   private readonly sets = new Map<string, CharacterSet>();
   private readonly start: number;
 
-  /** @param pattern One that `stateCount` gives a number for. */
+  /** @param pattern A pattern whose `stateCount` is finite. */
   constructor(pattern: PatternNode) {
     const accept = this.add({ kind: "accept" });
     this.start = this.build(pattern, accept);

@@ -1,15 +1,15 @@
 import type { PatternNode } from "./parse_pattern.ts";
 
 /**
- * An upper bound for how many ways a backtracking engine may try on a string of n characters: `ways` times
- * (n + 1)^`loops`. Infinite ways: it grows faster than that.
+ * An upper bound on the paths that a backtracking engine may try on n characters: `ways` times (n + 1)^`loops`.
+ * Infinite `ways` means faster than polynomial growth.
  */
 export interface Cost {
   ways: number;
   loops: number;
 }
 
-/** One way of up to this many characters in a row counts as one; a longer one as so many of them. */
+/** The length of a matching path that counts as one way. Longer paths count proportionally. */
 const WAY_LENGTH_MAX = 64;
 
 /** The cost of a whole pattern, which may begin to match anywhere unless it says otherwise. */
@@ -19,7 +19,7 @@ export function costOf(node: PatternNode): Cost {
   return beginsAtStart(node) ? cost : { ...cost, loops: loops + 1 };
 }
 
-/** How many characters a pattern looks at in a row, what repeats without end apart: `a{1000}` looks at a thousand. */
+/** Returns how many consecutive characters a pattern examines, apart from unbounded repetitions: 1000 for `a{1000}`. */
 function lengthOf(node: PatternNode): number {
   switch (node.kind) {
     case "character":

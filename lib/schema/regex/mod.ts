@@ -1,14 +1,15 @@
 /**
- * Regular expressions that nobody can hang a process with.
+ * Regular expressions that cannot hang a process.
  *
- * A type's `@pattern` is tested against strings that callers choose, and the pattern of a schema from outside is
- * somebody else's too. The runtime's engine backtracks: `^(a+)+$` takes twice as long for every further character.
+ * A type's `@pattern` is tested against strings that callers choose, and the pattern in a foreign schema is untrusted
+ * too. The runtime's engine backtracks: `^(a+)+$` takes twice as long for every further character.
  *
- * **The algorithm.** Each pattern is read (`parse_pattern.ts`), and its choices are counted (`match_cost.ts`): each alternative
- * multiplies the ways that the engine may have to try, and each repetition does so by how often it may repeat. While a
- * string is short enough for that product to be small, the engine is used. Beyond that, an automaton looks at every
- * character once (`automaton.ts`; Thompson 1968). Lookaround and backreferences have no automaton. A pattern with them
- * is refused if it could be exponential; otherwise it limits how long a string may be.
+ * **The algorithm.** Each pattern is parsed (`parse_pattern.ts`), and its cost is estimated (`match_cost.ts`): each
+ * alternative multiplies the paths that the engine may try, and each repetition multiplies them by its possible count.
+ * The engine is used for strings that are short enough to keep that product small. For longer strings, an automaton
+ * reads every character once (`automaton.ts`; Thompson 1968). The automaton cannot handle lookaround and
+ * backreferences. A pattern with them is refused if it could take exponential time; otherwise the length of its input
+ * is limited.
  *
  * `docs/internals/decisions/0010-patterns-are-bounded.md` has the alternatives.
  */

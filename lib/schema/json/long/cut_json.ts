@@ -46,7 +46,7 @@ interface OpenValue {
  * of the syntax. A piece ends at the first comma after `valuesMax` values. Throws INVALID_ARGUMENT that begins with `what`.
  */
 export function cutJson(text: string, what: string, valuesMax: number): Piece {
-  // One for each depth, used again: millions of them would be garbage that nothing collects meanwhile.
+  // One reusable object for each depth. Allocating millions of them would pile up garbage.
   const levels = Array.from({ length: DEPTH_MAX + 1 }, (): OpenValue => (
     { start: -1, countAtStart: 0, pieces: undefined, pieceStart: 0, countAtPiece: 0, long: undefined }
   ));

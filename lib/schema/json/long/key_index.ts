@@ -10,8 +10,8 @@ const float = new Float64Array(1);
 const unitsOfFloat = new Uint16Array(float.buffer);
 
 /**
- * A number for each key, in a fifth of the memory of a Map and without garbage: it keeps a hash of 64 bits and not the key. Two
- * of a million keys then count as one in about one of 36 million tables. Each table has random multipliers.
+ * Maps keys to numbers in a fifth of the memory of a Map, and without garbage, by storing a 64-bit hash instead of the
+ * key. With a million keys, about one table in 36 million has a collision. Each table has random multipliers.
  */
 export class KeyIndex {
   size = 0;
@@ -21,7 +21,7 @@ export class KeyIndex {
   #low = 0;
   #high = 0;
 
-  /** -1 for a key that was never set. */
+  /** Returns a key's number, or -1 if it was never set. */
   get(key: string): number {
     this.#hash(key);
     return this.#slots[this.#find(this.#low, this.#high) + STORED]! - 1;
@@ -40,7 +40,7 @@ export class KeyIndex {
     this.#high = 2;
     if (typeof key === "string") { for (let at = 0; at < key.length; at++) this.#mix(key.charCodeAt(at)); }
     else {
-      // A Set has one zero.
+      // Treat -0 as 0, as a Set does.
       float[0] = key + 0;
       this.#mix(NUMBER_TAG);
       for (let at = 0; at < unitsOfFloat.length; at++) this.#mix(unitsOfFloat[at]!);
@@ -48,7 +48,7 @@ export class KeyIndex {
     this.#mix(0);
   }
 
-  /** Can be undone for a given unit, so keys that differ in one unit never collide. */
+  /** Mixes a code unit into the hash. The step is invertible, so keys that differ in one unit never collide. */
   #mix(unit: number): void {
     const low = Math.imul(this.#low ^ unit, this.#multipliers[0]!);
     const high = Math.imul(this.#high + (low ^ low >>> 16) | 0, this.#multipliers[1]!);

@@ -9,8 +9,8 @@ const BACKSLASH = 0x5c;
 const MARK = `${crypto.randomUUID()}:`;
 
 /**
- * Parses JSON like `parseJson`: an integer that a number cannot hold becomes a bigint. That one calls a function for each
- * value, which takes seconds for a long body, and holds up every other call.
+ * Parses JSON like `parseJson`, with bigints for integers that a number cannot hold. It avoids the per-value callback
+ * of `parseJson`, which would block other calls for seconds on a long body.
  */
 export function parsePiece(text: string, what: string): unknown {
   let json: unknown;
@@ -36,7 +36,7 @@ function withMarks(text: string): string {
   });
 }
 
-/** No recursion: the depth of the value has not been checked yet. */
+/** Replaces marked strings with bigints. It does not recurse, because the value's depth has not been checked yet. */
 function withBigints(json: unknown): unknown {
   const root = [json];
   const open: object[] = [root];

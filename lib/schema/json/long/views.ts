@@ -1,4 +1,7 @@
-/** Lists, objects, Sets and Maps that make their values when they are read. They answer what `fromJson` and the codecs ask. */
+/**
+ * Lazy lists, objects, Sets and Maps, which create their values on access. They support the operations that `fromJson`
+ * and the codecs use.
+ */
 import { LAZY_KEYS, LAZY_LISTS } from "../../codec/mod.ts";
 import { KeyIndex } from "./key_index.ts";
 
@@ -51,7 +54,7 @@ export function listView(length: number, itemAt: (position: number) => unknown):
 /** An object without a prototype. */
 export function objectView(members: Members): Record<string, unknown> {
   const { index, keyAt, valueAt } = members;
-  // A codec reads each key that it is given at once, which then needs no hash.
+  // Cache the last key, since a codec reads each key's value right after iterating to it.
   let [lastKey, lastPosition]: [string | undefined, number] = [undefined, -1];
   const positionOf = (key: string | symbol): number =>
     key === lastKey ? lastPosition : typeof key === "string" ? index.get(key) : -1;
