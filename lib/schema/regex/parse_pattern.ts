@@ -1,4 +1,4 @@
-/** What a pattern consists of, as far as it matters which strings match. */
+/** The syntax tree of a pattern, with only the parts that affect which strings match. */
 export type PatternNode =
   /** One code point; `source` is a regular expression for it. */
   | { kind: "character"; source: string }
@@ -6,10 +6,10 @@ export type PatternNode =
   | { kind: "choice"; options: PatternNode[] }
   | { kind: "repeat"; item: PatternNode; least: number; greatest: number }
   | { kind: "assertion"; source: "^" | "$" | "\\b" | "\\B" }
-  /** Lookaround, a backreference or a group with modifiers: what no automaton decides. */
+  /** Lookaround, a backreference or a group with modifiers, none of which the automaton supports. */
   | { kind: "irregular"; items: PatternNode[] };
 
-/** Groups inside one another. Patterns are short, but each level takes stack in everything that walks them. */
+/** The maximum nesting depth of groups. Each level takes stack in every function that walks the pattern. */
 const GROUP_DEPTH_MAX = 50;
 
 /** Reads a pattern that `RegExp` with flag `u` has accepted. Throws RangeError when groups are nested too deep. */
@@ -77,7 +77,7 @@ class PatternParser {
     return true;
   }
 
-  /** What the sticky expression matches here. */
+  /** Consumes and returns the text that a sticky expression matches at the current position. */
   private take(expression: RegExp): string {
     expression.lastIndex = this.position;
     const text = expression.exec(this.source)?.[0] ?? "";

@@ -3,11 +3,16 @@ import { Automaton, stateCount } from "./automaton.ts";
 import { costOf, lengthWithin } from "./match_cost.ts";
 import { parsePattern, type PatternNode } from "./parse_pattern.ts";
 
-/** Ways that the runtime's engine may try for one string: some milliseconds at worst. */
+/**
+ * The maximum number of paths that the runtime's engine may try for one string. That takes a few milliseconds at worst.
+ */
 const WAYS_MAX = 2 ** 20;
-/** Characters times states that an automaton may look at for one string: some hundred milliseconds at worst. */
+/**
+ * The maximum of characters times states for the automaton on one string. That takes a few hundred milliseconds at
+ * worst.
+ */
 const STEPS_MAX = 2 ** 24;
-/** States of one automaton: `{n,m}` is written out, so a short pattern may stand for a large one. */
+/** The maximum number of states of an automaton. `{n,m}` is expanded, so a short pattern may need many. */
 const STATES_MAX = 4096;
 
 /** A compiled pattern. */
@@ -23,8 +28,8 @@ export interface Pattern {
 }
 
 /**
- * Compiles a regular expression (flag `u`, not anchored). Throws INVALID_ARGUMENT if it is none, or one whose time could
- * not be bounded.
+ * Compiles a regular expression (flag `u`, not anchored). Throws INVALID_ARGUMENT if it is invalid, or if its running
+ * time cannot be bounded.
  */
 export function compilePattern(source: string): Pattern {
   let expression: RegExp;

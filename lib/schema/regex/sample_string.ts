@@ -1,11 +1,13 @@
 import { parsePattern, type PatternNode } from "./parse_pattern.ts";
 
-/** Repetitions without an upper bound are made this much longer than they must be, at most. */
+/** The maximum number of extra repetitions of an unbounded quantifier in a sample. */
 const FURTHER_REPETITIONS_MAX = 3;
-/** A sample may miss what an assertion or lookaround demands; then another one is tried. */
+/** The maximum number of samples to try, since a sample may fail an assertion or a lookaround. */
 const ATTEMPTS_MAX = 200;
-/** Where code points for a character are looked for: all of ASCII that can be seen, then some of what else there is. */
-/** Characters that none of the candidates fits are searched for up to here. */
+/**
+ * The end of the code points to search if none of the CANDIDATES (printable ASCII, then a few others) fits a character
+ * class.
+ */
 const SEARCHED_MAX = 0x600;
 const CANDIDATES = [
   ...Array.from({ length: 95 }, (_, index) => 32 + index),

@@ -1,43 +1,43 @@
 /**
- * What a schema document may hold. A document may come from any process that speaks the protocol, so everything that
- * costs time or memory in reading, fingerprinting or compiling it has its bound here.
+ * The limits of a schema document. A document may come from any process that speaks the protocol, so everything that
+ * costs time or memory to read, fingerprint or compile is bounded here.
  */
 
-/** Methods of one service; indexes from 0xFFF0 on belong to reflection. */
+/** The maximum number of methods of a service. Indexes from 0xFFF0 on are reserved for reflection. */
 export const METHODS_MAX = 65_000;
-/** Named types of one service. */
+/** The maximum number of named types of a service. */
 export const DEFINITIONS_MAX = 20_000;
-/** Type nodes of one document, counted where they are written. */
+/** The maximum number of type nodes in a document, without following references. */
 export const TYPE_NODES_MAX = 500_000;
 /**
- * How deep types may be written inside one another without a name in between. Each takes up to three levels of the
- * document, which itself must stay within what a codec nests (128).
+ * The maximum nesting depth of anonymous types. Each takes up to three levels of the document, which must stay within
+ * the codecs' nesting limit (128).
  */
 export const TYPE_DEPTH_MAX = 40;
-/** Parameters of one method. */
+/** The maximum number of parameters of a method. */
 export const PARAMS_MAX = 255;
-/** Properties of one object type, elements of one tuple type. */
+/** The maximum number of properties of an object type, or elements of a tuple type. */
 export const PROPERTIES_MAX = 4096;
-/** Members of one union; a generated enum can be long. */
+/** The maximum number of members of a union. A generated enum can be long. */
 export const UNION_MEMBERS_MAX = 16_384;
 /**
- * Members of all unions of one document together, those of a union inside it counted again, and the literals that are
- * looked at in search of what tells objects apart. A short document can refer to one long union very often.
+ * The work budget for all unions of a document, which may refer to one long union very often. It counts members, again
+ * for each nested use, and the literals examined to distinguish objects.
  */
 export const UNION_WORK_MAX = 1_000_000;
-/** Names that only stand for another name, one after the other. */
+/** The maximum length of a chain of aliases. */
 export const NAMES_IN_A_ROW_MAX = 32;
-/** Length of the name of a service, type, property or parameter. */
+/** The maximum length of the name of a service, type, property or parameter. */
 export const NAME_LENGTH_MAX = 512;
-/** Length of one description. */
+/** The maximum length of a description. */
 export const DOC_LENGTH_MAX = 65_536;
-/** Examples of one type, property, parameter or method. */
+/** The maximum number of examples of a type, property, parameter or method. */
 export const EXAMPLES_MAX = 64;
-/** Length of one string literal. */
+/** The maximum length of a string literal. */
 export const LITERAL_LENGTH_MAX = 4096;
-/** Length of one regular expression. */
+/** The maximum length of a regular expression. */
 export const PATTERN_LENGTH_MAX = 1024;
-/** Regular expressions of one string beside its own. */
+/** The maximum number of patterns in the `checks` of a string. */
 export const PATTERNS_MAX = 16;
-/** Method names are what every language can call: ASCII identifiers. */
+/** Matches a valid method name: an ASCII identifier, which every language can call. */
 export const METHOD_NAME = /^[A-Za-z_$][A-Za-z0-9_$]{0,127}$/;

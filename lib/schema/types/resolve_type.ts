@@ -2,13 +2,10 @@ import { CellError } from "../../base/mod.ts";
 import { NAMES_IN_A_ROW_MAX, TYPE_DEPTH_MAX, UNION_MEMBERS_MAX } from "./limits.ts";
 import type { Definitions, Type } from "./schema.ts";
 
-/** A type that is not a name for another one. */
+/** A type that is not a reference to a named type. */
 export type ResolvedType = Exclude<Type, { kind: "ref" }>;
 
-/**
- * What a type is after following its names. Throws INVALID_ARGUMENT when a name is not defined, or when names only
- * lead back to themselves.
- */
+/** Follows references to the underlying type. Throws INVALID_ARGUMENT for an undefined name or a cycle of aliases. */
 export function resolve(type: Type, definitions: Definitions): ResolvedType {
   let current = type;
   for (let steps = 0; current.kind === "ref"; steps++) {
@@ -37,7 +34,7 @@ function leadsToItself(type: Type, definitions: Definitions): boolean {
   return false;
 }
 
-/** A union as its members, and what of nil is among them. */
+/** A union's flattened members, and whether null and undefined are among them. */
 interface Expansion {
   members: readonly ResolvedType[];
   /** How many types were looked at to find the members. */
@@ -46,16 +43,13 @@ interface Expansion {
   admitsUndefined: boolean;
 }
 
-/**
- * Documents do not change once they are made, and a large union may be referred to from many places: each is expanded
- * once.
- */
+/** A cache of expanded unions. Documents are immutable, and may refer to a large union many times. */
 const expansions = new WeakMap<Definitions, WeakMap<Type, Expansion>>();
 
 /**
- * The members of a union with names followed, unions inside it opened, repeated literals left out and `true | false`
- * turned into boolean; for any other type its only member. Throws INVALID_ARGUMENT for a union that contains itself, or
- * has more members than UNION_MEMBERS_MAX.
+ * Returns a union's members with references resolved, nested unions flattened, duplicate literals removed and `true |
+ * false` merged into boolean. Any other type is its own only member. Throws INVALID_ARGUMENT for a union that contains
+ * itself or exceeds UNION_MEMBERS_MAX.
  */
 export function unionMembers(type: Type, definitions: Definitions): readonly ResolvedType[] {
   const resolved = resolve(type, definitions);

@@ -2,8 +2,8 @@
 export const SCHEMA_FORMAT = 1;
 
 /**
- * A service's schema: what its exported functions take and give, as a JSON document. `docs/internals/schema.md` describes every
- * field; `parseSchema` is the only way in for a document from outside.
+ * A service's schema: the parameters and results of its exported functions, as a JSON document.
+ * `docs/internals/schema.md` describes every field. Untrusted documents must pass through `parseSchema`.
  */
 export interface Schema {
   format: typeof SCHEMA_FORMAT;
@@ -12,20 +12,20 @@ export interface Schema {
   doc?: string;
   /** The role of cell that answers, whatever its service is called; absent for users' code. Not part of the fingerprint. */
   role?: string;
-  /** 16 hex digits: the first 8 bytes of the SHA-256 of the canonical form. */
+  /** The service's fingerprint: the first 8 bytes of the SHA-256 of the canonical form, as 16 hex digits. */
   species: string;
-  /** By name. A method's index on the wire is its place in the sorted list of names. */
+  /** The methods by name. A method's index on the wire is its position in the sorted list of names. */
   methods: { [name: string]: Method };
-  /** Types that have a name in the source, so that recursion has an end and people recognise them. */
+  /** The types that have a name in the source. Names allow recursion, and help people to recognise the types. */
   types: { [name: string]: Definition };
 }
 
-/** What a comment says about something besides its description. People read it; no part of a fingerprint. */
+/** The informational tags of a doc comment. They are not part of any fingerprint. */
 export interface Annotations {
   title?: string;
-  /** What to use instead; empty if the comment does not say. */
+  /** The text of `@deprecated`, which may be empty. */
   deprecated?: string;
-  /** As it is written. */
+  /** The text of `@default`, as it is written. */
   default?: string;
   examples?: string[];
 }
@@ -33,10 +33,10 @@ export interface Annotations {
 /** One exported function. */
 export interface Method extends Annotations {
   doc?: string;
-  /** 16 hex digits: the first 8 bytes of the SHA-256 of this method's canonical form. */
+  /** The method's fingerprint: the first 8 bytes of the SHA-256 of its canonical form, as 16 hex digits. */
   gene: string;
   params: Param[];
-  /** What the promise resolves to, or with `resultStream` what each item of the stream is. */
+  /** The type of the result or, with `resultStream`, of each item of the stream. */
   result: Type;
   resultStream?: true;
   /** Set by `method({ idempotent: true }, ...)`; like `timeoutMs` not part of the gene. */
@@ -55,9 +55,9 @@ export interface Param extends Annotations {
   /** The parameter's type; with `rest` or `stream` the type of one element. */
   type: Type;
   optional?: true;
-  /** `...values: T[]`: only the last parameter. */
+  /** Marks a rest parameter, `...values: T[]`, which must be the last. */
   rest?: true;
-  /** `AsyncIterable<T>`: at most one per method. Its place in the argument array holds nil. */
+  /** Marks a stream parameter, `AsyncIterable<T>`. A method has at most one, and it is nil in the argument array. */
   stream?: true;
 }
 
@@ -78,7 +78,7 @@ export interface Property extends Annotations {
 /** One element of a tuple. */
 export interface TupleElement {
   type: Type;
-  /** Only followed by other optional elements or the rest. */
+  /** Whether the element may be absent. Only optional elements or the rest may follow it. */
   optional?: true;
 }
 
@@ -105,7 +105,7 @@ export interface LengthBounds {
   maxLength?: number;
 }
 
-/** Further constraints of numbers. A number is a multiple if its first 15 digits are those of one. */
+/** The constraints of numbers that are not part of fingerprints. `multipleOf` compares the first 15 digits. */
 export interface NumberChecks extends NumberBounds {
   exclusiveMinimum?: number;
   exclusiveMaximum?: number;
@@ -115,7 +115,9 @@ export interface NumberChecks extends NumberBounds {
 /** Further constraints of bigints, as decimal strings. */
 export type BigintChecks = { [Name in keyof NumberChecks]?: string };
 
-/** Further constraints of strings. A reader passes over a `format` that `string_formats.ts` does not have. */
+/**
+ * The constraints of strings that are not part of fingerprints. A `format` that `string_formats.ts` lacks is ignored.
+ */
 export interface TextChecks extends LengthBounds {
   patterns?: string[];
   format?: string;
@@ -129,7 +131,7 @@ export interface ItemChecks extends ItemBounds {
 
 /** Further constraints of objects. */
 export interface ObjectChecks {
-  /** Inclusive bounds in properties that are there, from `@minProperties` and `@maxProperties`. */
+  /** Inclusive bounds on the number of present properties, from `@minProperties` and `@maxProperties`. */
   minProperties?: number;
   maxProperties?: number;
   /** Constraints of the keys of an index signature, from an alias: `Record<Slug, number>`. */
@@ -137,8 +139,8 @@ export interface ObjectChecks {
 }
 
 /**
- * A type that can cross the wire. `checks` are constraints that earlier versions passed over: they are enforced and are
- * no part of fingerprints, so that a file that has not changed is the same species to both.
+ * A serializable type. `checks` holds the constraints that older versions of Cell ignored. They are enforced but are
+ * not part of fingerprints, so an unchanged file has the same species in all versions.
  */
 export type Type =
   | { kind: "unknown" }

@@ -1,8 +1,8 @@
 /** A kind of text that `@format` names. */
 export interface Format {
-  /** Whether a text is one. Takes time in proportion to the text's length at most. */
+  /** Whether a text has this format. Takes at most linear time. */
   test(text: string): boolean;
-  /** Texts that are. */
+  /** Examples of valid texts. */
   samples: readonly string[];
 }
 
@@ -13,7 +13,7 @@ const HOST = new RegExp(`^${LABEL}(?:\\.${LABEL})*$`, "i");
 const EMAIL = /^[a-z0-9.!#$%&'*+/=?^_`{|}~-]+@([a-z0-9.-]+)$/i;
 const UUID = /^[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 const URI_SCHEME = /^[a-z][a-z0-9+.-]*:/i;
-/** RFC 3986 has no place for these; a fragment has none for brackets either. */
+/** Matches characters that RFC 3986 forbids in a URI. A fragment may not have brackets either. */
 const NOT_IN_URI = /[^\w.~:/?[\]@!$&'()*+,;=%-]|%(?![0-9a-f]{2})/i;
 const DATE = /^(\d{4})-(\d\d)-(\d\d)$/;
 /** RFC 3339: with seconds and an offset from UTC. */
@@ -53,14 +53,14 @@ function isHostname(text: string): boolean {
   return text.length <= HOST_LENGTH_MAX && HOST.test(text);
 }
 
-/** In pieces: one pattern for the whole gives up on texts of megabytes, such as images in data URLs. */
+/** Checks a URI piece by piece, because a single pattern fails on texts of megabytes, such as data URLs. */
 function isUri(text: string): boolean {
   const [address = "", fragment = "", ...others] = text.split("#", 3);
   return URI_SCHEME.test(address) && others.length === 0 && !NOT_IN_URI.test(address) && !NOT_IN_URI.test(fragment) &&
     !/[[\]]/.test(fragment);
 }
 
-/** A day that the calendar has. */
+/** Whether the text is a date that exists in the calendar. */
 function isDate(text: string): boolean {
   const [, year, month, day] = (DATE.exec(text) ?? []).map(Number);
   if (year === undefined || month === undefined || day === undefined) return false;

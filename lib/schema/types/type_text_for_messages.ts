@@ -5,9 +5,8 @@ import type { Definitions, Type } from "./schema.ts";
 const TEXT_LENGTH_MAX = 80;
 
 /**
- * A type as a TypeScript programmer would write it, on one line and shortened, for messages. Types with a name show
- * only the name: that of a reference, and the one under which a type is defined. Without definitions there are none of
- * the latter; a function that finds them is for callers with many types.
+ * Formats a type as TypeScript for messages, on one shortened line. References and defined types show only their name.
+ * `names` is the definitions or, for callers with many types, a function that looks up a type's name.
  */
 export function typeText(
   type: Type,
@@ -24,8 +23,8 @@ function nameIn(definitions: Definitions, type: Type): string | undefined {
 }
 
 /**
- * A type on one line, its references called as `nameOf` says. `room` shrinks with every part: what would not be shown is
- * not written, so that a type of any size costs no more than its beginning.
+ * Formats a type on one line, with references named by `nameOf`. Output stops after about `room` characters, so a huge
+ * type costs no more than its beginning.
  */
 export function typeLine(type: Type, nameOf: (name: string) => string, room = Infinity): string {
   const write = (inner: Type, left: number): string => typeLine(inner, nameOf, left);
@@ -77,7 +76,10 @@ export function typeLine(type: Type, nameOf: (name: string) => string, room = In
   }
 }
 
-/** In TypeScript declared properties have to be of the index signature's type, optional ones with undefined. */
+/**
+ * Returns the index signature's type for printing. TypeScript requires it to include undefined if any declared property
+ * is optional.
+ */
 export function indexType(type: Extract<Type, { kind: "object" }>): Type {
   const index = type.index!;
   const members = index.kind === "union" ? index.members : [index];

@@ -2,9 +2,9 @@ import { resolve } from "node:path";
 import { findReading, storeReading } from "./schema_cache.ts";
 import type { Reading, ReadOptions, ReadResult, Reusable } from "./read_service_schema.ts";
 
-/** How a service is read when what was read before may be used. */
+/** Options for reading a service through the schema cache. */
 export interface LoadOptions extends Omit<ReadOptions, "texts"> {
-  /** Where readings are kept; created if it is not there. */
+  /** The directory of the schema cache. It is created if missing. */
   cacheDirectory: string;
 }
 
@@ -16,13 +16,13 @@ export async function readService(file: string, options: ReadOptions): Promise<R
   return (await readWithEvidence(file, options)).result;
 }
 
-/** Like `readService`, but also tells every file that was looked at. */
+/** Like `readService`, but also returns every file that was accessed. */
 export async function readWithEvidence(file: string, options: ReadOptions, reuse?: Reusable): Promise<Reading> {
   const { read } = await import("./read_service_schema.ts");
   return await read(file, options, reuse);
 }
 
-/** Like `readService`, but takes the result of an earlier reading while nothing that it depends on has changed. */
+/** Like `readService`, but returns the cached result if none of its inputs has changed. */
 export async function loadService(file: string, options: LoadOptions): Promise<ReadResult> {
   const path = resolve(file);
   const known = findReading(path, options);
@@ -33,7 +33,7 @@ export async function loadService(file: string, options: LoadOptions): Promise<R
   return reading.result;
 }
 
-/** The result of an earlier reading; undefined if there is none or something that it depends on has changed. */
+/** Returns the cached result, or undefined if there is none or one of its inputs has changed. */
 export function loadCachedService(file: string, options: LoadOptions): ReadResult | undefined {
   return findReading(resolve(file), options);
 }

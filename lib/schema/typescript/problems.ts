@@ -3,34 +3,36 @@ import { displayPath } from "../../host/sys/mod.ts";
 
 /** More problems than this are counted, not listed. */
 const PROBLEMS_SHOWN_MAX = 100;
-/** Where the same is found more often, the others follow the first one as a list of places. */
+/** A problem that occurs more often than this is printed once, followed by a list of its other locations. */
 const REPETITIONS_MAX = 3;
-/** More places than this are counted. */
+/** The maximum number of locations listed for a repeated problem. The rest are only counted. */
 const PLACES_SHOWN_MAX = 5;
-/** Of a path the end says most. */
+/** The number of characters kept from the end of a shortened path, which is its most informative part. */
 const PATH_END_LENGTH = 40;
 /** A longer source line is cut around the caret: generated files have lines of megabytes. */
 const EXCERPT_LENGTH_MAX = 160;
 
-/** One thing in a source file that keeps it from being a service. */
+/** An error or warning about a service's source file. */
 export interface Problem {
-  /** Absolute. */
+  /** The absolute path. */
   file: string;
-  /** From 1. */
+  /** The 1-based line number. */
   line: number;
-  /** From 1, in UTF-16 code units. */
+  /** The 1-based column, in UTF-16 code units. */
   column: number;
-  /** Where in the types, such as `save → args[0].options.onDone`; empty for what is no type. */
+  /**
+   * The path within the signature, such as `save → args[0].options.onDone`. Empty if the problem is not about a type.
+   */
   path: string;
-  /** What was found. */
+  /** The description of the problem. */
   message: string;
-  /** What to write instead. */
+  /** The suggested fix. */
   hint: string;
   /** The source line with a line below that marks the place. */
   excerpt: string;
 }
 
-/** A file cannot be read as a service: every problem of it, not only the first. */
+/** Thrown when a file cannot be read as a service. Lists all of its problems. */
 export class SchemaErrors extends CellError {
   readonly problems: readonly Problem[];
 
@@ -51,7 +53,7 @@ export function locate(text: string, offset: number, length: number): Pick<Probl
   const shift = Math.max(0, column - EXCERPT_LENGTH_MAX / 2);
   const shown = source.slice(shift, shift + EXCERPT_LENGTH_MAX);
   const caretLength = Math.max(1, Math.min(length, shown.length - (column - shift)));
-  // Tabs stay tabs, so that the caret stands below its place whatever their width is.
+  // Keep tabs, so that the caret lines up at any tab width.
   const indent = shown.slice(0, column - shift).replace(/[^\t]/g, " ");
   const gutter = String(line);
   return {
@@ -72,7 +74,7 @@ function problemsText(problems: readonly Problem[]): string {
   return [...shown, ...(hidden > 0 ? [`and ${hidden} more problems`] : [])].join("\n\n");
 }
 
-/** One line for each thing that is wrong, wherever it is. */
+/** Formats one line per problem. An often repeated problem gets one line with its other locations. */
 export function problemLines(problems: readonly Problem[]): string[] {
   return byMessage(problems).map(([first, ...others]) =>
     [problemLine(first!), alsoAt(first!, others)].join(" ").trimEnd()
@@ -80,8 +82,9 @@ export function problemLines(problems: readonly Problem[]): string[] {
 }
 
 /**
- * Problems one by one; those that say the same too often in one group. Types of a package are all blamed on the place
- * that names the first of them, so there only the names of types may differ.
+ * Groups often repeated problems; each other problem is a group of its own. Problems in a package's types are all
+ * reported where the first of those types is named, so messages at one location also match if only their type names
+ * differ.
  */
 function byMessage(problems: readonly Problem[]): (readonly Problem[])[] {
   const same = groupedIfRepeated(problems, ({ message, hint }) => [message, hint]);

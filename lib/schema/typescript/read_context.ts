@@ -6,51 +6,51 @@ import type { SourceProgram } from "./program/create_program.ts";
 import type { UnionChecks } from "./convert/union_checks.ts";
 import { isVirtual, serviceOfRemoteFile } from "./program/virtual_files.ts";
 
-/** What every step of a reading shares. */
+/** The state shared by all steps of reading a schema. */
 export interface ReadContext {
   readonly compiler: typeof ts;
   readonly checker: ts.TypeChecker;
   readonly source: SourceProgram;
   readonly definitions: DefinitionTable;
-  /** The types without a name whose parts are being read. */
+  /** The anonymous types that are currently being converted. */
   readonly enclosing: Set<ts.Type>;
   readonly unionChecks: UnionChecks;
   readonly problems: ProblemList;
   /** The comments of the aliases that are marked in the source; see `constraint_recovery/mark_constrained_types.ts`. */
   readonly marks?: readonly Doc[];
-  /** Whether a name belongs to a browser's page. */
+  /** Whether a name is a DOM-only global. */
   isPageOnly(name: string): boolean;
 }
 
-/** Where in a signature a type stands. */
+/** The location of a type within a signature. */
 export interface Place {
-  /** Such as `save → args[0].options`. */
+  /** The path for error messages, such as `save → args[0].options`. */
   path: string;
   /** The nearest declaration in a file that the user wrote: where an editor should jump to. */
   node: ts.Node;
-  /** How many types without a name enclose this one. */
+  /** The number of anonymous types that enclose this type. */
   depth: number;
-  /** How many versions of each generic type enclose this one. */
+  /** The number of instantiations of each generic type that enclose this type. */
   generics?: ReadonlyMap<ts.Symbol, number>;
 }
 
 /** A path in a message is cut in its middle after this many characters. */
 const PATH_LENGTH_MAX = 200;
 
-/** The place of a part: `step` is appended to the path. */
+/** Returns the location of a nested type, with `step` appended to the path. */
 export function inside(place: Place, step: string, node?: ts.Node): Place {
   return { ...place, path: place.path + step, node: node ?? place.node, depth: place.depth + 1 };
 }
 
-/** Collects problems; the same one found on two ways counts once. */
+/** Collects problems, without duplicates. */
 export class ProblemList {
-  /** Whether a type was not known: with more declarations it might be. */
+  /** Whether a type was unresolved. Loading more declarations might resolve it. */
   hasUnknownType = false;
-  /** Whether an import leads nowhere: an ambient declaration of the module might be found. */
+  /** Whether an import was unresolved. An ambient module declaration might still cover it. */
   hasUnknownModule = false;
   /** Whether a type was nested too deep, perhaps without an end. */
   isTooDeep = false;
-  /** What is worth saying although the file is a service. */
+  /** Diagnostics that do not prevent the file from being a service. */
   readonly warnings = new Map<string, Problem>();
   private readonly found = new Map<string, Problem>();
 
@@ -60,7 +60,7 @@ export class ProblemList {
     this.addAt(file, start, place.node.getEnd() - start, { path: place.path, message, hint });
   }
 
-  /** Notes what is worth saying at a place, although the file is a service. */
+  /** Records a warning at a location. */
   warn(place: Place, message: string): void {
     const file = place.node.getSourceFile();
     const start = place.node.getStart(file);
@@ -85,7 +85,7 @@ export class ProblemList {
     });
   }
 
-  /** In the order of the source. */
+  /** Returns the problems in source order. */
   sorted(list: ReadonlyMap<string, Problem> = this.found): Problem[] {
     const order = (a: Problem, b: Problem): number =>
       a.file < b.file ? -1 : a.file > b.file ? 1 : a.line - b.line || a.column - b.column;
@@ -123,7 +123,7 @@ export function isOwnFile(context: ReadContext, file: ts.SourceFile): boolean {
   return context.source.ownFiles.has(file);
 }
 
-/** Where a declaration is marked: at its name. */
+/** Returns the node that diagnostics point to for a declaration: its name, if it has one. */
 export function nameNode(declaration: ts.Node): ts.Node {
   return (declaration as ts.Node as { name?: ts.Node }).name ?? declaration;
 }

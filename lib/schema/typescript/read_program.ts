@@ -21,15 +21,15 @@ import { type EventsDraft, readEvents } from "./methods/read_events.ts";
 import { readMethod } from "./methods/signatures.ts";
 import { UnionChecks } from "./convert/union_checks.ts";
 
-/** What a program was read as. It keeps nothing of the checker alive, which takes most of the memory. */
+/** The result of reading a program. It holds no reference to the checker, which takes most of the memory. */
 export interface ProgramReading {
   problems: ProblemList;
   draft: Draft;
-  /** Undefined for a program that could not be read at all. */
+  /** The service's events. Undefined if the program could not be read at all. */
   events?: EventsDraft;
-  /** What there is to say besides; undefined for an attempt with problems. */
+  /** The remaining fields of the `ReadResult`. Undefined if the attempt had problems. */
   about: Omit<ReadResult, "schema" | "files" | "runtimeOptions"> & { doc?: string } | undefined;
-  /** The aliases whose constraints the checker has forgotten. */
+  /** The aliases whose constraints the checker has dropped. */
   marked: MarkedTypes | undefined;
   /** Where each method is declared, and whether the type of its result is written there. */
   methods: ReadonlyMap<string, { node: ts.Node; hasResultType: boolean }>;

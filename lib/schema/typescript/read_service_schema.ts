@@ -30,39 +30,39 @@ export interface ReadOptions {
    * that is imported from there is `any`.
    */
   remoteDeclarations: (service: string) => string | undefined;
-  /** Texts that stand for files on the disk, by absolute path. The files need not exist. @default none */
+  /** Texts that override files on disk, by absolute path. The files need not exist. @default none */
   texts?: ReadonlyMap<string, string>;
 }
 
-/** What a file says about the service that it is. */
+/** The schema and metadata read from a service file. */
 export interface ReadResult {
-  /** Without methods if the file exports nothing callable. */
+  /** The service's schema. It has no methods if the file exports nothing callable. */
   schema: Schema;
   /** The files of the user that are involved, absolute: the entry, what it imports, their expansions, its tsconfig.json. */
   files: string[];
   remoteImports: RemoteImports;
   /** Whether the default export is a class, of which the service is an instance. */
   defaultClass: boolean;
-  /** Of a file without methods that does something when it is loaded. */
+  /** Set if the file has no methods but runs code when it is loaded. */
   isProgram?: true;
   /** Whether one of the user's files may have a tag `@expand`. */
   mayHaveTags?: true;
   /** Where the runtime finds the function of each method. */
   origins: { [method: string]: MethodOrigin };
-  /** The events that it handles and publishes; undefined if there are none. */
+  /** The events that the service handles and publishes; undefined if there are none. */
   events?: ServiceEvents;
   /** Where `events` are declared. */
   eventPlaces?: EventPlaces;
-  /** What the file says and nothing enforces; undefined if there is nothing of that kind. */
+  /** Warnings, such as for declarations that nothing enforces; undefined if there are none. */
   warnings?: Problem[];
-  /** What the runtime and the bundler need to know of the tsconfig.json that applies; undefined if that is nothing. */
+  /** The tsconfig.json options that the runtime and the bundler need; undefined if there are none. */
   runtimeOptions?: BunTsconfigOptions;
 }
 
-/** What several readings in one process may share. */
+/** The state that several `read` calls in one process may share. */
 export type Reusable = Partial<Pick<ProgramParts, "library" | "parsed">>;
 
-/** A result and everything that it was made from. */
+/** A `ReadResult` with all the inputs that it depends on. */
 export interface Reading {
   result: ReadResult;
   /** The tsconfig.json that applied. */
@@ -83,9 +83,9 @@ export async function read(file: string, options: ReadOptions, reuse: Reusable =
   const { draft, about: { doc, ...others }, warnings, ownFiles, settings, remotes } = await withReducedJit(() =>
     readTypes(compiler, entry, files, options, reuse)
   );
-  // The syntax trees of a large package would stay while as much again is needed to fingerprint its types.
+  // Free a large package's syntax trees first, since fingerprinting its types needs as much memory again.
   if (isLarge(files)) Bun.gc(true);
-  // What clients would refuse to read is refused here already.
+  // Parse the schema as clients do, so that a schema they would reject fails here.
   const schema = parseSchema(finishSchema({ name: options.name, ...(doc === undefined ? {} : { doc }), ...draft }));
   return {
     result: {
@@ -102,14 +102,14 @@ export async function read(file: string, options: ReadOptions, reuse: Reusable =
   };
 }
 
-/** Source text from which on it is worth some 50 ms to give back the memory of the compiler. */
+/** The source size from which freeing the compiler's memory is worth about 50 ms of garbage collection. */
 const LARGE_SOURCE_CHARACTERS = 1_000_000;
 
 function isLarge({ texts }: RecordingFileSystem): boolean {
   return texts.values().reduce((sum, { length }) => sum + length, 0) >= LARGE_SOURCE_CHARACTERS;
 }
 
-/** What a file says, without anything of the compiler's. */
+/** The types read from a file, without references to compiler objects. */
 interface Types extends Pick<SourceProgram, "remotes"> {
   draft: Draft;
   about: NonNullable<ProgramReading["about"]>;
@@ -157,7 +157,7 @@ async function readTypes(
   return { draft, about, warnings: problems.sorted(problems.warnings), ownFiles, settings, remotes };
 }
 
-/** An attempt and what is left of its program, which itself takes too much memory to be kept. */
+/** The result of one attempt, with a few fields of its program. The program itself takes too much memory to keep. */
 interface PartsReading extends Pick<SourceProgram, "remotes" | "usesRuntime" | "hidesAny"> {
   parts: ProgramParts;
   attempt: ProgramReading;
@@ -171,7 +171,7 @@ function readParts(parts: ProgramParts): PartsReading {
   return { parts, attempt: readProgram(program, parts), files, remotes, usesRuntime, hidesAny };
 }
 
-/** What was read, with the constraints that only marked aliases show. */
+/** Returns the drafts with the constraints recovered by a second pass over the marked aliases. */
 function recoverConstraints({ parts, attempt }: PartsReading): { draft: Draft; publishes: Draft } {
   const { draft, marked, methods, problems } = attempt;
   const { publishes } = attempt.events!;
@@ -192,7 +192,7 @@ const LOST = "constraints of an alias or a property cannot be followed through t
 
 const RUNTIME_ROOT = `${RUNTIME_TYPES_FOLDER}/bun-types/index.d.ts`;
 
-/** What a second attempt has that the first had not; undefined if there is nothing. */
+/** Returns the additional declarations for a second attempt, or undefined if there are none. */
 async function moreDeclarations(
   { usesRuntime, hidesAny, attempt: { problems: { hasUnknownType } } }: PartsReading,
   { compiler, files, settings: { configFile } }: ProgramParts,

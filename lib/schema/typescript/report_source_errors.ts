@@ -2,7 +2,7 @@ import { findAbove, FOREIGN_SOURCE, objectionToPackage } from "../../host/file_t
 import { isOwnFile, type ReadContext } from "./read_context.ts";
 import { macroImports } from "./program/bun_macro_imports.ts";
 
-/** Reports what keeps the parser from understanding the user's files. */
+/** Reports syntax errors in the user's files. */
 export function reportSyntaxErrors({ compiler, source, problems }: ReadContext): void {
   for (const file of source.ownFiles) {
     for (const { start, length, messageText } of source.program.getSyntacticDiagnostics(file)) {
@@ -11,7 +11,7 @@ export function reportSyntaxErrors({ compiler, source, problems }: ReadContext):
   }
 }
 
-/** Reports imports of what other users have put into shared folders: it would run. */
+/** Reports imports of files that other users have put into shared folders, since the service would run their code. */
 export function reportForeignImports({ source, problems }: ReadContext): void {
   for (const { node, file, path } of source.foreign) {
     const start = node.getStart(file);
@@ -35,7 +35,7 @@ export function reportMacrosOfServices({ compiler, source, problems }: ReadConte
   }
 }
 
-/** Reports imports by which no file was found and which no `declare module` describes either. */
+/** Reports imports that resolve to neither a file nor a `declare module`. */
 export function reportUnresolvedImports(context: ReadContext): void {
   const { compiler, checker, source, problems } = context;
   if (source.unresolved.length === 0) return;
@@ -43,7 +43,7 @@ export function reportUnresolvedImports(context: ReadContext): void {
   const isAmbient = (specifier: string): boolean =>
     ambient.some((pattern) => pattern === specifier || pattern.includes("*") && new Bun.Glob(pattern).match(specifier));
   for (const { specifier, node, file } of source.unresolved) {
-    // The compiler makes up an import of the JSX runtime, which has no place and needs no types.
+    // The compiler synthesizes an import of the JSX runtime, which has no source position and needs no types.
     if (node.pos < 0) continue;
     const isStatic = compiler.isImportDeclaration(node.parent) || compiler.isExportDeclaration(node.parent);
     if (!isStatic || !isOwnFile(context, file) || isAmbient(specifier)) continue;
@@ -62,6 +62,6 @@ function hintForPackage(specifier: string, importer: string, entry: string): str
   if (specifier === "cell/test") return "only tests can import it: run the file with cell test";
   const objection = objectionToPackage(specifier, importer, entry);
   if (objection !== undefined) return objection;
-  // It may also be a short name, of a tsconfig.json that does not count.
+  // The specifier may also be a path alias from a tsconfig.json that was ignored as untrusted.
   return ["install the package beside the service", ...findAbove(entry, "tsconfig.json").passedOver].join(". ");
 }

@@ -7,29 +7,29 @@ import { expansionFileOf } from "./program/macro_declaration_path.ts";
 import type { Reading, ReadResult } from "./read_service_schema.ts";
 import { readSourceText } from "./program/source_text.ts";
 
-/** More readings than these are not kept: the oldest go. */
+/** The maximum number of cache entries. The oldest are evicted. */
 export const CACHE_ENTRIES_MAX = 512;
-/** A larger reading is made anew every time. */
+/** The maximum size of a cache entry. Larger results are not cached. */
 const ENTRY_BYTES_MAX = 16 * MIB;
-/** More paths than these are not looked at again; they are by far most for imports from nested node_modules. */
+/** The maximum number of paths whose existence is rechecked. Most come from imports in nested node_modules. */
 const PRESENCE_MAX = 4096;
 
-/** A reading and what it depends on, as it is stored. */
+/** A cache entry: a result and the inputs that it depends on. */
 interface Entry {
   file: string;
-  /** The tsconfig.json that applied; null if there was none. Another one may count by now, though no text has changed. */
+  /** The tsconfig.json that applied, or null. A different one may apply by now even if no file's text has changed. */
   configFile: string | null;
   /** The hash of each file that was read. */
   texts: [path: string, hash: string][];
   presence: [path: string, isThere: boolean][];
-  /** For each file with tags the place of its declaration, and whether it was there. */
+  /** For each file with `@expand` tags, the path of its generated declaration and whether it existed. */
   expansions: [source: string, path: string | null, isThere: boolean][];
   /** The hash of the declarations of each other service; null where there were none. */
   remotes: [service: string, hash: string | null][];
   result: ReadResult;
 }
 
-/** What a lookup needs besides the file. */
+/** The inputs of a cache lookup, besides the file. */
 export interface CacheKey {
   cacheDirectory: string;
   name: string;
@@ -37,8 +37,8 @@ export interface CacheKey {
 }
 
 /**
- * The stored reading of a file, if there is one by this very version of the reader and every file and declaration that
- * it was made from is still the same, byte for byte. A file that is damaged or not ours counts as none.
+ * Returns the cached result for a file, if this exact version of the reader wrote it and every input file and
+ * declaration is unchanged, byte for byte. A damaged or foreign entry is a cache miss.
  */
 export function findReading(
   file: string,
@@ -54,11 +54,11 @@ export function findReading(
     ) &&
     entry.remotes.every(([service, hash]) => hashOrNull(remoteDeclarations(service)) === hash);
   if (!isCurrent) return undefined;
-  // The name is not part of what was read.
+  // The service name comes from the caller, not from the file.
   return { ...entry.result, schema: { ...entry.result.schema, name } };
 }
 
-/** Stores a reading. A cache that cannot be written costs time, nothing else, so failing to is no error. */
+/** Caches a result. Write errors are ignored, since a missing entry only costs time. */
 export function storeReading(
   file: string,
   cacheDirectory: string,
@@ -81,7 +81,7 @@ export function storeReading(
   try {
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
     writeFileSync(temporary, `${header(body)}\n${body}`, { mode: 0o600 });
-    // Whoever reads finds the old entry or the new one, never a part of one.
+    // The rename is atomic, so readers never see a partial entry.
     renameSync(temporary, path);
     prune(dirname(path));
   } catch {
@@ -93,7 +93,7 @@ function entryPath(cacheDirectory: string, file: string): string {
   return join(cacheDirectory, "schemas", `${hashOf(file)}.json`);
 }
 
-/** The first line of an entry: what wrote it, and the hash of the rest. */
+/** Returns the first line of an entry: the reader's version and the hash of the body. */
 function header(body: string): string {
   return `cell schema ${readerVersion()} ${hashOf(body)}`;
 }
@@ -110,9 +110,7 @@ function readEntry(path: string): Entry | undefined {
   }
 }
 
-/**
- * Of the paths that were looked at those that say most: nothing inside a folder that was not there either.
- */
+/** Selects the paths whose existence is rechecked. Paths inside a missing folder are omitted. */
 function worthWatching(presence: ReadonlyMap<string, boolean>): [string, boolean][] {
   return [...presence].filter(([path]) => presence.get(dirname(path)) !== false).slice(0, PRESENCE_MAX);
 }
@@ -132,7 +130,7 @@ function remove(path: string): void {
   try {
     unlinkSync(path);
   } catch {
-    // Another process was faster, or the cache may only be read.
+    // Another process removed it first, or the cache is read-only.
   }
 }
 

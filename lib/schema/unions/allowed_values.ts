@@ -1,19 +1,22 @@
 import { type Alternative, Row } from "./decision_automaton.ts";
 import { type Definitions, resolve, type Type, unionMembers } from "../types/mod.ts";
 
-/** What a type can have at one place: rows as bits, and single literals. */
+/** The values that a type allows at one property or index: a bit mask of `Row` categories, plus individual literals. */
 export interface Admission {
   rows: number;
   literals: ReadonlySet<string | number>;
 }
 
-/** What is at a place that a member does not declare. */
+/** Allows only an absent value. Used for a property or index that a member does not declare. */
 export const NOTHING_THERE: Admission = { rows: 1 << Row.absent, literals: new Set() };
 
-/** Documents do not change once they are made, and members of a union often have much in common. */
+/** Caches `admissionOf`. Schemas are immutable, and members of a union often share types. */
 const known = new WeakMap<Definitions, WeakMap<Type, Admission[]>>();
 
-/** How a value of a type may look from outside. In a list undefined is nil, as a property it is absent. */
+/**
+ * Returns the value categories and literals that a type allows. Undefined counts as nil in a list, and as absent in a
+ * property.
+ */
 export function admissionOf(
   type: Type,
   definitions: Definitions,
@@ -71,7 +74,7 @@ function rowsOf(kind: Exclude<Type["kind"], "literal">, isElement: boolean): num
   }
 }
 
-/** What a member can have at a place; undefined if it declares nothing there. */
+/** Returns the values that a member allows at a property or index, or undefined if it declares nothing there. */
 export function admissionAt(
   member: Alternative,
   at: string | number,
@@ -96,12 +99,12 @@ export function admissionAt(
   }
 }
 
-/** Whether a string or a number is among the values. */
+/** Whether a string or a number is among the allowed values. */
 export function admits({ rows, literals }: Admission, literal: string | number): boolean {
   return literals.has(literal) || (rows & 1 << (typeof literal === "string" ? Row.string : Row.number)) !== 0;
 }
 
-/** Whether no value looks like one of both. */
+/** Whether two sets of allowed values have no value in common. */
 export function areDisjoint(one: Admission, other: Admission): boolean {
   return (one.rows & other.rows) === 0 && !hasLiteralOf(one, other) && !hasLiteralOf(other, one);
 }
@@ -111,14 +114,14 @@ function hasLiteralOf(one: Admission, other: Admission): boolean {
   return false;
 }
 
-/** Whether the same values are possible. */
+/** Whether two sets of allowed values are equal. */
 export function areEqual(one: Admission, other: Admission): boolean {
   if (one.rows !== other.rows || one.literals.size !== other.literals.size) return false;
   for (const literal of one.literals) if (!other.literals.has(literal)) return false;
   return true;
 }
 
-/** Other languages write a bigint like any other integer. */
+/** Merges the number and bigint categories, since other languages encode a bigint like any other integer. */
 export function asWritten({ rows, literals }: Admission): Admission {
   return { rows: (rows & ANY_NUMBER) === 0 ? rows : rows | ANY_NUMBER, literals };
 }

@@ -13,25 +13,25 @@ import {
   unionMembers,
 } from "../types/mod.ts";
 
-/** Comparing two types that differ costs as much as looking at so many members of a union. */
+/** The cost of comparing two different types, in steps. Visiting one union member is one step. */
 const COMPARISON_STEPS = 8;
 
 type Kind<K extends ResolvedType["kind"]> = Extract<ResolvedType, { kind: K }>;
 
 /**
- * Finds values that read differently as another type: plain MessagePack writes a Set like an array, and a reader skips
- * the properties that a type does not declare. Where two members of a union can take the same bytes, that must not be.
+ * Finds values that change when decoded as another type: plain MessagePack encodes a Set like an array, and a decoder
+ * skips undeclared properties. Two union members that accept the same bytes must not have such a value.
  */
 export class AmbiguousEncodings {
-  /** Types that refer to themselves meet themselves again; until a difference is found there is none. */
+  /** The pairs of types already visited. A pair that recurs in recursive types is assumed not to differ. */
   private readonly met = new Map<Type, Set<Type>>();
   private readonly texts = new Map<Type, string>();
 
   constructor(private readonly definitions: Definitions, private readonly charge: (steps: number) => void) {}
 
   /**
-   * A value of `type`, as it would be written in TypeScript, that reads as `reader` but comes back as another one;
-   * undefined if there is none.
+   * Returns an example value of `type`, in TypeScript syntax, that decodes as `reader` but to a different value.
+   * Returns undefined if there is none.
    */
   find(reader: Type, type: Type): string | undefined {
     const [to, from] = [resolve(reader, this.definitions), resolve(type, this.definitions)];
@@ -44,17 +44,17 @@ export class AmbiguousEncodings {
   }
 
   /**
-   * The same for two members of one union. Its tests keep a value from a member that lacks a declared property of it, or
-   * cannot have what is there.
+   * Like `find`, for two members of one union. The union's tests already rule out a member that lacks one of the
+   * value's declared properties, or does not allow that property's value.
    */
   findAmong(reader: Alternative, member: Alternative): string | undefined {
     const example = this.containers(reader, member, true);
-    // What was met on the way was taken for granted.
+    // The visited pairs were assumed not to differ, which no longer holds.
     if (example !== undefined) this.met.clear();
     return example;
   }
 
-  /** @param isTested Whether a test tells numbers from bigints; others write both alike. */
+  /** @param isTested Whether a test distinguishes numbers from bigints. Other languages encode both alike. */
   private findMember(reader: Type, type: Type, isTested: boolean): string | undefined {
     if (this.isSame(reader, type)) return undefined;
     const readers = unionMembers(reader, this.definitions);
@@ -75,12 +75,12 @@ export class AmbiguousEncodings {
     return undefined;
   }
 
-  /** Whether two types are written alike. */
+  /** Whether two types are structurally identical. */
   private isSame(one: Type, other: Type): boolean {
     return one === other || this.textOf(one) === this.textOf(other);
   }
 
-  /** Each type is written once, however many others it is compared with. */
+  /** Returns a type as JSON, cached because it may be compared with many others. */
   private textOf(type: Type): string {
     let text = this.texts.get(type);
     if (text === undefined) this.texts.set(type, text = JSON.stringify(type, sortedKeys));
@@ -124,7 +124,7 @@ export class AmbiguousEncodings {
   }
 
   private containers(reader: Alternative, member: Alternative, isTested: boolean): string | undefined {
-    // Members of one union come here only if no place tells them apart.
+    // For members of one union, the caller has already found that no property or index distinguishes them.
     if (!isTested && this.areApart(reader, member)) return undefined;
     if (reader.kind === "map" || member.kind === "map") return this.maps(reader, member);
     if (reader.kind === "object" && member.kind === "object") return this.objects(reader, member, isTested);
@@ -149,7 +149,7 @@ export class AmbiguousEncodings {
     return undefined;
   }
 
-  /** Whether no value of both types looks alike at some place. */
+  /** Whether the two types allow disjoint values at some property or index. */
   private areApart(reader: Alternative, member: Alternative): boolean {
     const places = placesOf(reader, member);
     this.charge(places.length);
@@ -161,7 +161,7 @@ export class AmbiguousEncodings {
     });
   }
 
-  /** Whether null is read as absent: it is where something else may be there or not. */
+  /** Whether a null of `type` would be decoded as absent, which happens if `reader` is optional and not nullable. */
   private losesNull(reader: Property | TupleElement | undefined, type: Type): boolean {
     return reader?.optional === true && !this.isNullable(reader.type) && this.isNullable(type);
   }
@@ -199,7 +199,7 @@ export class AmbiguousEncodings {
     return this.losesNull(declared, found) ? "null" : this.find(expected, found);
   }
 
-  /** A value of a type that comes back as another one where nothing says what it is. */
+  /** Returns an example value of a type that changes when decoded without a schema. */
   private plain(type: Type, seen = new Set<Type>()): string | undefined {
     const resolved = resolve(type, this.definitions);
     if (seen.has(resolved)) return undefined;
@@ -215,7 +215,7 @@ export class AmbiguousEncodings {
     return undefined;
   }
 
-  /** A value of any type that a type would take and change. */
+  /** Returns an example of an untyped value that `reader` would accept but change. */
   private fromUnknown(reader: ResolvedType): string | undefined {
     switch (reader.kind) {
       case "set":
@@ -252,7 +252,7 @@ function isSingle(type: ResolvedType): boolean {
   return type.kind === "number" ? type.format === "f32" : type.kind === "integer" && !type.format.endsWith("32");
 }
 
-/** The places that two members say something about, each in its own way. */
+/** Returns the property names and element indexes at which the members can be compared. */
 export function placesOf(...members: readonly Alternative[]): (string | number)[] {
   const names = new Set<string>();
   let count = 0;
@@ -263,7 +263,7 @@ export function placesOf(...members: readonly Alternative[]): (string | number)[
   return [...names, ...Array.from({ length: Math.min(count, ELEMENTS_TESTED_MAX) }, (_, index) => index)];
 }
 
-/** Elements of a list that are looked at. */
+/** The maximum number of list elements that are tested. */
 const ELEMENTS_TESTED_MAX = 8;
 
 function itemAt(list: Alternative, index: number): TupleElement | undefined {

@@ -5,18 +5,18 @@ import { AmbiguousEncodings, placesOf } from "./ambiguous_encodings.ts";
 import { testAt } from "./discriminating_property_table.ts";
 import { type Definitions, partsOf, resolve, type Type, typeText, unionSize } from "../types/mod.ts";
 
-/** Members that only their contents tell apart; those with a common tag are not counted. */
+/** The maximum number of members that only their contents distinguish. Members with a common tag are not counted. */
 const ALTERNATIVES_MAX = 256;
 
-/** Comparing two members at so many places costs as much as one step of other work. */
+/** The number of properties or indexes whose comparison is charged as one step. */
 const PLACES_A_STEP = 16;
 
 type Place = string | number;
 type Pair = readonly [one: number, other: number];
 
 /**
- * The decision between members that all begin as arrays, or all as maps. Throws INVALID_ARGUMENT with an example when two
- * of them would read one value differently. `charge` is told how much is looked at.
+ * Builds the decision between members that are all encoded as arrays, or all as maps. Throws INVALID_ARGUMENT with an
+ * example if two of them would decode one value differently. `charge` is called with the number of steps of work.
  */
 export function decide(
   members: readonly Alternative[],
@@ -33,9 +33,12 @@ export function decide(
 }
 
 class Alternatives {
-  /** What each member can have at the places that it declares. */
+  /** The values that each member allows at the properties or indexes that it declares. */
   private readonly admissions: readonly ReadonlyMap<Place, Admission>[];
-  /** How well each place serves: the more members declare it, the better; of equal ones the first. */
+  /**
+   * The usefulness of each property or index as a test. It grows with the number of members that declare it; the first
+   * wins a tie.
+   */
   private readonly ranks: ReadonlyMap<Place, number>;
   private readonly tested = new Set<Place>();
 
@@ -52,7 +55,7 @@ class Alternatives {
     this.ranks = new Map(places.map((at, index) => [at, counts.get(at)! - index / places.length]));
   }
 
-  /** A long union may be meant at many places, and is looked at once. */
+  /** Charges for the members' nested types. Each is charged once, since many properties may refer to one long union. */
   private chargeTypes(): void {
     const types = new Set<Type>();
     for (const member of this.members) {
@@ -88,7 +91,7 @@ class Alternatives {
     );
   }
 
-  /** The pairs that no place tells apart. For all others one is tested. */
+  /** Returns the pairs of members that no property or index distinguishes. Adds a test for every other pair. */
   private openPairs(): Pair[] {
     const open: Pair[] = [];
     this.members.forEach((_, one) => {
@@ -100,7 +103,7 @@ class Alternatives {
     return open;
   }
 
-  /** Goes through the places that one of two members declares, until `visit` says that it is enough. */
+  /** Visits the properties or indexes that either member declares, until `visit` returns true. */
   private somePlace(
     one: number,
     other: number,
@@ -112,16 +115,18 @@ class Alternatives {
     return false;
   }
 
-  /** Has a place tested at which no value of one member looks like one of the other; false if there is none. */
+  /**
+   * Adds a test of a property or index at which the two members allow disjoint values. Returns false if there is none.
+   */
   private separate(one: number, other: number): boolean {
     let best: Place | undefined;
     let bestRank = -Infinity;
     const isTested = this.somePlace(one, other, (at, first = NOTHING_THERE, second = NOTHING_THERE) => {
       if (first === second || !areDisjoint(first, second)) return false;
-      // Some languages write every large integer like a bigint: any other difference is a better one.
+      // Some languages encode every large integer like a bigint, so prefer any other difference.
       const isSure = areDisjoint(asWritten(first), asWritten(second));
       if (isSure && this.tested.has(at)) return true;
-      // A place that both declare also says what belongs to neither.
+      // Prefer a property that both members declare, since it also detects values that match neither.
       const isCommon = first !== NOTHING_THERE && second !== NOTHING_THERE;
       const rank = this.ranks.get(at)! + this.members.length * ((isCommon ? 1 : 0) + (isSure ? 2 : 0));
       if (rank > bestRank) [best, bestRank] = [at, rank];
@@ -131,7 +136,7 @@ class Alternatives {
     return isTested || best !== undefined;
   }
 
-  /** Has every place tested that leaves fewer members for some values. */
+  /** Adds a test for every property or index at which the two members differ. */
   private testDifferences(one: number, other: number): void {
     this.somePlace(one, other, (at, first, second) => {
       if (this.tested.has(at)) return false;
@@ -140,7 +145,10 @@ class Alternatives {
     });
   }
 
-  /** The members as declared, but none after one that would take a value of it for its own and change it. */
+  /**
+   * Returns the members in declaration order, except that a member precedes any member that would accept and change its
+   * values.
+   */
   private ordered(open: readonly Pair[]): number[] {
     const { members, definitions, charge } = this;
     const ambiguities = new AmbiguousEncodings(definitions, charge);

@@ -1,7 +1,10 @@
 import { DeclaredProperties, type OtherMemberProperties } from "./other_member_properties.ts";
 import type { ResolvedType } from "../types/mod.ts";
 
-/** What a value has at one place. A literal that a member names there has a row of its own, from `literals` on. */
+/**
+ * The category of the value at one property or index, used as a row of a test's tables. Each literal that a member
+ * declares there has its own row, numbered from `literals` on.
+ */
 export const Row = {
   absent: 0,
   nil: 1,
@@ -17,36 +20,39 @@ export const Row = {
   literals: 11,
 } as const;
 
-/** A member that begins on the wire like others of its union: as an array, or as a map. */
+/**
+ * A union member that is encoded as an array or a map, so that its first byte may not distinguish it from other
+ * members.
+ */
 export type Alternative = Extract<ResolvedType, { kind: "array" | "set" | "tuple" | "map" | "object" }>;
 
-/** Looks at one place of a value. */
+/** A test of one property or element of a value. */
 export interface Test {
   /** The name of a property, or the index of an element. */
   readonly at: string | number;
   /** The row of each literal. */
   readonly literals: ReadonlyMap<unknown, number>;
-  /** The rows that some member can have there, as bits; literals apart. */
+  /** A bit mask of the rows that at least one member allows, excluding literals. */
   readonly rows: number;
-  /** Per row the members that can have it there. */
+  /** For each row, the members that accept such a value. */
   readonly possible: readonly Members[];
-  /** Per row the members that declare what is there. The others would lose it. */
+  /** For each row, the members that declare such a value. The other members would drop it. */
   readonly keeping: readonly Members[];
 }
 
-/** Members of a union, a bit for each. */
+/** A set of union members, as a bit mask. */
 export type Members = bigint;
 
-/** A member by its index, several that can be tried in this order, or -1 for none. */
+/** The index of the matching member, several indexes to try in order, or -1 if none matches. */
 export type Choice = number | readonly number[];
 
-/** What is known of a value after some tests. */
+/** A state of the automaton: the members that remain after some tests. */
 export class Finding {
   /** Whether no further test can change the choice. */
   readonly isDecided: boolean;
-  /** Whether it is remembered how to get here. */
+  /** Whether this state is cached. */
   isKnown = false;
-  /** By test and row the finding after it, as far as there was such a value. */
+  /** The cached transitions to the next state, by test and row. */
   readonly next = new Map<Test, (Finding | undefined)[]>();
   private known: Choice | undefined;
 
@@ -68,30 +74,30 @@ export class Finding {
   }
 }
 
-/** Findings of one union that are remembered. There can be as many as sets of members. */
+/** The maximum number of cached states per union. There can be one state for every set of members. */
 export const FINDINGS_MAX = 1024;
 
 /**
- * Tells members apart that begin alike. It is made once from the types (`build_decision.ts`); encoders, decoders and the
- * reader of JSON look up what a value has at each tested place, and get the member that it belongs to:
+ * Distinguishes union members whose encodings begin alike. It is built once from the types (`build_decision.ts`).
+ * Encoders, decoders and the JSON reader look up a value's tested properties or elements, and get the matching member:
  *
- * 1. a member that cannot have what is there is out;
- * 2. of the others, those that do not declare a property that is there give way to those that do.
+ * 1. a member that does not allow the value found there is ruled out;
+ * 2. among the rest, members that declare a present property win over members that do not.
  *
- * Several are left only where a value means the same to all of them. The first that takes it is as good as any.
+ * Several members remain only if they all decode the value alike. The first that accepts it is then used.
  *
- * The way from one finding to the next is remembered. So the tests become an automaton whose steps are lookups, of which
- * only the part exists that values need.
+ * Transitions between states (`Finding`) are cached. The tests thus form a lazily built automaton whose steps are
+ * lookups.
  */
 export class Decision {
   private readonly findings = new Map<string, Finding>();
   private declared: DeclaredProperties | undefined;
   private readonly foreign = new Map<Alternative, OtherMemberProperties | undefined>();
-  /** What is known of a message or of JSON before the first test. */
+  /** The start state for a message or for JSON. */
   readonly start: Finding;
-  /** The same of a JavaScript value that is a Map or a Set. */
+  /** The start state for a JavaScript Map or Set. */
   readonly startOfCollection: Finding;
-  /** And of any other JavaScript value. */
+  /** The start state for any other JavaScript value. */
   readonly startOfOther: Finding;
 
   /**
@@ -118,14 +124,14 @@ export class Decision {
     return finding;
   }
 
-  /** What is known once a test has found a row. */
+  /** Returns the next state after `test` has found `row`. */
   see(finding: Finding, test: Test, row: number): Finding {
     return finding.next.get(test)?.[row] ?? this.follow(finding, test, row);
   }
 
   private follow(finding: Finding, test: Test, row: number): Finding {
     const next = this.finding(finding.possible & test.possible[row]!, finding.keeping & test.keeping[row]!);
-    // Messages choose the way, so what is remembered of it has a bound.
+    // Incoming messages determine which states are reached, so the cache must be bounded.
     if (!next.isKnown) return next;
     let rows = finding.next.get(test);
     if (rows === undefined) finding.next.set(test, rows = new Array(test.possible.length));
@@ -133,7 +139,7 @@ export class Decision {
     return next;
   }
 
-  /** What a member would lose of an object that has properties of others; undefined if there can be no such thing. */
+  /** Returns the properties of other members that `member` would drop, or undefined if there are none. */
   foreignTo(member: Alternative): OtherMemberProperties | undefined {
     this.declared ??= new DeclaredProperties(this.members);
     if (!this.foreign.has(member)) this.foreign.set(member, this.declared.foreignTo(member));
@@ -169,13 +175,13 @@ function rowOf(test: Test, container: object): number {
   return rowOfPart(test, part);
 }
 
-/** What every object has without having it, such as `toString`, is not a value. */
+/** Returns a property's value, ignoring members of Object.prototype such as `toString`. */
 function ownValue(object: object, name: string): unknown {
   const value = (object as { [name: string]: unknown })[name];
   return value !== undefined && value === (Object.prototype as { [name: string]: unknown })[name] ? undefined : value;
 }
 
-/** The row of what stands at the place of a test. */
+/** Returns the row for the value of a tested property or element. */
 export function rowOfPart({ literals }: Test, part: unknown): number {
   switch (typeof part) {
     case "undefined":

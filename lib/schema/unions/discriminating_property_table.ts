@@ -2,7 +2,8 @@ import type { Admission } from "./allowed_values.ts";
 import { type Members, Row, type Test } from "./decision_automaton.ts";
 
 /**
- * The test of one place. `admissions` are what the members that declare it can have there, `everyone` are all members.
+ * Builds the test of one property or index. `admissions` holds the values allowed by each member that declares it.
+ * `everyone` is the set of all members.
  */
 export function testAt(
   at: string | number,
@@ -26,7 +27,8 @@ export function testAt(
   const possible: Members[] = [];
   const keeping: Members[] = [];
   const add = (exact: Members, otherwise: Members): void => {
-    // What no member can have there is for those to refuse that say what they expect.
+    // If no member allows the value, choose the members that declare the property, so that the error says what was
+    // expected.
     const isKnown = (exact | otherwise) !== 0n;
     possible.push(isKnown ? exact | otherwise | lacking : everyone);
     keeping.push(exact !== 0n ? exact : isKnown ? otherwise : declaring);

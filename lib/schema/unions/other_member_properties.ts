@@ -1,13 +1,13 @@
 import type { Alternative } from "./decision_automaton.ts";
 import { typeText } from "../types/mod.ts";
 
-/** Up to here trying each name on an object beats looking up each name that the object has. */
+/** Up to this many names, probing the object for each is faster than looking up each of the object's keys. */
 const TRIED_NAMES_MAX = 16;
 
 /** The properties that the members of a union declare. */
 export class DeclaredProperties {
   readonly names: ReadonlySet<string>;
-  /** Whether a member takes any name. */
+  /** Whether some member has an index signature, and so accepts any property name. */
   readonly isAny: boolean;
 
   constructor(members: readonly Alternative[]) {
@@ -16,7 +16,7 @@ export class DeclaredProperties {
     this.isAny = objects.some(({ index }) => index !== undefined);
   }
 
-  /** What a member does not declare of them; undefined if it declares them all. */
+  /** Returns the properties that only other members declare, or undefined if `member` declares them all. */
   foreignTo(member: Alternative): OtherMemberProperties | undefined {
     if (member.kind !== "object" || member.index !== undefined) return undefined;
     const isWhole = !this.isAny && this.names.size === Object.keys(member.properties).length;
@@ -25,11 +25,11 @@ export class DeclaredProperties {
 }
 
 /**
- * The properties that other members of a union declare and this one does not. TypeScript lets an object have those of
- * several members. Sent as one of them it would arrive without the rest.
+ * The properties that other members of a union declare and this member does not. TypeScript lets an object have the
+ * properties of several members, but encoding it as one member would drop the rest.
  */
 export class OtherMemberProperties {
-  /** Undefined if there are too many to try each. */
+  /** The names to probe an object for. Undefined if there are too many. */
   private readonly tried: readonly string[] | undefined;
 
   constructor(
@@ -40,7 +40,7 @@ export class OtherMemberProperties {
     if (count <= TRIED_NAMES_MAX) this.tried = [...declared.names].filter((name) => this.isForeign(name));
   }
 
-  /** The first of them that an object has; undefined if there is none. */
+  /** Returns the first of these properties that an object has, or undefined. */
   findIn(object: object): string | undefined {
     const { declared, tried } = this;
     const values = object as { readonly [name: string]: unknown };
@@ -56,19 +56,19 @@ export class OtherMemberProperties {
     return !Object.hasOwn(this.member.properties, name);
   }
 
-  /** Why an object that has one of them is refused. */
+  /** The error message for an object that has one of these properties. */
   get problem(): string {
     return `would be lost: the value is sent as ${typeText(this.member)}, and no member of the union has all of its ` +
       "properties. Leave this one out, or declare a member that has them all";
   }
 }
 
-/** Methods are not sent, so none is lost. */
+/** Whether a property value is data. Functions are never sent, so they do not count as lost. */
 function isData(value: unknown): boolean {
   return value !== undefined && typeof value !== "function";
 }
 
-/** Whether all that an object has is its own. A class may add getters. */
+/** Whether an object is plain. A class instance may also inherit getters. */
 function isPlain(object: object): boolean {
   const prototype = Object.getPrototypeOf(object);
   return prototype === Object.prototype || prototype === null;

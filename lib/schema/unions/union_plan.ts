@@ -11,25 +11,28 @@ import {
   unionSize,
 } from "../types/mod.ts";
 
-/** A value by which an object says which member of a union it is. */
+/** The value of a discriminating property. */
 export type LiteralValue = string | number | boolean;
 
 type Kind<K extends ResolvedType["kind"]> = Extract<ResolvedType, { kind: K }>;
 
 /**
- * How a value of a union is recognised, in JavaScript and on the wire: each member by the category of its first byte,
- * literals inside a category by their value, several objects by a property that has a different literal in each, and
- * what is left by a decision between the members.
+ * The plan for finding a value's union member, in JavaScript and on the wire. Members are distinguished by the category
+ * of the first byte, literals within a category by value, objects by a discriminating property, and the rest by a
+ * `Decision`.
  */
 export interface UnionPlan {
   admitsNull: boolean;
   admitsUndefined: boolean;
   /** The booleans that are members. */
   booleans: boolean[];
-  /** Literals of each category. A general member beside them takes every value that is no literal. */
+  /**
+   * The number literals. In each category, the general member (here `number`) matches every value that is not one of
+   * the literals.
+   */
   numbers: number[];
   number?: Extract<ResolvedType, { kind: "number" | "integer" }>;
-  /** Decimal digits. */
+  /** The bigint literals, in decimal. */
   bigints: string[];
   bigint?: Extract<ResolvedType, { kind: "bigint" }>;
   strings: string[];
@@ -47,12 +50,12 @@ export interface UnionPlan {
   maps?: Decision;
   /**
    * Members of one category with different constraints or formats, in the order in which they are tried. The category's
-   * own field then holds what covers them all.
+   * own field then holds a type that covers them all.
    */
   scalars: { [Category in ScalarCategory]?: Kind<ScalarKind>[] };
 }
 
-/** The categories without parts that can have several general members. */
+/** The scalar categories that can have several non-literal members. */
 export type ScalarCategory = "number" | "bigint" | "string" | "bytes";
 type ScalarKind = "number" | "integer" | "bigint" | "string" | "bytes";
 
@@ -64,13 +67,12 @@ export interface DiscriminatedObjects {
 
 type ObjectType = Extract<ResolvedType, { kind: "object" }>;
 
-/** Documents do not change once they are made, and values of a union come often: its plan is made once. */
+/** Caches the plan of each union. Schemas are immutable, and a plan is needed for every value. */
 const plans = new WeakMap<Definitions, WeakMap<Type, { plan: UnionPlan; steps: number }>>();
 
 /**
- * The plan for a union. Throws INVALID_ARGUMENT when two members would read one value differently; the message has the
- * value, and what to write instead. `charge` is told how much is looked at in search of what tells members apart, and
- * may end the search by throwing.
+ * Returns the plan for a union. Throws INVALID_ARGUMENT if two members would decode one value differently; the message
+ * has the value and a suggested fix. `charge` is called with the number of steps of work, and may abort by throwing.
  */
 export function unionPlan(
   type: Type,
@@ -173,7 +175,10 @@ function addMember(plan: UnionPlan, lists: Alternative[], maps: Alternative[], m
   }
 }
 
-/** The member itself while it is the only one of its category, then a type without constraints. */
+/**
+ * Returns a type that covers a scalar category's members: the member itself if it is the only one, otherwise a type
+ * without constraints.
+ */
 function covering<Category extends ScalarCategory, Member extends Kind<ScalarKind>>(
   plan: UnionPlan,
   category: Category,
@@ -186,7 +191,10 @@ function covering<Category extends ScalarCategory, Member extends Kind<ScalarKin
   return { kind: category } as Member;
 }
 
-/** Integers have no -0, and single precision rounds: a type that keeps more of a number is tried before them. */
+/**
+ * Ranks a number type by how lossy it is, so that more exact types are tried first. Integers have no -0, and single
+ * precision rounds.
+ */
 function roughness(type: Kind<ScalarKind>): number {
   return type.kind === "integer" ? 1 : type.kind === "number" && type.format === "f32" ? 2 : 0;
 }

@@ -25,13 +25,16 @@ const MENTION = new RegExp(`@(?:TJS-)?(?:check|type|asType|${CONSTRAINT_TAGS.joi
 
 /** The types with constraints that the checker forgets. */
 export interface MarkedTypes {
-  /** The new texts of the files that declare them. */
+  /** The source texts with marks inserted, by file. */
   readonly texts: ReadonlyMap<string, string>;
   /** The comment for each mark. */
   readonly docs: readonly Doc[];
 }
 
-/** Finds and marks the types; undefined if there are none, or if all of them are properties that stay where they are. */
+/**
+ * Finds and marks the types whose constraints the checker would lose. Undefined if there are none, or only properties
+ * that no computed type uses.
+ */
 export function markTypes(context: ReadContext): MarkedTypes | undefined {
   const { compiler, source } = context;
   const texts = new Map<string, string>();
@@ -66,7 +69,7 @@ type Markable =
   | ts.PropertyDeclaration
   | ts.ParameterPropertyDeclaration;
 
-/** What is added to a text, and where. */
+/** A text to insert at an offset. */
 interface Insertion {
   offset: number;
   text: string;
@@ -77,7 +80,7 @@ function isMarkable(compiler: typeof ts, node: ts.Node): node is Markable {
     compiler.isPropertyDeclaration(node) || compiler.isParameterPropertyDeclaration(node, node.parent);
 }
 
-/** An object type with properties keeps the name of its alias. */
+/** Whether the checker may lose a declaration's comment. It keeps the alias of an object type with properties. */
 function isForgotten(context: ReadContext, declaration: Markable): boolean {
   if (!context.compiler.isTypeAliasDeclaration(declaration)) return true;
   const symbol = context.checker.getSymbolAtLocation(declaration.name);
@@ -87,7 +90,7 @@ function isForgotten(context: ReadContext, declaration: Markable): boolean {
       isContainer(context, type));
 }
 
-/** Intersects the type of a declaration with a mark. A type that is inferred is written for that. */
+/** Returns the insertions that intersect a declaration's type with a mark. An inferred type is written out first. */
 function marking({ compiler, checker }: ReadContext, declaration: Markable, mark: string): Insertion[] {
   const { type, name } = declaration;
   if (type !== undefined) {
@@ -112,7 +115,7 @@ function withInsertions(text: string, insertions: Insertion[]): string {
   return result + text.slice(copied);
 }
 
-/** What the parts of an intersection are beside its marks; undefined if nothing is marked. */
+/** Returns the parts of an intersection without its marks, or undefined if it has no marks. */
 export function unmarked(context: ReadContext, type: ts.IntersectionType): readonly ts.Type[] | undefined {
   if (context.marks === undefined) return undefined;
   const isMark = (part: ts.Type): boolean => {
@@ -123,7 +126,7 @@ export function unmarked(context: ReadContext, type: ts.IntersectionType): reado
   return others.length > 0 && others.length < type.types.length ? others : undefined;
 }
 
-/** Names that begin so were made for marked types that lost their own. People do not see them. */
+/** The prefix of internal names for marked types that lost their own name. Users never see them. */
 export const NAMELESS = "(marked)";
 
 /** A type with the constraints whose marks `from` has. */
@@ -148,7 +151,7 @@ export function docOfMark(marks: readonly Doc[] | undefined, property: string): 
   return property.startsWith(MARK) ? marks?.[Number(property.slice(MARK.length))] : undefined;
 }
 
-/** All constraints of a string as those that are no part of fingerprints. */
+/** Returns all constraints of a string in the form of `checks`. */
 function textChecksOf(type: Type): TextChecks {
   if (type.kind !== "string") return {};
   const { kind: _, pattern, checks: { patterns = [], ...checks } = {}, ...lengths } = type;

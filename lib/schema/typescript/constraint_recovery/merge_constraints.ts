@@ -16,7 +16,7 @@ import { UNREADABLE } from "../convert/convert_type.ts";
 import { UnionCache } from "./union_cache.ts";
 import { type Draft, nameTypeVersions, type Version } from "./name_constrained_versions.ts";
 
-/** A named type together with what the other reading takes it for. */
+/** A named type, paired with its counterpart from the second reading. */
 interface Pair extends Version {
   /** Whether a constraint was added to it, or to something that it refers to. */
   isNarrowed: boolean;
@@ -31,15 +31,17 @@ type Place = readonly [method: string, path: string];
 /** A draft with more constraints. */
 export interface Recovered {
   draft: Draft;
-  /** By method where, such as `args[0]`, there are constraints that cannot be followed. */
+  /** For each method, the paths, such as `args[0]`, whose constraints could not be recovered. */
   lost: ReadonlyMap<string, ReadonlySet<string>>;
 }
 
 /**
- * Adds to a reading the constraints that only a second one, with marked aliases, has found. They go into `checks`, so
- * the fingerprints stay as they are whatever the second reading says; where it takes a type for something else, nothing
- * is added. Only a literal that was absorbed, and that the constraints refuse, changes a fingerprint. A result whose type is inferred is left alone: nobody has promised anything there. `hasResultType` says of a
- * method whether its result has a type that is written.
+ * Adds to the first reading the constraints that only the second reading, with marked aliases, has found. They go into
+ * `checks`, so the fingerprints stay the same. The one exception is an absorbed literal that the constraints refuse.
+ * Nothing is added where the two readings disagree about a type.
+ *
+ * Inferred result types are left alone, since the author promised nothing about them. `hasResultType` returns whether a
+ * method's result type is written.
  */
 export function withRecovered(plain: Draft, marked: Draft, hasResultType: (method: string) => boolean): Recovered {
   const recovery = new Recovery(plain.types, marked.types);
@@ -71,7 +73,7 @@ class Recovery {
     this.joined = new UnionCache(otherTypes);
   }
 
-  /** The type of a parameter or result with what the other reading knows more of it. */
+  /** Merges the second reading's constraints into the type of a parameter or result. */
   mergeAt(place: Place, type: Type, other: Type): Type {
     this.place = place;
     return this.merge(type, other);
@@ -113,7 +115,7 @@ class Recovery {
     return found && nameOfReference(found);
   }
 
-  /** People find the alias that they wrote, with its description. */
+  /** Returns a reference to an alias, so that users see the name and the description that they wrote. */
   private aliasOf(name: string, type: Type): Type {
     const key = JSON.stringify([name, type]);
     let alias = this.aliases.get(key);

@@ -1,6 +1,6 @@
 import { type Definition, type Definitions, type Method, partsOf, type Type } from "../../types/mod.ts";
 
-/** What a reading has found, without fingerprints. */
+/** The methods and types from one reading of the source, without fingerprints. */
 export interface Draft {
   methods: { [name: string]: Omit<Method, "gene"> };
   types: Definitions;
@@ -9,15 +9,15 @@ export interface Draft {
 /** A named type that got constraints. */
 export interface Version {
   definition: Definition;
-  /** Shared by all who refer to it: its name is decided at the end. */
+  /** The reference object that all users of this version share. Its name is assigned at the end. */
   reference: Type & { kind: "ref" };
   original: string;
   wanted: string;
 }
 
 /**
- * The named types of a draft after some of them got further versions. A version has the name that it wants, or the
- * original's, where no other type that is still in use has it. Types that only went out of use by that are left out.
+ * Names the constrained versions of types, and returns all definitions. A version gets its wanted name or the
+ * original's, unless a type still in use has it. Originals that their versions have made unused are dropped.
  */
 export function nameTypeVersions(plain: Draft, methods: Draft["methods"], versions: readonly Version[]): Definitions {
   const byTemporaryName = new Map(versions.map((version, index) => {

@@ -3,7 +3,7 @@ import { type Definitions, resolve, type Type } from "../../types/mod.ts";
 /** Recursive unions of types that are alike could have very many combinations. */
 const UNIONS_MAX = 10_000;
 
-/** Unions that are made of several types, each of them once, so that following recursive types has an end. */
+/** Creates each union of a set of types only once, so that traversing recursive types terminates. */
 export class UnionCache {
   private readonly unions = new Map<string, Type>();
   private readonly numbers = new Map<Type, number>();

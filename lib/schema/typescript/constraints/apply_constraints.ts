@@ -7,7 +7,7 @@ import { possible, withCheck } from "./unfingerprinted_constraints.ts";
 import { type ConstraintTag, type Doc, type DocTag, isCounted } from "./jsdoc.ts";
 import { constraintNamed, remedyFor } from "./tag_name_suggestions.ts";
 
-/** Which types a tag says something about, in the words of an error. */
+/** The kinds of types that each tag applies to, and their description for errors. */
 const FITS: { [Tag in ConstraintTag]: { kinds: Type["kind"][]; text: string } } = {
   minimum: { kinds: ["number", "integer", "bigint"], text: "numbers and bigints" },
   maximum: { kinds: ["number", "integer", "bigint"], text: "numbers and bigints" },
@@ -25,7 +25,7 @@ const FITS: { [Tag in ConstraintTag]: { kinds: Type["kind"][]; text: string } } 
   maxProperties: { kinds: ["object"], text: "objects" },
 };
 
-/** What a tag demands of a type. */
+/** A constraint from a JSDoc tag. */
 interface Constraint {
   tag: ConstraintTag;
   text: string;
@@ -48,10 +48,10 @@ export function constrained(context: ReadContext, type: Type, doc: Doc | undefin
   return result;
 }
 
-/** What a tag demands; undefined if it demands nothing, or nothing that is enforced, of which a warning then tells. */
+/** Returns a tag's constraint. Undefined if it has none, or has one that is not enforced, which gets a warning. */
 function constraintOf(context: ReadContext, doc: Doc, tag: DocTag, path: string): Constraint | undefined {
   const { name, text } = tag;
-  // Declarations of other services write so what is no part of their fingerprints.
+  // Generated declarations of other services use `@check` for constraints that are not part of fingerprints.
   const [, checked, value] = name === "check" ? /^([A-Za-z]+)\s*(.*)$/s.exec(text) ?? [] : [];
   if (checked !== undefined) {
     const known = constraintNamed(checked);
@@ -68,7 +68,7 @@ function constraintOf(context: ReadContext, doc: Doc, tag: DocTag, path: string)
   const [firstLine = ""] = text.split("\n", 1);
   // A description may follow a format.
   const line = (known === "format" ? firstLine.trim().split(/\s/, 1)[0]! : firstLine).trim();
-  // Formatters mark files with an empty one.
+  // Code formatters mark files with an empty `@format` tag.
   if (known === "format" && line === "") return undefined;
   if (known === "format" && formatOf(line) === undefined) {
     const formats = Object.keys(FORMATS).join(", ");
@@ -78,12 +78,12 @@ function constraintOf(context: ReadContext, doc: Doc, tag: DocTag, path: string)
   return { tag: known, text: line, isFurther };
 }
 
-/** Whether a tag says something about values. */
+/** Whether a tag constrains values. */
 export function isConstraint(tag: DocTag): boolean {
   return tag.name === "check" || isIntegerType(tag) || constraintNamed(tag.name) !== undefined;
 }
 
-/** `@type integer` and its kin: what TypeScript has no word for. */
+/** Whether a tag is `@type integer` or a variant of it. TypeScript has no integer type. */
 function isIntegerType({ name, text }: DocTag): boolean {
   return (name === "type" || name === "asType") && /^\{?integer\}?$/.test(text.split("\n", 1)[0]!.trim());
 }
@@ -102,7 +102,7 @@ export function refuseConstraints(context: ReadContext, doc: Doc | undefined, pa
   }
 }
 
-/** A package's comments are written for other tools too: what does not fit there is left out. */
+/** Reports a problem with a tag, unless the tag is in an npm package, whose comments may be meant for other tools. */
 function reportAt(context: ReadContext, doc: Doc, tag: DocTag, path: string, message: string): void {
   if (!isOwnFile(context, doc.file)) return;
   context.problems.addAt(doc.file, tag.offset, tag.name.length + 1, { path, message });
@@ -129,7 +129,7 @@ function withConstraint(context: ReadContext, type: Type, constraint: Constraint
     if (FITS[tag].kinds.includes(target.kind)) {
       return isFurther ? withCheck(target, tag, text) : possible(narrowed(target, tag, text));
     }
-    // A Date is one already, and a time with it.
+    // A Date already satisfies the date and time formats.
     return tag === "format" && target.kind === "date" && /^(date|time)/.test(text) ? target : undefined;
   };
   const result = apply(type);
@@ -141,7 +141,7 @@ function withConstraint(context: ReadContext, type: Type, constraint: Constraint
   return result;
 }
 
-/** A name whose type has not been read yet gets a second one, with the constraint. */
+/** Defines a constrained version of a named type that has not been read yet. */
 function narrowedLater(
   context: ReadContext,
   name: Type & { kind: "ref" },

@@ -1,10 +1,10 @@
 import type { ResolvedType, Type } from "../../types/mod.ts";
 import type { ConstraintTag } from "./jsdoc.ts";
 
-/** A constraint, and whatever its tag says. */
+/** A constraint's tag and value. */
 export type Constraint = readonly [tag: ConstraintTag | "propertyNames", value: unknown];
 
-/** Whether there are constraints for a type, or for something in it. */
+/** Whether a type, or something inside it, can have constraints. */
 export function canBeConstrained({ kind }: Type): boolean {
   return !/^(unknown|null|undefined|boolean|date|literal|bigintLiteral)$/.test(kind);
 }
@@ -21,7 +21,7 @@ export function constraintsOf(type: Type): Constraint[] {
   ] as unknown as Constraint[];
 }
 
-/** What a value of each of several types complies with: constraints that all of them have, and of bounds the loosest. */
+/** Returns the constraints that all lists share, with the loosest value of each bound. */
 export function sharedConstraints([first = [], ...others]: readonly (readonly Constraint[])[]): Constraint[] {
   return first.flatMap((constraint) => {
     let loosest = constraint;
@@ -59,13 +59,13 @@ function isStricter([tag, value]: Constraint, [, other]: Constraint): boolean {
   return /min/i.test(tag) ? a > b : a < b;
 }
 
-/** Of objects that have the properties of a type those that have the fewest others. */
+/** Returns the types with the fewest properties, which are the closest matches. */
 export function closest(types: readonly ResolvedType[]): readonly ResolvedType[] {
   const sizes = types.map((type) => type.kind === "object" ? Object.keys(type.properties).length : 0);
   return types.filter((_, index) => sizes[index] === Math.min(...sizes));
 }
 
-/** Whether two types are the same but for constraints, as far as one look tells. */
+/** Whether two types are equal apart from constraints, by a shallow comparison. */
 export function isLike(type: Type, other: ResolvedType): boolean {
   if (type.kind !== other.kind) return false;
   if (type.kind === "tuple" && other.kind === "tuple") return type.items.length === other.items.length;

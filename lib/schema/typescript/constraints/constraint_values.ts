@@ -2,10 +2,10 @@ import { PATTERN_LENGTH_MAX } from "../../types/mod.ts";
 import { compilePattern } from "../../regex/mod.ts";
 import type { ConstraintTag } from "./jsdoc.ts";
 
-/** A message that is shown at the tag. */
+/** An invalid constraint. The message is reported at the tag's position. */
 export class BadConstraint extends Error {}
 
-/** The number behind a tag; a whole one for integers. */
+/** Parses a tag's number, which must be an integer if `isWhole` is set. */
 export function numberOf(tag: ConstraintTag, text: string, isWhole: boolean): number {
   const value = /^[-+]?(\d[\d_]*\.?\d*|\.\d+)(e[-+]?\d+)?$/i.test(text) ? Number(text.replaceAll("_", "")) : NaN;
   if (!Number.isFinite(value)) throw new BadConstraint(`@${tag} expects a number, found "${text}"`);
@@ -15,7 +15,7 @@ export function numberOf(tag: ConstraintTag, text: string, isWhole: boolean): nu
   return value;
 }
 
-/** The count behind a tag. */
+/** Parses a tag's non-negative integer. */
 export function countOf(tag: ConstraintTag, text: string): number {
   const value = /^\d[\d_]*$/.test(text) ? Number(text.replaceAll("_", "")) : NaN;
   if (!Number.isSafeInteger(value)) throw new BadConstraint(`@${tag} expects a whole number from 0, found "${text}"`);

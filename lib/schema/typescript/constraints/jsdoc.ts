@@ -1,7 +1,7 @@
 import type ts from "typescript";
 import { type Annotations, EXAMPLES_MAX } from "../../types/mod.ts";
 
-/** The tags that say something about values and are part of fingerprints; see `apply_constraints.ts`. */
+/** The constraint tags that are part of fingerprints; see `apply_constraints.ts`. */
 const COUNTED_TAGS = [
   "minimum",
   "maximum",
@@ -12,7 +12,7 @@ const COUNTED_TAGS = [
   "maxItems",
 ] as const;
 
-/** Those that are enforced and are no part of fingerprints; see `unfingerprinted_constraints.ts`. */
+/** The constraint tags that are enforced but not part of fingerprints; see `unfingerprinted_constraints.ts`. */
 const FURTHER_TAGS = [
   "exclusiveMinimum",
   "exclusiveMaximum",
@@ -23,10 +23,10 @@ const FURTHER_TAGS = [
   "maxProperties",
 ] as const;
 
-/** All tags that say something about values. */
+/** All JSDoc tags that constrain values. */
 export const CONSTRAINT_TAGS = [...COUNTED_TAGS, ...FURTHER_TAGS] as const;
 
-/** One of the tags that say something about values. */
+/** A JSDoc tag that constrains values. */
 export type ConstraintTag = (typeof CONSTRAINT_TAGS)[number];
 
 /** Whether a constraint is part of fingerprints. */
@@ -36,7 +36,7 @@ export function isCounted(tag: ConstraintTag): tag is (typeof COUNTED_TAGS)[numb
 
 /** Tags that also count after other text: constraints, and what is often written behind a short description. */
 const INLINE_TAGS = [...CONSTRAINT_TAGS, "default", "deprecated", "title", "module"];
-/** A tag of the schema generators that read the same comments may have the prefix of one of them. */
+/** Matches a tag, with the optional prefix `TJS-` that another schema generator uses. */
 const TAG = /^@(?:TJS-)?([A-Za-z]+)/;
 
 /** `@name text` in a comment. */
@@ -73,8 +73,8 @@ export function docOf(compiler: typeof ts, node: ts.Node): Doc | undefined {
 }
 
 /**
- * What a file says about itself: its first comment, if that is marked with `@module` or `@file`, is followed by another
- * one, or stands before an import.
+ * Returns a file's description: its first comment, if that has `@module` or `@file`, is followed by another comment, or
+ * precedes an import.
  */
 export function fileDoc(compiler: typeof ts, file: ts.SourceFile): string | undefined {
   const first = file.statements[0];
@@ -156,7 +156,7 @@ export function paramDoc(doc: Doc | undefined, name: string): string | undefined
   return undefined;
 }
 
-/** What a comment says, to be spread into what is described; nothing when nothing is said. */
+/** Returns a comment's description and annotations as fields to spread into a schema node. */
 export function docField(doc: Doc | string | undefined): { doc?: string } & Annotations {
   if (typeof doc !== "object") return doc === undefined || doc === "" ? {} : { doc };
   const textOf = (...names: string[]): string | undefined => doc.tags.find(({ name }) => names.includes(name))?.text;

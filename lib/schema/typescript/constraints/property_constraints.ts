@@ -3,11 +3,13 @@ import type { ReadContext } from "../read_context.ts";
 import { type Doc, docOf } from "./jsdoc.ts";
 
 /**
- * The comments whose constraints a property has. One of an intersection has those of each object that declares it. One
- * that was made from a union, as by `Omit<A | B, "id">`, has what all members say: a value may be of any of them.
+ * Returns the comments whose constraints apply to a property. A property of an intersection gets those of every object
+ * that declares it. A property derived from a union, as by `Omit<A | B, "id">`, gets only the constraints that all
+ * members share.
  *
- * In a second reading there are none: marks say more (`../constraint_recovery/mark_constrained_types.ts`). `first` is the
- * declaration that describes the property, and `doc` its comment.
+ * In the second reading it returns none, because the marks carry them
+ * (`../constraint_recovery/mark_constrained_types.ts`). `first` is the declaration that describes the property, and
+ * `doc` is its comment.
  */
 export function docsOfConstraints(
   context: ReadContext,
@@ -37,7 +39,7 @@ function sharedDoc([first, ...others]: readonly Doc[]): Doc {
   return { ...first!, tags: first!.tags.filter(isShared) };
 }
 
-/** What the compiler knows of where it got a property from, in a field that is not public. */
+/** The compiler's internal record of where a synthetic property came from. */
 interface Origin {
   links?: { syntheticOrigin?: ts.Symbol; containingType?: ts.Type };
 }

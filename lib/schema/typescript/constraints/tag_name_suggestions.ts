@@ -1,7 +1,7 @@
 import { editDistance } from "../../../base/mod.ts";
 import { CONSTRAINT_TAGS, type ConstraintTag } from "./jsdoc.ts";
 
-/** Tags that other tools use for ours: ignoring them would lose a check. */
+/** Other tools' names for Cell's tags. Ignoring them would silently lose a check. */
 const MISTAKEN = new Map<string, ConstraintTag>([
   ["min", "minimum"],
   ["max", "maximum"],
@@ -14,10 +14,10 @@ const MISTAKEN = new Map<string, ConstraintTag>([
   ...CONSTRAINT_TAGS.map((tag) => [tag.toLowerCase(), tag] as const),
 ]);
 
-/** Shorter names are near to many words; from the second length on two typos are taken for a mistake. */
+/** The minimum tag lengths at which one and two typos are detected. Shorter names resemble too many words. */
 const TYPO_LENGTH_MIN = 5;
 const TWO_TYPOS_LENGTH_MIN = 9;
-/** Words that are near one of ours and mean something else. */
+/** Words that resemble a constraint tag but mean something else. */
 const OTHERS = new Set(["formats", "minimal", "maximal", "patterns"]);
 
 /** The constraint that a tag is, or was most likely meant to be; undefined for tags that are none. */
@@ -28,7 +28,7 @@ export function constraintNamed(name: string): ConstraintTag | undefined {
   return CONSTRAINT_TAGS.find((tag) => editDistance(name.toLowerCase(), tag.toLowerCase()) <= typos);
 }
 
-/** Keywords of JSON Schema that people write as tags, that nothing enforces, and what says the same. */
+/** JSON Schema keywords that users write as tags but Cell does not enforce, each with an alternative. */
 const NOT_ENFORCED: { readonly [tag: string]: string } = {
   additionalItems: "write a tuple",
   additionalProperties: "properties that a type does not declare are passed over",

@@ -21,7 +21,7 @@ export function docOfTypeTags(context: ReadContext, type: ts.IntersectionType, p
   const file = place.node.getSourceFile();
   const offset = place.node.getStart(file);
   const tags = constraints.map(([name, value]) =>
-    // A format that nobody enforces gets the warning of a comment.
+    // An unenforced format gets the same warning as in a comment.
     name === "format" && formatOf(value) === undefined
       ? { name, text: value, offset }
       : { name: "check", text: `${name} ${value}`, offset }

@@ -9,13 +9,13 @@ const ANYTHING = "write the type, or unknown for any value";
 const SIZED_NUMBER = /^([iu](8|16|32|64)|f32)$/;
 
 /**
- * Whether `any` stands for `unknown`: in the types of packages, which their users cannot change, and as what any property
- * of an object may be, which has no other short name in TypeScript.
+ * Whether `any` is accepted as `unknown`: in the types of npm packages, which users cannot change, and as the type of
+ * an object's arbitrary properties, for which TypeScript has no other short name.
  */
 export function meansUnknown(context: ReadContext, written: Written, isProperty = false): boolean {
   const isKeyword = written?.kind === context.compiler.SyntaxKind.AnyKeyword;
   if (!isForeign(context, written) && !(isProperty && (isKeyword || written === undefined))) return false;
-  // With more declarations it may be a type.
+  // The type may resolve once more declarations are loaded.
   if (!isKeyword) context.problems.hasUnknownType = true;
   return true;
 }
@@ -25,7 +25,7 @@ export function isForeign(context: ReadContext, written: Written): boolean {
   return written !== undefined && !isOwnFile(context, written.getSourceFile());
 }
 
-/** Says why a type is `any`: a name that does not exist, a module without types, or no reason but itself. */
+/** Reports why a type is `any`: an unknown name, a module without types, or `any` itself. */
 export function reportAny(context: ReadContext, place: Place, written: Written): void {
   const { problems, source } = context;
   problems.hasUnknownType = true;
@@ -62,7 +62,7 @@ export function reportAny(context: ReadContext, place: Place, written: Written):
   problems.add(place, "the type is any, which says nothing about what crosses the wire", advice);
 }
 
-/** What helps when nothing is known of a module. */
+/** Returns the advice for a module without types. */
 export function adviceFor(module: string): string {
   return module.startsWith("cell:")
     ? "run `cell check` first, while that service runs: it fetches the types"
@@ -76,7 +76,7 @@ interface Unresolved {
   module?: { specifier: string; hasTypes: boolean };
 }
 
-/** The first name in a type node that means nothing to the checker. */
+/** Returns the first name in a type node that the checker cannot resolve. */
 function findUnresolved(context: ReadContext, root: ts.Node): Unresolved | undefined {
   const { compiler, checker } = context;
   if (compiler.isTypeReferenceNode(root) && symbolOf(context, root.typeName)?.declarations === undefined) {

@@ -2,7 +2,7 @@ import type ts from "typescript";
 import { nameNode, type ReadContext } from "../read_context.ts";
 import { TYPE_TAG } from "../constraints/typia_tags.ts";
 
-/** Properties with two underscores that data has: of GraphQL's results and of documents of MongoDB. */
+/** Real data properties that begin with two underscores, from GraphQL results and MongoDB documents. */
 const DATA_NAMES = new Set(["__typename", "__v", "__t"]);
 
 /** Whether a name is one that libraries give to brands. */

@@ -30,7 +30,7 @@ export function convertBuiltin(
       context.unionChecks.mapKey(key, inside(place, "[key]"));
       return { kind: "map", key, value: part(1, "[value]") };
     }
-    // What `new String()` gives; nobody means it.
+    // Treat the wrapper types as the primitives, which is what users mean.
     case "String":
       return { kind: "string" };
     case "Number":
@@ -91,7 +91,9 @@ const INSTEAD: { [name: string]: string } = {
   Timeout: "send how long is left as a number",
 };
 
-/** Whether a type of the library is refused although all of it is data: an error's stack is nobody else's business. */
+/**
+ * Whether a standard library type is refused although it is all data. Errors are, because a stack trace must not leak.
+ */
 export function isRefused(name: string): boolean {
   return Object.hasOwn(INSTEAD, name) || /Error$/.test(name);
 }

@@ -15,10 +15,10 @@ import { convertTemplates } from "./template_literals.ts";
 import { convertUnion } from "./unions.ts";
 import { confirmed, namedAlias, type Written } from "./source_type_nodes.ts";
 
-/** What stands for a type that could not be read, so that the reading goes on and finds the other problems. */
+/** The placeholder for a type that could not be read, so that reading continues and finds the other problems. */
 export const UNREADABLE: Type = { kind: "unknown" };
 
-/** A type as the schema writes it. What cannot cross the wire becomes a problem. */
+/** Converts a TypeScript type to a schema type. Types that cannot be serialized are reported as problems. */
 export function convertType(context: ReadContext, type: ts.Type, place: Place, written?: Written): Type {
   // A type that encloses itself in two places would be read 2 ** TYPE_DEPTH_MAX times.
   if (context.problems.isTooDeep && place.depth > 1) return UNREADABLE;
@@ -43,8 +43,7 @@ export function convertType(context: ReadContext, type: ts.Type, place: Place, w
 }
 
 /**
- * How many versions of one generic type may enclose each other. A type such as `interface Nest<T> { inner: Nest<T[]> }`
- * has no end of them.
+ * The maximum nesting of instantiations of one generic type. `interface Nest<T> { inner: Nest<T[]> }` would never end.
  */
 const GENERIC_NESTING_MAX = 32;
 
@@ -58,7 +57,7 @@ interface Named {
 function nameOf(context: ReadContext, type: ts.Type): Named | undefined {
   const { compiler, checker } = context;
   const { aliasSymbol } = type;
-  // A name that means nothing is an alias of any to the checker.
+  // The checker treats an unresolved name as an alias of any.
   if (type.flags & compiler.TypeFlags.Any) return undefined;
   if (aliasSymbol !== undefined && !isFromLibrary(aliasSymbol)) {
     const wanted = instantiationName(context, aliasSymbol.name, type.aliasTypeArguments ?? []);
@@ -78,7 +77,7 @@ function nameOf(context: ReadContext, type: ts.Type): Named | undefined {
   return { symbol, wanted: instantiationName(context, name, parameters), declaration: symbol.declarations?.[0] };
 }
 
-/** What an alias without type parameters was written as: its parts are hints for the parts of the type. */
+/** Returns the type node of an alias's declaration. Its parts are hints for converting the parts of the type. */
 function annotationIn(context: ReadContext, { declaration }: Named): Written {
   const { compiler } = context;
   return declaration !== undefined && compiler.isTypeAliasDeclaration(declaration) ? declaration.type : undefined;
@@ -123,7 +122,7 @@ export function reportExcess({ problems }: ReadContext, excess: string, place: P
   problems.add(place, `there are more than ${excess}`, advice);
 }
 
-/** What a name stands for. An alias of another alias has its constraints, too. */
+/** Converts the target of an alias. An alias of another alias inherits that alias's constraints. */
 function convertAliased(context: ReadContext, type: ts.Type, place: Place, written: Written): Type {
   const node = confirmed(context, type, written);
   if (namedAlias(context, type, node) === undefined) return convertStructure(context, type, place, written);
@@ -139,7 +138,7 @@ function nameOfNode(declaration: ts.Node | undefined): ts.Node | undefined {
   return (declaration as { name?: ts.Node } | undefined)?.name ?? declaration;
 }
 
-/** A type by its parts, whatever its name is. */
+/** Converts a type by its structure, ignoring its name. */
 function convertStructure(context: ReadContext, type: ts.Type, place: Place, written: Written): Type {
   const { compiler, checker, problems } = context;
   const { TypeFlags } = compiler;
@@ -192,7 +191,7 @@ function convertStructure(context: ReadContext, type: ts.Type, place: Place, wri
       return withMarks(context, tagged, intersection, place);
     };
     const isObject = (part: ts.Type): boolean => (part.flags & TypeFlags.Object) !== 0 && !isContainer(context, part);
-    // A mark dissolves `type Node = Base & { next?: Node }`: without a name its recursion had no end.
+    // A mark makes `type Node = Base & { next?: Node }` lose its name, and without a name its recursion would not end.
     if (parts === undefined || parts.length === 1 || !parts.every(isObject)) return convert();
     return context.definitions.find(type) ??
       context.definitions.define(type, NAMELESS, () => ({ type: convert() }), true);

@@ -10,8 +10,8 @@ export interface Refusal {
 }
 
 /**
- * A class used as data is sent as its public properties and arrives as a plain object, so there must be nothing else to
- * it: no private state, and no ancestor that is more than data. The same goes for what an interface extends.
+ * Returns why a class cannot be sent, if so. An instance arrives as a plain object of its public properties, so it may
+ * have no private state and no ancestor that is more than data. This also applies to the bases of an interface.
  */
 export function refusalOfClass(context: ReadContext, type: ts.Type): Refusal | undefined {
   const inherited = inheritedRefusal(context, type);
@@ -31,8 +31,8 @@ export function isBehaviourOfClass({ compiler }: ReadContext, property: ts.Symbo
 }
 
 /**
- * Whether a package's class says that its instances are text in JSON, as decimals and ids do: `toJSON(): string`. A
- * class of one's own should be sent as data that says what it is.
+ * Whether a class from an npm package has `toJSON(): string`, as decimals and ids do. The user's own classes should be
+ * sent as structured data instead.
  */
 export function isWrittenAsText(context: ReadContext, type: ts.Type): boolean {
   const { compiler, checker } = context;
@@ -87,7 +87,7 @@ export function privateName({ compiler }: ReadContext, property: ts.Symbol): str
   return undefined;
 }
 
-/** What a class or an interface extends, if that cannot be sent or is not known. */
+/** Returns a refusal if a base of a class or interface cannot be sent or is unknown. */
 function inheritedRefusal(context: ReadContext, type: ts.Type): Refusal | undefined {
   const { compiler, checker } = context;
   for (const declaration of type.getSymbol()?.declarations ?? []) {

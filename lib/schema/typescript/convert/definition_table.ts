@@ -7,7 +7,9 @@ import {
   TYPE_NODES_MAX,
 } from "../../types/mod.ts";
 
-/** What a definition is made for: a type, or the alias of a type that has no identity, such as `type Id = string`. */
+/**
+ * The identity of a definition: a type, or the alias of a type without its own identity, such as `type Id = string`.
+ */
 export type DefinitionKey = object;
 
 /** The named types that a reading has met. */
@@ -26,20 +28,20 @@ export class DefinitionTable {
     return name === undefined ? undefined : { kind: "ref", name };
   }
 
-  /** What there is too much of for one more definition; undefined if there is room. */
+  /** The limit that one more definition would exceed, or undefined. */
   get excess(): string | undefined {
     if (this.isTooLarge) return `${TYPE_NODES_MAX} types in all`;
     return this.names.size < DEFINITIONS_MAX ? undefined : `${DEFINITIONS_MAX} named types`;
   }
 
-  /** Whether no document has room for what has been defined. */
+  /** Whether the definitions exceed the size limit of a document. */
   get isTooLarge(): boolean {
     return this.nodes > TYPE_NODES_MAX;
   }
 
   /**
-   * Gives a type a name and defines it: now, or with `later` once everything that is being read has been read, so that
-   * a long chain of types needs no deep stack.
+   * Names and defines a type. With `later`, the definition is deferred until `finish`, so that a long chain of types
+   * needs no deep stack.
    */
   define(key: DefinitionKey, wanted: string, body: () => Definition, later: boolean): Type {
     const name = this.freeName(wanted);
@@ -55,8 +57,8 @@ export class DefinitionTable {
   }
 
   /**
-   * Defines what was left for later, and what that leaves in turn. Once it is too large the rest stays unread, which could
-   * take minutes.
+   * Completes the deferred definitions. Once the table is too large it skips the rest, which could take minutes to
+   * read.
    */
   finish(): void {
     for (let next = this.pending.shift(); next !== undefined; next = this.pending.shift()) {
@@ -85,7 +87,7 @@ export class DefinitionTable {
   }
 }
 
-/** How many types a document has for this one, as its reader counts them. */
+/** Counts a type's nodes in the same way as the document parser. */
 function nodesOf(type: Type): number {
   let count = 0;
   for (const pending = [type]; pending.length > 0; count++) pending.push(...partsOf(pending.pop()!));

@@ -22,7 +22,7 @@ export function isErrorOfPackage(context: ReadContext, type: ts.Type): boolean {
   return isError(context, type) && !type.symbol.declarations?.some((declaration) => ownNode(context, declaration));
 }
 
-/** Whether a property of an error is nobody else's business: where it was thrown, what caused it, private state. */
+/** Whether an error's property must not be sent: its stack, its cause, or private state. */
 export function isPrivateToError(context: ReadContext, property: ts.Symbol): boolean {
   return property.name === "stack" || property.name === "cause" || privateName(context, property) !== undefined;
 }

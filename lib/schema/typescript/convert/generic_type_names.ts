@@ -1,7 +1,7 @@
 import type ts from "typescript";
 import { isFromLibrary, type ReadContext } from "../read_context.ts";
 
-/** Longer names are no help; a number at the end tells the types apart instead. */
+/** The maximum length of a generated name. Beyond it, a numeric suffix distinguishes the types instead. */
 const NAME_LENGTH_MAX = 80;
 
 /** The name of a generic type with its arguments: `Page` of `User` is `PageOfUser`. */

@@ -7,10 +7,10 @@ import { checksOfKey } from "../constraint_recovery/mark_constrained_types.ts";
 import { patternOfText } from "./template_literals.ts";
 import { annotationOf, type Written } from "./source_type_nodes.ts";
 
-/** What an object type says about properties that it does not name. */
+/** The index signature of an object type. */
 export interface Index {
   index?: Type;
-  /** What their names look like: those of numbers, of templates, and of aliases with constraints. */
+  /** The constraints on the keys, from number keys, template literals and constrained aliases. */
   checks?: { propertyNames: TextChecks };
 }
 

@@ -10,8 +10,8 @@ import type { Written } from "./source_type_nodes.ts";
 const FLAVOUR_PROPERTY = "__cellNumber";
 
 /**
- * An intersection: of a primitive or a container and a brand it is the primitive or container, of objects it is one
- * object with all their properties.
+ * Converts an intersection. A branded primitive or container becomes that primitive or container. Objects merge into
+ * one object with all their properties.
  */
 export function convertIntersection(
   context: ReadContext,

@@ -4,10 +4,10 @@ import { isFromLibrary, type ReadContext } from "../read_context.ts";
 import { isContainer } from "./objects.ts";
 
 /**
- * The type that a mapped type was made from, if its values stay what they are. `{ [Key in keyof T]?: ... }` of a string
- * is a string. Of `string & { readonly __brand: "Id" }` the checker makes an object with the methods of strings, and of
- * Date one with those of dates. Utilities such as DeepPartial meet such types everywhere, and mean the values themselves.
- * The source is in a field of the compiler that is not public, once the properties are known.
+ * Returns the source type of a mapped type if the mapping leaves its values unchanged. `{ [Key in keyof T]?: ... }` of
+ * a string is a string. But the checker maps `string & { readonly __brand: "Id" }` to an object with the methods of
+ * strings, and Date to an object with the methods of dates. Utilities such as DeepPartial often hit such types, and
+ * intend the original values. The compiler stores the source type in a private field once the properties are resolved.
  */
 export function mappedValue(context: ReadContext, type: ts.ObjectType): ts.Type | undefined {
   const { compiler, checker, marks } = context;

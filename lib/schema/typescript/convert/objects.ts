@@ -17,7 +17,7 @@ import { convertTuple } from "./tuples.ts";
 import { convertOptional } from "./unions.ts";
 import { annotationOf, argument, type Written } from "./source_type_nodes.ts";
 
-/** An array, a tuple, something of the library, or an object with properties. */
+/** Converts an array, a tuple, a library type, or an object with properties. */
 export function convertObject(context: ReadContext, type: ts.ObjectType, place: Place, written: Written): Type {
   const { checker, problems } = context;
   const value = mappedValue(context, type);
@@ -53,14 +53,16 @@ function hasBehaviour(context: ReadContext, type: ts.Type): boolean {
     context.checker.getPropertiesOfType(type).some((property) => property.flags & SymbolFlags.Method);
 }
 
-/** Whether a type of the library is sent as something else than an object with properties. */
+/**
+ * Whether a type is an array, a tuple or a library type with behaviour. These are not sent as objects with properties.
+ */
 export function isContainer(context: ReadContext, type: ts.Type): boolean {
   const { checker } = context;
   if (checker.isArrayType(type) || checker.isTupleType(type)) return true;
   return isLibraryType(type) && hasBehaviour(context, type);
 }
 
-/** An object type, or an intersection of several, as an object with properties. */
+/** Converts an object type, or an intersection of several, to an object with properties. */
 export function convertProperties(context: ReadContext, type: ts.Type, place: Place, written?: Written): Type {
   const { checker, problems } = context;
   const refuse = (message: string, hint: string): Type => {
@@ -97,7 +99,7 @@ export function convertProperties(context: ReadContext, type: ts.Type, place: Pl
       continue;
     }
     const converted = convertProperty(context, property, declaration, at, recordValue(context, written));
-    // A caller that sends the data need not compute the rest.
+    // Getters beside data properties are optional, so that callers need not compute them.
     properties[property.name] = isComputed && hasData ? { ...converted, optional: true } : converted;
   }
   const index = indexOf(context, type, place, recordValue(context, written));
@@ -108,7 +110,7 @@ export function convertProperties(context: ReadContext, type: ts.Type, place: Pl
 const UNSENT_GETTER = "this getter is not sent: beside data, only getters of texts, numbers, booleans, dates and " +
   "lists of these are. Make it a property";
 
-/** An object of which no more is known. Everything in it travels. */
+/** An object of unknown shape. All of its properties are sent. */
 export const ANY_OBJECT: Type = { kind: "object", properties: {}, index: { kind: "unknown" } };
 
 function convertProperty(
@@ -142,7 +144,10 @@ function recordValue(context: ReadContext, written: Written): Written {
   return isRecord ? argument(context, written, 1) : undefined;
 }
 
-/** Whether a type was written `{}`. An interface without properties may get some later, so it is one that has none. */
+/**
+ * Whether a type was written `{}`, which means any object. An empty interface may gain properties later, so it means an
+ * empty object.
+ */
 function isAnyObject({ compiler, checker }: ReadContext, type: ts.Type): boolean {
   if (checker.getPropertiesOfType(type).length > 0 || checker.getIndexInfosOfType(type).length > 0) return false;
   if (type.isIntersection()) return false;
@@ -150,10 +155,10 @@ function isAnyObject({ compiler, checker }: ReadContext, type: ts.Type): boolean
   return isLiteral && ((type as ts.ObjectType).objectFlags & compiler.ObjectFlags.Mapped) === 0;
 }
 
-/** How a property looks in a path. */
+/** Formats a property as a segment of an error path. */
 function step(property: ts.Symbol, declaration: ts.Declaration | undefined): string {
   if (/^[A-Za-z_$][\w$]*$/.test(property.name)) return `.${property.name}`;
-  // The compiler's name for a property with a symbol as its key says nothing to people.
+  // The compiler's internal name for a symbol-keyed property is unreadable.
   const isSymbol = String(property.escapedName).startsWith("__@");
   return isSymbol && declaration !== undefined ? nameNode(declaration).getText() : `[${JSON.stringify(property.name)}]`;
 }

@@ -4,9 +4,8 @@ import type { Place, ReadContext } from "../read_context.ts";
 import { instantiationName } from "./generic_type_names.ts";
 
 /**
- * Reads a type without a name of its own. `Partial<Config>` is one, and so is what a conditional type such as
- * `DeepPartial<Tree>` comes to. If such a type has itself among its parts it gets a name, because only names can refer
- * to what encloses them.
+ * Converts an anonymous type, such as `Partial<Config>` or the result of a conditional type like `DeepPartial<Tree>`. A
+ * recursive anonymous type is given a name, because a schema can express recursion only through names.
  */
 export function convertNameless(
   context: ReadContext,
@@ -27,14 +26,17 @@ export function convertNameless(
   return definitions.find(type) ?? converted;
 }
 
-/** The checker makes one type for equal arguments of a computed type, so it can be known again. */
+/**
+ * Whether an anonymous type can be recursive. The checker reuses one type object for equal type arguments, so recursion
+ * shows by identity.
+ */
 function canEncloseItself({ compiler }: ReadContext, type: ts.Type): boolean {
   return type.isIntersection() || ((type.getSymbol()?.flags ?? 0) & compiler.SymbolFlags.TypeLiteral) !== 0;
 }
 
 /**
- * `PickOfConfig` for `Pick<Config, "name">`: what is computed comes first among the arguments. Any other type has the name
- * of the alias in whose text it stands.
+ * Makes up a name for an anonymous type from its alias and first type argument: `PickOfConfig` for `Pick<Config,
+ * "name">`. Any other type is named after the alias declaration that contains it.
  */
 function nameFor(context: ReadContext, type: ts.Type): string {
   const { compiler } = context;

@@ -2,19 +2,19 @@ import type ts from "typescript";
 import { isFromLibrary, type ReadContext } from "../read_context.ts";
 
 /**
- * The checker knows that a property is a `string`; only the source says that it was written `UserId`, an alias with a
- * description and constraints. So types are read together with the node they were written as, where there is one: it is
- * a hint, and `confirmed` drops it as soon as it no longer says the same as the checker.
+ * The syntax node of a type, if there is one. The checker knows that a property is a `string`; only the source shows
+ * that it was written `UserId`, an alias with a description and constraints. So each type is converted together with
+ * its node. The node is only a hint: `confirmed` drops it when it disagrees with the checker.
  */
 export type Written = ts.TypeNode | undefined;
 
-/** The node, if it still stands for this very type; inside a generic type it stands for the type parameter instead. */
+/** Returns the node if it denotes exactly `type`. Inside a generic type it denotes the type parameter instead. */
 export function confirmed(context: ReadContext, type: ts.Type, written: Written): Written {
   const node = unwrapped(context, written);
   return node !== undefined && context.checker.getTypeFromTypeNode(node) === type ? node : undefined;
 }
 
-/** Without parentheses and `readonly`. */
+/** Strips the parentheses around a type node. */
 function unwrapped(context: ReadContext, written: Written): Written {
   const { compiler } = context;
   if (written === undefined) return undefined;
@@ -61,7 +61,7 @@ export function unionParts(context: ReadContext, written: Written): ts.TypeNode[
   });
 }
 
-/** The node that was written for a property, parameter or variable. */
+/** Returns the type annotation of a property, parameter or variable. */
 export function annotationOf(declaration: ts.Node | undefined): Written {
   return (declaration as { type?: ts.TypeNode } | undefined)?.type;
 }
@@ -83,7 +83,7 @@ export function namedAlias(
   return checker.getDeclaredTypeOfSymbol(symbol) === type ? { symbol, declaration } : undefined;
 }
 
-/** What a name means, imports followed. */
+/** Resolves a name to its symbol, following imports. */
 export function symbolOf(context: ReadContext, name: ts.Node): ts.Symbol | undefined {
   const { compiler, checker } = context;
   const symbol = checker.getSymbolAtLocation(name);

@@ -3,7 +3,7 @@ import type { Type } from "../../types/mod.ts";
 import { UNREADABLE } from "./convert_type.ts";
 import type { Place, ReadContext } from "../read_context.ts";
 
-/** A template literal type such as `user-${number}` is a string with a pattern; so are several in a union. */
+/** Converts a template literal type such as `user-${number}`, or a union of them, to a string with a pattern. */
 export function convertTemplates(context: ReadContext, types: readonly ts.Type[], place: Place): Type {
   const patterns: string[] = [];
   for (const type of types) {
@@ -18,7 +18,7 @@ export function convertTemplates(context: ReadContext, types: readonly ts.Type[]
   return { kind: "string", pattern: patterns.length === 1 ? `^${patterns[0]}$` : `^(?:${patterns.join("|")})$` };
 }
 
-/** The regular expression, without anchors, of a type of strings, or of numbers written as such. */
+/** Returns the unanchored regular expression for a string type, or for a type interpolated into a template literal. */
 export function patternOfText(context: ReadContext, type: ts.Type): string | undefined {
   const { TypeFlags } = context.compiler;
   if (type.flags & TypeFlags.String) return "[^]*";

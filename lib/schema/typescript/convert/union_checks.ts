@@ -7,24 +7,27 @@ import { UNREADABLE } from "./convert_type.ts";
 const ADVICE_FOR_FOREIGN =
   "it is a package's union: write a type of your own for what is needed of it, or take unknown";
 
-/** Checks that need every definition, kept until all are there together with the place to blame. */
+/** Collects checks that must wait until all named types are defined, each with the location to report. */
 export class UnionChecks {
   private readonly unions: { type: Type; place: Place; isForeign: boolean }[] = [];
   private readonly keys: { type: Type; place: Place }[] = [];
 
-  /** A union must be one whose members a receiver can tell apart. Nobody can change one that is foreign. */
+  /**
+   * Queues the check that a receiver can distinguish a union's members. `isForeign` marks a package's union, which the
+   * user cannot change.
+   */
   union(type: Type, place: Place, isForeign: boolean): void {
     this.unions.push({ type, place, isForeign });
   }
 
-  /** The keys of a map must be values that can be compared. */
+  /** Queues the check that the keys of a map are comparable values. */
   mapKey(type: Type, place: Place): void {
     this.keys.push({ type, place });
   }
 
   /** Adds a problem for every check that fails. */
   run(definitions: Definitions, problems: ProblemList): void {
-    // Why one of its members could not be read is said there.
+    // An unreadable member has already been reported at its own location.
     const isReadable = (type: Type): boolean => resolve(type, definitions) !== UNREADABLE;
     for (const { type, place, isForeign } of this.unions) {
       if (type.kind === "union" && !type.members.every(isReadable)) continue;

@@ -8,8 +8,8 @@ import { convertTemplates } from "./template_literals.ts";
 import { unionParts, type Written } from "./source_type_nodes.ts";
 
 /**
- * A union from its members. The checker has flattened it, so whole enums and aliases are put together again, from the
- * source where it is known, and `true | false` becomes boolean.
+ * Converts a union. The checker has flattened it, so complete enums and aliases are reassembled, using the source node
+ * if there is one. `true | false` becomes boolean.
  */
 export function convertUnion(context: ReadContext, types: readonly ts.Type[], place: Place, written: Written): Type {
   const { compiler } = context;
@@ -24,7 +24,7 @@ export function convertUnion(context: ReadContext, types: readonly ts.Type[], pl
   };
   const isTemplate = (type: ts.Type): boolean => (type.flags & TypeFlags.TemplateLiteral) !== 0;
   if ([...left].some(isTemplate)) {
-    // To a receiver a string is a string: literals beside a pattern are alternatives of it.
+    // All strings look alike on the wire, so string literals become alternatives of the pattern.
     const strings = [...left].filter((type) => isTemplate(type) || type.isStringLiteral());
     for (const type of strings) left.delete(type);
     members.push(convertTemplates(context, strings, at));
@@ -36,7 +36,7 @@ export function convertUnion(context: ReadContext, types: readonly ts.Type[], pl
   }
   for (const type of left) {
     const whole = wholeEnum(context, type, left);
-    // A union that is nothing but an enum is that enum, of which the members are wanted here.
+    // If the union is exactly one enum, the enum itself is being converted, so its members stay separate.
     if (whole !== undefined && partsOf(whole).length < types.length) take(whole, partsOf(whole));
   }
   const booleans = [...left].filter((type) => type.flags & TypeFlags.BooleanLiteral);
@@ -64,14 +64,14 @@ function partsOf(type: ts.Type): readonly ts.Type[] {
   return type.isUnion() ? type.types : [type];
 }
 
-/** `null` and `undefined` stand last, as one writes them. */
+/** Removes duplicate members, and moves `null` and `undefined` to the end. */
 function withoutRepetitions(members: Type[]): Type[] {
   const unique = [...new Map(members.map((member) => [JSON.stringify(member), member])).values()];
   const isNothing = (member: Type): boolean => member.kind === "null" || member.kind === "undefined";
   return [...unique.filter((member) => !isNothing(member)), ...unique.filter(isNothing)];
 }
 
-/** A type without `undefined`, and whether it had it: what makes a property or a parameter optional. */
+/** Converts a type without its `undefined`. If it had one, the property or parameter is optional. */
 export function convertOptional(
   context: ReadContext,
   type: ts.Type,
@@ -85,7 +85,7 @@ export function convertOptional(
     return { type: convertType(context, type, place, written), optional: false };
   }
   if (present.length === 0) return { type: { kind: "undefined" }, optional: true };
-  // `name?: Alias`, or `Alias | undefined`: what was written beside undefined may be the whole rest.
+  // In `name?: Alias` or `Alias | undefined`, the alias may cover all members other than undefined.
   const isUnion = unionParts(context, written).length > 0;
   for (const node of isUnion ? separateParts(context, written) : written === undefined ? [] : [written]) {
     const whole = context.checker.getTypeFromTypeNode(node);

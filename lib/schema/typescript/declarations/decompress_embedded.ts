@@ -1,4 +1,7 @@
-/** The inverse of `packed` in embed_declarations.ts: text that takes a tenth of its size in the executable. */
+/**
+ * Decompresses and parses the output of `packed` in embed_declarations.ts. Packed text takes a tenth of its size in the
+ * executable.
+ */
 export function unpacked(text: string): unknown {
   return JSON.parse(new TextDecoder().decode(Bun.zstdDecompressSync(Buffer.from(text, "base64"))));
 }

@@ -40,12 +40,12 @@ export function embeddedRuntimeTypes(): string {
   return packed(files);
 }
 
-/** What `import ... from "cell"` means to the type checker. */
+/** Returns the type declarations of the "cell" module. */
 export function sdkDeclarations(): string {
   return readFileSync(join(root, "sdk/cell.d.ts"), "utf8");
 }
 
-/** Changes with everything that a cached result depends on besides the user's files. */
+/** Returns a hash of everything that a cached schema depends on besides the user's files. */
 export function readerVersion(): string {
   const hasher = new Bun.CryptoHasher("sha256");
   const sources = [...new Glob("lib/schema/**/*.ts").scanSync(root)].filter((path) => !path.endsWith(".test.ts"));
@@ -55,7 +55,7 @@ export function readerVersion(): string {
   return hasher.digest("hex").slice(0, 16);
 }
 
-/** A library file of the compiler and those that it refers to, in the order in which they build on each other. */
+/** Returns the texts of one of the compiler's library files and of the files it references, in dependency order. */
 function standardLibrary(name: string, seen = new Set<string>()): string[] {
   if (seen.has(name)) return [];
   seen.add(name);
@@ -67,9 +67,9 @@ function standardLibrary(name: string, seen = new Set<string>()): string[] {
 }
 
 /**
- * Without what only browsers have: the bundler is the runtime that services run in, so it knows which globals there
- * are. Left out as well are globals whose names are everyday words, as in `{ name, close }`, and hardly ever meant, and
- * timers, which are numbers in browsers only.
+ * Filters out browser-only globals. The bundler is the same runtime that services run in, so it knows which globals
+ * exist. Also drops globals named like everyday words, as in `{ name, close }`, which are rarely intended, and timers,
+ * which are numbers only in browsers.
  */
 function providedByRuntime(chunks: LibraryChunk[]): LibraryChunk[] {
   const everyday = /^(on\w+|name|close|self|location|origin|\w+EventListener|dispatchEvent|postMessage)$/;

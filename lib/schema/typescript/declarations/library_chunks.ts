@@ -2,7 +2,7 @@ import type ts from "typescript";
 
 /** One declaration of a global name, which may have several. */
 export interface LibraryChunk {
-  /** `typeof x` for the declaration of a variable or function: the type `x` is another thing than the value. */
+  /** The global name. A variable or function is named `typeof x`, to distinguish it from the type `x`. */
   name: string;
   /** The whole text, or with `members` everything up to and including the opening brace. */
   text: string;
@@ -19,8 +19,8 @@ export interface LibraryMember {
 }
 
 /**
- * How many methods of an interface stay even when nobody mentions them: without any, two classes of the library would
- * be the same type to the checker. Only methods that need no other declaration are chosen.
+ * The number of methods that an interface keeps even if no source file mentions them. Without any, the checker would
+ * treat two library classes as the same type. Only methods that need no other declaration are chosen.
  */
 const KEPT_METHODS = 2;
 
@@ -31,7 +31,7 @@ const ALWAYS_KEPT: { [interfaceName: string]: string[] | undefined } = {
   Date: ["getTime", "toISOString"],
 };
 
-/** Generic interfaces that show their type parameters elsewhere than in methods. */
+/** Generic interfaces whose methods can be pruned, because other members also use their type parameters. */
 const PRUNED_GENERICS = /^(Array|ReadonlyArray|IteratorObject|AsyncIteratorObject|\w+\d+(Clamped)?Array)$/;
 
 /**
@@ -46,7 +46,7 @@ export function libraryChunks(compiler: typeof ts, texts: string[]): LibraryChun
   });
 }
 
-/** What a file declares for everyone: of a module only its `declare global`. */
+/** Returns the statements of a file that declare globals. In a module, these are the contents of `declare global`. */
 function globalStatements(compiler: typeof ts, file: ts.SourceFile): readonly ts.Statement[] {
   if (!compiler.isExternalModule(file)) return file.statements;
   return file.statements.flatMap((statement) =>
@@ -62,7 +62,7 @@ function chunksOf(
   statement: ts.Statement,
   kept: Map<string, Set<string>>,
 ): LibraryChunk[] {
-  // Inside `declare global` the word is not repeated.
+  // Statements inside `declare global` lack the `declare` keyword.
   const text = statement.getText(file).replace(/^(?=var |function |namespace )/, "declare ");
   if (compiler.isVariableStatement(statement)) {
     return statement.declarationList.declarations.map((declaration) => ({

@@ -6,7 +6,7 @@ export class MentionedNames {
   readonly words = new Set<string>();
 
   add(file: ts.SourceFile): void {
-    // The parser's own table of identifiers is not public; the words, which include those in comments, would do too.
+    // The parser's identifier table is a private API. The fallback is every word of the file, including comments.
     const { identifiers } = file as { identifiers?: ReadonlyMap<string, string> };
     // Nothing in the comments of a declaration file is a type, and packages have megabytes of them.
     const words = file.isDeclarationFile && identifiers !== undefined

@@ -1,7 +1,7 @@
 /**
- * The globals of the runtime that services use most, in few words: a signature that depends on none of them is read
- * without the declarations of Bun and Node, which take the checker a second. When one does, those are loaded.
- * What is `any` here is a reason to load them.
+ * Minimal declarations of the runtime globals that services use most. They let most signatures be read without the full
+ * declarations of Bun and Node, which take the checker a second. The full declarations are loaded when a signature
+ * depends on something that is `any` here.
  */
 export const RUNTIME_DECLARATIONS = `
 declare var process: {

@@ -1,6 +1,6 @@
 import { sdkDeclarations } from "./embed_declarations.ts" with { type: "macro" };
 
-/** The text of sdk/cell.d.ts: what `import ... from "cell"` means to a type checker. */
+/** Returns the text of sdk/cell.d.ts, the type declarations of the "cell" module. */
 export function sdkDeclaration(): string {
   return sdkDeclarations();
 }

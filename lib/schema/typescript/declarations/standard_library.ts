@@ -2,28 +2,28 @@ import { embeddedLibrary } from "./embed_declarations.ts" with { type: "macro" }
 import type { LibraryChunk } from "./library_chunks.ts";
 import { unpacked } from "./decompress_embedded.ts";
 
-/** Which declarations of globals a reading needs. */
+/** Selects the declarations of globals that a program needs. */
 export interface LibraryNeed {
   /** Every identifier of the source files: a global that none of them names can be left out. */
   identifiers: Iterable<string>;
   /** Every word of the source files: a method that none of them names can be left out. */
   words: ReadonlySet<string>;
-  /** Whether the types of Bun and Node are loaded as well, which bring the web's with them. */
+  /** Whether the types of Bun and Node are also loaded. They include the web platform's types. */
   withRuntimeTypes: boolean;
 }
 
 /** The declarations of the globals that TypeScript, the web platform and the runtime provide. */
 export interface Library {
-  /** The text of one declaration file with what is needed. */
+  /** Returns the text of a declaration file with only the needed globals. */
   declarations(need: LibraryNeed): string;
-  /** Whether a name belongs to a browser's page: it exists in an editor, not in a service. */
+  /** Whether a name is a DOM-only global, which an editor knows but a service does not have. */
   isPageOnly(name: string): boolean;
-  /** Whether a global is only sketched here, while the types of Bun and Node say more. */
+  /** Whether a global has only a minimal declaration here, and a full one in the types of Bun and Node. */
   isOfRuntime(name: string): boolean;
 }
 
 /**
- * What the checker itself asks for by name, or what syntax stands for: array literals, `async`, `for ... of`, `yield`,
+ * The globals that the checker looks up itself, or that syntax implies: array literals, `async`, `for ... of`, `yield`,
  * template strings, spreading.
  */
 const NEEDED_BY_SYNTAX = [
@@ -53,7 +53,7 @@ export async function loadLibrary(): Promise<Library> {
   };
 }
 
-/** The chunks that are named, and those that they refer to in turn. */
+/** Returns the text of the chunks that the source mentions, and of their transitive references. */
 function select(chunks: LibraryChunk[], need: LibraryNeed): string {
   const byName = new Map<string, LibraryChunk[]>();
   for (const chunk of chunks) {
@@ -82,7 +82,7 @@ function select(chunks: LibraryChunk[], need: LibraryNeed): string {
   return texts.join("\n");
 }
 
-/** An identifier may stand for the type and for the value of that name. */
+/** Returns both chunk names that an identifier may refer to: the type and the value. */
 function both(identifier: string): string[] {
   return [identifier, `typeof ${identifier}`];
 }

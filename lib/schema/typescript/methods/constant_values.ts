@@ -2,10 +2,10 @@ import type ts from "typescript";
 import type { ReadContext } from "../read_context.ts";
 import { symbolOf } from "../convert/source_type_nodes.ts";
 
-/** Stands for a value that only running the code would tell. */
+/** Marks a value that is known only at run time. */
 export const NOT_CONSTANT = Symbol("not constant");
 
-/** Constants that name each other are followed this far; a cycle ends here. */
+/** The maximum depth to which references between constants are followed. It also ends cycles. */
 const DEPTH_MAX = 32;
 
 /** A property of an object literal, and where it is written. */
@@ -77,7 +77,10 @@ export function unknownFields({ compiler, checker }: ReadContext, node: ts.Expre
   return new Map(properties.map(({ name }) => [name, { node, value: NOT_CONSTANT }]));
 }
 
-/** The expression behind parentheses, assertions, the names of constants and their properties. */
+/**
+ * Resolves an expression to its definition, looking through parentheses, type assertions, constants and their
+ * properties.
+ */
 export function definitionOf(context: ReadContext, written: ts.Expression, depth = 0): ts.Expression {
   const inner = depth > DEPTH_MAX ? undefined : stepInto(context, written, depth);
   return inner === undefined ? written : definitionOf(context, inner, depth + 1);

@@ -4,7 +4,7 @@ import type { MethodSource } from "./find_methods.ts";
 import { isCallableObject } from "./excluded_exports.ts";
 import { isPublisher } from "./sdk_calls.ts";
 
-/** The public methods of the default-exported class. That the class cannot be instantiated is a problem. */
+/** Returns the public methods of the default-exported class. Reports a problem if the class cannot be instantiated. */
 export function membersOfDefaultClass(
   context: ReadContext,
   declaration: ts.ClassLikeDeclaration,
@@ -55,7 +55,10 @@ function needsArguments({ compiler, checker }: ReadContext, declaration: ts.Clas
     );
 }
 
-/** Private, protected, `#` and symbol-named members, accessors, and what the library's classes have, are no methods. */
+/**
+ * Whether a class member can be a service method. Excludes private, protected, `#` and symbol-named members, accessors,
+ * and members of library classes.
+ */
 function isPublicMember({ compiler }: ReadContext, member: ts.Symbol, declaration: ts.Declaration): boolean {
   const hidden = compiler.ModifierFlags.Private | compiler.ModifierFlags.Protected;
   return (member.flags & compiler.SymbolFlags.Accessor) === 0 &&

@@ -4,7 +4,10 @@ import { docOf } from "../constraints/jsdoc.ts";
 
 /** Calls in a declaration that start a server. */
 const STARTS = /\b(?:serve|listen|createServer|\w*Server)\s*\(|\bawait\b|\bsetInterval\b/;
-/** An app has dozens of functions. A debounced or memoized function of a package has a few, and is a method. */
+/**
+ * The maximum number of function properties on a package's function that still counts as a method. A debounced or
+ * memoized function has a few; an app has dozens.
+ */
 const HELPERS_MAX = 8;
 const MAIN_TEST = /^(?:require|import\.meta)\.main$/;
 const NOT_MAIN =
@@ -22,8 +25,8 @@ export function isInternal({ compiler }: ReadContext, declaration: ts.Node | und
 }
 
 /**
- * Whether a type is that of an object of a package which can also be called: an app of Express, a router, a client of axios
- * or knex, the tag of an SQL library.
+ * Whether a type is a callable object from a package: an Express app, a router, an axios or knex client, the template
+ * tag of an SQL library.
  */
 export function isCallableObject(context: ReadContext, type: ts.Type): boolean {
   const { checker } = context;
@@ -53,7 +56,7 @@ export function isProgram({ compiler, checker, source }: ReadContext): boolean {
   });
 }
 
-/** Warns where a program asks whether it is the main module: what it starts only then never starts. */
+/** Warns of `import.meta.main` and `require.main`. Cell is the main module, so the code that they guard never runs. */
 export function warnOfMainTests({ compiler, source, problems }: ReadContext): void {
   const visit = (node: ts.Node): void => {
     if (compiler.isPropertyAccessExpression(node) && MAIN_TEST.test(node.getText())) {

@@ -14,7 +14,7 @@ export interface MethodOrigin {
   member?: string;
 }
 
-/** A function that a service answers calls with. */
+/** An exported function or class member that becomes a service method. */
 export interface MethodSource {
   name: string;
   origin: MethodOrigin;
@@ -24,7 +24,7 @@ export interface MethodSource {
   place: Place;
 }
 
-/** What a file offers. */
+/** The methods and the default class that a service file exports. */
 export interface ServiceSource {
   methods: MethodSource[];
   /** The declaration of the default-exported class. */
@@ -66,7 +66,8 @@ export function findMethods(context: ReadContext): ServiceSource {
       depth: 0,
     };
     const method: MethodSource = { name, origin: { export: exported.name }, type, declaration, place };
-    // The tag only silences what is said of an export that is no method. A function that has it stays one.
+    // `@internal` only silences diagnostics for exports that are not methods. A function with the tag is still a
+    // method.
     const isMarked = isInternal(context, exporting) || isInternal(context, ownNode(context, declaration));
     if (type.flags & compiler.TypeFlags.Any) {
       if (isMarked) continue;
@@ -86,7 +87,7 @@ export function findMethods(context: ReadContext): ServiceSource {
   return found;
 }
 
-/** A default-exported function goes by its own name. */
+/** Returns the method name of a default-exported function, which is the function's own name. */
 function defaultName(context: ReadContext, symbol: ts.Symbol, type: ts.Type): string {
   const { compiler } = context;
   const declarations = [symbol.valueDeclaration, type.getCallSignatures()[0]?.declaration];
@@ -105,7 +106,7 @@ function moduleOf({ compiler }: ReadContext, node: ts.Node): string | undefined 
 
 function reportUnknownExport(context: ReadContext, exported: ts.Symbol, node: ts.Node): void {
   const module = moduleOf(context, node);
-  // That the module itself is missing is said where it is named.
+  // A missing module is already reported at its specifier.
   if (context.source.unresolved.some((missing) => missing.specifier === module)) return;
   const place: Place = { path: exported.name, node, depth: 0 };
   if (module?.startsWith("cell:")) {

@@ -22,12 +22,12 @@ import { ownNode, type ReadContext } from "../read_context.ts";
 import type { MethodSource } from "./find_methods.ts";
 import { sdkFunctionOf, sdkNameOf } from "./sdk_calls.ts";
 
-/** The options of a method, as far as they are written as constants. The runtime asks the function for the others. */
+/** The options of a method that are written as constants. The runtime reads the others from the function. */
 export interface ReadOptionsOfMethod {
   values: WrittenOptions;
   /** Where each option is written. */
   nodes: ReadonlyMap<string, ts.Node>;
-  /** The calls of `method` and of decorators that gave them. */
+  /** The `method` and decorator calls that set the options. */
   calls: readonly ts.CallExpression[];
 }
 
@@ -40,7 +40,7 @@ const DECORATOR_EXAMPLES: { readonly [name in DecoratorName]: string } = {
   ResourceRequirements: '@ResourceRequirements({ cpu: 0.5, memory: "256MB" })',
 };
 
-/** Reads `method({ ... }, fn)` and the decorators of a method. Options that cannot be become problems, and are left out. */
+/** Reads `method({ ... }, fn)` and the decorators of a method. Invalid options are reported as problems and omitted. */
 export function methodOptions(context: ReadContext, method: MethodSource): ReadOptionsOfMethod {
   const calls = optionCalls(context, method.declaration);
   const fields = new Map<string, ConstantField>();
@@ -61,7 +61,7 @@ export function methodOptions(context: ReadContext, method: MethodSource): ReadO
     }
   }
   const computed = [...fields].filter(([, { value }]) => value === NOT_CONSTANT).map(([name]) => name);
-  // Other nodes tell by its timeout when a scheduled run is over.
+  // The timeout of a cron method must be constant, because other nodes use it to decide when a run is over.
   const unreadable = computed.filter((name) => isHandlerOption(name) || (name === "timeoutMs" && fields.has("cron")));
   for (const name of unreadable) {
     const example = optionExample(name as keyof WrittenOptions);
@@ -77,14 +77,17 @@ export function methodOptions(context: ReadContext, method: MethodSource): ReadO
   return { values: problems.length + unreadable.length === 0 ? values : {}, nodes, calls };
 }
 
-/** The limits of a plain method are left to the runtime: the program may change their object before it is used. */
+/**
+ * Validates a method's options. The limits of a plain method are checked at run time, since the program may change the
+ * options object before it is used.
+ */
 function problemsOf(values: WrittenOptions): OptionProblem[] {
   const isHandler = Object.keys(values).some(isHandlerOption);
   const problems = optionProblems(values).filter(({ option }) => isHandler || !PLAIN_OPTIONS.includes(option));
   return problems.length > 0 ? problems : combinationProblems(values);
 }
 
-/** Notes a problem at the place of its option, with an example. */
+/** Reports a problem at the option's location, with an example. */
 export function reportOption(
   context: ReadContext,
   { place }: MethodSource,
@@ -95,7 +98,7 @@ export function reportOption(
   context.problems.add({ ...place, node }, `${message.replace(/(?<![.?])$/, ".")} Example: ${example}`, "");
 }
 
-/** The options that one call gives, or what is wrong with its arguments. */
+/** Returns the options that one call sets, or an error message if its arguments are invalid. */
 function fieldsOf(context: ReadContext, call: ts.CallExpression): Map<string, ConstantField> | string {
   const name = sdkFunctionOf(context, call);
   if (name === "method") {

@@ -61,7 +61,7 @@ function readParam(
   const described = { ...docField(doc), ...about };
   const plain = constrained(context, converted.type, doc, place);
   if (isOptional) return { ...described, type: plain, optional: true };
-  // `(unit = "s", value: number)`: callers may say undefined for the first, but not leave it out.
+  // `(unit = "s", value: number)`: callers may pass undefined for the first parameter, but may not omit it.
   const hasDefault = isParameter && declaration.initializer !== undefined;
   if (!converted.optional && !hasDefault || plain.kind === "undefined") return { ...described, type: plain };
   return { ...described, type: { kind: "union", members: [...membersOf(plain), { kind: "undefined" }] } };
@@ -71,7 +71,7 @@ function membersOf(type: Param["type"]): Param["type"][] {
   return type.kind === "union" ? type.members : [type];
 }
 
-/** `...values: T[]`, or `...values: [a: A, b?: B]`, which is as many parameters. */
+/** Reads a rest parameter: `...values: T[]`, or `...values: [a: A, b?: B]`, which yields one parameter per element. */
 function readRest(
   context: ReadContext,
   type: ts.Type,
@@ -128,7 +128,7 @@ function isRest({ compiler }: ReadContext, declaration: ts.Declaration | undefin
   return declaration !== undefined && compiler.isParameter(declaration) && declaration.dotDotDotToken !== undefined;
 }
 
-/** A destructured parameter has no name of its own. */
+/** Returns a parameter's name. A destructured parameter is named `input`, `input2` and so on, by position. */
 function paramName({ compiler }: ReadContext, symbol: ts.Symbol, index: number): string {
   const declaration = symbol.valueDeclaration;
   const isNamed = declaration === undefined || !compiler.isParameter(declaration) ||

@@ -27,18 +27,21 @@ import { UnionChecks } from "../convert/union_checks.ts";
 /** A place in a source file. */
 export type SourcePlace = Pick<Problem, "file" | "line" | "column" | "excerpt">;
 
-/** Where the events of a service are declared, for errors that only the cluster can tell. */
+/** The source locations of a service's events, for errors that only the cluster can detect. */
 export interface EventPlaces {
-  /** By method: its option `on`, and its option `needs`. */
+  /** The locations of the options `on` and `needs`, by method. */
   handles: { [method: string]: { on: SourcePlace; needs?: SourcePlace } };
-  /** By event: the call of `event`. */
+  /** The location of the `event` call, by event. */
   publishes: { [event: string]: SourcePlace };
 }
 
-/** The events of a program, before the constraints that only a second reading shows are added. */
+/** The events of a program, before the second pass adds the recovered constraints. */
 export interface EventsDraft {
   handles: { [method: string]: Handling };
-  /** A method with one parameter for each event. The named types are apart from those of the service's schema. */
+  /**
+   * The published events, each as a method with one parameter. The named types are separate from those of the service's
+   * schema.
+   */
   publishes: Draft;
   places: EventPlaces;
 }
@@ -58,7 +61,7 @@ export function readEvents(context: ReadContext, methods: readonly OptionedMetho
     publishes: { methods: {}, types: {} },
     places: { handles: {}, publishes: {} },
   };
-  // Types with problems cannot be looked into.
+  // Types that failed to convert cannot be inspected.
   const isReadable = context.problems.size === 0;
   for (const { source, options: { values, nodes } } of methods) {
     const { cron, on = cron === undefined ? undefined : CRON_EVENT } = values;
@@ -104,7 +107,7 @@ function takenBy({ params: [param] }: Omit<Method, "gene">, types: Definitions):
   return param && eventTypeOf(param.type, types);
 }
 
-/** A handler takes one event, or nothing, and nobody reads a stream from it. */
+/** Whether a method is a valid handler: it takes at most one event and uses no streams. Otherwise reports a problem. */
 function canHandle({ problems }: ReadContext, { place }: MethodSource, method: Omit<Method, "gene">): boolean {
   const { params, resultStream } = method;
   const refuse = (message: string): false => (problems.add(place, `${message}. ${HANDLER_EXAMPLE}`, ""), false);
@@ -117,7 +120,10 @@ function canHandle({ problems }: ReadContext, { place }: MethodSource, method: O
   return refuse(`a handler has one parameter, the event, and this one has ${count}; context().event tells the rest`);
 }
 
-/** Warns of handlers in the service's own file that are no methods. Other files may hold those of other services. */
+/**
+ * Warns of handlers in the entry file that are not methods. Other files are skipped, since they may hold handlers of
+ * other services.
+ */
 function warnOfLooseHandlers(
   context: ReadContext,
   calls: ReadonlyMap<ts.CallExpression, string>,
@@ -172,7 +178,10 @@ function readPublishers(shared: ReadContext, calls: readonly ts.CallExpression[]
   found.publishes.types = definitions.types;
 }
 
-/** The name in `event("name")`; undefined, with a problem or a warning, if it is none or not a constant. */
+/**
+ * Returns the name in `event("name")`. If it is invalid or not constant, reports a problem or a warning and returns
+ * undefined.
+ */
 function eventNameOf(context: ReadContext, call: ts.CallExpression): string | undefined {
   const [argument] = call.arguments;
   const name = argument && constantValue(context, argument);

@@ -26,7 +26,7 @@ export function remoteImports(context: ReadContext): RemoteImports {
   };
   for (const file of source.ownFiles) {
     file.statements.forEach(visit);
-    // Only a file that mentions another service may hold an import() of it deep inside.
+    // Walk the whole tree only if the file may contain a dynamic import() of a service.
     if (file.text.includes("cell:") && file.text.includes("import(")) walk(compiler, file, visit);
   }
   return Object.fromEntries([...found].sort().map(([service, names]) => [service, [...names].sort()]));

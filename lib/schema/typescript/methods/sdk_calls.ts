@@ -26,7 +26,7 @@ export function sdkCalls(context: ReadContext): Map<ts.CallExpression, string> {
   const calls = new Map<ts.CallExpression, string>();
   const files = [...source.ownFiles].filter((file) => !file.isDeclarationFile);
   if (!files.some(({ text }) => /["']cell["']/.test(text))) return calls;
-  // Asking the checker about every call would take as long as checking the program.
+  // Filter by name first: resolving every call would take as long as type-checking the program.
   const names = new Set(["event", "method", "EventHandler"]);
   const candidates: ts.CallExpression[] = [];
   const visit = (node: ts.Node): void => {

@@ -13,7 +13,7 @@ import { argument, type Written } from "../convert/source_type_nodes.ts";
 /** The property by which the type `Macro` of "cell" differs from other functions. */
 const MACRO_MARK = "__cellMacro";
 
-/** Reads the signature of one method. Whatever it says that a call cannot carry becomes a problem. */
+/** Reads the signature of one method. Reports a problem for everything in it that cannot be sent in a call. */
 export function readMethod(
   context: ReadContext,
   method: MethodSource,
@@ -38,7 +38,7 @@ export function readMethod(
   };
 }
 
-/** A method has one signature, of its own and without type parameters. */
+/** Returns the method's only signature. Reports a problem if it is unsupported, for example overloaded or generic. */
 function onlySignature(context: ReadContext, { type, place, name }: MethodSource): ts.Signature | undefined {
   const signatures = type.getCallSignatures();
   const [signature] = signatures;
@@ -59,7 +59,7 @@ function onlySignature(context: ReadContext, { type, place, name }: MethodSource
   return signature;
 }
 
-/** The checker keeps `this` apart from the other parameters, in a field that is not public. */
+/** Returns the `this` parameter, which the checker stores in a private field. */
 function thisParameter({ compiler }: ReadContext, signature: ts.Signature | undefined): ts.Symbol | undefined {
   const first = signature?.declaration?.parameters[0];
   if (first !== undefined && compiler.isParameter(first) && first.name.getText() === "this") {
@@ -68,7 +68,7 @@ function thisParameter({ compiler }: ReadContext, signature: ts.Signature | unde
   return undefined;
 }
 
-/** A constant's comment stands before the whole statement. */
+/** Returns the node that carries a declaration's doc comment. For a variable, that is the whole statement. */
 function documentedNode({ compiler }: ReadContext, declaration: ts.Node | undefined): ts.Node | undefined {
   if (declaration === undefined || !compiler.isVariableDeclaration(declaration)) return declaration;
   const statement = declaration.parent.parent;

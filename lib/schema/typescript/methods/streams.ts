@@ -2,7 +2,7 @@ import type ts from "typescript";
 import { isFromLibrary, type ReadContext } from "../read_context.ts";
 import { argument, type Written } from "../convert/source_type_nodes.ts";
 
-/** A type whose values arrive one after the other. */
+/** A stream type: an iterable, iterator or generator. */
 export interface Stream {
   item: ts.Type;
   written: Written;
@@ -10,7 +10,9 @@ export interface Stream {
   returned: ts.Type | undefined;
 }
 
-/** No chain of types in use is longer; one that refers to itself in error has no end. */
+/**
+ * The maximum depth to which base types are followed. Real chains are shorter, but an invalid circular one never ends.
+ */
 const BASES_DEPTH_MAX = 16;
 
 const ASYNC_STREAMS = new Set([
@@ -23,12 +25,15 @@ const ASYNC_STREAMS = new Set([
 ]);
 const SYNC_STREAMS = new Set(["Generator", "Iterable", "IterableIterator", "Iterator", "IteratorObject"]);
 
-/** The stream that a parameter is; undefined for other types. Only asynchronous ones: the caller takes its time. */
+/**
+ * Returns a parameter's type as a stream, or undefined for other types. Only asynchronous streams count, since the
+ * items arrive over time.
+ */
 export function streamParameter(context: ReadContext, type: ts.Type, written: Written): Stream | undefined {
   return streamOf(context, type, written, (name) => ASYNC_STREAMS.has(name));
 }
 
-/** The stream that a result is; undefined for other types. */
+/** Returns a result type as a stream, or undefined for other types. */
 export function streamResult(context: ReadContext, type: ts.Type, written: Written): Stream | undefined {
   return streamOf(context, type, written, (name) => ASYNC_STREAMS.has(name) || SYNC_STREAMS.has(name));
 }
@@ -76,7 +81,7 @@ function streamName(
   return undefined;
 }
 
-/** What `next()` of the type's iterator, or of the type itself, gives. */
+/** Returns the item and return types of `next()` on the type's iterator, or on the type itself. */
 function iteratorResults(context: ReadContext, type: ts.Type): { item: ts.Type; returned?: ts.Type } | undefined {
   const { checker } = context;
   const iterator = callResult(context, type, /^__@asyncIterator@/) ?? callResult(context, type, /^__@iterator@/) ??

@@ -1,6 +1,6 @@
 import type ts from "typescript";
 
-/** Bun takes this before a specifier in place of the attribute. */
+/** The specifier prefix that Bun accepts in place of `with { type: "macro" }`. */
 const PREFIX = "macro:";
 
 /** An import of Bun's macros. */

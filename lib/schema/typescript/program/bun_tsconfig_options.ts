@@ -1,14 +1,14 @@
 import { join } from "node:path";
 import type ts from "typescript";
 
-/** What the runtime and its bundler heed of a tsconfig.json, complete in itself: `extends` is resolved, paths are absolute. */
+/** The tsconfig.json options that the runtime and its bundler use. `extends` is resolved, and paths are absolute. */
 export interface BunTsconfigOptions {
   readonly baseUrl?: string;
   readonly paths?: { readonly [pattern: string]: readonly string[] };
   readonly [option: string]: unknown;
 }
 
-/** Taken over as they are. */
+/** The options that are copied unchanged. */
 const PLAIN_OPTIONS = [
   "emitDecoratorMetadata",
   "experimentalDecorators",
@@ -20,7 +20,7 @@ const PLAIN_OPTIONS = [
   "verbatimModuleSyntax",
 ];
 
-/** The runtime's part of the options of a tsconfig.json in `folder`; undefined if they have nothing for it. */
+/** Extracts the options that the runtime uses from a tsconfig.json in `folder`. Returns undefined if there are none. */
 export function bunTsconfigOptionsOf(
   compiler: typeof ts,
   options: ts.CompilerOptions,
@@ -40,7 +40,7 @@ export function bunTsconfigOptionsOf(
   return Object.keys(found).length === 0 ? undefined : found;
 }
 
-/** As it is written in a tsconfig.json. */
+/** Returns the tsconfig.json spelling of a `jsx` value. */
 function jsxName({ JsxEmit }: typeof ts, jsx: ts.JsxEmit): string {
   const names = {
     [JsxEmit.None]: "preserve",

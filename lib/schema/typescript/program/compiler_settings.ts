@@ -12,13 +12,13 @@ export interface Settings {
   options: ts.CompilerOptions;
   /** The tsconfig.json that applies, if there is one. */
   configFile: string | undefined;
-  /** What of it is not for the compiler alone. */
+  /** The tsconfig.json options that the runtime and the bundler also need. */
   runtimeOptions: BunTsconfigOptions | undefined;
 }
 
 /**
- * The options of a tsconfig.json that change which file an import means, or which type an expression has. Strictness is
- * no choice: without it, `null` and `undefined` are in no type.
+ * The tsconfig.json options that affect module resolution or the type of an expression. Strict mode is always on, since
+ * types would otherwise lose `null` and `undefined`.
  */
 const RESPECTED_OPTIONS = [
   "allowArbitraryExtensions",
@@ -84,9 +84,9 @@ export function includedDeclarations(compiler: typeof ts, configFile: string, fi
     .filter((name) =>
       /\.d\.[cm]?ts$/.test(name) && !name.includes("/node_modules/") && !name.endsWith("/cell-env.d.ts")
     )
-    // A file with tags brings its own along. One without must not get what is left of earlier tags.
+    // A file with `@expand` tags references its own expansion. A file without tags must not get a stale one.
     .filter((name) => !isExpansionFile(name))
-    // What "cell" and "cell:NAME" mean is known without them, and twice is once too often.
+    // The reader provides "cell" and "cell:NAME" itself, so these files would declare them twice.
     .filter((name) => !/^\s*declare module "cell[":/]/m.test(files.readFile(name) ?? ""));
 }
 

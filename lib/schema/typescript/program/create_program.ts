@@ -16,7 +16,7 @@ import {
   serviceOfRemoteFile,
 } from "./virtual_files.ts";
 
-/** What a program is made of. */
+/** The inputs of `createProgram`. */
 export interface ProgramParts {
   compiler: typeof ts;
   entry: string;
@@ -29,7 +29,7 @@ export interface ProgramParts {
   runtimeTypes: ReadonlyMap<string, string> | undefined;
   /** The declarations of another service, for `import ... from "cell:NAME"`. */
   remoteDeclarations: (service: string) => string | undefined;
-  /** Texts that stand for those of some files; see `../constraint_recovery/mark_constrained_types.ts`. */
+  /** Replacement texts for some files; see `../constraint_recovery/mark_constrained_types.ts`. */
   markedTexts?: ReadonlyMap<string, string>;
   /** Files that an earlier program parsed already. */
   parsed: Map<string, ts.SourceFile>;
@@ -47,7 +47,7 @@ export interface SourceProgram {
   remotes: Map<string, string | undefined>;
   /** Whether the source names something that only the types of Bun and Node describe. */
   usesRuntime: boolean;
-  /** Whether it could then have a type that is wrong without being `any`. */
+  /** Whether, without the types of Bun and Node, a type could be wrong without being `any`. */
   hidesAny: boolean;
 }
 
@@ -145,7 +145,10 @@ export function createProgram(parts: ProgramParts): SourceProgram {
   };
 }
 
-/** As a `/// <reference path>` does: roots cannot be added while the imports are being followed. The file may be missing. */
+/**
+ * Adds the equivalent of a `/// <reference path>` to `file`, since roots cannot be added while imports are being
+ * resolved. The referenced file may be missing.
+ */
 function referTo(fileName: string | undefined, file: ts.SourceFile): void {
   if (fileName === undefined || file.referencedFiles.some((known) => known.fileName === fileName)) return;
   file.referencedFiles = [...file.referencedFiles, { fileName, pos: 0, end: 0 }];
@@ -165,7 +168,7 @@ function runtimeTypeText({ runtimeTypes }: ProgramParts, path: string): string |
  */
 function turnsAnyIntoMore(compiler: typeof ts, file: ts.SourceFile): boolean {
   if (/\b(Constructor)?Parameters\s*</.test(file.text)) return true;
-  // Most files need no look at their tree.
+  // A text search rules out most files without walking the tree.
   if (!/\bextends\b[^]*\?/.test(file.text)) return false;
   const hasConditional = (node: ts.Node): boolean =>
     compiler.isConditionalTypeNode(node) || compiler.forEachChild(node, hasConditional) === true;

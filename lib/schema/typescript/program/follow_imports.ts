@@ -4,18 +4,21 @@ import { type Evidence, RecordingFileSystem } from "./recording_file_system.ts";
 import { isRuntimeModule } from "./module_resolution.ts";
 import { readSettings } from "./compiler_settings.ts";
 
-/** The user's files that some entries lead to. Packages are left out. */
+/** The import graph of the user's files, starting from some entry files. Packages are excluded. */
 export interface FollowedImports {
   /** The files that each file imports. */
   imports: ReadonlyMap<string, readonly string[]>;
-  /** For each import that leads nowhere, the first place where a file would count. */
+  /** For each unresolved import, the first path at which a new file would resolve it. */
   missing: string[];
-  /** The places where a new file would change the meaning of an import, each with its present meaning. */
+  /** Maps each path at which a new file would shadow an import to the file that the import resolves to now. */
   shadowing: ReadonlyMap<string, string>;
   evidence: Evidence;
 }
 
-/** Follows imports as a reading does, but makes no program: the files may have mistakes. The entries are real paths. */
+/**
+ * Follows imports as the schema reader does, but builds no program, so the files may have errors. The entries are real
+ * paths.
+ */
 export function followImports(compiler: typeof ts, entries: readonly string[]): FollowedImports {
   const files = new RecordingFileSystem(new Set());
   const imports = new Map<string, string[]>();

@@ -1,10 +1,13 @@
 import { dirname, join, relative } from "node:path";
 import { projectRootOf } from "../../../host/file_trust/mod.ts";
 
-/** How the name of a declaration ends that `cell expand` has written. */
+/** The suffix of the declaration files that `cell expand` writes. */
 const EXPANSION_SUFFIX = ".expand.d.ts";
 
-/** Whether a path is that of such a declaration. Elsewhere than in `.cell/types` the name is the user's. */
+/**
+ * Whether a path is a declaration file written by `cell expand`. Outside `.cell/types`, a file with that suffix is the
+ * user's.
+ */
 export function isExpansionFile(path: string): boolean {
   return path.endsWith(EXPANSION_SUFFIX) && dirname(path).endsWith("/.cell/types");
 }

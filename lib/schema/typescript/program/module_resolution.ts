@@ -11,23 +11,23 @@ import {
   untypedModuleFile,
 } from "./virtual_files.ts";
 
-/** An import that leads nowhere. */
+/** An import that resolves to no file. */
 export interface UnresolvedImport {
   specifier: string;
   node: ts.StringLiteralLike;
   file: ts.SourceFile;
 }
 
-/** An import of a file that another user has put there. */
+/** An import of an untrusted file, which another user has put into a shared folder. */
 export interface ForeignImport extends UnresolvedImport {
   path: string;
 }
 
 type Resolved = ts.ResolvedModuleWithFailedLookupLocations;
 
-/** Finds the file that an import means: TypeScript's way, save for what the binary provides itself. */
+/** Resolves imports as TypeScript does, except for the modules that the binary provides itself. */
 export class ModuleResolution {
-  /** Imports by which nothing was found; an ambient declaration may still turn up. */
+  /** Imports that resolved to no file. An ambient declaration may still cover them. */
   readonly unresolved: UnresolvedImport[] = [];
   readonly foreign: ForeignImport[] = [];
   /** Whether a module of Node or Bun was imported. */
@@ -54,7 +54,7 @@ export class ModuleResolution {
         this.unresolved.push({ specifier: node.text, node, file });
       }
       const path = resolution.resolvedModule?.resolvedFileName;
-      // Packages that do not count are not found at all.
+      // Untrusted packages are hidden from resolution, so they need no check here.
       if (path !== undefined && !isVirtual(path) && !path.includes("/node_modules/") && this.foreignSources.has(path)) {
         this.foreign.push({ specifier: node.text, node, file, path });
       }
@@ -70,7 +70,7 @@ export class ModuleResolution {
     return references.map((reference) => {
       const name = typeof reference === "string" ? reference : reference.fileName;
       if (name === "node" || name === "bun") {
-        // Unless they are wanted, the types of Node and Bun are too large to load because some package names them.
+        // The types of Node and Bun are too large to load just because a package references them.
         if (!this.hasRuntimeTypes) return { resolvedTypeReferenceDirective: undefined };
         const folder = name === "node" ? "@types/node" : "bun-types";
         const resolvedFileName = `${RUNTIME_TYPES_FOLDER}/${folder}/index.d.ts`;

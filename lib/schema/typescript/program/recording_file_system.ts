@@ -4,24 +4,27 @@ import { CellError, orElse } from "../../../base/mod.ts";
 import { expansionFileOf } from "./macro_declaration_path.ts";
 import { readSourceText } from "./source_text.ts";
 
-/** What a reading saw of the disk: the same look at the same disk later gives the same schema. */
+/**
+ * A record of the file system accesses made while reading a schema. While they give the same results, the schema is the
+ * same.
+ */
 export interface Evidence {
   /** The text of every file that was read, by path. */
   readonly texts: ReadonlyMap<string, string>;
-  /** Whether there was something at a path that was looked at but not read: a new file may change what an import means. */
+  /** Whether each path that was checked but not read existed. A new file may change how an import resolves. */
   readonly presence: ReadonlyMap<string, boolean>;
-  /** For each file with tags the place of its declaration, which moves with the root of the project. */
+  /** The path of the generated declaration for each file with `@expand` tags. It depends on the project root. */
   readonly expansionFiles: ReadonlyMap<string, string | undefined>;
 }
 
-/** The disk as the compiler sees it, taking notes. */
+/** The compiler's file system. Records every access. */
 export class RecordingFileSystem implements Evidence {
   readonly texts = new Map<string, string>();
   readonly presence = new Map<string, boolean>();
   readonly expansionFiles = new Map<string, string | undefined>();
   private readonly kinds = new Map<string, "file" | "folder" | "nothing">();
 
-  /** The paths of `hidden` look as if they were not there. The texts of `given` stand for files on the disk. */
+  /** Paths in `hidden` appear not to exist. Texts in `given` override files on disk. */
   constructor(private readonly hidden: { has(path: string): boolean }, given: ReadonlyMap<string, string> = new Map()) {
     for (const [path, text] of given) {
       this.texts.set(path, text);
@@ -57,7 +60,7 @@ export class RecordingFileSystem implements Evidence {
     return text;
   }
 
-  /** `expansionFileOf`, taking note. */
+  /** Calls `expansionFileOf` and records the result. */
   expansionOf(source: string): string | undefined {
     if (!this.expansionFiles.has(source)) this.expansionFiles.set(source, expansionFileOf(source));
     return this.expansionFiles.get(source);

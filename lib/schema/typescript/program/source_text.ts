@@ -4,8 +4,8 @@ import { CellError, decodeText, textEncodingOf } from "../../../base/mod.ts";
 const UTF16_MARK = 0xfeff;
 
 /**
- * The text of a source file. Throws INVALID_ARGUMENT for an encoding that the runtime does not read: it would garble the
- * file's texts without a word. Published packages are taken as they are.
+ * Reads a source file. Throws INVALID_ARGUMENT for an encoding that the runtime does not support, since it would
+ * silently garble the file's strings. Files in node_modules are not checked.
  */
 export function readSourceText(path: string): string {
   const bytes = readFileSync(path);

@@ -1,17 +1,15 @@
-/**
- * Declaration files that exist only for the compiler. Their paths lie in a folder that no disk has.
- */
+/** The virtual folder of the declaration files that exist only for the compiler. */
 const FOLDER = "/$cell";
 const REMOTE = `${FOLDER}/remote/`;
 
 /** The globals of TypeScript, the web platform and the runtime, as far as they are needed. */
 export const LIBRARY_FILE = `${FOLDER}/library.d.ts`;
-/** What `import ... from "cell"` means. */
+/** The declarations of the "cell" module. */
 export const SDK_FILE = `${FOLDER}/cell.d.ts`;
 /** The folder with the types of Bun and Node. */
 export const RUNTIME_TYPES_FOLDER = `${FOLDER}/types`;
 
-/** Whether a path is in the folder that no disk has. */
+/** Whether a path is in the virtual folder. */
 export function isVirtual(path: string): boolean {
   return path.startsWith(`${FOLDER}/`);
 }
@@ -26,12 +24,12 @@ export function serviceOfRemoteFile(path: string): string | undefined {
   return path.startsWith(REMOTE) ? decodeURIComponent(path.slice(REMOTE.length, -".d.ts".length)) : undefined;
 }
 
-/** A file that says that a module exists and nothing about what is in it. */
+/** Returns the path of a virtual file that declares a module without types. */
 export function untypedModuleFile(specifier: string): string {
   return `${FOLDER}/untyped/${encodeURIComponent(specifier)}.d.ts`;
 }
 
-/** What stands for an imported file that is no code: a text, an image, a table. */
+/** Returns the path of the virtual declaration for an imported asset, such as a text, an image or a table. */
 export function assetFile(specifier: string): string {
   return specifier.endsWith(".txt") ? `${FOLDER}/text.d.ts` : `${FOLDER}/asset.d.ts`;
 }
