@@ -106,7 +106,7 @@ test("a module imports only modules of lower layers", () => {
 });
 
 test("the map of the code lists the modules in the order of the layers", () => {
-  const linked = [...read("docs/internals/code-map.md").matchAll(/^\| \[.*?\]\(\.\.\/(.*?)\)/gm)];
+  const linked = [...read("docs/internals/code-map.md").matchAll(/^\| \[.*?\]\(\.\.\/\.\.\/(.*?)\)/gm)];
   expect(linked.map(([, path = ""]) => moduleOf(path))).toEqual(LAYERS.flat());
 });
 
