@@ -1,6 +1,6 @@
 /** The canary of a kept service, on a VPS and two boards in three regions: no caller is near it by chance. */
 import { expect, test } from "bun:test";
-import { existsSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
 import { untilKept, untilNodeSpecsKnown, untilRunning } from "../cluster/fleet/hello_fixture.ts";
@@ -14,7 +14,8 @@ const fails = () => process.env.FAILS !== undefined && ++count % 10 === 0;
 export function greet(key: string): string {
   return "${word}";
 }
-export default { fetch: () => new Response("${word}", { status: fails() ? 500 : 200 }) };
+const lacks = (url: string) => url.endsWith(".js") && !url.endsWith("/${word}.js");
+export default { fetch: ({ url }: Request) => new Response("${word}", { status: lacks(url) ? 404 : fails() ? 500 : 200 }) };
 `;
 }
 
@@ -38,6 +39,9 @@ export async function visit(count: number): Promise<string[]> {
   }
   return visits;
 }
+export async function script(name: string): Promise<number> {
+  return (await fetch("http://127.0.0.1:8080/" + name, { headers: { host: "hello.localhost", referer: "http://hello.localhost/" } })).status;
+}
 export async function call(count: number, isKeyed: boolean): Promise<string[]> {
   const [plain, keyed] = await (connected ??= clients());
   const words: string[] = [];
@@ -52,11 +56,13 @@ export async function call(count: number, isKeyed: boolean): Promise<string[]> {
 const CALLS = 400;
 
 /** Connects before the canary begins, and keeps its client. It prints the first round of calls in which v2 had its share. */
-const LONG_LIVED = `import json, time
+const LONG_LIVED = `import json, os, time
 from hello_client import HelloClient
 with HelloClient() as client:
     words = [client.greet("")]
     open("connected", "w").close()
+    while os.path.exists("connected"):
+        time.sleep(0.1)
     deadline = time.monotonic() + 120
     while abs(words.count("v2") - ${CALLS / 20}) > 1 and time.monotonic() < deadline:
         words = [client.greet("") for _ in range(${CALLS})]
@@ -100,6 +106,7 @@ test.skipIf(lacksPythonStage())(
     const generated = Promise.all(nodes.map((node) => runPython(node, client, LONG_LIVED)));
     await until(() => nodes.every(({ folder }) => existsSync(join(folder, "connected"))), "the generated clients");
     const [host, ...others] = await startCanary("v2", 2);
+    for (const { folder } of nodes) rmSync(join(folder, "connected"));
     for (const words of await generated) expect(Math.abs(countOf("v2", words) - CALLS / 20)).toBeLessThanOrEqual(1);
     expect((await vps.ok(["status", "--all"])).stdout).toContain("release 2 is a canary with 5 % of the calls");
     for (const node of nodes) {
@@ -124,6 +131,10 @@ test.skipIf(lacksPythonStage())(
       const onCanary = countOf("v2 v2", visits);
       return onCanary > 0 && onCanary < CALLS / 10 && onCanary + countOf("v1 v1", visits) === CALLS;
     }, "each visitor to get a page and its script from one release");
+    await until(
+      async () => await far.call<number>(`caller-${far.name}`, "script", "v2.js") === 200,
+      "a browser without the cookie to get the canary's script",
+    );
     expect((await vps.ok(["drain", host!.name, "--detach"])).stderr).toContain("only when its canary has ended");
     await vps.ok(["drain", host!.name, "--undo"]);
     await vps.ok(["rollback", "hello"]);

@@ -2,33 +2,62 @@
  * Keeps a browser on one release while a site has a canary. A page names scripts and styles that only its own release has, so
  * the gateway draws a lot for each visitor at the first page, and stores it in a cookie. Other clients are split by request.
  */
-import { home } from "../../host/home/mod.ts";
-import { readKeptSpecies } from "../../service/mod.ts";
+import type { KeptCanary } from "../../rpc/routing/mod.ts";
 
-const COOKIE = "cell-canary";
-/** The value is the canary's release number and the lot, so each canary draws other visitors. */
-const COOKIE_PATTERN = new RegExp(`(?:^|;) *${COOKIE}=(\\d{1,9})-(0\\.\\d{4})(?:;|$)`);
 const LOTS = 10_000;
+/** Steps of the golden ratio spread the lots evenly, so that the canary of a site with few visitors gets its share too. */
+const LOT_STEP = 6_181;
+const PREVIOUS_RELEASE_LOT = 0;
+const CANARY_LOT = (LOTS - 1) / LOTS;
 
-/** The lot that chooses a visitor's release. */
-export interface VisitorLot {
-  /** See `RemoteCallOptions.trialLot`. */
+/** The release of a browser's request. See `RemoteCallOptions.trialLot`. */
+export interface Visit {
   readonly lot: number;
+  readonly isPage: boolean;
+  /** For a script, a style or an image: the lot of the other release, which is asked after a 404. */
+  readonly otherLot?: number;
   /** The `Set-Cookie` header for a lot that has just been drawn. */
   readonly setCookie?: string;
 }
 
-/** Returns the lot of a request's visitor; undefined without a canary, and for a client that is not a browser. */
-export function visitorLot(service: string, headers: Headers): VisitorLot | undefined {
-  const [, release, stored] = COOKIE_PATTERN.exec(headers.get("cookie") ?? "") ?? [];
-  const isPage = headers.get("accept")?.startsWith("text/html") === true;
-  if (!isPage && stored === undefined && !headers.has("sec-fetch-dest")) return undefined;
-  const canary = readKeptSpecies(home(), service)?.canary;
-  if (canary === undefined) return undefined;
-  if (Number(release) === canary.release) return { lot: Number(stored) };
-  // A page from before the canary gets its scripts and styles from the release before, by the lowest lot. Its `fetch`
-  // calls are split like those of any client.
-  if (!isPage) return headers.get("sec-fetch-dest") === "empty" ? undefined : { lot: 0 };
-  const lot = Math.floor(Math.random() * LOTS) / LOTS;
-  return { lot, setCookie: `${COOKIE}=${canary.release}-${lot.toFixed(4)}; Path=/; HttpOnly; SameSite=Lax` };
+/** Draws the visitors' lots, and reads them from their cookies. */
+export class CanaryCookies {
+  #lastLot = Math.floor(Math.random() * LOTS);
+
+  constructor(private readonly canaryOf: (service: string) => Pick<KeptCanary, "release" | "share"> | undefined) {}
+
+  /** Returns undefined without a canary, and for a client that is not a browser. */
+  visitOf(service: string, { method, headers }: Request): Visit | undefined {
+    const name = `cell-canary-${service}`;
+    const cookies = headers.get("cookie") ?? "";
+    const isPage = headers.get("accept")?.startsWith("text/html") === true;
+    const isAsset = !isPage && method === "GET" && headers.has("referer") && headers.get("sec-fetch-dest") !== "empty";
+    const canary = isPage || isAsset || cookies.includes(name) ? this.canaryOf(service) : undefined;
+    if (canary === undefined) return undefined;
+    // The value begins with the canary's release number, so each canary draws other visitors.
+    const prefix = `${name}=${canary.release}-`;
+    const digits = new RegExp(`(?:^|;) *${prefix}(\\d{1,4})(?:;|$)`).exec(cookies)?.[1];
+    const stored = digits === undefined ? undefined : Number(digits) / LOTS;
+    if (isAsset) {
+      // A browser without the cookie has most likely loaded its page before the canary began.
+      const lot = stored ?? PREVIOUS_RELEASE_LOT;
+      return { lot, isPage, otherLot: lot + canary.share < 1 ? CANARY_LOT : PREVIOUS_RELEASE_LOT };
+    }
+    if (stored !== undefined) return { lot: stored, isPage };
+    if (!isPage) return undefined;
+    this.#lastLot = (this.#lastLot + LOT_STEP) % LOTS;
+    return {
+      lot: this.#lastLot / LOTS,
+      isPage,
+      setCookie: `${prefix}${this.#lastLot}; Path=/; HttpOnly; SameSite=Lax`,
+    };
+  }
+}
+
+/** Sets the cookie of a page, and keeps the page out of shared caches, which would give one visitor's release to all. */
+export function markPage({ setCookie }: Visit, headers: Headers): void {
+  if (setCookie !== undefined) headers.append("set-cookie", setCookie);
+  const kept = (headers.get("cache-control") ?? "").split(",").map((directive) => directive.trim())
+    .filter((directive) => !/^(?:public|private|s-maxage=.*|)$/i.test(directive));
+  headers.set("cache-control", ["private", ...kept].join(", "));
 }

@@ -1,7 +1,8 @@
 import { type CellError, LineQuota, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
+import { home } from "../../host/home/mod.ts";
 import { notStarted, type Tracer } from "../../rpc/mod.ts";
 import type { RemoteCallOptions } from "../../rpc/routing/mod.ts";
-import { openService } from "../../service/mod.ts";
+import { openService, readKeptSpecies } from "../../service/mod.ts";
 import {
   INLINE_BODY_BYTES_MAX,
   PROXY_METHODS,
@@ -11,7 +12,7 @@ import {
 } from "../../service/proxy_protocol/mod.ts";
 import { type RequestRecorder, traceOf } from "../http_mapping/mod.ts";
 import type { ClientSocket } from "../websocket/mod.ts";
-import { visitorLot } from "./canary_cookie.ts";
+import { CanaryCookies, markPage } from "./canary_cookie.ts";
 import { ClientResponses, headersOf, type ResponseSource, statusResponse } from "./client_response.ts";
 import { ClientWaits } from "./client_waits.ts";
 import { type LaneKind, Lanes } from "./lanes.ts";
@@ -62,6 +63,7 @@ export interface SiteRequest {
 /** Passes requests and WebSockets to services. */
 export class HttpProxy {
   readonly #lanes = new Lanes((service) => openService(service, { callerService: this.options.name }));
+  readonly #cookies = new CanaryCookies((service) => readKeptSpecies(home(), service)?.canary);
   readonly #responses = new ClientResponses();
   readonly #bodies = new ClientWaits();
   readonly #sockets = new Set<ProxiedSocket>();
@@ -83,11 +85,14 @@ export class HttpProxy {
     const { request, server } = asked;
     try {
       const isSocket = request.method === "GET" && request.headers.get("upgrade")?.toLowerCase() === "websocket";
-      const visitor = visitorLot(asked.service, request.headers);
-      const placed = visitor === undefined ? asked : { ...asked, trialLot: visitor.lot };
-      const response = await (isSocket ? this.#openSocket(placed) : this.#request(placed));
-      if (visitor?.setCookie !== undefined) response?.headers.append("set-cookie", visitor.setCookie);
-      return response;
+      const visit = this.#cookies.visitOf(asked.service, request);
+      const placed = visit === undefined ? asked : { ...asked, trialLot: visit.lot };
+      if (isSocket) return await this.#openSocket(placed);
+      const response = await this.#request(placed);
+      if (visit?.isPage) markPage(visit, response.headers);
+      if (visit?.otherLot === undefined || response.status !== 404) return response;
+      await response.body?.cancel();
+      return await this.#request({ ...asked, trialLot: visit.otherLot });
     } catch (thrown) {
       server.timeout(request, IDLE_SECONDS);
       if (request.signal.aborted) return new Response(null, { status: CLIENT_CLOSED });
