@@ -43,6 +43,10 @@ export class DeployChecks implements DeployPort {
     checkBounds(request);
     const { species, swap } = await codeOf(request, "kept");
     assertCanaryRequest(request, swap);
+    // A role restricts sandboxed callers, and a canary's proxy would hide their sandboxes from it.
+    if (request.canary !== undefined && roleOf(request.package) !== undefined) {
+      throw new CellError("INVALID_ARGUMENT", `deploying a canary of ${service}: a role cannot have a canary`);
+    }
     if (request.keep === "exactly-one" && roleOf(request.package) !== undefined) {
       throw new CellError("INVALID_ARGUMENT", `keeping ${service}: a role cannot be kept as exactly-one`);
     }

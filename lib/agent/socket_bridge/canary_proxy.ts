@@ -1,13 +1,7 @@
 import { COMMAND_SERVICE, toCellError } from "../../base/mod.ts";
 import type { Link } from "../../net/mod.ts";
-import { createServer, currentCall, type Handler, ownRefusal, type RpcServer } from "../../rpc/mod.ts";
-import {
-  type KeptCanary,
-  type KeptSpecies,
-  type RemoteCallOptions,
-  type RemoteService,
-  ServiceClient,
-} from "../../rpc/routing/mod.ts";
+import { createServer, type Handler, ownRefusal, type RpcServer } from "../../rpc/mod.ts";
+import { type KeptCanary, type KeptSpecies, type RemoteService, ServiceClient } from "../../rpc/routing/mod.ts";
 import type { Method, Schema } from "../../schema/mod.ts";
 import { chooseDirectory } from "../../service/mod.ts";
 import type { BridgeTarget } from "./bridge_target.ts";
@@ -20,7 +14,7 @@ export function canaryFor(kept: KeptSpecies | undefined, species: string | undef
 
 /**
  * Serves a bridge's clients during one canary. A generated client makes all its calls on one connection, so copying frames
- * would send them all to one release. This proxy repeats each call with Cell's own client, which gives the canary its share.
+ * would send them all to one release. This proxy forwards each call with Cell's own client, which gives the canary its share.
  */
 export class CanaryProxy {
   readonly #server: RpcServer;
@@ -56,7 +50,7 @@ export class CanaryProxy {
 
 /** A nested call inherits the deadline, the priority, the trace and the cancellation of the client's call. */
 function forwarder(client: RemoteService, name: string, { resultStream, timeoutMs }: Method): Handler {
-  const call = (...args: unknown[]): Promise<unknown> => client.call(name, args, ownDeadline()).catch(passOn);
+  const call = (...args: unknown[]): Promise<unknown> => client.call(name, args, { timeoutMs: Infinity }).catch(passOn);
   async function* stream(...args: unknown[]): AsyncGenerator<unknown> {
     try {
       yield* client.stream(name, args);
@@ -67,13 +61,7 @@ function forwarder(client: RemoteService, name: string, { resultStream, timeoutM
   return { fn: resultStream ? stream : call, options: timeoutMs === undefined ? {} : { timeoutMs } };
 }
 
-/** Without a timeout of its own, the nested call would end after the default 30 s even if the client waits longer. */
-function ownDeadline(): RemoteCallOptions {
-  const timeoutMs = currentCall()!.remainingMs();
-  return Number.isFinite(timeoutMs) ? { timeoutMs } : {};
-}
-
-/** A server removes `started: false` from a handler's error. Here it is true, because the proxy has done nothing else. */
+/** A server removes `started: false` from a handler's error. The proxy keeps that mark, because it only forwards the call. */
 function passOn(thrown: unknown): never {
   const error = toCellError(thrown);
   throw (error.data as { started?: unknown } | null | undefined)?.started === false ? ownRefusal(error) : error;

@@ -41,6 +41,7 @@ export class ServiceClient implements RemoteService {
     this.#transport = chooseTransport(defaults.transport);
     const connect = (endpoint: Endpoint) => this.#connect(endpoint);
     const routing = checkedRouting(defaults.routing ?? {});
+    if (Object.keys(routing).length > 0) directory.avoidProxies?.();
     this.#pool = new Pool({
       service,
       directory,
@@ -87,6 +88,7 @@ export class ServiceClient implements RemoteService {
   }
 
   callSync(method: string, args: readonly unknown[], options?: RemoteCallOptions): unknown {
+    this.directory.avoidProxies?.();
     const keyHash = this.#keyHash(method, args, options);
     let connection = this.#pool.pick(method, keyHash);
     // A new connection switches to shared memory only after some use, so synchronous calls use the others until then.
@@ -106,6 +108,7 @@ export class ServiceClient implements RemoteService {
     options: RemoteCallOptions = {},
   ): AsyncGenerator<unknown, void, void> {
     if (!Array.isArray(args)) throw this.#noArray(method);
+    if ((options.key ?? options.attempts) !== undefined) this.directory.avoidProxies?.();
     const watched = watchStreams(args);
     let connection: PooledConnection | undefined;
     let startedAt = 0;
@@ -168,6 +171,7 @@ export class ServiceClient implements RemoteService {
     const { endpointSet, traffic } = this.#pool;
     const problem = this.#problemOf(method, options);
     if (problem !== undefined) return Promise.reject(problem);
+    if ((options.key ?? options.attempts ?? options.hedge) !== undefined) this.directory.avoidProxies?.();
     if (options.onAttempt !== undefined || endpointSet.injectsFaults) {
       return this.#run(this.#callRequest(method, args, options));
     }

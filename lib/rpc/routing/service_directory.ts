@@ -88,6 +88,8 @@ export interface Directory {
   find(service: string, reach?: SearchScope): Promise<Endpoint[]>;
   /** Returns a service's species and canary from local data; undefined if it has neither old species nor a canary. */
   keptSpecies?(service: string): KeptSpecies | undefined;
+  /** From now on, lists no proxy in place of this machine's instances. The caller uses options that a proxy would lose. */
+  avoidProxies?(): void;
   /**
    * Returns the instances of one of `keptSpecies`, starting it if it sleeps. Empty if no agent can be asked. Throws
    * like `find`.

@@ -235,7 +235,9 @@ export class Server implements RpcServer, LoadReport {
 
   reconnectSocketClients(why: string): void {
     for (const connection of [...this.connections]) {
-      if (connection.link.transport === "uds") connection.goaway("idle", why);
+      // The agent would deliver no further event until the running handlers had ended.
+      if (connection.link.transport !== "uds" || connection.callerClaiming(undefined).service === NUCLEUS) continue;
+      connection.goaway("idle", why);
     }
   }
 

@@ -24,7 +24,7 @@ export class BridgedDirectory implements Directory {
   constructor(
     private readonly access: MachineAccess,
     private readonly species: string | undefined,
-    private readonly staysLocal = false,
+    private staysLocal = false,
   ) {
     this.#local = new MachineDirectory(access, (service, species) => activateOn(access, service, species));
   }
@@ -51,6 +51,10 @@ export class BridgedDirectory implements Directory {
 
   keptSpecies(service: string): KeptSpecies | undefined {
     return this.#local.keptSpecies(service);
+  }
+
+  avoidProxies(): void {
+    this.staysLocal = true;
   }
 
   async wake(service: string, species: string): Promise<Endpoint[]> {

@@ -25,7 +25,15 @@ import { filesWaitMs, forkedNodesOf } from "./data_placement.ts";
 import { place } from "./placement.ts";
 import { failsToRestart, type RolloutTracker } from "./rollout_tracker.ts";
 import { type MemberNode, obeys, unfitness } from "./fleet_membership.ts";
-import { areChosenUp, attemptOf, hasPassed, isFirstTrial, type Plan, type PlanContext, replacedAtMs } from "./service_plan.ts";
+import {
+  areChosenUp,
+  attemptOf,
+  hasPassed,
+  isFirstTrial,
+  type Plan,
+  type PlanContext,
+  replacedAtMs,
+} from "./service_plan.ts";
 import { SILENCE_MS_MAX } from "./rollout_waves.ts";
 
 const SILENT = `it has said nothing for ${SILENCE_MS_MAX / SECOND} s`;
@@ -103,7 +111,7 @@ export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanConte
   return { service, isSettled: !isComing && !isGoing && !isGrowing && !isCopying && !isOwnerAwaited };
 }
 
-/** Whether only followers have reported copies of a new service. The owner fills them before gossip has spread its status. */
+/** Whether only followers have reported copies of a new service. Their statuses can arrive before the owner's. */
 function lacksFirstOwner(plan: Plan): boolean {
   return isFirstTrial(plan) && plan.copies?.candidates.length === 0 &&
     plan.reports.values().every(({ status }) => status.copy?.state !== "owner");
