@@ -2,9 +2,9 @@ import { formatOf, type ResolvedType } from "../types/mod.ts";
 import { type CodecSourceBuilder, quote } from "./codec_source_builder.ts";
 
 /*
- * The constraints that are no part of fingerprints (`checks` of a type). Callers and services of one species may differ
- * in them, so a caller that reads a result leaves them out: the service has promised nothing to it. See
- * `CodecSourceBuilder.checks`.
+ * Generates the code for constraints that are not part of fingerprints (a type's `checks`). They may differ between
+ * callers and services of one species, so a caller skips them when it decodes a result: the service never guaranteed
+ * them. See `CodecSourceBuilder.checks`.
  */
 
 /** The significant digits that double and single precision always hold. Differences beyond them are rounding. */

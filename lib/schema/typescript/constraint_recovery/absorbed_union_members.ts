@@ -7,9 +7,9 @@ import { isContainer } from "../convert/objects.ts";
 import { unionParts, type Written } from "../convert/source_type_nodes.ts";
 
 /*
- * To the checker `Digits | "none"` is a string, and so is `Digits | string`: the alias has absorbed the other member. The
- * constraints of Digits must not hold for such a string. So the first reading does not take the alias, and the second one,
- * in which a mark keeps the members apart, brings back both the constraints and the literals.
+ * The checker reduces both `Digits | "none"` and `Digits | string` to a string: the alias absorbs the other member. The
+ * constraints of Digits must not apply to such a string, so the first pass ignores the alias. In the second pass a
+ * marker keeps the members separate, which recovers both the constraints and the literals.
  */
 
 /** The nodes of a union's members, without those that have absorbed another member. */

@@ -16,8 +16,8 @@ import { isVirtual, serviceOfRemoteFile } from "../program/virtual_files.ts";
  *     type Slug = (string) & { readonly __cellMark0?: true };
  *     interface Post { title: (string) & { readonly __cellMark1?: true } }
  *
- * where every string still is a Slug and every Slug a string, and the mark leads back to the comment wherever the type
- * has got to. `merge_constraints.ts` takes over what the second reading knows more.
+ * Slug and string remain assignable to each other, and the marker identifies the comment wherever the type ends up.
+ * `merge_constraints.ts` merges the constraints found in this second pass into the first result.
  */
 
 const MARK = "__cellMark";

@@ -3,9 +3,10 @@ import { privateName } from "./data_classes.ts";
 import { isFromLibrary, ownNode, type ReadContext } from "../read_context.ts";
 
 /*
- * In one's own types an error is refused: a method throws it, or sends its message. Results of packages have errors in
- * them, as in `{ data: null; error: AuthError }`, and their users cannot change that. Such an error is sent as its data:
- * name, message, and what its class adds, such as a code and a status.
+ * An error type is rejected in the user's own types: a method should throw the error, or send its message. But the
+ * result types of packages contain errors, as in `{ data: null; error: AuthError }`, and the user cannot change them.
+ * Such an error is sent as plain data: its name, its message, and the properties that its class adds, such as a code
+ * and a status.
  */
 
 /** Whether a type is one of the library's errors, or extends one. */
