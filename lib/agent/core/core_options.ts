@@ -47,8 +47,8 @@ export interface CoreOptions {
    */
   readonly startingMax: number;
   /**
-   * Overrides `SETTLE_MS`. `cell dev` sets 0, so that old code stops answering as soon as the new code is up. @default
-   * SETTLE_MS
+   * Overrides `SETTLE_MS`. `cell dev` sets 0, so that old code stops answering as soon as the new code is up.
+   * @default SETTLE_MS
    */
   readonly settleMs: number;
 }

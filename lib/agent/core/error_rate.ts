@@ -21,10 +21,10 @@ export const SURPRISE_MIN = Math.log(1000);
 /**
  * Whether a new release fails so much more often than the old one that chance does not explain it.
  *
- * With k errors in n calls and the old error rate q, the probability of at least k errors by chance is at most e^(-n
- * D(k/n || q)), where D is the relative entropy (Chernoff, Hoeffding 1963). The bound holds for any n. q is Laplace's
- * estimate (errors + 1) / (calls + 2). If the old release had no calls, q is 1/2, and ten failures out of ten are
- * needed. A fixed threshold was rejected: it is too low for a service that normally fails every tenth call, and too
+ * With k errors in n calls and the old error rate q, the probability of at least k errors by chance is at most
+ * e^(-n D(k/n || q)), where D is the relative entropy (Chernoff, Hoeffding 1963). The bound holds for any n. q is
+ * Laplace's estimate (errors + 1) / (calls + 2). If the old release had no calls, q is 1/2, and ten failures out of ten
+ * are needed. A fixed threshold was rejected: it is too low for a service that normally fails every tenth call, and too
  * high for one that never fails.
  */
 export function errorRateJumped(before: CallCounts, after: CallCounts): boolean {

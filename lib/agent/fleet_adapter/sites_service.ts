@@ -52,8 +52,8 @@ export class SitesService implements SitesApi {
   }
 
   /**
-   * Drops the claims of a service that a rollback has stopped, so that its hosts return to the sibling that had them
-   * before.
+   * Drops each claim of a stopped service that a sibling which is not stopped also makes. A rollback stops a service
+   * that the deploy created, so its hosts return to the sibling that had them before.
    */
   #withoutYielded(claims: readonly SiteClaim[]): SiteClaim[] {
     const isStopped = (service: string): boolean => this.fleet.plan(service)?.size.isStopped === true;

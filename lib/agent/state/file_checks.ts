@@ -11,7 +11,7 @@ const OWNER_WRITES_AND_ENTERS = 0o300;
 
 /**
  * Checks the folder of the state before SQLite opens it, since SQLite would silently open an unwritable database
- * read-only. Throws PERMISSION_DENIED, FAILED_PRECONDITION or DATA_LOSS, with the path and advice.
+ * read-only. Throws PERMISSION_DENIED or FAILED_PRECONDITION, with the path and advice.
  */
 export function checkFolder(path: string): void {
   const folder = dirname(path);

@@ -4,9 +4,9 @@ import type { ReleaseCode, RememberedRelease, StoredRelease, StoredService } fro
 const REPLACED_MAX = 4;
 
 /**
- * Returns the active releases that stay when a candidate is promoted. A parallel candidate keeps all of them. If
- * several species run side by side, a candidate replaces only its own species, because the callers of the others cannot
- * use it.
+ * Returns the active releases that stay when a candidate is promoted. A parallel candidate keeps all of them. Otherwise
+ * a candidate of an active species replaces only that species, because the callers of the others cannot use it. A
+ * candidate of a new species replaces all of them.
  */
 export function survivingReleases(
   releases: readonly StoredRelease[],

@@ -101,7 +101,8 @@ export class DatagramDispatcher {
   }
 
   /**
-   * Sends a revoked node its revocation. Since it still sends datagrams, it does not know yet, or its key was stolen.
+   * Sends a revoked node its revocation. It still sends datagrams, so it does not know yet. The sender may also be a
+   * thief with the node's key.
    */
   #onRevoked(sender: NodeId, from: string): void {
     const revocation = this.state.revocationOf(sender);

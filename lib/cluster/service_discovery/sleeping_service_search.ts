@@ -5,9 +5,9 @@ import { CellError, SECOND, setBounded, toCellError } from "../../base/mod.ts";
  * on more nodes helps.
  */
 export const ASKED_NODES_MAX = 32;
-/** How long a failed search for a name is cached. */
+/** How long a name that no node has is not searched for again. */
 export const UNKNOWN_MS = 1 * SECOND;
-/** The maximum number of failed searches cached. */
+/** The maximum number of unknown names that are remembered for `UNKNOWN_MS`. */
 export const UNKNOWN_NAMES_MAX = 1000;
 
 /** The maximum number of concurrent searches. Each search asks many nodes. */

@@ -96,7 +96,7 @@ export class TableRefresher {
     this.#enter([...bootstrapNodes, ...this.#some(this.#lost, table.size === 0 ? K : LOST_TRIED)], () => {});
   }
 
-  /** Pings a node. If it answers, it is added to the table. */
+  /** Pings a node. If it answers, the routing table refreshes it, inserts it, or queues it as a replacement. */
   #ping(address: Address): void {
     if (this.#pinged.has(address)) return;
     if (this.node.ask(address, "ping", {}, { onEnd: () => this.#pinged.delete(address) })) this.#pinged.add(address);

@@ -60,7 +60,7 @@ export class MemberFolder {
 
   /**
    * Returns the id of this folder's member. A member whose log is gone has forgotten its votes, so it gets a new id
-   * from `make`, unless it is the founder and has not voted yet.
+   * from `make`. Only `founder` keeps its id without a log, because it has not voted yet.
    */
   memberId(founder: string | undefined, make: () => string): string {
     const known = this.#readId();

@@ -6,7 +6,7 @@ import type { Keyed } from "./btree/tree_node.ts";
 
 /** The delay before an expired lease is reported again, in case the command to end it was lost. */
 const RETRY_MS = 1 * SECOND;
-/** The number of stale deadlines of ended leases that are tolerated before a cleanup. */
+/** The deadlines of ended leases are dropped when they outnumber the live leases by more than this. */
 const ENDED_MAX = 1_000;
 
 /**

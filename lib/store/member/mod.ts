@@ -9,9 +9,9 @@
  * network.
  *
  * **A member waits out disk errors.** If its disk is full or fails, the process keeps running and reopens its log every
- * two seconds. After five crashes in a row, the node agent would restart it only every five minutes. That suits a buggy
- * service, but is too long for a store whose majority is waiting for disk space. Reopening is safe, because it does
- * exactly what a new process would do.
+ * two seconds. If it exited, the node agent would wait up to 30 seconds between restarts. That suits a buggy service,
+ * but is too long for a store whose majority is waiting for disk space. Reopening is safe, because it does exactly what
+ * a new process would do.
  *
  * **A backup cannot resume as a member.** An old copy of a log lacks later votes and acknowledged writes. So the files
  * that identify the member and the store end in ".here", which backups exclude. A log without these files is only data

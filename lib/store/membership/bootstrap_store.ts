@@ -34,8 +34,8 @@ export async function bootstrapStore(member: StoreMember, isAutomatic: boolean):
 }
 
 /**
- * Throws FAILED_PRECONDITION unless the call comes from the bootstrap node, or if that node is unknown. Only one node
- * may found a store, so that a cluster gets only one.
+ * Throws FAILED_PRECONDITION unless the call comes from the bootstrap node or this machine is standalone. It also
+ * throws while the bootstrap node is unknown. Only one node may found a store, so that a cluster gets only one.
  */
 export async function assertAuthority(): Promise<void> {
   const caller = currentCall()?.caller.node;

@@ -9,8 +9,8 @@ export interface BackupEntry {
   /** Whether the backup skips the entry if it has become missing or unreadable. @default false */
   readonly mayGo?: boolean;
   /**
-   * The real path of a folder that must contain the source. A source that resolves outside it is skipped. @default
-   * anywhere
+   * The real path of a folder that must contain the source. A source that resolves outside it is skipped.
+   * @default anywhere
    */
   readonly within?: string;
 }

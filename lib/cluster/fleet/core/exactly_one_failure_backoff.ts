@@ -15,7 +15,7 @@ export class ExactlyOneFailureBackoff {
   #goal = "";
   #untilMs = 0;
 
-  /** Records the service's failure, or its absence, while this node may run the service. */
+  /** Records whether the service is failing, while this node may run it. */
   note(plan: Plan, failure: ActionFailure | undefined, nowMs: number): void {
     this.#failure = failure?.state === "failed" ? failure : undefined;
     [this.#goal, this.#untilMs] = [goalOf(plan), nowMs + PAUSE_MS];

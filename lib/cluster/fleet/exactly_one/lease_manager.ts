@@ -18,8 +18,8 @@ export interface LeaseManagerOptions {
   /** A sentence that names the other nodes that have a service, if all of them are away. */
   absenceOf(service: string): string | undefined;
   /**
-   * Returns the fencing token of a service that a user has forced to run here without the store. @default always
-   * undefined
+   * Returns the fencing token of a service that a user has forced to run here without the store.
+   * @default always undefined
    */
   fenceWithoutStore?(service: string): number | undefined;
   /** Called when `holds` or `problem` changes for a service. */

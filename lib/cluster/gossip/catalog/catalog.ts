@@ -34,8 +34,8 @@ export interface CatalogSetup {
 }
 
 /**
- * A merge rebroadcasts its new records only up to this number. A few records mean lost gossip; many mean a join or a
- * healed partition.
+ * A merge with more new records than this rebroadcasts none of them. A few records mean lost gossip; many mean a join
+ * or a healed partition.
  */
 export const MERGE_REBROADCASTS_MAX = 16;
 /**

@@ -15,8 +15,8 @@ export class ProbeOrder {
   ) {}
 
   /**
-   * Inserts a new member at a random position. At the end, all nodes would probe it at once and then not for a long
-   * time.
+   * Inserts a new member at a random position. If it were appended, all nodes would probe it at once and then not for a
+   * long time.
    */
   add(member: Member): void {
     if (this.#order.length >= 2 * this.membersMax) this.#shuffle();

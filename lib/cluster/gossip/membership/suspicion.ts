@@ -1,9 +1,9 @@
 import type { NodeId } from "./member.ts";
 
 /**
- * The timeout of one suspicion. It starts at max and shrinks with each independent confirmation c of k expected: max -
- * (max - min) * log(c + 1) / log(k + 1), and never below min. A node that is itself slow receives no confirmations, and
- * so waits longest. Section IV.B of the Lifeguard paper.
+ * The timeout of one suspicion. It starts at max and shrinks with each independent confirmation c of k expected:
+ * max - (max - min) * log(c + 1) / log(k + 1), and never below min. A node that is itself slow receives no
+ * confirmations, and so waits longest. Section IV.B of the Lifeguard paper.
  */
 export class Suspicion {
   readonly #from: Set<NodeId>;
