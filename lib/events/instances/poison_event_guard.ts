@@ -4,8 +4,8 @@ import { type Delivery, handlerParts, type Outcome } from "../core/mod.ts";
 /** An instance is replaced when a handler holds up other events for this long after its timeout. */
 export const STUCK_MS_MAX = 10 * SECOND;
 /**
- * The maximum number of crashes in a row that are blamed on events and not counted towards a crash loop. A handled
- * event resets the count.
+ * The maximum number of crashes in a row that are blamed on events and not counted towards a crash loop. Beyond it, the
+ * service's code is taken to be at fault. A handled event resets the count.
  */
 export const EXCUSED_CRASHES_MAX = 10;
 

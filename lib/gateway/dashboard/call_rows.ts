@@ -39,8 +39,8 @@ export function methodRows(work: readonly Work[]): MethodRow[] {
 }
 
 /**
- * Returns one row for each pair of services in `calls`. A row whose calls fail gets the called service's level from
- * `levels`. Callers that the viewer may not see are anonymized.
+ * Returns one row for each pair of services in `calls` whose called service is in `levels`. A row whose calls fail gets
+ * the called service's level from `levels`. Callers that the viewer may not see are anonymized.
  */
 export function callRows(
   calls: readonly Call[],

@@ -39,7 +39,7 @@ export function homePlaces(service?: string): string[] {
   return [real, ...linked];
 }
 
-/** Returns the problem with the first path that is invalid on any machine, such as a relative path. */
+/** Returns the problem with the first path that is invalid on every machine, such as a relative path. */
 export function writtenPathProblem(settings: Pick<CapsidSettings, "read" | "write">): PathProblem | undefined {
   return firstProblem(settings, (path) => {
     if (!isAbsolute(path)) return path.startsWith("~") ? "is not absolute: ~ is not expanded" : "is not absolute";

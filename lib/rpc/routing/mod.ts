@@ -9,8 +9,8 @@
  * which would be needed after every crash.
  *
  * **The usual call has almost no overhead.** It is routed and sent without an extra promise, timer or clock read. A
- * call with options, a key or a failure takes a slower path. A `RetriedCall` takes over a failed call, and one timer
- * looks for calls to hedge (`retry/hedger.ts`).
+ * call with options, a key or an injected fault takes a slower path. A `RetriedCall` takes over a failed call, and one
+ * timer looks for calls to hedge (`retry/hedger.ts`).
  *
  * **Retries.** `retry/retry_decision.ts` decides how a failed call may be retried, and `retry/retried_call.ts` does it.
  * A call that may have run is retried only if its method is idempotent. A call that a live instance has refused or

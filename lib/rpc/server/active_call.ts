@@ -453,8 +453,8 @@ function isPlainPromise(value: PromiseLike<unknown>): value is Promise<unknown> 
 }
 
 /**
- * Converts a value that a handler has thrown to the error for the caller, without the stack and without any mark "not
- * started".
+ * Converts a value that a handler has thrown to the error for the caller, without the stack. Only an `ownRefusal` keeps
+ * the mark "not started".
  */
 export function handlerError(thrown: unknown): CellError {
   try {

@@ -12,7 +12,7 @@ export function recordCall(call: ActiveCall, callerSpan: string | undefined, sam
 
 /**
  * Whether a call may begin a trace. A nested call (it has a `traceparent`) or a gateway's call may not, because its
- * caller has already decided against recording.
+ * caller has already decided against recording. The delivery of an event may, even with a `traceparent`.
  */
 function isFirstOfTrace(call: ActiveCall): boolean {
   return (call.receivedTrace === undefined || call.event !== undefined) && call.served.proxyKind === undefined &&

@@ -79,7 +79,10 @@ export function askAgentAbout({ descriptor }: LocalPeer): ProcessOrigin | undefi
   }
 }
 
-/** Whether an earlier request is still unanswered, so that a frozen agent blocks the worker only once. */
+/**
+ * Whether an earlier request is still unanswered, so that a frozen agent blocks the worker only once. That request's
+ * socket becomes readable when the agent answers or dies.
+ */
 function isAgentStuck(): boolean {
   if (overdue === undefined) return false;
   wakeAgent();

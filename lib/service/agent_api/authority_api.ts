@@ -44,8 +44,8 @@ export interface AuthorityApi {
   /** Adds a recovery key, which no node stores, by its raw Ed25519 public key. Throws like `promote`. */
   addRecoveryKey(publicKey: Uint8Array, recoveryKey?: Uint8Array): Promise<Promotion>; // @remote
   /**
-   * Revokes a holder's key, by name or id. A holder that may not do so alone casts a vote. Throws FAILED_PRECONDITION
-   * while votes are missing.
+   * Demotes a holder, by name or id. A holder that may not do so alone casts a vote. Throws FAILED_PRECONDITION while
+   * votes are missing.
    */
   demote(holder: string, recoveryKey?: Uint8Array): Promise<Demoted>; // @remote
   /** `removeMember`, signed with a recovery key too. */

@@ -142,7 +142,10 @@ export interface KeptService {
   byHand: string[];
   unfit: UnfitNode[];
   conflicts: LostChange[];
-  /** For a single replica with files, the absent node that has them and that the service waits for indefinitely. */
+  /**
+   * For a single replica with files, the node that has them, if the service would wait for that node indefinitely. It
+   * is also set while the node is up.
+   */
   waitsFor?: string;
   /** For a service with `[cell.data]`, the nodes that report a copy, and whether each considers it current. */
   copies?: { node: string; nodeId: string; isLive: boolean; isCurrent: boolean }[];

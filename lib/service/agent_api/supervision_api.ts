@@ -17,8 +17,8 @@ export interface InstanceLoad {
   /** The call rate since the previous heartbeat. */
   callsPerSecond: number;
   /**
-   * The median latency of the busiest method; `p99Micros` is that of the slowest method. Both are null before the first
-   * call.
+   * The median latency of the busiest method; `p99Micros` is the highest 99th percentile of any method. Both are null
+   * before the first call.
    */
   p50Micros: number | null;
   p99Micros: number | null;

@@ -8,7 +8,7 @@ import { findAbove } from "../../host/file_trust/mod.ts";
 const TYPES_FOLDER = join(".cell", "types");
 
 /**
- * Returns the recorded schema of `service` from the nearest eligible `.cell/types` above a source file; undefined if
+ * Returns the recorded schema of `service` from the nearest trusted `.cell/types` above a source file; undefined if
  * there is none. Throws INVALID_ARGUMENT, naming the file, if it is not a schema.
  */
 export function findPinnedSchema(source: string, service: string): Schema | undefined {

@@ -79,7 +79,8 @@ const EXPECTED: { readonly [name in State["name"]]: string } = {
  * | any else   | any other message                              | broken     | violation                       |
  *
  * A correct client offers memory only after it has verified the server's proof, so a wrong proof of its own is a
- * violation. A client that stops after the challenge ties up only this object's state.
+ * violation. A client that stops after the challenge ties up this object's state and, briefly, the memory that the
+ * driver has reserved.
  */
 export class ServerUpgrade {
   private state: State = { name: "waiting" };

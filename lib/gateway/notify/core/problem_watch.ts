@@ -9,8 +9,8 @@ const PATIENCE_MS = 30 * SECOND;
  */
 const RECURRING_MS = 3 * MINUTE;
 /**
- * The delay before reporting a problem on a node that has just returned, whose services must start and whose copies
- * must catch up.
+ * The delay before reporting a problem that appears, on any node, while an outage ends. The returning node's services
+ * must start, and its copies must catch up.
  */
 const RECOVERY_MS = 3 * MINUTE;
 /** How long a message may wait to include other pending changes. A message that only resolves problems waits longer. */

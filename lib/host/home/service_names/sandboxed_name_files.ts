@@ -1,8 +1,8 @@
 /**
  * Publishes the name of a sandboxed instance. Its worker can only read `run/`, so the agent creates the files. The
- * worker locks an empty, read-only file beside its own folder. The agent writes the worker's pid, as the kernel reports
- * it, into that file, and hard-links the file and the worker's socket into `run/`. So callers of any version find the
- * same two files as for any other instance.
+ * worker locks an empty file beside its own folder, but cannot write that file. The agent writes the
+ * worker's pid, as the kernel reports it, into that file, and hard-links the file and the worker's socket into `run/`.
+ * So callers of any version find the same two files as for any other instance.
  */
 import { closeSync, linkSync, lstatSync, openSync, renameSync, rmSync, type Stats } from "node:fs";
 import { join } from "node:path";

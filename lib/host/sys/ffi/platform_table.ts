@@ -22,7 +22,10 @@ export interface MemoryPlatform {
   namedLibraries: readonly string[];
   /** Whether `posix_fallocate` exists. Where it does not, the kernel itself reserves space for shared memory. */
   canAllocate: boolean;
-  /** The kernel rounds sizes up to a multiple of this: the largest page size among the platform's machines. */
+  /**
+   * The kernel rounds sizes up to a multiple of this: the largest page size among the platform's machines, or 1 if it
+   * does not round.
+   */
   sizeMultipleBytes: number;
   /** The file types (`S_IFMT` bits) that fstat(2) may report for shared memory. */
   fileTypes: readonly number[];

@@ -42,8 +42,8 @@ function unescaped(path: string): string {
 }
 
 /**
- * Runs an optional cleanup of files, and ignores EROFS. On a disk that has turned read-only, such as a worn SD card,
- * the stale files do no harm.
+ * Runs an optional change of files, and ignores EROFS. On a disk that has turned read-only, such as a worn SD card, the
+ * stale files do no harm.
  */
 export function unlessReadOnly(change: () => void): void {
   tolerating(["EROFS"], change);

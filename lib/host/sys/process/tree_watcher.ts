@@ -5,7 +5,8 @@ import { markOwnTree, type ProcessTree } from "./process_tree.ts";
 
 /**
  * The watcher's script. It reads commands until the pipe closes, which happens when the writing process ends. It then
- * kills marked processes until a search finds no new one. Its argument enables the copying of output pipes.
+ * kills marked processes until a search finds no new one, which is enough because a killed process cannot fork. Its
+ * argument enables the copying of output pipes.
  */
 const SCRIPT = `trap '' HUP INT TERM
 while read -r kind value; do case $kind in

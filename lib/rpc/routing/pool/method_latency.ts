@@ -10,7 +10,7 @@ export const DEADLINE_CHECK_MS = 1 * SECOND;
 
 /** How long one caller's calls of one method take, on all instances together. */
 export class MethodLatency {
-  /** The latencies of all calls since the client was created. */
+  /** The latencies of successful calls since the client was created. */
   readonly all = new LatencyHistogram();
   /** The 95th percentile of the recent calls; Infinity while there are too few. */
   p95Ms = Infinity;
