@@ -46,7 +46,7 @@ export async function servicesElsewhere(): Promise<string[]> {
 
 /**
  * Runs an action on a service of the node `on`, or of this node. Extends a NOT_FOUND error with the name of the node
- * `on`, or else with the nodes that run the service and the option that selects them.
+ * `on`, or else with the other nodes that run the service and the option that selects them.
  */
 export async function sayingWhere<T>(service: string, on: string | undefined, act: () => Promise<T>): Promise<T> {
   try {

@@ -11,7 +11,8 @@ export async function downtimeOf(agent: AgentClient, service: string): Promise<n
 }
 
 /**
- * The advice needs two releases, because the release that runs now does not share its port and still has to stop first.
+ * The advice on avoiding downtime. It takes two releases, because the release that runs now does not share its port and
+ * still has to stop first.
  */
 const ADVICE =
   'To share a port, deploy with reusePort: true (Bun.serve), then the next release with swap = "beside" in cell.toml';

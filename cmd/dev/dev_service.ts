@@ -160,7 +160,7 @@ export class DevService {
     }
   }
 
-  /** Waits while `other` is in one of `phases`. Returns at once if the wait would form a cycle. */
+  /** Waits while `other` is in one of `phases`, up to `WAIT_MS_MAX`. Returns at once if the wait would form a cycle. */
   async #waitWhile(other: DevService | undefined, phases: readonly DevService["phase"][]): Promise<void> {
     for (let link = other; link !== undefined; link = link.#awaited) if (link === this) return;
     this.#awaited = other;

@@ -62,7 +62,10 @@ export function withKey(state: TopState, key: string): TopState | "quit" {
   return rows === 0 ? state : { ...state, offset: Math.max(0, Math.min(last, state.offset + rows)) };
 }
 
-/** Sorts processes in descending order, with unknown values last. Ties stay in name order. */
+/**
+ * Sorts processes by CPU, memory or calls, highest first and unknown values last. Ties, and the sort order "name", keep
+ * the given order, which is by name.
+ */
 export function sorted(processes: readonly ServiceProcess[], sort: Sort): readonly ServiceProcess[] {
   if (sort === "name") return processes;
   const field = ({ cpu: "cpuShare", memory: "memoryBytes", calls: "callsPerSecond" } as const)[sort];

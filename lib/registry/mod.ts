@@ -25,7 +25,7 @@
  *     registry/offered/HASH             marks a package that this node serves
  *     registry/sources/HASH             that package's sources
  *     registry/owners/NAME              the service whose files `data/NAME` holds
- *     registry/pushing.json             a line that is being pushed to a mirror        mirror/push_journal.ts
+ *     registry/pushing.json             a line that is being pushed to a mirror      mirror/push_journal.ts
  *     registry/trusted.json             names, keys and mirrors of trusted authors
  *     registry/authors/7a/7a8f...       the stored histories, laid out as in a mirror
  *     keys/registry-release.pem         this machine's release key                     authors/own_signer.ts

@@ -17,8 +17,8 @@ export interface HandDeployment {
 }
 
 /**
- * Finds a deployment of the service that the cluster does not keep. Throws ALREADY_EXISTS if it is installed from the
- * registry.
+ * Finds a node on which a service was deployed by hand. The service must not be a kept one. Throws ALREADY_EXISTS if it
+ * is installed from the registry.
  */
 export async function findByHand(agent: AgentClient, service: string): Promise<HandDeployment | undefined> {
   for (const node of [undefined, ...(await agent.whereabouts(service)).deployedOn]) {

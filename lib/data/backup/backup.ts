@@ -15,7 +15,7 @@ import { writeSnapshot } from "./write_snapshot.ts";
  */
 const UPLOAD_MS = 4.5 * SECOND;
 /**
- * The amount of changes after which a new generation begins, or four times the snapshot's size. This bounds what a
+ * A new generation begins once the changes exceed both this size and four times the snapshot's size. This bounds what a
  * restore replays.
  */
 const GENERATION_BYTES = 256 * MIB;

@@ -10,7 +10,9 @@ import type { Steps } from "./steps.ts";
 /** https://sqlite.org/walformat.html#wal_locks */
 const BACKFILL_LOCK: ByteRange = [123, 1];
 const LEASE = "lease";
-/** The database size from which gaps count as costly. Hashing a smaller database is faster than a commit. */
+/**
+ * The minimum size of a database whose gaps can count as costly. Hashing a smaller database is faster than a commit.
+ */
 const COSTLY_BYTES_MIN = 256 * KIB;
 const COSTLY_TOTAL_BYTES = 16 * MIB;
 const GAPS_MIN = 4;

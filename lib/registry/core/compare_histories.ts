@@ -18,8 +18,9 @@ export function compareHistories(offered: History, stored: History): Relation {
 }
 
 /**
- * Whether `branch` begins with a `keys` line, and has a later `keys` line than `other`. Without the second condition, a
- * mirror could replay an abandoned `keys` line and so undo the revocation of a stolen key.
+ * Whether the first line of `branch` after the fork is a `keys` line, and `branch` has a later `keys` line than
+ * `other`. Without the second condition, a mirror could replay an abandoned `keys` line and so undo the revocation of a
+ * stolen key.
  */
 function overrules(branch: History, other: History, shared: number): boolean {
   return branch.lines[shared]!.record.kind === "keys" && lastKeysMs(branch, shared) > lastKeysMs(other, shared);

@@ -6,7 +6,7 @@ import { clusterPeers } from "./cluster_peers.ts";
 import { fetchItemInto, fetchWholeItem, type PeerSource } from "./peer_source.ts";
 import { dhtPeers } from "./dht_peers.ts";
 
-/** The timeout for a peer's answer. A source archive gets the time that its size needs at the minimum speed. */
+/** The timeout for a peer's answer. A source archive also gets the time that its size needs at the minimum speed. */
 const ANSWER_MS_MAX = 30 * SECOND;
 const BYTES_PER_SECOND_MIN = 64 * KIB;
 /** As one file, a source also has the list of its paths, and the schemas of its dependencies. */

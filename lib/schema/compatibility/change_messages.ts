@@ -18,7 +18,7 @@ export interface Direction {
   further(accepted: string): string;
   /** The message if the receiver requires something that is never, or not always, sent. */
   missing(what: string, isSometimesThere: boolean): string;
-  /** The message if something required has become optional. */
+  /** The message if something that is always sent is optional for the receiver. */
   relaxed(what: string): string;
   /** The message if something optional for the receiver is never sent. */
   absent(what: string): string;

@@ -190,7 +190,8 @@ export class Comparison {
 
   /**
    * Compares a member with the receiver's member that accepts its values. Returns false if there is none. `known` holds
-   * the plan's literals. Members with ambiguous encodings are added to `taking` if they accept any value.
+   * the plan's literals. Members whose encodings begin like those of others are added to `taking` if they accept some
+   * of the values.
    */
   private compareMember(
     from: ResolvedType,

@@ -17,7 +17,7 @@ type Variables = { readonly [name: string]: string } | undefined;
 
 /**
  * Returns the conditions that a node must meet to run a package. The program of a service with its own `PATH` is
- * checked only at the start, because the agent may not find it.
+ * checked only when the service starts, because the agent may not find it.
  */
 export function conditionsOfPackage(manifest: PackageManifest, env?: Variables): string[] {
   return [

@@ -5,8 +5,8 @@ import { docOf } from "../constraints/jsdoc.ts";
 /** Calls in a declaration that start a server. */
 const STARTS = /\b(?:serve|listen|createServer|\w*Server)\s*\(|\bawait\b|\bsetInterval\b/;
 /**
- * The maximum number of function properties on a package's function that still counts as a method. A debounced or
- * memoized function has a few; an app has dozens.
+ * The maximum number of function properties that a package's function may have and still count as a method. A debounced
+ * or memoized function has a few; an app has dozens.
  */
 const HELPERS_MAX = 8;
 const MAIN_TEST = /^(?:require|import\.meta)\.main$/;
