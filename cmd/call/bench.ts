@@ -62,7 +62,7 @@ export function command(): AnyCommand {
       try {
         const invocation = await Invocation.prepare(service, methodName, words);
         if (invocation.stdin !== "unused") throw new UsageError('"-" reads stdin once; give the arguments themselves');
-        // The first call tells about wrong arguments before anything is measured.
+        // The trial call reveals invalid arguments before anything is measured.
         await firstCall(invocation);
         const call = invocation.repeated();
         const table = json ? undefined : new BenchTable(`${serviceName}.${methodName}`, duration);

@@ -23,7 +23,7 @@ export function runPlain([serviceName = "", methodName = "", ...words]: readonly
   return callAndPrint(parseCalledName(serviceName), methodName, words, {});
 }
 
-/** Calls a method with the arguments that `words` give, and prints its results. */
+/** Calls a method with the arguments parsed from `words`, and prints its results. */
 export async function callAndPrint(
   serviceName: string,
   methodName: string,
@@ -43,7 +43,7 @@ export async function callAndPrint(
       ...(reporterOf && { onAttempt: reporterOf(service) }),
     });
   } catch (error) {
-    // A refusal by the method itself, or by a service that it calls, is not about its signature.
+    // An error thrown by the method itself, or by a service that it calls, is not a signature mismatch.
     if (!(error instanceof CellError) || error.code !== "INVALID_ARGUMENT" || isAnswered(error)) throw error;
     await (await import("./explain_invalid_argument.ts")).explainInvalidArgument(error, service, methodName);
     process.exitCode = exitCodeOf(error);

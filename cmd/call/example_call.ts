@@ -5,21 +5,22 @@ import type { Schema } from "../../lib/schema/mod.ts";
 import { isAllowed, parseAccessList } from "../../lib/service/mod.ts";
 import { withoutProxyMethods } from "../../lib/service/proxy_protocol/mod.ts";
 
-/** The facts about a service that its first example depends on. */
+/** The information about a service that `firstExample` needs. */
 export interface ExampleFacts {
   readonly role?: RoleEntry;
-  /** Its `[cell.access] allow`. */
+  /** The service's access list, from `[cell.access] allow`. */
   readonly allow?: readonly string[] | undefined;
 }
 
-/** A command line that calls a method with everything it requires. */
+/** Returns a `cell call` command line with an example for each required argument of a method. */
 export function exampleCall(service: string, method: string, schema: Schema): string {
   return ["cell call", service, method, ...exampleWords(schema.methods[method]!, schema.types)].join(" ");
 }
 
 /**
- * A hint for a service that has just started: the example of its role, else a call of its first method, else the tag
- * of its first macro. Undefined where it has no methods, or commands may not call it.
+ * Returns a usage hint for a service that has just started: its role's example, or else a call of its first method, or
+ * else the tag of its first macro. Undefined if the service has no methods, or its access list excludes the command
+ * line.
  */
 export function firstExample(service: string, schema: Schema, { role, allow }: ExampleFacts): string | undefined {
   if (allow !== undefined && !isAllowed(parseAccessList(allow), COMMAND_SERVICE)) return undefined;

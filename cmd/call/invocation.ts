@@ -18,7 +18,10 @@ export class Invocation {
     readonly stdin: "unused" | "calls" | "stream",
   ) {}
 
-  /** Finds the method and reads the words. Throws NOT_FOUND for the method, INVALID_ARGUMENT for the words. */
+  /**
+   * Looks up the method and parses its arguments. Throws NOT_FOUND for an unknown method, and INVALID_ARGUMENT for
+   * invalid arguments.
+   */
   static async prepare(service: RemoteService, methodName: string, words: readonly string[]): Promise<Invocation> {
     const schema = withoutProxyMethods(await service.schema());
     const method = findMethod(schema, methodName);
@@ -26,7 +29,7 @@ export class Invocation {
     return new Invocation(service, schema, methodName, method, args, stdin);
   }
 
-  /** Makes the call that the words describe; each result, or each item of a resulting stream, is given to `take`. */
+  /** Calls the method once, and passes the result, or each item of a result stream, to `take`. */
   async once(take: (value: unknown) => Promise<void> | void, options: RemoteCallOptions = {}): Promise<void> {
     await this.#call(this.#withStream(this.args), take, options);
   }
@@ -42,7 +45,7 @@ export class Invocation {
     return () => service.call(methodName, args);
   }
 
-  /** Makes one call for each JSON value of stdin, one after the other; the first that fails ends them. */
+  /** Makes one call for each JSON value on stdin, in sequence. Stops at the first failure. */
   async forEachInput(take: (value: unknown) => Promise<void> | void, options: RemoteCallOptions = {}): Promise<void> {
     for await (const { line, value } of stdinJson()) {
       const place = placeOf(line);

@@ -6,7 +6,7 @@ import { withoutProxyMethods } from "../../lib/service/proxy_protocol/mod.ts";
 /** The maximum number of names that an error lists. */
 const LISTED_MAX = 12;
 
-/** The error for a command line that names no service: it lists those that run, here and on other nodes. */
+/** Returns the error for a missing service name. It lists the services that run on this node and on other nodes. */
 export async function whichService(): Promise<UsageError> {
   const names = servedNames();
   const here = names.length === 0
@@ -19,7 +19,7 @@ export async function whichService(): Promise<UsageError> {
   return new UsageError(`which service? ${here}${others.length === 0 ? "" : ` On other nodes: ${list(others)}.`}`);
 }
 
-/** The error for a command line that names a service and no method: it lists those that the service has. */
+/** Returns the error for a missing method name. It lists the service's methods. */
 export async function whichMethod(serviceName: string): Promise<UsageError> {
   const service = await connectService(serviceName);
   try {

@@ -18,7 +18,7 @@ const COLUMNS: readonly Column[] = [
 ];
 const NOTHING = "-";
 
-/** The output of `cell route`: a row for each instance that is connected or cannot be, and a line on the whole. */
+/** Formats the output of `cell route`: a row for each connected or unreachable instance, and a summary line. */
 export function routeLines(sample: RouteSample, width: number | undefined, style: Style): string[] {
   const { service, strategy, listed, instances, unreachable, shareOf, counters } = sample;
   const rows = [

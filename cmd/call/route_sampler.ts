@@ -8,12 +8,12 @@ const SPREAD = { ms: 250 * MS, rounds: 10 };
 /** The number of concurrent callers. Each pauses between calls, so that sampling adds little load. */
 const CALLERS = 8;
 const PAUSE_MS = 10 * MS;
-/** A caller goes on without an answer after this time. */
+/** The time after which a sampling caller stops waiting for an answer. */
 const ANSWER_MS_MAX = 250 * MS;
 /** The minimum number of calls by other clients from which a sample computes shares. */
 const FOREIGN_CALLS_MIN = 20;
 
-/** An instance during one sample. */
+/** An instance's routing state and call rate during one sample. */
 export interface InstanceSample extends InstanceRoute {
   /** The rate of calls from all callers, as the instance counts them. Null if the instance did not report it. */
   callsPerSecond: number | null;

@@ -1,4 +1,4 @@
-/** A function has to run this many times as often as usual before the runtime compiles it. */
+/** The factor by which `postponeCompiling` raises the number of runs after which the JIT compiles a function. */
 const THRESHOLD_SCALE = 16;
 
 /**
@@ -9,7 +9,7 @@ export function postponeCompiling(): void {
   Bun.unsafe.setJITPolicy(THRESHOLD_SCALE);
 }
 
-/** Undoes `postponeCompiling`, for a command that turns out to go on. */
+/** Undoes `postponeCompiling`, for a command that turns out to run for longer. */
 export function compileAsUsual(): void {
   Bun.unsafe.setJITPolicy(1);
 }

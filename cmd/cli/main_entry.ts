@@ -37,7 +37,10 @@ export async function runProgram(program: Program): Promise<void> {
   }
 }
 
-/** The arguments of a hidden command are not the user's options. */
+/**
+ * Whether the command may be meant for another machine. A hidden command never is, since its arguments are not the
+ * user's options.
+ */
 function mayBeRemote(words: readonly string[]): boolean {
   if (words[0]?.startsWith("__")) return false;
   return process.env["CELL_REMOTE"] !== undefined || words.some((word) => word.startsWith("--remote"));

@@ -4,8 +4,8 @@ import { ownArgumentBytes } from "../../lib/host/sys/mod.ts";
 import { UsageError } from "./usage_error.ts";
 
 /**
- * Throws UsageError if one of the last `count` arguments is not UTF-8. The runtime has put U+FFFD in the place of such bytes, so
- * two keys would become one, and a value or a password would be stored damaged. Only Linux shows the bytes.
+ * Throws UsageError if one of the last `count` arguments is not UTF-8. The runtime replaces invalid bytes with U+FFFD,
+ * which would merge distinct keys and corrupt values or passwords. The raw bytes are available only on Linux.
  */
 export function refuseNonUtf8Arguments(count: number): void {
   for (const [index, bytes] of ownArgumentBytes().slice(-count).entries()) {

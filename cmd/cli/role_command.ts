@@ -8,7 +8,7 @@ import { parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { UsageError } from "./usage_error.ts";
 
-/** `cell ROLE`. `subcommands` are commands below it, such as `cell consensus status`. */
+/** Creates the command `cell ROLE` with its `subcommands`, such as `cell consensus status`. */
 export function roleCommand(entry: RoleEntry, subcommands: readonly AnyCommand[]): AnyCommand {
   const { name: role, summary } = entry;
   const command = createCommand(role, {

@@ -18,7 +18,10 @@ export class SignalRelay {
   }
 }
 
-/** The exit code that a shell has for a process that a signal ended. The runtime has no name for some signals. */
+/**
+ * Returns the exit code that a shell reports for a process killed by `signal`. Signals that the runtime has no name for
+ * are passed by number.
+ */
 export function signalExitCode(signal: NodeJS.Signals | number): number {
   return SIGNAL_EXIT_BASE + (typeof signal === "number" ? signal : constants.signals[signal]);
 }

@@ -1,4 +1,4 @@
-/** The command line itself is wrong: exit code 2, and a pointer to the command's help. */
+/** An error in the command line itself. It causes exit code 2, and a hint to read the command's help. */
 export class UsageError extends Error {
   override readonly name = "UsageError";
 

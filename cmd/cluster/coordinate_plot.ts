@@ -2,7 +2,10 @@ import type { Placed } from "../../lib/cluster/vivaldi_role/mod.ts";
 import { pcaProjection } from "../../lib/vivaldi/mod.ts";
 import { formatRtt } from "./rtt_format.ts";
 
-/** The output of `cell topology --map --json`: the nodes by the first two principal components of their coordinates. */
+/**
+ * The output of `cell topology --map --json`: the nodes, projected onto the first two principal components of their
+ * coordinates.
+ */
 export interface NodeMap {
   /** The share of the coordinates' variance that the map shows, from 0 to 1. */
   shown: number;
@@ -13,7 +16,7 @@ export interface NodeMap {
 const CELL_ASPECT = 2;
 const ROWS_MAX = 20;
 const COLUMNS = { min: 20, max: 100 };
-/** A map spans at least this much: nodes of one machine are not blown up to look far apart. */
+/** The minimum span of the map, so that nodes on one machine do not look far apart. */
 const SPAN_MS_MIN = 1;
 const SCALE_COLUMNS = 10;
 const SVG = { width: 800, heightMax: 600, margin: 90, scale: 100 };
@@ -29,7 +32,10 @@ export function nodeMapOf(placed: readonly Placed[]): NodeMap {
   return { shown, nodes };
 }
 
-/** The map for a terminal. Nodes in one cell share a mark; a name that finds no room is listed below. */
+/**
+ * Draws the map for a terminal. Nodes in one character cell share a mark. Names that do not fit are listed below the
+ * map.
+ */
 export function mapLines(map: NodeMap, width: number): string[] {
   const columns = Math.max(COLUMNS.min, Math.min(COLUMNS.max, width)) - 2;
   const { msPerUnit, height, points } = fitted(map, columns - 1, (ROWS_MAX - 1) * CELL_ASPECT);
@@ -55,7 +61,7 @@ export function mapLines(map: NodeMap, width: number): string[] {
   ];
 }
 
-/** The map as an SVG document. A ring around a node is its height. */
+/** Draws the map as an SVG document. The ring around a node shows the height of its network coordinate. */
 export function mapSvg(map: NodeMap): string {
   const { width, heightMax, margin, scale } = SVG;
   const ringMsMax = Math.max(...map.nodes.map(({ heightMs }) => heightMs));

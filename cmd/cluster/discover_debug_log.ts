@@ -3,10 +3,10 @@ import { home } from "../../lib/host/home/mod.ts";
 import { say } from "../terminal/stderr.ts";
 import { escapeControls } from "../terminal/escape_controls.ts";
 
-/** Whether `CELL_LOG=debug` asks commands to say what they do. */
+/** Whether `CELL_LOG=debug` has enabled debug logging. */
 const isEnabled = (): boolean => process.env["CELL_LOG"] === "debug";
 
-/** Says in which home a command looks for the agent. */
+/** Logs the home in which the command looks for the agent. */
 export function traceHome(): void {
   const why = process.env["CELL_HOME"] ? "by CELL_HOME" : "CELL_HOME is not set";
   if (isEnabled()) trace(`looking for the nucleus in ${home()}/run (${why})`);

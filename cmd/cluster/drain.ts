@@ -61,7 +61,7 @@ export function command(): AnyCommand {
       }
       if (problem) warn([problem]);
       say(remaining.length === 0 ? `${name} is drained` : `${name} is being drained; see cell status --all`);
-      // The store has been judged above, and its member may have moved.
+      // The store was already checked above, and its member may have moved.
       const staying = byHand.filter((service) => copied.length === 0 || service !== STORE);
       if (staying.length > 0) warn([`deployed by hand, and still on ${name}: ${nameList(staying)}`]);
       if (wasPublic && !byHand.includes("gateway")) {
@@ -70,7 +70,7 @@ export function command(): AnyCommand {
     });
 }
 
-/** Returns the last step, or with `isDetached` the first. */
+/** Drains a node and returns the last progress report, or the first with `isDetached`. */
 async function drain(
   agent: AgentClient,
   node: string,

@@ -7,7 +7,7 @@ export function styleHealth({ health, isSilent }: Pick<CatalogInstance, "health"
   return styleState(isSilent ? "silent" : health, style);
 }
 
-/** How busy an instance is: `0%`, `37%`, `100%`. */
+/** Formats an instance's load as a percentage: `0%`, `37%`, `100%`. */
 export function formatLoad(load: number): string {
   return `${Math.round(Math.min(1, Math.max(0, load)) * 100)}%`;
 }

@@ -16,7 +16,10 @@ export interface JoinArguments {
   readonly address: string | undefined;
 }
 
-/** Reads a token, which chats break into several words, and an address after it. Throws UsageError for anything else. */
+/**
+ * Parses a token and an optional address after it. The token may be split into several words, as chat programs do.
+ * Throws UsageError for anything else.
+ */
 export function readJoinArguments(words: readonly string[]): JoinArguments {
   const whole = tokenOf(words);
   if (!(whole instanceof Error)) return { ...whole, address: undefined };

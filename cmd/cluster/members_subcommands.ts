@@ -1,4 +1,4 @@
-/** The first operand of `cell members`, as its parser and tab completion know it. */
+/** The subcommands of `cell members`, shared by its parser and tab completion. */
 export const MEMBERS_SUBCOMMANDS = [
   { value: "remove", about: "cut a node off" },
   { value: "promote", about: "give a node a key that admits others" },

@@ -114,7 +114,7 @@ async function measure(own: AgentClient, from: Member, to: Member): Promise<numb
   try {
     return await measureOn(from, to);
   } catch (error) {
-    // An agent of an older version cannot measure, but it answers one that does.
+    // An older agent cannot measure, but it answers probes, so measure in the other direction.
     if (toCellError(error).code !== "NOT_FOUND") throw error;
     return await measureOn(to, from);
   }

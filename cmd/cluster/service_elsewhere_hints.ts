@@ -7,7 +7,10 @@ const ANSWER_MS_MAX = 2 * SECOND;
 /** The maximum number of nodes that a hint lists. */
 const LISTED_MAX = 5;
 
-/** Names of other nodes on which a service runs, the nearest first, or else is deployed; none without an agent. */
+/**
+ * Returns the names of the other nodes that run a service, nearest first, or else of those where it is deployed. Empty
+ * if no agent runs.
+ */
 export async function otherNodesWith(service: string): Promise<string[]> {
   try {
     await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
@@ -20,7 +23,7 @@ export async function otherNodesWith(service: string): Promise<string[]> {
   }
 }
 
-/** Throws UNAVAILABLE, which names the node, if a service waits for a node that is away. */
+/** Throws UNAVAILABLE, with the node's name, if a service is waiting for an unreachable node. */
 export async function assertNotAway(service: string): Promise<void> {
   let absence: string | null = null;
   try {
@@ -32,7 +35,7 @@ export async function assertNotAway(service: string): Promise<void> {
   if (absence !== null) throw new CellError("UNAVAILABLE", absence);
 }
 
-/** Names of the services that run on other nodes, sorted; none without an agent. */
+/** Returns the sorted names of the services that run on other nodes. Empty if no agent runs. */
 export async function servicesElsewhere(): Promise<string[]> {
   try {
     await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });

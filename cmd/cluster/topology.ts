@@ -14,7 +14,7 @@ export interface Topology {
   regions: { region: string; zones: { zone: string; nodes: TopologyNode[] }[] }[];
 }
 
-/** A node with what runs on it. */
+/** A node and the instances that run on it. */
 export interface TopologyNode extends Pick<Member, "name" | "id" | "state" | "address" | "version" | "isSelf"> {
   instances: Pick<CatalogInstance, "service" | "instance" | "species" | "health" | "isSilent" | "load">[];
 }

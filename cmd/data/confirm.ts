@@ -2,7 +2,10 @@ import { CellError } from "../../lib/base/mod.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { say } from "../terminal/stderr.ts";
 
-/** Says what is about to happen, and asks unless the user has given `--yes`. Throws unless the answer is yes. */
+/**
+ * Prints the consequences of a command, and asks for confirmation unless `--yes` was given. Throws unless the answer is
+ * yes.
+ */
 export async function confirm(consequences: string, isConfirmed: boolean | undefined): Promise<void> {
   say(consequences);
   if (isConfirmed) return;

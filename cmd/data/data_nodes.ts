@@ -42,8 +42,8 @@ export async function surveyData(service: string): Promise<DataSurvey> {
 }
 
 /**
- * The agent of the node that owns a service's data. The data of a stopped service has an owner until the result is closed. Throws
- * FAILED_PRECONDITION if no node can own it.
+ * Connects to the agent of the node that owns a service's data. For a stopped service, a node holds ownership until the
+ * connection is closed. Throws FAILED_PRECONDITION if no node can own the data.
  */
 export async function connectToOwner(service: string): Promise<AgentClient> {
   const { kept, nodes } = await surveyData(service);

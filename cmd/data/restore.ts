@@ -44,7 +44,10 @@ export function restoreCommand(): AnyCommand {
     });
 }
 
-/** Waits for the first snapshot of a new owner. The owner reports a snapshot that takes long as a problem. */
+/**
+ * Waits for a new owner's first snapshot, and returns the backup's problem, or null. The owner reports a slow snapshot
+ * as a problem.
+ */
 async function backupProblem(agent: AgentClient, service: string): Promise<string | null> {
   for (;; await Bun.sleep(POLL_MS)) {
     const { node, owned } = await agent.dataStatus(service);

@@ -6,7 +6,10 @@ const TIME = /^(?:(\d{4}-\d\d-\d\d)[T ])?(\d\d?)(:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|
 /** The help of `--at`. */
 export const TIME_FORMS = "10:42, 2026-03-01T10:42:07 or 5m (ago)";
 
-/** The time of `--at`. It is local unless it has an offset, and a time of day means the last such time. Throws UsageError. */
+/**
+ * Parses the value of `--at`. A time without an offset is local, and a time of day means its most recent occurrence.
+ * Throws UsageError.
+ */
 export function parsePastTime(text: string, now: Date = new Date()): Date {
   const agoMs = parseDurationMs(text.replace(/ ago$/, ""));
   const time = agoMs === undefined ? clockTime(text.trim().toUpperCase(), now) : new Date(now.getTime() - agoMs);
@@ -33,7 +36,7 @@ function clockTime(text: string, now: Date): Date | undefined {
   const [, day, hour, rest, offset = ""] = TIME.exec(text) ?? [];
   if (hour === undefined) return undefined;
   const on = (date: string): Date => new Date(`${date}T${hour.padStart(2, "0")}${rest}${offset}`);
-  // JavaScript takes 30 February for a day in March.
+  // Check the day, because JavaScript would read 30 February as a day in March.
   if (day !== undefined) return new Date(day).toJSON()?.startsWith(day) ? on(day) : undefined;
   return [1, 0, -1, -2].map((days) =>
     on(localDay(new Date(now.getFullYear(), now.getMonth(), now.getDate() + days, 12)))

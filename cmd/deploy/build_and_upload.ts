@@ -40,13 +40,13 @@ import { warn } from "../terminal/warn.ts";
 import { warnUntrustedFiles } from "../project/warn_untrusted_files.ts";
 import { stageVariables } from "../../lib/host/home/mod.ts";
 
-/** A canary gets few calls, so it is watched for longer than other releases. */
+/** The default observation time of a canary. It is longer than for other releases, because a canary gets few calls. */
 const CANARY_OBSERVE_MS = 1 * MINUTE;
 const NODE_ADVICE = "--parallel runs the new beside the old, each for its own callers; --force replaces whatever runs";
 
 /** The options for building a release. */
 export interface BuildTerms extends Pick<ReleaseOptions, "on" | "dryRun">, Pick<BuildOptions, "guardsOf" | "stage"> {
-  /** Whether the command line gives variables. */
+  /** Whether the command line sets environment variables. */
   readonly hasVariables?: boolean;
   /**
    * Whether the service is part of an application's deploy, which has already called `prepareSource` and has no
@@ -76,7 +76,7 @@ export async function buildRelease(
   return built;
 }
 
-/** Sends the package to the agent of another node. Throws FAILED_PRECONDITION if that is too old for it. */
+/** Sends the package to another node's agent. Throws FAILED_PRECONDITION if that agent is too old to run it. */
 export async function sendPackage(agent: AgentClient, built: BuiltPackage): Promise<void> {
   const { sha256, service, events, config } = built;
   if (needsProgramFormat(config) && await unlessTooOld(agent.unfitFor([])) === undefined) {
@@ -188,7 +188,7 @@ export function refusalOf(error: unknown): { changes: Change[]; release: number 
   return { changes: data.changes as Change[], release: typeof data.release === "number" ? data.release : undefined };
 }
 
-/** A warning for the `.env` beside the source, or at the root of its project: people expect it to be read. */
+/** Warns that a `.env` beside the source or at its project's root is not read, since users expect it to be. */
 function unreadEnvFiles({ service, folder, config }: BuiltPackage): string[] {
   if (folder === undefined || config.files?.includes(".env")) return [];
   const project = dirname(findAbove(folder, "package.json").path ?? join(folder, "package.json"));

@@ -7,7 +7,10 @@ import { followAnswer, reportOnNode } from "./node_target.ts";
 import { deployTo, type Target } from "./pipeline.ts";
 import { remoteSession } from "../remote/current_session.ts";
 
-/** Deploys the releases of an installation to this node, or to the one of `--on`. Adds the agent's previews to `previews`. */
+/**
+ * Returns a function that deploys an installation's releases to this node, or to the node of `--on`. It appends the
+ * agent's previews to `previews`.
+ */
 export function installer(options: ReleaseOptions, previews: DeployPreview[] = []): DeployReleases {
   const target: Target<InstallRequest[], DeployAnswer[]> = {
     async preview(agent, requests) {
@@ -21,7 +24,7 @@ export function installer(options: ReleaseOptions, previews: DeployPreview[] = [
     async apply(agent, requests) {
       const answers = await agent.install(requests);
       for (const [index, answer] of answers.entries()) {
-        // Following would report the failure of an earlier release.
+        // Following the progress of an unchanged service would report an earlier release's failure.
         if (answer.action === "unchanged") continue;
         const parallel = requests[index]!.parallel ? { parallel: true } as const : {};
         const last = await followAnswer(agent, answer, "deploy", { ...options, ...parallel });

@@ -5,8 +5,8 @@ import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { remoteSession } from "../remote/current_session.ts";
 
 /**
- * Throws FAILED_PRECONDITION, with a command for each, if secrets of `[cell] secrets` are not set. A variable of that name counts,
- * too. `on` is the node of `--on`.
+ * Throws FAILED_PRECONDITION if secrets listed in `[cell] secrets` are not set, with the command that sets each. An
+ * environment variable of the same name counts as set. `on` is the node of `--on`.
  */
 export async function assertSecretsSet(
   agent: AgentClient,

@@ -30,7 +30,7 @@ export function command(): AnyCommand {
       await using agent = await connectToAgent();
       const { holders, copies } = await requireKept(agent, service);
       const members = await agent.members();
-      // The members may lack a node that has long been away, or have a new node of its name.
+      // The member list may lack a node that has been down for long, or may have a new node with the same name.
       const missing = holders.find(({ node, nodeId, state }) =>
         state === "missing" && (node === fromNode || isIdOf(fromNode, nodeId))
       );

@@ -19,8 +19,8 @@ export interface SettleOptions {
 }
 
 /**
- * The releases of a service on the node of `agent`, newest first. Throws NOT_FOUND with near names or with the nodes that have
- * the service, and FAILED_PRECONDITION if the agent is too old.
+ * Returns a service's releases on the node of `agent`, newest first. Throws NOT_FOUND, with similar names or the nodes
+ * that have the service, and FAILED_PRECONDITION if the agent is too old.
  */
 export function requireReleases(agent: AgentClient, service: string, on: string | undefined): Promise<KeptRelease[]> {
   return sayingWhere(service, on, async () => {
@@ -65,7 +65,7 @@ export async function settleOnNode(
   }
   const { node, services } = await agent.status();
   const { state, up: upBefore = 0 } = services.find(({ name }) => name === service) ?? {};
-  // Following would report the failure of an earlier release.
+  // Following the progress of an unchanged service would report an earlier release's failure.
   const last = answer.action === "unchanged"
     ? undefined
     : await settle(agent, answer, on).catch(async (error: Error) => {

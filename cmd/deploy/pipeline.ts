@@ -34,7 +34,7 @@ export interface Release {
   mode: DeployRequest["mode"];
   /** A file, a folder with a cell.toml or an obvious entry, or a role. */
   source: DeploySource;
-  /** @default the name in cell.toml, else that of the file or the role */
+  /** The service's name. @default the name in cell.toml, else that of the file or the role */
   name?: string | undefined;
 }
 
@@ -62,7 +62,7 @@ export interface SourceTarget extends Target<Prepared, boolean> {
   connect(): Promise<AgentClient>;
 }
 
-/** Deploys the packages of a request. With `--dry-run` it only says what would change, and has no report. */
+/** Deploys the packages of a request. With `--dry-run` it only prints what would change, and returns no report. */
 export async function deployTo<Request, Report>(
   target: Target<Request, Report>,
   agent: AgentClient,
@@ -121,7 +121,7 @@ export async function buildAndDeploy(
   }
   await assertSecretsSet(agent, [built], { env, on: options.on });
   await checkEvents(built, options);
-  // The agent checks the paths, too, but does not know their lines.
+  // The agent checks the paths too, but cannot report their line numbers in cell.toml.
   if (target.reach === "here" && folder !== undefined && config.capsid) assertCapsidPaths(folder, config.capsid);
   const prepared = { ...release, built, request: requestOf(release.mode, built, env, options) };
   const role = typeof release.source === "string" ? undefined : release.source;

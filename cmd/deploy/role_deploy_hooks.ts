@@ -19,7 +19,10 @@ export async function decommissionSurplus(
   await decommissionRole({ roles: [source] }, agent, service, on, instances);
 }
 
-/** Asks a role whether it can be deployed from this node. Throws before anything has begun. Returns whether it has to run here. */
+/**
+ * Runs a role's `admit` hook, which throws before any change if the role cannot be deployed from this node. Returns
+ * whether the role must run on this node.
+ */
 export async function admitRole(
   source: DeploySource,
   name: string | undefined,

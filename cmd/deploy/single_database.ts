@@ -3,7 +3,10 @@ import { type BuiltPackage, packageManifest } from "../../lib/project/package/mo
 import type { ReleaseOptions } from "./deploy_options.ts";
 import type { KeepOptions } from "./kept/keep_options.ts";
 
-/** Throws FAILED_PRECONDITION if the command line asks the cluster for several replicas of a database, and cell.toml does not. */
+/**
+ * Throws FAILED_PRECONDITION if the command line asks for several replicas of a service with a database, and cell.toml
+ * does not.
+ */
 export function assertOneDatabase(
   { service, sha256, config }: BuiltPackage,
   { keep, instances, maxReplicas }: ReleaseOptions & KeepOptions,

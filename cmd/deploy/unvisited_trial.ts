@@ -2,7 +2,9 @@ import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { askNodes } from "../observe/ask_nodes.ts";
 import { say } from "../terminal/stderr.ts";
 
-/** After the trial of a service with `[cell.http]`: says so if no request has reached the new instances. */
+/**
+ * After a release of a service with `[cell.http]` was observed, tells the user if no request reached the new instances.
+ */
 export async function sayIfUnvisited(agent: AgentClient, service: string, isOnAnyNode: boolean): Promise<void> {
   const found = isOnAnyNode ? await agent.discover(service) : [];
   const members = (await agent.members()).filter(({ id }) => found.some(({ nodeId }) => nodeId === id));

@@ -6,7 +6,7 @@ import { warn } from "../terminal/warn.ts";
 
 const ANSWER_MS_MAX = 3 * SECOND;
 
-/** Warns of each name in `uses` that does not answer, or has no `[cell.tcp]`. */
+/** Warns of each service in `uses` that does not answer or has no `[cell.tcp]`. */
 export async function warnOfUses(agent: AgentClient, uses: readonly string[]): Promise<void> {
   const problems = await Promise.all(uses.map((used) => problemOf(agent, used)));
   warn(problems.filter((problem) => problem !== undefined).map((problem) => `[cell] uses: ${problem}`));

@@ -16,7 +16,7 @@ export class BuildOutputs {
     for (const file of files) this.#edited.add(file);
   }
 
-  /** Takes the files that have changed during a build, and returns whether it has to run again. */
+  /** Records the files that changed during a build, and returns whether the build must run again. */
   needsRepeat(files: readonly string[]): boolean {
     if (this.#repeats >= REPEATS_MAX) { for (const file of files) this.#edited.delete(file); }
     if (this.#repeats > 0) this.#outputs = new Set(files);

@@ -2,8 +2,9 @@ import { CAPSID_DEFAULTS } from "../../lib/host/sandbox/mod.ts";
 import { CELL_KEYS, dataSettings, programSettings, type ServiceConfig } from "../../lib/project/package/mod.ts";
 
 /**
- * A service's configuration under `cell dev`. Its hosts end in `.localhost`. It has no `[cell.data]`, whose backup would write
- * into production's, and it is not public. `inspectedEntry` is the entry of a service that a debugger may attach to.
+ * Adapts a service's configuration for `cell dev`. Its hosts end in `.localhost`, and it is not public. `[cell.data]`
+ * is dropped, because its backup would write into production's backup. `inspectedEntry` is the entry file if a debugger
+ * may attach to the service.
  */
 export function devConfig(given: ServiceConfig, inspectedEntry?: string): ServiceConfig {
   const { isPublic: _, ...config } = given;
@@ -16,7 +17,7 @@ export function devConfig(given: ServiceConfig, inspectedEntry?: string): Servic
   };
   const isAlone = dataSettings(config) !== undefined || config.cluster?.keep === "exactly-one";
   if (inspectedEntry === undefined) return { ...config, settings, ...isAlone && { swap: "after" } };
-  // The worker runs the project's own files, unbundled, and takes over the debugger's port from the one before.
+  // The worker runs the project's own files, unbundled, and takes over the debugger's port from the previous worker.
   const files = [...config.files ?? [], inspectedEntry];
   return { ...config, settings, files, swap: "after", capsid: { ...CAPSID_DEFAULTS, sandbox: "off" } };
 }

@@ -14,7 +14,7 @@ const ROUTINE = /^(?:is up after |ended: exited with code 0$)/;
 export class DevLog {
   #width = 0;
 
-  /** Widens the column of names. */
+  /** Widens the column of service names to fit `name`. */
   fit(name: string): void {
     this.#width = Math.max(this.#width, name.length);
   }
@@ -27,7 +27,7 @@ export class DevLog {
     this.say(name, describeError(error, "dev").join("\n").replace("error:", stderrStyle().red("error:")));
   }
 
-  /** Prints what services log until `signal` aborts. Of `roles` it prints only errors. */
+  /** Prints the services' logs until `signal` aborts. For `roles` it prints only errors. */
   async follow(roles: readonly string[], signal: AbortSignal): Promise<void> {
     const [output, style] = [new StreamOutput(), stdoutStyle()];
     for await (const { instance, stream, text } of followLogs(ALL_SERVICES, { signal })) {

@@ -48,15 +48,15 @@ export async function watchDevHome(ended: AbortSignal): Promise<void> {
 }
 
 /**
- * Prepares the home for a new agent. The last session's services are stopped, so that code of another branch never runs, while
- * their events go on waiting for them. Returns their names.
+ * Prepares the home for a new agent, and returns the names of the last session's services. Those are stopped, so that
+ * code from another git branch never runs, but their pending events are kept.
  */
 export async function resetDevHome(isInspected: boolean): Promise<string[]> {
   const earlier = () => ownerOf({ service: NUCLEUS, number: undefined });
   if (earlier() !== undefined) say(`waiting for an earlier agent of ${home()} to end (pid ${earlier()?.pid})`);
   while (earlier() !== undefined) await Bun.sleep(POLL_MS);
   rmSync(logsDirectory(), { recursive: true });
-  // The agent would take a process at a breakpoint for one that hangs.
+  // With the default heartbeat, the agent would treat a process at a breakpoint as hung.
   const heartbeat = isInspected ? 'heartbeat = "5m"\n' : "";
   const network = 'host = "127.0.0.1"\nport = 0\ngossip_port = 0\nmulticast = false\npreset = "local"\n';
   writeFileSync(nodeFile(), `[node]\nid = "dev"\n${heartbeat}\n[network]\n${network}`, { mode: 0o600 });
@@ -81,7 +81,10 @@ export async function resetDevHome(isInspected: boolean): Promise<string[]> {
   }
 }
 
-/** The private agent. It drains its services and ends when its standard input does, so also after SIGKILL of this process. */
+/**
+ * The private agent of `cell dev`. It drains its services and exits when its stdin closes, which also happens if this
+ * process is killed.
+ */
 export class DevAgent implements AsyncDisposable {
   readonly #child: Bun.Subprocess<"pipe">;
 
@@ -109,7 +112,7 @@ export class DevAgent implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    // The programs of a crashed agent go on. Another agent adopts them, and ends them.
+    // The programs of a crashed agent keep running. Start another agent to adopt and stop them.
     if (await this.#end() !== 0 && existsSync(stateFile())) await new DevAgent({}).#end();
   }
 

@@ -3,7 +3,7 @@ import { findServiceFolders, readApp } from "../../lib/project/app/mod.ts";
 import { configFile, type ServiceIdentity, serviceIdentity } from "../../lib/project/package/mod.ts";
 import { assertTrusted } from "./dev_variables.ts";
 
-/** The services of a project, as far as their `cell.toml` can be read. */
+/** The services of a project whose `cell.toml` can be read, and the errors of the others. */
 export interface DevProject {
   readonly services: readonly ServiceIdentity[];
   /** The configuration errors, by the folder of the service or application. */

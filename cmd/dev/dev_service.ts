@@ -29,7 +29,7 @@ export interface DevContext {
   readonly log: DevLog;
   readonly inspected: string | undefined;
   readonly services: ReadonlyMap<string, DevService>;
-  /** Resolves to the gateway's port when the node can take a release. */
+  /** Resolves to the gateway's port once the node is ready for deploys. */
   ready(): Promise<number>;
   /** Called when a service finishes a step, after which it or its callers may be out of date. */
   onProgress(): void;
@@ -44,7 +44,7 @@ export class DevService {
   readonly #migration = new MigrationId();
   readonly #phases = new Notifier();
   #awaited: DevService | undefined;
-  /** The other services that its code has imported in this session. */
+  /** The other services that this service has imported during the session. */
   readonly #imports = new Set<string>();
   /** The inputs of the last attempt that are not files. */
   #used: { variables?: Record<string, string> | undefined; callees?: Map<string, Schema> } = {};
@@ -68,7 +68,10 @@ export class DevService {
     void this.#release(++this.#attempts);
   }
 
-  /** Has the next `refresh` try again if this service may have failed because of `other`, which has started or gone. */
+  /**
+   * Makes the next `refresh` retry if this service may have failed because of `other`, which has just started or been
+   * removed.
+   */
   retryAfter(other: string): void {
     const isNeeded = this.#imports.has(other) || programSettings(this.identity.config).uses.includes(other);
     this.#isStale ||= this.phase === "failed" && (isNeeded || this.#isHostTaken);
@@ -118,7 +121,7 @@ export class DevService {
       const hasStarted = this.phase === "starting";
       if (!enter("failed")) return;
       this.#isHostTaken = toCellError(error).code === "ALREADY_EXISTS";
-      // The further lines of the agent's message repeat the log.
+      // Print only the first line of the agent's message, since the rest repeats the log.
       log.error(name, hasStarted ? toCellError(error).message.split("\n")[0] : error);
       log.say(name, "waiting for a change");
     }

@@ -25,7 +25,10 @@ import type { DevSettings } from "./dev_worker.ts";
 /** The default port. It avoids 8080, which a real gateway on this machine needs. */
 const PORT_DEFAULT = 4000;
 
-/** Runs a project until a signal comes. Throws before anything starts if the folder is no application or service. */
+/**
+ * Runs a project until a signal arrives. Throws before starting anything if the folder is neither an application nor a
+ * service.
+ */
 export async function runDev(
   folder: string,
   inspected: string | undefined,
@@ -47,7 +50,8 @@ export async function runDev(
   const printing = log.follow(roles.map(({ name }) => name), ended.signal);
   stack.defer(() => (ended.abort(), printing));
   const node = stack.use(new DevAgent({ [DEV_VARIABLE]: JSON.stringify(settings), [TRACES_VARIABLE]: "all" }));
-  // This ends build commands with this process. The agent has started before, so it is left to drain.
+  // The watcher kills build commands when this process exits. The agent was started earlier, so it is spared and can
+  // drain.
   new TreeWatcher().addTree();
   await node.ready();
   const agent = stack.use(await connectToAgent());
@@ -55,7 +59,7 @@ export async function runDev(
   const watcher = stack.use(new DevWatcher({ root, isApp, agent, log, inspected, deployed, port }));
   const running = port.then(async (port) => {
     say(`dashboard: http://127.0.0.1:${port}/`);
-    // Either variable would lead the command elsewhere.
+    // CELL_REMOTE or CELL_STAGE would direct the suggested command at another node or stage.
     say(
       `in a second terminal: env -u CELL_REMOTE -u CELL_STAGE CELL_HOME=${shellText(home())} cell call SERVICE METHOD`,
     );

@@ -9,8 +9,9 @@ import { readEnvironmentFile } from "../options/env_file.ts";
 const COMMAND_SETTING = /^[ \t]*(?:export[ \t]+)?CELL_(?:HOME|REMOTE|STAGE)[ \t]*=.*$/gm;
 
 /**
- * The variables of a service: `[cell.env]`, then the application's `.env`, then its own. Of `allSecrets`, the application's file
- * gives it only those that it names. Throws for a faulty file and a missing secret.
+ * Returns a service's variables from `[cell.env]`, then the application's `.env`, then its own `.env`. A name in
+ * `allSecrets` is taken from the application's file only if the service declares that secret. Throws for an invalid
+ * file or a missing secret.
  */
 export function devVariables(
   root: string,
@@ -29,7 +30,7 @@ export function devVariables(
 
 function variablesIn(folder: string): Record<string, string> {
   const path = join(folder, ".env");
-  // Python's virtual environments are often a folder of this name.
+  // A Python virtual environment is often a folder named `.env`.
   if (!statSync(path, { throwIfNoEntry: false })?.isFile()) return {};
   assertTrusted(path, folder);
   return parseEnvironment([], readEnvironmentFile(path, "").replace(COMMAND_SETTING, ""), path);

@@ -22,7 +22,7 @@ export interface DevWatcherOptions extends Pick<DevContext, "root" | "agent" | "
   readonly port: Promise<number>;
 }
 
-/** Watches a project: adds and removes its services, and has each one look at its files after a change. */
+/** Watches a project's files. After a change it adds and removes services, and refreshes each of them. */
 export class DevWatcher implements Disposable {
   readonly #services = new Map<string, DevService>();
   readonly #files = new FileWatcher(() => this.#refresh(), (line) => warn([line]), SETTLE_MS);
@@ -74,7 +74,8 @@ export class DevWatcher implements Disposable {
       log.fit(name);
     }
     const names = new Set(found.map(({ name }) => name));
-    // A faulty cell.toml hides its service's name, and a removed service loses the events that wait for it.
+    // Remove nothing while a cell.toml is invalid: its service's name is unknown, and a removed service loses its
+    // pending events.
     if (problems.size === 0) { for (const name of this.#deployed.difference(names)) this.#remove(name); }
     for (const name of names) this.#services.get(name)!.refresh();
     const services = [...this.#services.values()];

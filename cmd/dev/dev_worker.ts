@@ -9,7 +9,7 @@ export interface DevSettings {
 
 /** Prepares a worker of `cell dev` for its service's code, and returns the file to run. */
 export async function prepareDevWorker({ manifest, entry }: Package, { inspected }: DevSettings): Promise<string> {
-  // A single machine needs no lease, but the code may pass its fence on.
+  // A single machine needs no lease, but the service's code may still use a fencing token.
   if (manifest.swap === "after") process.env[FENCE_VARIABLE] ??= String(Date.now());
   if (inspected?.service !== manifest.service) return entry;
   (await import("../run/open_inspector.ts")).openInspector();

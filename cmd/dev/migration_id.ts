@@ -11,7 +11,7 @@ export class MigrationId {
   readonly #changed = new Set<string>();
   #id: string | undefined;
 
-  /** The variable that tells the agent the id. Empty without a `before_release` script. */
+  /** The environment variable that passes the id to the agent. Empty without a `before_release` script. */
   get variables(): Record<string, string> {
     return this.#id === undefined ? {} : { [MIGRATION_VARIABLE]: this.#id };
   }

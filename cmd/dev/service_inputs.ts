@@ -7,10 +7,12 @@ import { scanImports } from "../../lib/service/loader/mod.ts";
 import { fileState } from "../../lib/service/watch/mod.ts";
 import { STDERR, STDOUT } from "../terminal/tty.ts";
 
-/** Hidden files, installed packages, editors' temporary files, logs and databases. */
+/**
+ * Matches files that are not sources: hidden files, installed packages, editors' temporary files, logs and databases.
+ */
 const NO_SOURCE = /^[.#]|^(?:node_modules|__pycache__|4913)$|(?:~|___|\.(?:tmp|log|db|sqlite3?)|-(?:wal|shm|journal))$/;
 const SCRIPT = /\.(?:[cm]?[jt]sx?|vue|svelte)$/;
-/** One of these changes when a package is installed. */
+/** The files that show that an npm package was installed: at least one of them changes. */
 const PACKAGE_FILES = ["package.json", "node_modules/.package-lock.json", "bun.lock", "pnpm-lock.yaml", "yarn.lock"];
 /** The number of files after which the directory walk stops. */
 const FILES_MAX = 20_000;
@@ -46,7 +48,7 @@ export class ServiceInputs {
     return this.#states.keys();
   }
 
-  /** Looks at the disk, and returns the files that have changed, appeared or gone since the last call. */
+  /** Scans the disk, and returns the files that were changed, added or deleted since the last call. */
   changes(service: ServiceIdentity): string[] {
     const before = this.#states;
     const own = this.#ownFiles(service);
@@ -67,7 +69,7 @@ export class ServiceInputs {
     const isBuilt = config.build !== undefined;
     const listings = [listSources(folder, site), ...isBuilt ? [] : site.map((path) => listSources(path, []))];
     this.folders = listings.flatMap(({ folders }) => folders);
-    // Git may ignore these. Without a build command, another tool writes them.
+    // Git may ignore these files. Without a build command, another tool writes them, so they are inputs.
     const patterns = isBuilt
       ? []
       : [...config.files ?? [], ...command.slice(0, 1), ...config.entry ? [config.entry] : []];
@@ -87,7 +89,7 @@ function importedBy(own: readonly string[]): Set<string> {
   const imported = new Set<string>();
   for (const script of own) {
     if (!SCRIPT.test(script) || imported.has(script)) continue;
-    // The build reports an import that cannot be looked at.
+    // Ignore an unreadable import here. The build reports it.
     const found = orElse(() => scanImports(script), undefined);
     for (const path of [...found?.files ?? [], ...found?.missing ?? []]) imported.add(path);
   }

@@ -42,7 +42,7 @@ export function getCommand(program: Program): AnyCommand {
       const found = await withDht(program, bootstrap, async (dht) => {
         if (immutable) return await dht.get({ hash: key });
         const mayBeHash = isHash(key) && author === undefined && !plainSalt;
-        // A hash comes first: anybody could put something else under a key of that spelling.
+        // Try the word as a hash first, since anybody could publish a different value under a key with that spelling.
         return (mayBeHash ? await dht.get({ hash: key }) : null) ?? await dht.get(byKey);
       });
       if (found === null) throw noKey(key);

@@ -1,7 +1,7 @@
 import { Option } from "@commander-js/extra-typings";
 import { UsageError } from "../cli/usage_error.ts";
 
-/** The option for the mutable items of other programs, whose salt is not the SHA-1 of a key. */
+/** Creates `--plain-salt`, for the mutable items of other programs, whose salt is not the SHA-1 of a key. */
 export function plainSaltOption() {
   return new Option("--plain-salt", "the key is the salt itself, as other programs have it; no key: no salt");
 }

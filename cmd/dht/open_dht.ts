@@ -22,7 +22,7 @@ const DHT = "dht";
 /** The timeout of a call. It is long because rate limits slow down a value with many chunks in a small network. */
 const CALL_MS_MAX = 10 * MINUTE;
 
-/** The methods of the service. */
+/** The methods of the `dht` service. */
 export type Dht = Omit<typeof Api, "expose">;
 
 /** Parses a time to live, from one second to ten years. */
@@ -40,7 +40,7 @@ export function authorOption() {
     .argParser(parseKeyText);
 }
 
-/** The option that names the key to sign with. Its value is the text of the file. */
+/** Creates `--key`, which names the file of the signing key. The parsed value is the file's text. */
 export function keyOption() {
   return new Option("-k, --key <file>", "sign with this key; `cell dht key FILE` makes one").argParser((path) => {
     try {

@@ -7,7 +7,7 @@ const FILE_BYTES_MAX = 256 * KIB;
 const DER_SEQUENCE = 0x30;
 const PEM_BLOCK = /-----BEGIN ([A-Z0-9 ]+)-----((?:(?!-----).)*)-----END \1-----/gs;
 
-/** The certificates and the key in a user's files, whichever file has which. Takes PEM and DER. Throws INVALID_ARGUMENT. */
+/** Reads the certificates and the private key from PEM or DER files, in any arrangement. Throws INVALID_ARGUMENT. */
 export function readCertificateFiles(paths: readonly string[]): CertificatePem {
   const blocks = [...new Set(paths)].flatMap((path) => {
     const text = textOf(path);

@@ -1,7 +1,10 @@
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { withoutEvents } from "../../lib/service/mod.ts";
 
-/** Runs `ask` with this node's agent. Throws like `connectToAgent`, and FAILED_PRECONDITION for an agent without events. */
+/**
+ * Runs `ask` with this node's agent. Throws like `connectToAgent`, and FAILED_PRECONDITION if the agent is too old for
+ * events.
+ */
 export async function askEvents<T>(attempted: string, ask: (agent: AgentClient) => Promise<T>): Promise<T> {
   await using agent = await connectToAgent();
   try {
@@ -11,7 +14,10 @@ export async function askEvents<T>(attempted: string, ask: (agent: AgentClient) 
   }
 }
 
-/** Throws FAILED_PRECONDITION for an agent without events. It would start a handler, and tell no publisher of it. */
+/**
+ * Throws FAILED_PRECONDITION if the agent is too old for events. It would start a handler without announcing it to
+ * publishers.
+ */
 export async function assertKnowsEvents(target: AgentClient, service: string): Promise<void> {
   try {
     // No event has this name, so the answer is empty.

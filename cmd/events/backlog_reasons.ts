@@ -4,12 +4,15 @@ import { readParties } from "../../lib/service/mod.ts";
 import { keptAtOnce } from "../deploy/kept/fleet_queries.ts";
 import { answeringMembers, askNodes } from "../observe/ask_nodes.ts";
 
-/** Why a handler takes no events. "removed": no release has it any more, or it handles another event now. */
+/**
+ * Why a handler is not processing its events. "removed" means that no release has the handler any more, or that it now
+ * handles another event.
+ */
 export type WaitReason = "removed" | "stopped" | "failing" | "node away";
 
 /** A row of `cell events`. */
 export interface ExplainedStatus extends HandlerStatus {
-  /** Null unless the handler is removed, or its events wait and no node can run them. */
+  /** Why the events wait. Null unless the handler was removed, or has waiting events that no node can run. */
   reason: WaitReason | null;
 }
 

@@ -53,7 +53,7 @@ export function timeText(time: Date, timeZone = "UTC"): string {
   return `${time.toLocaleString("sv", { timeZone })} ${timeZone} (${distance})`;
 }
 
-/** An empty list for the error of an agent that is too old for the method. Throws any other error. */
+/** Returns an empty list if the error means that the agent is too old for the method. Rethrows any other error. */
 export function noneIfOld(error: unknown): never[] {
   if (withoutEvents("", error) === undefined) throw error;
   return [];

@@ -1,4 +1,4 @@
-/** The events of a node that is drained, leaves, is removed or goes down. */
+/** Moves, or warns of, the stored events of a node that is drained, leaves, is removed or shuts down. */
 import { existsSync } from "node:fs";
 import { answerWithin, counted, SECOND, toCellError } from "../../lib/base/mod.ts";
 import { eventsFolder } from "../../lib/host/home/mod.ts";
@@ -11,7 +11,10 @@ import { warn } from "../terminal/warn.ts";
 /** The timeout for counting events, after which the command continues without the counts. */
 const COUNT_MS_MAX = 5 * SECOND;
 
-/** Moves the events of `agent`'s node to another node, and says so. Returns the problem if some could not move. */
+/**
+ * Moves the events on `agent`'s node to another node, and prints the result. Returns the problem if some events could
+ * not be moved.
+ */
 export async function handOverEvents(agent: AgentClient, name: string, nodeId: string): Promise<string | undefined> {
   try {
     const { to, moved, left, problem } = (await Array.fromAsync(agent.handOverEvents()))[0]!;
@@ -30,7 +33,10 @@ export async function handOverEvents(agent: AgentClient, name: string, nodeId: s
   }
 }
 
-/** A warning if events are, or may be, on this node or on the member `nodeId`. `agent` is that of this node. */
+/**
+ * Returns a warning if events are, or may be, stored on this node or on the member `nodeId`. `agent` is the local
+ * agent.
+ */
 export async function stayingEvents(agent: AgentClient, name: string, nodeId?: string): Promise<string[]> {
   const hasEvents = existsSync(eventsFolder());
   if (nodeId === undefined && !hasEvents) return [];

@@ -3,7 +3,7 @@ import type { ServiceConfig } from "../../lib/project/package/mod.ts";
 import type { Problem } from "../../lib/schema/typescript/mod.ts";
 import type { DeclaredEvents } from "../../lib/service/mod.ts";
 
-/** The handlers that need more than `[cell.capsid]` lets an instance of their service use. */
+/** Returns a problem for each handler that needs more resources than `[cell.capsid]` allows an instance. */
 export function needsAboveLimits({ events, eventPlaces }: DeclaredEvents, { capsid }: ServiceConfig): Problem[] {
   const { memoryBytes = Infinity, cpuShare = Infinity } = capsid?.limits ?? {};
   const sizeText = (bytes: number): string => `${Number((bytes / MIB).toFixed(1))} MB`;

@@ -20,13 +20,16 @@ export function eventOfArguments(name: string, words: readonly string[], known: 
   });
 }
 
-/** The event that a JSON value describes. Fields that a publisher's type lacks are left out. Throws INVALID_ARGUMENT. */
+/** Converts a JSON value to an event, dropping fields that the publisher's type lacks. Throws INVALID_ARGUMENT. */
 export function eventOfJson(json: unknown, known: KnownEvent, warn: Warn): unknown {
   const options = known.published.length > 0 ? FROM_PROGRAM : {};
   return readEvent(known, warn, ({ type, types }) => fromJson(json, type, types, "args[0]", options));
 }
 
-/** A publisher's type lists all fields of the event. A handler's may list only some, so further ones are kept. */
+/**
+ * Parses an event with its known types. A publisher's type lists all fields, but a handler's type may list only some,
+ * so extra fields are then kept.
+ */
 function readEvent({ published, taken, check }: KnownEvent, warn: Warn, read: (type: EventType) => unknown): unknown {
   if (published.length > 0 || taken.length === 0) {
     return firstFitting(published.length > 0 ? published : UNTYPED, check, read);
@@ -48,7 +51,7 @@ function readEvent({ published, taken, check }: KnownEvent, warn: Warn, read: (t
   }
 }
 
-/** The same type, in which every object takes further fields of any type. */
+/** Returns a copy of the type in which every object accepts extra fields of any type. */
 function withAnyFields(eventType: EventType): EventType {
   const opened = (_: string, value: { kind?: unknown } | null): unknown =>
     value?.kind === "object" ? { index: { kind: "unknown" }, ...value } : value;
@@ -94,7 +97,7 @@ function joined(taken: readonly EventType[]): EventType[] {
       .map(([name, property]) => [name, { ...property, optional: true as const }]),
   );
   return resolved.map((type) => ({
-    // The handler's own fields come first: words without a name go to them.
+    // The handler's own fields come first, so that positional arguments are assigned to them.
     type: type.kind === "object"
       ? { ...type, properties: { ...type.properties, ...optional, ...type.properties } }
       : type,

@@ -11,7 +11,7 @@ import { remoteSession } from "../remote/current_session.ts";
  * Returns the event declarations of the cluster's releases, or none if the agent has never seen an event or is too old.
  */
 export async function knownParties(agent: AgentClient): Promise<Party[]> {
-  // The question would make the agent load its code for events.
+  // Skip the query if the node has no events, since it would make the agent load its event code.
   if (!(await remoteSession()?.client.call("hasEvents", []) ?? existsSync(eventsFolder()))) return [];
   try {
     return readParties(await agent.eventParties());
@@ -21,7 +21,10 @@ export async function knownParties(agent: AgentClient): Promise<Party[]> {
   }
 }
 
-/** One line for each handler with waiting events that the release `next` removes, renames or gives other keys. */
+/**
+ * Returns a warning for each handler with waiting events that the release `next` removes, renames or shards
+ * differently.
+ */
 export async function backlogWarnings(agent: AgentClient, next: Party, parties: Party[]): Promise<string[]> {
   const changed = parties.filter(({ service }) => service === next.service)
     .flatMap(({ handles }) => Object.entries(handles))
@@ -60,7 +63,7 @@ export function rollbackWarnings(
   });
 }
 
-/** One line for each handler with waiting events of a service that is about to be removed. */
+/** Before a service is removed, returns a warning for each of its handlers that has waiting events. */
 export function removalWarnings(agent: AgentClient, service: string): Promise<string[]> {
   return orReason(async () => {
     const parties = await knownParties(agent);

@@ -45,7 +45,9 @@ export function sayNextRuns(service: string, events: ServiceEvents | undefined):
   }
 }
 
-/** The command that tries the first schedule of a release. A plain call could overlap with a run. */
+/**
+ * Returns a command that runs a release's first schedule now. A plain `cell call` could overlap with a scheduled run.
+ */
 export function scheduleExample(service: string, events: ServiceEvents | undefined): string | undefined {
   const [method] = Object.entries(events?.handles ?? {}).find(([, { cron }]) => cron !== undefined) ?? [];
   return method && `cell events run ${service}.${method}`;

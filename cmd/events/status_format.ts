@@ -8,12 +8,15 @@ import { type Column, table, titledTable } from "../terminal/table.ts";
 import { onOneLine } from "../terminal/escape_controls.ts";
 import type { ExplainedStatus } from "./backlog_reasons.ts";
 
-/** An error in a table is cut here; `cell events dead ID` shows all of it. */
+/** The maximum length of an error in a table. `cell events dead ID` shows all of it. */
 const ERROR_LENGTH_MAX = 80;
 
 const columns = (...titles: string[]): Column[] => titles.map((title) => ({ title, align: "left" }));
 
-/** A line for each handler, and for each event that has a publisher only. Each figure has its name, so a line can be grepped. */
+/**
+ * Formats a line for each handler, and for each event without a handler. Each figure is labelled, so that a line can be
+ * grepped.
+ */
 export function statusLines(handlers: readonly ExplainedStatus[], unhandled: readonly string[]): string[] {
   const rows = handlers.map(({ event, handler, waiting, dead, running, oldestMs, reason }) => [
     event,

@@ -6,8 +6,8 @@ import { connectToOwner } from "../data/data_nodes.ts";
 import { findKept, keptNames, whereaboutsOf } from "../deploy/kept/fleet_queries.ts";
 
 /**
- * The agent of the node that has a service, or that owns its data. Throws UsageError if several nodes have files of their own and
- * `on` names none, and FAILED_PRECONDITION if `on` is not the owner.
+ * Connects to the agent of the node that has a service, or that owns its data. Throws UsageError if several nodes have
+ * separate files and `on` selects none, and FAILED_PRECONDITION if `on` is not the owner.
  */
 export async function connectToServiceNode(service: string, on: string | undefined): Promise<AgentClient> {
   await using own = await connectToAgent();

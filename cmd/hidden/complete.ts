@@ -65,11 +65,13 @@ async function fitting(
 }
 
 function described(text: string, about: string | undefined): string {
-  // With nothing in front of the tab, the description would be taken for the text.
+  // If the text before the tab were empty, the description would be mistaken for it.
   return about === undefined || text === "" ? text : `${text}\t${onOneLine(about)}`;
 }
 
-/** bash closes an open quote by itself, unless what it inserts ends with one. */
+/**
+ * Returns the text for bash to insert. Bash closes an open quote itself, unless the inserted text ends with that quote.
+ */
 function insertedByBash(text: string, quote: ShellQuote): string {
   const inserted = shellText(text, quote);
   const closing = quote.slice(-1);

@@ -2,9 +2,9 @@ import { inheritClaim } from "../../lib/host/home/mod.ts";
 import { serveFile } from "../run/serve_file.ts";
 
 /**
- * `cell __serve [--inspect] [--folder FOLDER] FILE NAME LOCK_FD PARENT_FD ARG...`: what `cell run --watch` starts after every
- * change. The parent holds the name; its lock is open here as LOCK_FD, and PARENT_FD is a pipe that ends with the parent.
- * FOLDER has the `cell.toml`, if a folder was named.
+ * `cell __serve [--inspect] [--folder FOLDER] FILE NAME LOCK_FD PARENT_FD ARG...`: the child that `cell run --watch`
+ * starts after every change. LOCK_FD is the parent's lock on the service name, and PARENT_FD is a pipe that closes when
+ * the parent exits. FOLDER holds the `cell.toml`, if the user named a folder.
  */
 export async function main(given: string[]): Promise<void> {
   const inspect = given[0] === "--inspect";

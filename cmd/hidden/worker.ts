@@ -4,8 +4,8 @@ import { DEV_VARIABLE } from "../../lib/service/agent_api/mod.ts";
 import type { Program } from "../cli/command.ts";
 
 /**
- * `cell __worker SERVICE NUMBER RELEASE PACKAGE`: one instance of a deployed service, as the agent starts it. With `--task` it is
- * the runner of one command, and with `--script` a file that such a runner has started.
+ * `cell __worker SERVICE NUMBER RELEASE PACKAGE`: runs one instance of a deployed service. The agent starts it. With
+ * `--task` it runs one command, and with `--script` it runs a file that such a task has started.
  */
 export async function main(args: string[], { roles }: Program): Promise<void> {
   const [sdk, { url }] = await Promise.all([import("../../sdk/mod.ts"), import("../run/service_thread_preload.ts")]);

@@ -16,7 +16,7 @@ export async function runningAgent(node?: string): Promise<NodeStatus | undefine
   }
 }
 
-/** Whether an error of `connectToAgent` says that there is no agent. */
+/** Whether an error of `connectToAgent` means that no agent runs. */
 export function isAbsent(error: unknown): boolean {
   return error instanceof CellError && error.code === "UNAVAILABLE" && !error.retryable;
 }

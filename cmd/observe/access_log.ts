@@ -13,7 +13,10 @@ const GATEWAY = "gateway";
 
 type NodeLine = RemoteLogLine & { readonly node: string };
 
-/** Prints the lines of the node `on`, or of this node and all with a gateway. A node that fails is named, and the others go on. */
+/**
+ * Prints the access log of the node `on`, or of this node and all gateway nodes. A failing node is reported and does
+ * not stop the others.
+ */
 export async function printAccessLog(query: LogQuery, on: string | undefined, isJson: boolean): Promise<void> {
   await using agent = await connectToAgent();
   const own = (await agent.members()).find(({ isSelf }) => isSelf)!.name;

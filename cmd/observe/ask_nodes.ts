@@ -14,7 +14,7 @@ export type NodeAnswer<T> =
   | { readonly member: Member; readonly value: T; readonly error?: undefined }
   | { readonly member: Member; readonly value?: undefined; readonly error: CellError };
 
-/** The nodes that may answer: those that have failed or left do not. */
+/** Returns the members that are alive or suspect, and so may answer. */
 export function answeringMembers(members: readonly Member[]): Member[] {
   return members.filter(({ state }) => state === "alive" || state === "suspect");
 }

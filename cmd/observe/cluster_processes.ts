@@ -35,8 +35,8 @@ interface NodeProcesses {
 }
 
 /**
- * Asks every node that is there what runs on it. With `near`, the processes are sorted by nearness to that node. Throws
- * UNAVAILABLE without an agent here, NOT_FOUND for an unknown node. `isWide` adds the sandboxes.
+ * Lists the processes of every reachable node. With `near`, they are sorted by distance from that node. `isWide` adds
+ * their sandboxes. Throws UNAVAILABLE without a local agent, and NOT_FOUND for an unknown node.
  */
 export async function clusterProcesses(near?: string, isWide = false): Promise<ClusterProcesses> {
   await using agent = await connectToAgent();
@@ -89,7 +89,7 @@ export async function nodeProcesses(node: string, isWide = false): Promise<Servi
   return withSandboxes(processes, isWide ? await sandboxesOn(agent) : undefined);
 }
 
-/** An agent of an older version has neither the method nor sandboxes. */
+/** Returns the sandboxes of a node's instances. An older agent has neither this method nor sandboxes. */
 async function sandboxesOn(agent: AgentClient): Promise<InstanceSandbox[]> {
   try {
     return await agent.sandboxes();

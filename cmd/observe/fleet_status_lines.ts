@@ -23,7 +23,10 @@ export function fleetLines(fleet: FleetStatus & { services: ServiceWithSpecies[]
   return parts.filter(({ length }) => length > 0).flatMap((lines, index) => index === 0 ? lines : ["", ...lines]);
 }
 
-/** `this node has dropped records: 2 forged, 1 future`; undefined if it has dropped none. */
+/**
+ * Describes the records that this node has rejected: `this node has dropped records: 2 forged, 1 future`. Undefined if
+ * there are none.
+ */
 export function refusedText({ refused }: FleetStatus): string | undefined {
   const counts = Object.entries(refused).filter(([, count]) => count > 0).map(([why, count]) => `${count} ${why}`);
   return counts.length === 0 ? undefined : `this node has dropped records: ${counts.join(", ")}`;

@@ -19,7 +19,7 @@ const ENFORCERS: { readonly [keeper in InstanceLimit["keeper"]]: string } = {
   nobody: "not kept",
 };
 
-/** Each process with its sandbox; unchanged if `sandboxes` were not asked for. */
+/** Adds each process's sandbox. Returns the processes unchanged if `sandboxes` is undefined. */
 export function withSandboxes<T extends { readonly instance: string }>(
   processes: T[],
   sandboxes: readonly InstanceSandbox[] | undefined,
@@ -29,7 +29,7 @@ export function withSandboxes<T extends { readonly instance: string }>(
   return processes.map((process) => ({ ...process, sandbox: byInstance.get(process.instance) ?? null }));
 }
 
-/** A process's cells under `SANDBOX_COLUMNS`. */
+/** Returns a process's table cells for `SANDBOX_COLUMNS`. */
 export function sandboxCells({ pid, sandbox }: WithSandbox): string[] {
   if (!sandbox) return pid === null ? ["-", "-", "-", "-"] : ["none", "machine", "all", "-"];
   const limit = (found: InstanceLimit | null, format: (value: number) => string): string[] =>

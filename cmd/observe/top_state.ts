@@ -6,7 +6,7 @@ export type Sort = "name" | "cpu" | "memory" | "calls";
 /** The state of `cell top`, which key presses and new snapshots update. */
 export interface TopState {
   readonly snapshot: Snapshot;
-  /** Calls per second of everything that is shown, the newest last. */
+  /** The total calls per second of the shown instances in each snapshot, newest last. */
   readonly history: readonly number[];
   readonly sort: Sort;
   /** How many rows are scrolled past. */

@@ -3,7 +3,7 @@ import { UsageError } from "../cli/usage_error.ts";
 
 const GLOBAL_OPTIONS = ["stage", "remote"];
 
-/** Throws UsageError for an option on the command line whose name is not among those that an application takes. */
+/** Throws UsageError for an option on the command line that is not `allowed` for an application. */
 export function assertAppOptions(command: AnyCommand, allowed: readonly string[], advice: string): void {
   const stray = command.options.find((option) =>
     command.getOptionValueSource(option.attributeName()) === "cli" &&

@@ -5,7 +5,10 @@ import type { AnyCommand } from "../cli/command.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
 
-/** Adds an option for each row of a group that has a `flag`. The action gets the value under the name of the row's field. */
+/**
+ * Adds an option for each configuration key in `group` that has a `flag`. The command's action gets the value under the
+ * key's field name.
+ */
 export function addKeyOptions<Command extends AnyCommand>(command: Command, group: KeyGroup): Command {
   for (const [field, { type, option: usage, flag }] of Object.entries(group)) {
     if (usage === undefined || flag === undefined) continue;

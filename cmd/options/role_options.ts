@@ -6,7 +6,10 @@ import type { ReleaseOptions } from "../deploy/deploy_options.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { remoteSession } from "../remote/current_session.ts";
 
-/** Adds the options of a role to a command. `cell deploy` takes those of all roles, and leaves them to the roles' help. */
+/**
+ * Adds a role's options to a command. `cell deploy` accepts the options of all roles, but only each role's own help
+ * shows them.
+ */
 export function addRoleOptions(command: AnyCommand, { options = [] }: RoleEntry, shown?: "hidden"): void {
   const isHidden = shown === "hidden";
   for (const one of options) {
@@ -29,7 +32,7 @@ export function negatedFlag({ flags }: RoleOption): string {
   return flags.replace("--", "--no-");
 }
 
-/** The variables that the parsed options of a command set for a role. */
+/** Converts a command's parsed options to the role's environment variables. */
 export function roleVariables({ options = [] }: RoleEntry, given: object): Record<string, string> {
   return Object.fromEntries(options.flatMap(({ flags, variable }) => {
     const value: unknown = Reflect.get(given, new Option(flags).attributeName());
@@ -54,7 +57,7 @@ export function withRoleVariables(given: ReleaseOptions, source: string, roles: 
   return env.length === 0 ? given : { ...given, env: [...given.env ?? [], ...env] };
 }
 
-/** A role opens the file on its own node, where a path of this machine means nothing under `--remote`. */
+/** Resolves the path in a role's option. Throws under `--remote`, because the role opens the file on its own node. */
 function pathOnNode(path: string, { variable }: RoleOption): string {
   if (remoteSession() === undefined) return resolve(path);
   throw new UsageError(`the role cannot read a file of this machine. Name one of its node: --env ${variable}=PATH`);

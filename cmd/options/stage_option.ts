@@ -4,7 +4,7 @@ import { currentStage, STAGE_VARIABLE } from "../../lib/host/home/mod.ts";
 import type { AnyCommand } from "../cli/command.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
-/** The commands about services, events or keys. The others are about a node or the cluster, which have no stages. */
+/** The commands that accept `--stage`, which concern services, events or keys. Nodes and the cluster have no stages. */
 const STAGED_COMMANDS: readonly string[] = [
   ...["deploy", "swap", "rollback", "scale", "stop", "restart", "move", "rm", "secret", "data", "exec"],
   ...["run", "call", "forward", "bench", "route", "publish", "events", "kv", "lock", "gateway token"],
@@ -32,7 +32,7 @@ function addStageOption(command: AnyCommand): AnyCommand {
   for (const one of [command, ...command.commands]) {
     one.option("--stage <name>", "in this stage, or $CELL_STAGE", enterStage);
   }
-  // The option takes the line of --help, so that each help still fits a screen.
+  // Hide the line for --help to make space for --stage, so that each help still fits a screen.
   command.addHelpOption(command.createOption("-h, --help").hideHelp());
   return command.hook("preAction", () => void currentStage());
 }

@@ -2,7 +2,7 @@ import { displayPath } from "../../lib/host/sys/mod.ts";
 import type { Problem } from "../../lib/project/mod.ts";
 import type { Style } from "../terminal/color.ts";
 
-/** A problem of a check with its place, hint and excerpt, and an empty line. */
+/** Formats a problem with its position, hint and source excerpt, and an empty line. */
 export function problemLines(problem: Problem, style: Style): string[] {
   const { file, line, column, code, message, hint, excerpt } = problem;
   const place = file === undefined ? "" : `${displayPath(file)}:${line}:${column}: `;

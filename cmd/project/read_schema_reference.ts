@@ -6,7 +6,10 @@ import { isFile, schemaOf, type SchemaSource } from "../../lib/project/mod.ts";
 import { selfCommand } from "../cli/self_exec_argv.ts";
 import { warn } from "../terminal/warn.ts";
 
-/** Like `schemaOf`, and throws for a file whose pins do not fit: its types would lack what macros add. */
+/**
+ * Like `schemaOf`, but throws if a file's macro pins are outdated, since its types would lack the properties that
+ * macros add.
+ */
 export async function readReference(reference: string): Promise<SchemaSource> {
   if (isFile(reference) && existsSync(reference)) {
     const isFolder = statSync(reference).isDirectory();

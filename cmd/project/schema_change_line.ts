@@ -1,7 +1,7 @@
 import type { Change } from "../../lib/schema/mod.ts";
 import type { Style } from "../terminal/color.ts";
 
-/** One line for one difference of two schemas. */
+/** Formats a difference between two schemas as one line. */
 export function schemaChangeLine({ path, compatible, message }: Change, style: Style): string {
   const label = compatible ? style.green("compatible") : style.red("breaking  ");
   return `${label}  ${style.bold(path)}: ${message}`;

@@ -6,7 +6,7 @@ const NAME_DIGITS = 8;
 /** The shell line with which another user trusts the author of a release, and installs its service from one of `mirrors`. */
 export function installCommandLine({ authority, service }: PublishedRelease, mirrors: readonly string[]): string {
   const author = `author-${authority.replace("ed25519:", "").slice(0, NAME_DIGITS)}`;
-  // Only this machine can read a folder.
+  // Prefer a mirror that is not a local folder, which only this machine can read.
   const mirror = mirrors.find((text) => !text.startsWith("/")) ?? mirrors[0];
   const option = mirror === undefined ? "" : ` --mirror ${shellWord(publicMirrorText(mirror))}`;
   return `cell registry trust ${author} ${authority}${option} && cell registry install ${author}/${service}`;

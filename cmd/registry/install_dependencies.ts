@@ -22,7 +22,7 @@ import { warn } from "../terminal/warn.ts";
 
 type Options = Omit<DependencyOptions, "warn" | "deploy"> & {
   readonly json?: true | undefined;
-  /** Only says what would be installed. */
+  /** Only prints what would be installed. */
   readonly dryRun?: true | undefined;
   /** Writes `cell.lock` and the types, and leaves the installation to a later call. */
   readonly isDeferred?: boolean | undefined;
@@ -93,15 +93,16 @@ export async function dependenciesOfSource(
 }
 
 /**
- * Installs the dependencies of the working folder, exactly as `cell.lock` has them. If none is left, empties that file, says
- * so, and resolves to undefined. Throws UsageError if there is nothing to do.
+ * Installs the working folder's dependencies exactly as `cell.lock` lists them. If the folder no longer has
+ * dependencies, it empties `cell.lock`, tells the user, and returns undefined. Throws UsageError if there is nothing to
+ * do.
  */
 export async function installOfFolder(
   options: Omit<Options, "install">,
 ): Promise<readonly InstallOutcome[] | undefined> {
   if (configIn(process.cwd()).dependencies === undefined) {
     const { LOCK_FILE, writeLock } = await import("../../lib/registry/mod.ts");
-    // `configIn` also has none for a file that other users may write.
+    // `configIn` also reports no dependencies for a cell.toml that other users can write.
     const hasNone = existsSync(configFile(".")) && readServiceConfig(".").dependencies === undefined;
     if (hasNone && existsSync(LOCK_FILE)) {
       if (!options.dryRun) writeLock(process.cwd(), []);
@@ -142,7 +143,9 @@ async function provideAndTell(source: Source, options: Options): Promise<Readonl
   return schemas;
 }
 
-/** The registry is loaded only for a file with dependencies. */
+/**
+ * Installs a source's dependencies. The registry's code loads lazily, since only a source with dependencies needs it.
+ */
 async function provide({ config: { dependencies = {} }, ...source }: Source, options: Options) {
   const { authorTitle, provideDependencies } = await import("../../lib/registry/mod.ts");
   const { installer } = await import("../deploy/install_target.ts");

@@ -7,7 +7,10 @@ export function mirrorOption(description: string) {
     .argParser(collect);
 }
 
-/** `--no-mirror`. It has the key `noMirror`: as a negation it would share the key of `--mirror`, and the later one would win. */
+/**
+ * Creates `--no-mirror` under the key `noMirror`. As a negation it would share the key of `--mirror`, and the later
+ * option would silently win.
+ */
 export function noMirrorOption(description: string): Option<"--noMirror"> {
   const option = new Option("--no-mirror", description).conflicts("mirror");
   option.negate = false;

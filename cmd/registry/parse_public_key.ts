@@ -9,7 +9,7 @@ export function parsePublicKey(text: string): PublicKey {
   throw new UsageError(`${key} is no key that can verify a signature. Check its digits`);
 }
 
-/** Runs `read`, and makes a `UsageError` of its error. */
+/** Runs `read`, and converts its error to a `UsageError`. */
 export function asUsage<T>(read: () => T): T {
   try {
     return read();

@@ -45,7 +45,7 @@ export async function amend(
   throw new OutcomeError([...failures.map(({ message }) => message), advice].join("\n"), EXIT.failed);
 }
 
-/** Says which services each mirror lacks, and how to add one. */
+/** Prints which services each mirror lacks, and how to add them. */
 export function sayLacking(updated: PushedHistory["updated"]): void {
   for (const { name, lacking } of updated.filter((one) => one.lacking.length > 0)) {
     const command = `cell registry publish FOLDER --mirror ${shellWord(name)}`;
@@ -54,8 +54,8 @@ export function sayLacking(updated: PushedHistory["updated"]): void {
 }
 
 /**
- * Runs `sign`. A line that needs more signatures is written to a file in the working folder, for the next signer. That is a
- * failure for scripts, since nothing is published yet.
+ * Runs `sign`. If the history line needs more signatures, writes it to a file in the working folder for the next
+ * signer. The command then fails, since nothing is published yet.
  */
 export async function withProposal<T>(sign: () => Promise<T>): Promise<T> {
   try {

@@ -1,4 +1,4 @@
-/** Both sides of `cell backup --remote`. */
+/** The client side and the server side of `cell backup --remote`. */
 import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { type BackupOptions, receiveBackup, writeBackup, type WrittenBackup } from "../../lib/agent/backup/mod.ts";

@@ -1,12 +1,16 @@
 /** Where each command runs under `--remote`. The table of commands refers to these rules. */
 
 /**
- * - "server": on the other machine. It must take no path. It gets stdin only at a terminal, or if an argument is "-".
- * - "server-stdin": the same, and it always gets stdin.
- * - "client": on this machine, with this machine's files. It reaches agents and services through ssh, and has an empty home.
- * - "local": it has nothing to do with the other machine. It ignores CELL_REMOTE, and refuses `--remote`.
+ * Where a command runs under `--remote`.
+ *
+ * - "server": on the other machine. The command must take no path. It gets stdin only at a terminal, or if an argument
+ *   is "-".
+ * - "server-stdin": like "server", but it always gets stdin.
+ * - "client": on this machine, with this machine's files. It reaches agents and services through ssh, and has an empty
+ *   home.
+ * - "local": on this machine only. It ignores CELL_REMOTE, and refuses `--remote`.
  * - "option": it gets the host as its own option `--remote`, and connects by itself.
- * - `{ refused }`: it cannot work remotely, for this reason.
+ * - `{ refused }`: it cannot work remotely, for the given reason.
  */
 export type Place = "server" | "server-stdin" | "client" | "local" | "option" | { readonly refused: string };
 

@@ -5,10 +5,10 @@ import { finishSchema, type Schema } from "../../lib/schema/mod.ts";
 /** The command that serves one connection. */
 export const SERVER_COMMAND = "ssh-server";
 
-/** The server prints this before its first frame. Whatever comes earlier is from a login script. */
+/** The marker that the server prints before its first frame. Any earlier output is from a login script. */
 export const GREETING = "\0cell ssh-server\0";
 
-/** The client calls the server this often, so that the server notices a client that has vanished. */
+/** The interval of the client's heartbeat calls, by which the server detects a lost client. */
 export const HEARTBEAT_MS = 10_000;
 
 /** The environment variables that are forwarded to the server. */
@@ -95,7 +95,10 @@ export const SESSION_SCHEMA: Schema = finishSchema({
   },
 });
 
-/** A client's link to `service` on `host`. Its peer counts as remote, so an upload on a slow line leaves room for other calls. */
+/**
+ * Creates a client's link to `service` on `host`. The peer is marked as remote, so that an upload over a slow
+ * connection does not starve other calls.
+ */
 export function clientLink(host: string, service: string, open: Parameters<typeof tunnelLink>[0]): Link {
   const names = { cluster: host, node: host, nodeName: host, address: host, service, instance: service };
   return tunnelLink(open, { kind: "instance", ...names }).link;

@@ -7,7 +7,7 @@ export interface RemoteOption {
   readonly words: string[];
 }
 
-/** Takes `--remote HOST` or `--remote=HOST` out of the words before `--`. Throws UsageError. */
+/** Extracts `--remote HOST` or `--remote=HOST` from the arguments before `--`. Throws UsageError. */
 export function takeRemoteOption(given: readonly string[]): RemoteOption {
   const rest = [...given];
   const words: string[] = [];
@@ -23,8 +23,8 @@ export function takeRemoteOption(given: readonly string[]): RemoteOption {
 }
 
 /**
- * Returns `host` if ssh can take it only as a destination. A ProxyCommand puts the host into a shell command, so the shell's
- * special characters are refused, too. Throws a UsageError that begins with `source`.
+ * Validates and returns `host`, which ssh must not be able to read as an option. Shell metacharacters are refused too,
+ * because a ProxyCommand puts the host into a shell command. Throws a UsageError that begins with `source`.
  */
 export function checkedHost(host: string, source: string): string {
   if (/^[\p{L}\d_.:@%+/[\]-]+$/u.test(host) && !/(^|[@/])-/.test(host)) return host;

@@ -1,6 +1,7 @@
 /**
- * `--remote HOST`: one ssh connection to `cell ssh-server` serves one command. `placement.ts` says whether the command runs there
- * (`run_on_server.ts`) or here (`run_on_client.ts`). docs/internals/decisions has the reasons.
+ * Implements `--remote HOST`. Each command uses one ssh connection to `cell ssh-server`. `placement.ts` determines
+ * whether the command runs on the server (`run_on_server.ts`) or on this machine (`run_on_client.ts`).
+ * docs/internals/decisions has the reasons.
  */
 import { home } from "../../lib/host/home/mod.ts";
 import { execute } from "../../lib/host/sys/mod.ts";
@@ -34,7 +35,8 @@ export async function routeCommand(program: Program, given: readonly string[]): 
   if (place === "option") return [...words, `--remote=${option ?? variable}`];
   if (place === "local") {
     if (option !== undefined) throw new UsageError("--remote: this command works only on this machine");
-    // `Bun.spawn` in a user's code passes on the environment that the process began with, so the process begins again.
+    // Re-execute this process, because `Bun.spawn` in user code passes on the environment that the process started
+    // with.
     execute({ command: selfCommand(...words), env: process.env, ignoredSignals: [], heldSignals: [] });
   }
   const source = option === undefined ? "CELL_REMOTE" : "--remote";
@@ -71,7 +73,10 @@ export function asksForHelp(args: readonly string[]): boolean {
   return /^(\w+\0)?(--help|-h)$/.test(args.join("\0"));
 }
 
-/** A signal's default action would skip the exit handlers, which end ssh and remove the temporary home. */
+/**
+ * Exits normally on unhandled signals. Their default action would skip the exit handlers, which stop ssh and remove the
+ * temporary home.
+ */
 function exitOnUnhandledSignals(): void {
   for (const signal of ["SIGHUP", "SIGINT", "SIGQUIT", "SIGTERM"] as const) {
     process.on(signal, () => {

@@ -56,8 +56,8 @@ function shareOf(client: RpcClient): AgentConnection {
 }
 
 /**
- * Packages are built in a home that ends with the command, and in which no local agent can be found by mistake. It shares the
- * cache of types and the trusted authors of the user's home, if that home is usable.
+ * Switches to a temporary home for building packages, so that no local agent is found by mistake. It is deleted on
+ * exit. It shares the type cache and the trusted authors of the user's home, if that home is usable.
  */
 function useTemporaryHome(): void {
   const folder = makeTemporaryFolder("cell-remote-");

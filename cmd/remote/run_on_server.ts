@@ -24,7 +24,7 @@ export async function runOnServer(session: RpcClient, words: readonly string[], 
     rows: screen.rows || 24,
   };
   relaySignals(session);
-  // A call fails only with the connection, which the output's stream reports.
+  // This call fails only if the connection is lost, which the output stream reports.
   screen.on("resize", () => void Promise.allSettled([session.call("resize", [screen.columns, screen.rows])]));
   // The server's terminal echoes, edits lines and turns Ctrl-C into a signal.
   if (isRaw) {
@@ -40,7 +40,9 @@ export async function runOnServer(session: RpcClient, words: readonly string[], 
   }
 }
 
-/** A second signal ends this process if the server has not confirmed the first one. */
+/**
+ * Forwards signals to the remote command. A second signal ends this process if the server has not confirmed the first.
+ */
 function relaySignals(session: RpcClient): void {
   let isUnconfirmed = false;
   new SignalRelay().onSignal = (signal) => {
@@ -51,7 +53,7 @@ function relaySignals(session: RpcClient): void {
   };
 }
 
-/** Resolves to false if the reader has gone, as after `| head`. */
+/** Writes bytes to a stream. Resolves to false if the reader has exited, as after `| head`. */
 function write(stream: NodeJS.WriteStream, bytes: Uint8Array): Promise<boolean> {
   return new Promise((resolve, reject) => {
     const fail = (error: Error): void => errorCode(error) === "EPIPE" ? resolve(false) : reject(error);

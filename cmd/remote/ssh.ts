@@ -9,7 +9,7 @@ const STDERR_MS_MAX = 3 * SECOND;
 /** The exit code of ssh for its own failures. */
 const SSH_FAILED = 255;
 
-/** These override settings of `~/.ssh/config` that are meant for logins, and notice a host that has vanished. */
+/** The ssh options. They override settings in `~/.ssh/config` that are meant for logins, and detect a lost host. */
 const OPTIONS = ["-T", "-a", "-x", "-oRemoteCommand=none", "-oClearAllForwardings=yes", "-oServerAliveInterval=15"];
 
 /** A pseudo-host that runs the command locally, without ssh. No real host has a space in its name. */
@@ -27,7 +27,7 @@ export class Ssh {
     const shielded = ["/bin/sh", "-c", `trap '' INT QUIT; exec "$@"`, "sh"];
     this.process = Bun.spawn([...shielded, ...shellOf(host), command], {
       env: process.env,
-      // The command may become the agent's user, who must not type into root's terminal.
+      // The command may switch to the agent's user, who must not be able to inject input into root's terminal.
       detached: host === THIS_MACHINE,
       stdio: ["pipe", "pipe", "pipe"],
     });
@@ -35,7 +35,7 @@ export class Ssh {
     this.#stderrRead = this.#readStderr();
   }
 
-  /** Waits for the end of ssh, and returns its reason in one line. */
+  /** Waits for ssh to exit, and returns a one-line error with the reason. */
   async failure(): Promise<CellError> {
     const exitCode = await this.process.exited;
     await answerWithin(this.#stderrRead, STDERR_MS_MAX);

@@ -1,6 +1,6 @@
 /** `cell rm --stage NAME` runs on the server, which does not see the laptop's folder. */
 
-/** Whether the words of a command remove a stage, and do nothing else. */
+/** Whether a command line only removes a stage. */
 export function isStageRemoval([name, ...args]: readonly string[]): boolean {
   const options = /^(?:\0(?:--yes|--delete-data|--(?:app|stage)[=\0]\w[\w-]*))+$/;
   return name === "rm" && options.test(["", ...args].join("\0")) && args.some((word) => word.startsWith("--stage"));

@@ -1,7 +1,10 @@
 import { throwMacroFailure } from "../../lib/project/package/mod.ts";
 import { selfCommand } from "../cli/self_exec_argv.ts";
 
-/** Throws the error of a file that failed to run, or a better one if the runtime has dropped the message of a macro. */
+/**
+ * Rethrows the error of a file that failed to run. If the runtime dropped a macro's message, throws an error with that
+ * message instead.
+ */
 export async function failWith(error: unknown, file: string): Promise<never> {
   const commands = { schemaCommand: selfCommand("__schema"), macroCommand: selfCommand("__macros") };
   if (error instanceof Error) await throwMacroFailure(file, error, commands);

@@ -1,7 +1,7 @@
 import inspector from "node:inspector";
 import { succeeds } from "../../lib/base/mod.ts";
 
-/** Editors and chrome://inspect look at this port by default. */
+/** The default debugger port of editors and chrome://inspect. */
 const USUAL_PORT = 9229;
 
 /** Lets a debugger attach to this process on loopback, at the usual port or else a free one. The runtime prints the address. */

@@ -26,9 +26,9 @@ const COLLECT_AFTER_MS = 2 * SECOND;
 /** The options of `serveFile`. */
 export interface ServeOptions {
   name?: string;
-  /** The process that holds the name and decides when to stop. */
+  /** The parent process, which holds the lock on the service name and decides when to stop. */
   parent?: Parent;
-  /** The folder whose entry the file is, and whose `cell.toml` counts. @default the file's own */
+  /** The service's folder, whose `cell.toml` applies. @default the file's own folder */
   folder?: string | undefined;
   /** The arguments that follow the script's path in `process.argv`. */
   args?: readonly string[];
@@ -61,7 +61,7 @@ export async function serveFile(path: string, options: ServeOptions): Promise<vo
   await serveEntry(source.file, source.folder, source.config, { ...options, name: source.name });
 }
 
-/** `folder` has the `cell.toml`, which is read unless its configuration is given. */
+/** Serves an entry file. Reads the `cell.toml` in `folder` unless the configuration is `given`. */
 async function serveEntry(
   file: string,
   folder: string,

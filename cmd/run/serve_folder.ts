@@ -22,7 +22,7 @@ export async function builtSource(folder: string, name: string | undefined): Pro
   return serviceSource(folder, name);
 }
 
-/** Serves a foreign program or a site until it is told to stop; then the process ends. */
+/** Serves a foreign program or a site until it is stopped, and then exits. */
 export async function serveFolder(
   { name, config, folder }: ServiceSource,
   { args = [], inspect }: { args?: readonly string[]; inspect?: boolean | undefined },

@@ -61,7 +61,7 @@ function setCommand(): AnyCommand {
     .option("--json", "print the outcome, as cell deploy does")
     .option("--on <node>", ON_NODE)
     .action(async (service, name, options, { args }) => {
-      // The usual errors would repeat the value.
+      // The parser's own errors would print the secret value.
       if (args.length > 2 || name?.includes("=")) {
         throw new UsageError(
           "the value is read from stdin, since arguments stay in the shell's history and other users see them: " +

@@ -19,7 +19,10 @@ export interface ClusterMember {
   readonly preset: string | undefined;
   /** Whether the node that has printed this `ClusterStatus` is in the same cluster. The text is empty if no agent runs. */
   sharesClusterWith(statusJson: string): boolean;
-  /** Lets the node of a machine join, unless it is a member. The token travels on stdin, where no log has it. */
+  /**
+   * Joins a machine's node to the cluster, unless it is already a member. The token is passed on stdin, so that it is
+   * not logged.
+   */
   admit(shell: HostShell): Promise<void>;
 }
 
@@ -29,7 +32,7 @@ export async function connectToMember(host: string, program: Program, isDryRun: 
   const agent = await connectToAgent();
   const status = await agent.cluster();
   if (isOut(status)) throw new CellError("FAILED_PRECONDITION", `--join: ${host} is out of its cluster. Name a member`);
-  // A node publishes its preset once its network is on, which its first token does.
+  // A node publishes its preset only once its network is on. Creating a token turns the network on.
   if (!status.network && !isDryRun) await agent.createToken({ ttlMs: SECOND });
   const { nodes } = await askFleet(agent);
   const sharesClusterWith = (statusJson: string): boolean => {
@@ -40,7 +43,7 @@ export async function connectToMember(host: string, program: Program, isDryRun: 
     sharesClusterWith,
     preset: nodes.find(({ id }) => id === status.nodeId)?.preset || undefined,
     async admit(shell) {
-      // An agent that was stopped during the planning may be a member from before.
+      // The node may already be a member, if its agent was not running during planning.
       if (sharesClusterWith(await shell.runAsRoot(`${AS_AGENT} ${AGENT_BINARY} call nucleus cluster`))) return;
       const { token } = await agent.createToken({ ttlMs: TOKEN_MS });
       await shell.runAsRoot(`${AS_AGENT} ${AGENT_BINARY} join -`, Buffer.from(token));

@@ -14,7 +14,7 @@ const HEADER_BYTES = 4 * KIB;
 export interface Binary {
   readonly bytes: Uint8Array<ArrayBuffer>;
   readonly sha256: string;
-  /** The file or archive that it was read from. */
+  /** The file or archive that the binary was read from. */
   readonly source: string;
 }
 
@@ -27,9 +27,9 @@ if ls /lib/ld-musl-* >/dev/null 2>&1 && [ -z "$(ls /lib*/ld-linux-* 2>/dev/null)
 echo "$(uname -s | tr A-Z a-z)-$processor$libc"`;
 
 /**
- * The binary for a platform such as "linux-arm64" or "linux-x64-musl"; a "-glibc" at the end is ignored. `from` is a binary, an
- * archive or the folder of `make release`; without it, the running binary has to fit. Throws FAILED_PRECONDITION with the command
- * that builds a missing one.
+ * Finds the binary for a platform such as "linux-arm64" or "linux-x64-musl"; a trailing "-glibc" is ignored. `from` is
+ * a binary, an archive or the output folder of `make release`. Without it, the running binary must match the platform.
+ * Throws FAILED_PRECONDITION with the command that builds a missing binary.
  */
 export function findBinary(platform: string, from?: string): Binary {
   const wanted = releaseName(platform);

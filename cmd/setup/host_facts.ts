@@ -35,12 +35,12 @@ const PROBES = {
   enabled: `systemctl is-enabled ${UNIT} | grep -x enabled`,
   active: `systemctl is-active ${UNIT} | grep -x active`,
   nodeFile: `${AS_AGENT} cat ${NODE_FILE}`,
-  /** The homes of running agents, one in a line. */
+  /** The homes of the running agents, one per line. */
   runningHomes: String.raw`sed -n 's|^[^/]*\(/.*\)/run/\.nucleus\.sock\.[0-9]*$|\1|p' /proc/net/unix | sort -u`,
   cluster: `${AS_AGENT} ${AGENT_BINARY} call nucleus cluster`,
   /** Whether the node knows other members, also while its agent is stopped. */
   peers: `${AS_AGENT} grep -l '"id"' ${AGENT_HOME}/keys/members.json`,
-  /** "node" and "unit", one in a line: the files that an interrupted setup has changed without a restart. */
+  /** The files that an interrupted setup has changed without a restart: "node" and "unit", one per line. */
   pending: `ls ${PENDING_FOLDER}`,
 };
 

@@ -18,7 +18,7 @@ export function quote(text: string): string {
 export class HostShell {
   #password: string | undefined;
 
-  /** `host` has passed `checkedHost`. */
+  /** `host` must have been validated by `checkedHost`. */
   constructor(readonly host: string = THIS_MACHINE) {}
 
   /** Runs `script` with `input` as its stdin, and returns its stdout. Throws its last line of stderr if it fails. */
@@ -58,7 +58,7 @@ export class HostShell {
       throw new CellError("PERMISSION_DENIED", `on ${this.host}: ${NEEDS_PASSWORD}. Use a terminal, or log in as root`);
     }
     this.#password = await askUnseen(`Password for sudo on ${this.host}: `, "no password was given");
-    // After a wrong password, sudo would try the lines of the input.
+    // Check the password first. After a wrong password, sudo would try the lines of the input as passwords.
     if (input.length > 0) await this.runAsRoot("true");
     return await this.runAsRoot(script, input);
   }

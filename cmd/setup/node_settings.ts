@@ -7,7 +7,7 @@ const PATH = `${AGENT_HOME}/node.toml`;
 /** The port range for instances, which a firewall has to open. It lies below Linux's ephemeral ports. */
 const INSTANCE_PORTS = "20000-20999";
 
-/** The part that a node plays in its cluster. */
+/** The requirements from which `configureNode` derives a node's settings. */
 export interface NodeRole {
   readonly isPublic: boolean;
   /** The preset of the cluster that the node joins. */
@@ -28,7 +28,10 @@ export interface NodeConfig {
   readonly conflicts: string[];
 }
 
-/** Adds the keys that `role` needs to the text of a `node.toml`. A key that the file has stays. Throws FAILED_PRECONDITION. */
+/**
+ * Adds the keys that `role` needs to the text of a `node.toml`, without changing existing keys. Throws
+ * FAILED_PRECONDITION.
+ */
 export function configureNode(text: string, { isPublic, preset, hasPeers, address }: NodeRole): NodeConfig {
   const { network } = parseNodeFile(PATH, text);
   const wanted = [

@@ -3,8 +3,8 @@ import { isPrivateAddress } from "../../lib/base/mod.ts";
 import type { HostFacts } from "./host_facts.ts";
 
 /**
- * The IP address at which ssh reaches `host`; IPv4 if it has both kinds. The name may be known to this machine only. Undefined
- * behind a jump host, which has names and addresses of its own, and if the lookup fails.
+ * Returns the IP address at which ssh reaches `host`, preferring IPv4, since the name may resolve only on this machine.
+ * Undefined if the lookup fails, or behind a jump host, which has its own names and addresses.
  */
 export async function reachedAddress(host: string): Promise<string | undefined> {
   const config = Bun.spawnSync(["ssh", "-G", "--", host], { env: process.env }).stdout.toString();
@@ -26,7 +26,7 @@ export function isAdvertised(
   const isOwn = facts.interfaces.includes(` ${address}/`);
   if (!isPrivateAddress(address)) return facts.hypervisor !== "" || (isPublic && isOwn);
   const isTunnel = address.startsWith("127.") || address === "::1";
-  // A private address that the machine does not have is translated to it, as in a private cloud.
+  // A private address that is not on the machine's interfaces reaches it through NAT, as in a private cloud.
   return isPublic && !isTunnel && !isOwn;
 }
 

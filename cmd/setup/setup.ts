@@ -1,6 +1,7 @@
 /**
- * `cell setup` reads a machine's facts (`host_facts.ts`), plans the steps that it lacks (`plan.ts`), and runs them as one shell
- * script (`host_shell.ts`). So a second run changes nothing, and a run after a failure goes on where that one ended.
+ * `cell setup` inspects a machine (`host_facts.ts`), plans the missing steps (`plan.ts`), and runs them as one shell
+ * script (`host_shell.ts`). So a second run changes nothing, and a run after a failure resumes where the failed run
+ * stopped.
  */
 import { Option } from "@commander-js/extra-typings";
 import { nodeFileText, nodeIdOfHost } from "../../lib/host/home/mod.ts";
@@ -42,9 +43,9 @@ interface SetupOptions {
 
 interface Plan {
   readonly steps: readonly Step[];
-  /** Present if the node has yet to join this member's cluster. */
+  /** The member whose cluster the node still has to join, if any. */
   readonly member?: ClusterMember | undefined;
-  /** The things that setup leaves to the user. */
+  /** Notes on what the user still has to do. */
   readonly notes: readonly string[];
 }
 

@@ -1,6 +1,6 @@
 import { AGENT_BINARY, AGENT_HOME, AGENT_USER } from "./layout.ts";
 
-/** The unit of the machine's agent. */
+/** The text of the agent's systemd unit. */
 export const UNIT_TEXT =
   `# cell setup writes this file. Put your own settings into a drop-in: systemctl edit cell-nucleus
 [Unit]

@@ -11,17 +11,20 @@ export interface Style {
   cyan(text: string): string;
 }
 
-/** How to style what goes to stdout. */
+/** Returns the style functions for stdout. */
 export function stdoutStyle(): Style {
   return styleFor(isTerminal(STDOUT), process.env);
 }
 
-/** How to style what goes to stderr. */
+/** Returns the style functions for stderr. */
 export function stderrStyle(): Style {
   return styleFor(isTerminal(STDERR), process.env);
 }
 
-/** Styles only for a terminal; NO_COLOR (no-color.org) and TERM=dumb turn them off, FORCE_COLOR on. */
+/**
+ * Returns style functions that use colours only on a terminal. NO_COLOR (no-color.org) and TERM=dumb turn colours off,
+ * and FORCE_COLOR turns them on.
+ */
 export function styleFor(terminal: boolean, env: Record<string, string | undefined>): Style {
   const forced = env["FORCE_COLOR"] !== undefined && env["FORCE_COLOR"] !== "0";
   const wanted = !env["NO_COLOR"] && (forced || (terminal && env["TERM"] !== "dumb"));

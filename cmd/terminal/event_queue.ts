@@ -1,4 +1,4 @@
-/** Events in their order, for a loop that handles one after the other. */
+/** A FIFO queue of events, for a loop that handles one at a time. */
 export class EventQueue<Event> {
   readonly #waiting: Event[] = [];
   #wake: (() => void) | undefined;

@@ -14,7 +14,7 @@ const CTRL_C = "\x03";
 export interface WatchedFrames<T> {
   /** The successive values. Each replaces the previous one. */
   readonly values: AsyncGenerator<T, void, void>;
-  /** The lines for a value. Nothing is left out where `width` is undefined. */
+  /** Formats a value. If `width` is undefined, nothing is truncated. */
   lines(value: T, width: number | undefined, style: Style): string[];
   /**
    * Returns a key for detecting changes. If the output cannot be redrawn, a value is printed only when its key changes.

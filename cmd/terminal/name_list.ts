@@ -13,7 +13,7 @@ export function nameCell(names: readonly string[]): string {
   return shortened(names).join(", ") || "-";
 }
 
-/** Some of `total` nodes for a sentence: `all three`, `both`, or their names. */
+/** Describes some of `total` nodes in a message: `all three`, `both`, or their names. */
 export function nodesText(names: readonly string[], total: number): string {
   if (names.length < total || total < 2) return nameList(names);
   return total === 2 ? "both" : `all ${NUMBER_WORDS[total - 3] ?? total}`;

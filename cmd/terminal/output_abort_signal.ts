@@ -2,7 +2,7 @@ import { MS } from "../../lib/base/mod.ts";
 import { isHungUp } from "../../lib/host/sys/mod.ts";
 import { STDOUT } from "./tty.ts";
 
-/** How often a command that follows and prints nothing checks whether there is still a reader. */
+/** How often a command that streams output checks, while idle, that stdout still has a reader. */
 const READER_CHECK_MS = 250 * MS;
 
 /**

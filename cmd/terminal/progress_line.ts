@@ -2,7 +2,7 @@ import { say, setFooter } from "./stderr.ts";
 import { hasCursor, isTerminal, STDERR } from "./tty.ts";
 import { cutToWidth, withStyles } from "./escape_controls.ts";
 
-/** The texts of all lines that a terminal shows now. */
+/** The text of each progress line that is currently on the terminal. */
 const shownLines = new Map<ProgressLine, string>();
 
 /**

@@ -17,7 +17,7 @@ const COLORS = {
   left: "dim",
 } as const satisfies Record<string, keyof Style>;
 
-/** A state as tables show it, in its colour. */
+/** Formats a state for a table, in its colour. */
 export function styleState(state: keyof typeof COLORS, style: Style): string {
   return style[COLORS[state]](state === "silent" ? "no answer" : state);
 }

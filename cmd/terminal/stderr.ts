@@ -2,7 +2,7 @@ import { writeSync } from "node:fs";
 import { escapeControls, withStyles } from "./escape_controls.ts";
 
 const STDERR_FD = 2;
-/** The commands in hints that name no service. Typed without the stage, they would mean production. */
+/** Matches suggested commands that name no service. Without `--stage` they would act on production. */
 const STAGELESS_HINT = /\bcell (?:deploy (?:FILE|FOLDER|\.)|rollback \.|kv ls|secret set SERVICE)(?![\w/]|.*--stage)/g;
 const CLEAR_LINE = "\r\x1b[K";
 const CLEAR_LINE_ABOVE = "\x1b[A\x1b[K";
@@ -33,12 +33,12 @@ function footerEraser(): string {
   return CLEAR_LINE + CLEAR_LINE_ABOVE.repeat(Math.max(footer.length - 1, 0));
 }
 
-/** Writes a question without a line end: the answer is typed behind it. */
+/** Writes a question without a newline, so that the answer is typed after it. */
 export function prompt(question: string): void {
   writeStderr(escapeControls(question));
 }
 
-/** Writes text as it is: the caller has removed control characters that are not its own. */
+/** Writes text to stderr unchanged. The caller must have escaped untrusted control characters. */
 export function writeStderr(text: string): void {
   try {
     writeSync(STDERR_FD, text);

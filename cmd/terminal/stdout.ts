@@ -23,7 +23,7 @@ export async function printData(data: string | Uint8Array): Promise<void> {
  */
 async function writeAll(data: string | Uint8Array): Promise<void> {
   let rest = typeof data === "string" ? new TextEncoder().encode(data) : data;
-  // `Bun.write` reserves room in a file first, so under `>>` it would append behind a gap of zeros.
+  // `Bun.write` preallocates space in a file, so under `>>` it would append after a gap of zeros.
   const isFile = fstatSync(STDOUT).isFile();
   while (rest.length > 0) {
     try {
@@ -36,8 +36,8 @@ async function writeAll(data: string | Uint8Array): Promise<void> {
 }
 
 /**
- * A writer for the output of a program that the user has started. A terminal gets its control characters too, as from ssh. Signals
- * are handled while a write waits for the reader.
+ * Returns a writer for the output of a program that the user has started. Control characters pass through unescaped, as
+ * with ssh. Signals are still handled while a write waits for the reader.
  */
 export function programOutput(name: "stdout" | "stderr"): (bytes: Uint8Array) => Promise<void> {
   const stream = process[name].on("error", endIfClosed);
@@ -114,7 +114,7 @@ function dataForStdout(data: string | Uint8Array): string | Uint8Array {
   return withStyles(escapeControls(typeof data === "string" ? data : new TextDecoder().decode(data)));
 }
 
-/** Ends the process when the error says that nobody reads stdout any more. */
+/** Exits if the error is EPIPE, which means that stdout has no reader any more. */
 function endIfClosed(error: unknown): void {
   if (error instanceof Error && "code" in error && error.code === "EPIPE") process.exit(EXIT.ok);
 }

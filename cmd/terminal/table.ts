@@ -13,7 +13,7 @@ export interface Column {
 
 const GAP = "  ";
 
-/** Rows under titles, in columns as wide as their widest cell. Lines have no trailing blanks. */
+/** Formats a table with a title row. Each column is as wide as its widest cell, and lines have no trailing spaces. */
 export function table(columns: readonly Column[], rows: readonly (readonly string[])[]): string[] {
   const shown = rows.map((cells) => cells.map(onOneLine));
   const widths = widthsOf(columns, shown);
@@ -43,7 +43,7 @@ export function tableWithin(
   );
 }
 
-/** As `tableWithin`, with dim titles. Nothing is left out without `widthMax`. */
+/** Like `tableWithin`, with dim titles. Without `widthMax`, no column is dropped. */
 export function titledTable(
   columns: readonly Column[],
   rows: readonly (readonly string[])[],

@@ -18,7 +18,7 @@ export function openScreen(queue: { push(event: TerminalEvent): void }): Screen 
   for (const name of ["SIGHUP", "SIGINT", "SIGTERM"] as const) {
     process.on(name, () => queue.push({ kind: "signal", name }));
   }
-  // An error ends the command's loop, so that the terminal is given back before the error is shown.
+  // An error ends the command's loop, so that the terminal is restored before the error is shown.
   process.on("uncaughtException", (error) => queue.push({ kind: "failure", error }));
   process.on("unhandledRejection", (error) => queue.push({ kind: "failure", error }));
   return new Screen((text) => queue.push({ kind: "keys", text }));

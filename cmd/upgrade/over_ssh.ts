@@ -7,7 +7,7 @@ import { say } from "../terminal/stderr.ts";
 /** The output of `cell __upgrade install`. */
 export type SshOutcome = "current" | "upgraded" | "needs-root";
 
-/** The build that nodes shall run. */
+/** The build that nodes are upgraded to. */
 export interface Target {
   binaryFor(platform: string): Binary;
   readonly allowsDowngrade: boolean;

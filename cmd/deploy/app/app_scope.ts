@@ -18,7 +18,7 @@ export interface ScopedService {
 
 /** An application in production, or in one stage. */
 export interface AppScope {
-  /** APP or APP/STAGE. */
+  /** The application's name in the cluster: APP or APP/STAGE. */
   readonly app: string;
   readonly stage: Stage | undefined;
   /** The services in this scope. For a stage, this excludes the services shared with production. */

@@ -6,7 +6,10 @@ import type { Schema } from "../../../lib/schema/mod.ts";
 import { liveSchema } from "../../../lib/service/mod.ts";
 import { enterApp, type ScopedService } from "./app_scope.ts";
 
-/** The entries of the services that are neither foreign programs nor sites, by the names that code imports. */
+/**
+ * Returns the entry file of each TypeScript service, by the name that code imports. Foreign programs and sites have
+ * none.
+ */
 export function entriesOf(services: readonly ScopedService[]): Map<string, string> {
   return new Map(services.flatMap(({ name, folder, stage }) => {
     const source = serviceSource(folder, name, stage);
@@ -14,7 +17,10 @@ export function entriesOf(services: readonly ScopedService[]): Map<string, strin
   }));
 }
 
-/** Checks the TypeScript files among `entries`. Services in `schemas` are not asked for their types. */
+/**
+ * Type-checks the TypeScript files among `entries`. For the services in `schemas` it uses those schemas instead of
+ * fetching them.
+ */
 export function checkEntries(
   entries: Iterable<string>,
   schemas: ReadonlyMap<string, Schema>,
@@ -24,7 +30,10 @@ export function checkEntries(
   return checkFiles(files, { ...options, dependenciesOf: () => Promise.resolve(schemas) });
 }
 
-/** `cell check` of an application: its services against each other's sources, and against the others as they run. */
+/**
+ * Implements `cell check` for an application. Calls between its services are checked against their sources, and other
+ * calls against the running services.
+ */
 export async function checkApp(path: string, options: CheckOptions): Promise<CheckReport> {
   const entries = entriesOf(enterApp(path).services);
   const outside = async (name: string, importer: string): Promise<Schema | undefined> =>

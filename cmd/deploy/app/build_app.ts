@@ -21,7 +21,7 @@ import { checkEntries, entriesOf } from "./app_types.ts";
 /** The number of services packed concurrently. Each may start a child process that test-loads npm packages. */
 const PACKS_AT_ONCE = 2;
 
-/** Packs all services in the order of `scope`, and checks the types of those whose package does not run yet. */
+/** Packs all services in the order of `scope`, and type-checks those whose package is not already running. */
 export async function buildApp(agent: AgentClient, scope: AppScope, options: ReleaseOptions): Promise<BuiltPackage[]> {
   const { app, services } = scope;
   for (const { folder, name, stage } of services) {

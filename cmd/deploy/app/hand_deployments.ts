@@ -23,7 +23,7 @@ export interface HandDeployment {
 export async function findByHand(agent: AgentClient, service: string): Promise<HandDeployment | undefined> {
   for (const node of [undefined, ...(await agent.whereabouts(service)).deployedOn]) {
     await using other = await connectToAgent({ node });
-    // An agent that is too old to list its releases tells them in its status.
+    // An agent that is too old to list releases still reports them in its status.
     const [release] = await unlessTooOld(other.releases(service)) ??
       (await other.status()).services.find(({ name }) => name === service)?.releases.slice(-1) ?? [];
     if (release === undefined) continue;

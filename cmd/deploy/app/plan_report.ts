@@ -32,7 +32,7 @@ export function sayPlan(app: string, plan: AppPreview, members: readonly AppMemb
   warn(unchanged.flatMap((name) => services.get(name)!.kept!.problems.map((problem) => `${name}: ${problem}`)));
 }
 
-/** The last line of a deploy that has succeeded. */
+/** Returns the summary line of a successful deploy. */
 export function outcomeText(app: string, { steps, left }: AppPreview, { prune }: AppOptions): string {
   const parts = [
     ...steps.length > 0 ? [`${counted(steps.flat().length, "service")} changed`] : [],
@@ -41,7 +41,7 @@ export function outcomeText(app: string, { steps, left }: AppPreview, { prune }:
   return parts.length === 0 ? `${app} is up to date` : `${app} is deployed: ${parts.join(", ")}`;
 }
 
-/** The output of `--json`. `release` is the one that is current now. */
+/** Builds the output of `--json`. Each `release` in it is the service's current release. */
 export async function planJson(
   agent: AgentClient,
   app: string,

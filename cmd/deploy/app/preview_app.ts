@@ -23,10 +23,10 @@ import { findByHand, type HandDeployment } from "./hand_deployments.ts";
 import { callersOf, outsideImports } from "./outside_callers.ts";
 import { assertPrunable, assertSameApp } from "./prune.ts";
 
-/** An agent receives only a few packages at a time. */
+/** The number of concurrent previews. An agent accepts only a few package uploads at a time. */
 const PREVIEWS_AT_ONCE = 3;
 
-/** The options of `cell deploy` that an application takes. */
+/** The options of `cell deploy` that apply to an application. */
 export interface AppOptions extends Pick<ReleaseOptions, "force" | "observe" | "dryRun" | "json"> {
   prune?: true;
   breaking?: true;
@@ -44,7 +44,7 @@ export interface ServicePreview {
   readonly byHand: HandDeployment | undefined;
 }
 
-/** A deploy that has passed all checks. */
+/** The plan of a deploy that has passed all checks, with each service's preview. */
 export interface AppPreview extends AppPlan {
   readonly services: ReadonlyMap<string, ServicePreview>;
 }
@@ -95,7 +95,10 @@ export async function previewApp(
   return { ...plan, services };
 }
 
-/** With `--breaking`, allows a breaking change if no caller outside of this deploy imports what it breaks. */
+/**
+ * Previews one service's deploy. `--breaking` allows a breaking change if no caller outside this deploy imports the
+ * broken part.
+ */
 async function previewService(
   agent: AgentClient,
   { service, name, folder, config }: ScopedService,
@@ -104,7 +107,8 @@ async function previewService(
   outside: () => Promise<ServiceImports[]>,
 ): Promise<Pick<ServicePreview, "target" | "prepared" | "previews">> {
   const release = { mode: "deploy", source: folder, name } as const;
-  // The agent keeps a setting that a request leaves out. The folder is the whole truth, so the request names the defaults.
+  // The agent keeps any setting that a request omits. The folder alone must determine the settings, so pass the
+  // defaults explicitly.
   const { spread = "node", where = [] } = config.cluster ?? {};
   const target = clusterTarget(release, { ...options, spread, where, json: undefined });
   const preview = async (terms: AppOptions) => {

@@ -17,7 +17,9 @@ export function assertSameApp(app: string, services: readonly ServiceLinks[], de
   );
 }
 
-/** Warns of what the removal of a service loses. Throws FAILED_PRECONDITION if it has `callers`, or the key of a backup. */
+/**
+ * Warns of what is lost by removing a service. Throws FAILED_PRECONDITION if the service has `callers` or a backup key.
+ */
 export async function assertPrunable(agent: AgentClient, service: string, callers: readonly string[]): Promise<void> {
   const refusal = (why: string, advice: string) =>
     new CellError("FAILED_PRECONDITION", `--prune: ${service} ${why}. Nothing was changed. ${advice}`);

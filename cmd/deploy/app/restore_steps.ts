@@ -8,7 +8,7 @@ import { followRollout, settleKept, settleRelease } from "../kept/follow_rollout
 import { upText } from "../kept/status_text.ts";
 import type { AppLock } from "./app_lock.ts";
 
-/** Runs `work` for all services at once, to the end of each. Returns the messages of the failures, by service. */
+/** Runs `work` for all services concurrently, and waits for all of them. Returns the failure messages by service. */
 export async function failuresOf(
   services: readonly string[],
   work: (service: string) => Promise<void>,
@@ -51,7 +51,7 @@ export async function restoreSteps(
 async function restore(agent: AgentClient, { app, service, releaseBefore, isPending }: AppMember): Promise<void> {
   const before = await agent.kept(service);
   const answer = await agent.restoreAppMember(app, service);
-  // `releaseBefore` of a pending deploy may lie before an interrupted run, which a failure does not take back.
+  // For a pending deploy, `releaseBefore` may predate an earlier interrupted run, which this failure must not undo.
   const release = !isPending ? releaseBefore : answer?.action === "swapping" ? answer.again : answer?.release;
   if (answer?.action === "unchanged") return say(`${service} has the code and the settings of release ${release}`);
   if (answer !== null) {

@@ -38,7 +38,7 @@ export async function rollBackApp(path: string, { dryRun, json }: { dryRun?: tru
   const isFirst = members.every((one) => !one.isKept || (changed.includes(one) && one.releaseBefore === null));
   if (isFirst || changed.length === 0) throw refusal(app, "there is no earlier deploy to go back to");
   for (const { service, releaseBefore } of changed) {
-    // This throws for a release that the cluster has forgotten, before any service has gone back.
+    // This throws for a release that the cluster no longer has, before any service is rolled back.
     if (releaseBefore !== null) warn(lossWarnings(await agent.previewRollback(service, releaseBefore), undefined));
   }
 
@@ -62,7 +62,7 @@ export async function rollBackApp(path: string, { dryRun, json }: { dryRun?: tru
   if (!dryRun) say(`${app} is as before its last deploy`);
 }
 
-/** The services that an interrupted deploy has changed, or else those of the last finished one. */
+/** Returns the services changed by an interrupted deploy, or else by the last finished deploy. */
 function lastDeployOf(members: readonly AppMember[]): AppMember[] {
   const pending = members.filter(({ isPending, isKept }) => isPending && isKept);
   const latest = Math.max(1, ...members.map(({ deploy }) => deploy));

@@ -1,4 +1,4 @@
-/** Warnings of commands that leave a service with `[cell.data]` fewer copies than it asks for. */
+/** Warnings for commands that leave a service with fewer copies of its data than `[cell.data]` asks for. */
 import { counted } from "../../../lib/base/mod.ts";
 import type { DataSettings } from "../../../lib/project/package/mod.ts";
 import type { FleetNode, KeptService } from "../../../lib/service/agent_api/mod.ts";

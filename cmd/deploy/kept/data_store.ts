@@ -25,7 +25,10 @@ export async function provideStore(agent: AgentClient, service: string): Promise
   say("the store is founded. It has three members whenever the cluster has three nodes");
 }
 
-/** Founds the store if the cluster has none, and returns the node of its member. It reads the home, so it has to run on a node. */
+/**
+ * Creates the store if the cluster has none, and returns the node of its first member. It reads the home, so it must
+ * run on a node.
+ */
 export function foundStore(agent: AgentClient, announce?: (node: string) => void): Promise<string | undefined> {
   return foundAutomaticStore(agent, STORE, async ({ id, name, isSelf }, env) => {
     announce?.(name);
@@ -37,8 +40,8 @@ export function foundStore(agent: AgentClient, announce?: (node: string) => void
 }
 
 /**
- * Waits until the store's members have followed a change. Warns if the store cannot do without the node `leaving`, or, in a cluster
- * of three or more, without any one node.
+ * Waits until the store's membership has adapted to a change. Warns if the store would not survive the loss of the node
+ * `leaving` or, in a cluster of three or more, of any single node.
  */
 export async function settleStoreMembers(agent: AgentClient, leaving?: string): Promise<void> {
   try {

@@ -1,4 +1,4 @@
-/** Warnings of commands that separate a service from files of its own. */
+/** Warnings for commands that separate a service from its data files. */
 import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../../lib/service/agent_client/mod.ts";
 import { nameList } from "../../terminal/name_list.ts";
@@ -14,12 +14,12 @@ export async function warnOfFiles(agent: AgentClient, service: string, before: K
   warnOfSeparateFiles(before, after);
 }
 
-/** Names the nodes that had a replica `before`, have files, and have no replica now. */
+/** Warns of nodes that have lost their replica but still have the service's files. */
 function warnOfFilesLeft(before: KeptService, after: KeptService): void {
   const service = after.name;
   const left = before.holders.filter(({ nodeId, wanted, hasData }) => {
     const now = after.holders.find((holder) => holder.nodeId === nodeId);
-    // A service that is scaled to 0 sleeps on the node with its files.
+    // A service that is scaled to 0 stays placed on the node with its files.
     return wanted > 0 && (now?.hasData ?? hasData) && (now === undefined || now.state === "leaving");
   }).map(({ node }) => node);
   if (left.length === 0) return;
@@ -52,7 +52,7 @@ export function warnOfUnmigratedFiles({ name, holders }: KeptService): void {
   ]);
 }
 
-/** Before a deploy to one node: names the other nodes that have the files of another deployment of the name. */
+/** Before a deploy to one node, warns if other nodes have files from another deployment of the service. */
 export async function warnOfFilesElsewhere(agent: AgentClient, service: string): Promise<void> {
   const { filesOn: nodes } = await whereaboutsOf(agent, service);
   if (nodes.length === 0) return;
@@ -62,7 +62,7 @@ export async function warnOfFilesElsewhere(agent: AgentClient, service: string):
   ]);
 }
 
-/** After the removal of a node: names the services that had their only files there, or a copy that they need. */
+/** Returns warnings for the services whose only files, or a needed copy of them, were on a removed node. */
 export function lostFilesWarnings(kept: readonly KeptService[], removed: string): string[] {
   return kept.flatMap(({ name, waitsFor, holders }) =>
     holders.some(({ node, nodeId }) => nodeId === removed && node === waitsFor)

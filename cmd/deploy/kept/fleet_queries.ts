@@ -8,7 +8,7 @@ import { UsageError } from "../../cli/usage_error.ts";
  */
 const HINT_MS_MAX = 300 * MS;
 
-/** The kept service of this name; null if the name is not kept, or the agent is too old to keep any. */
+/** Returns the kept service of this name. Null if there is none, or if the agent is too old for kept services. */
 export async function findKept(agent: AgentClient, service: string): Promise<KeptService | null> {
   return await unlessTooOld(agent.kept(service)) ?? null;
 }
@@ -26,7 +26,10 @@ export async function meansCluster(agent: AgentClient, service: string, on: stri
   );
 }
 
-/** The kept service of this name. Throws NOT_FOUND with near names, or with the way to keep one that was deployed by hand. */
+/**
+ * Returns the kept service of this name. Throws NOT_FOUND with similar names or, for a service deployed by hand, with
+ * advice on making it a kept service.
+ */
 export async function requireKept(agent: AgentClient, service: string): Promise<KeptService> {
   const { services } = await askFleet(agent);
   const found = services.find(({ name }) => name === service);
@@ -40,7 +43,7 @@ export async function requireKept(agent: AgentClient, service: string): Promise<
   throw new CellError("NOT_FOUND", `the cluster keeps no service named ${service}.${advice}`);
 }
 
-/** All kept services and nodes. Throws FAILED_PRECONDITION if the agent is too old to keep any. */
+/** Returns all kept services and nodes. Throws FAILED_PRECONDITION if the agent is too old for kept services. */
 export async function askFleet(agent: AgentClient): Promise<FleetStatus> {
   try {
     return await agent.fleet();

@@ -19,7 +19,7 @@ export function assertKeepable({ keep, on, instances }: KeepOptions & ReleaseOpt
   }
 }
 
-/** Throws UsageError for options that mean nothing to a service which is not kept. */
+/** Throws UsageError for options that apply only to kept services. */
 export function assertNoKeepOptions({ where, replaceAfterMs }: KeepOptions): void {
   const stray = where !== undefined ? "--where" : replaceAfterMs !== undefined ? "--replace-after" : undefined;
   if (stray !== undefined) throw new UsageError(`${stray} is for a service that the cluster keeps: add --keep COUNT`);
@@ -41,7 +41,7 @@ export function sizeOf(
   }
   const replaceAfterMs = options.replaceAfterMs ?? config.replaceAfterMs;
   const size = {
-    // The agent knows whether a number of instances would end the promise of exactly-one.
+    // Let the agent decide whether an instance count conflicts with the exactly-one guarantee.
     keep: options.keep ?? (options.instances === undefined || config.keep === "exactly-one" ? config.keep : undefined),
     replicas: options.instances,
     spread: options.spread ?? config.spread,

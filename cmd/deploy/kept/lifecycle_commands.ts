@@ -27,7 +27,7 @@ export async function scaleKept(agent: AgentClient, service: string, count: numb
   say(`${service} is kept: ${upText(kept)}${nodes.length === 0 ? "" : `, on ${nameList(nodes)}`}`);
 }
 
-/** Ends all replicas; the service stays kept. */
+/** Stops all replicas. The service remains a kept service. */
 export async function stopKept(agent: AgentClient, service: string, detach?: true): Promise<void> {
   await agent.stop(service);
   if (detach) return say(`${service}: stopping on all nodes`);
@@ -75,7 +75,7 @@ async function warnOfCallers(agent: AgentClient, service: string, species: strin
   ]);
 }
 
-/** Names the nodes that are off: they learn of the change later. */
+/** Returns a note that lists the nodes that are off, which will apply the change when they return. */
 async function lateNote(agent: AgentClient): Promise<string> {
   const off = (await agent.fleet()).nodes.filter(({ isLive }) => !isLive).map(({ name }) => name);
   if (off.length === 0) return "";

@@ -33,7 +33,7 @@ export async function removeStage(program: Program, stage: string, options: Remo
   const asked = askedApp(options.app);
   await using agent = await connectFleet();
   const appMembers = async () => await unlessTooOld(agent.appMembers()) ?? [];
-  // A deploy that still runs would bring services back.
+  // Lock the applications, because a concurrent deploy would recreate their services.
   await using locks = new AsyncDisposableStack();
   const apps = (await appMembers()).map(({ app }) => app).filter((app) =>
     asked === undefined ? app.endsWith(`/${stage}`) : app === `${asked.name}/${stage}`
@@ -77,13 +77,13 @@ export async function removeStage(program: Program, stage: string, options: Remo
   if (folders > deleted) say(`its files stay in ${counted(folders, "data folder")}. --delete-data deletes them`);
 }
 
-/** Unlike `removeKept`, this does not say that the files stay. */
+/** Like `removeKept`, but without the note that the service's files remain. */
 async function removeQuietly(agent: AgentClient, service: string): Promise<void> {
   await agent.remove(service);
   await followRollout(agent, service);
 }
 
-/** The application of `--app`, or else the one around the working folder. */
+/** Returns the application named by `--app`, or else the application that contains the working folder. */
 function askedApp(name: string | undefined): AskedApp | undefined {
   const folder = appFolderAround(".");
   if (folder === undefined || (name !== undefined && name !== readAppName(folder))) {
@@ -94,7 +94,7 @@ function askedApp(name: string | undefined): AskedApp | undefined {
   return { name: readAppName(folder), services: services.map(({ name }) => name) };
 }
 
-/** Runs `work` on each node that answers. `missed` has a sentence about each of the others. */
+/** Runs `work` on each reachable node. `missed` in the result has a message for each other node. */
 async function onEachNode<Answer>(
   agent: AgentClient,
   silent: readonly string[],

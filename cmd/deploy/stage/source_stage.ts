@@ -5,7 +5,10 @@ import type { BuildStage } from "../../../lib/project/package/mod.ts";
 import { UsageError } from "../../cli/usage_error.ts";
 import type { DeploySource } from "../deploy_source.ts";
 
-/** The command's stage for one source, with the settings of the application around it. Throws UsageError for a role. */
+/**
+ * Returns the command's stage for a source, with the settings of the application that contains the source. Throws
+ * UsageError for a role.
+ */
 export function stageOfSource(source: DeploySource): BuildStage | undefined {
   const name = currentStage();
   if (name === undefined) return undefined;
@@ -20,9 +23,9 @@ export function stageOfSource(source: DeploySource): BuildStage | undefined {
   return { name, shared, overrides: service && stages[name]?.[service.name] };
 }
 
-/** Lets this process call the services that the application around a script shares with production. */
+/** Lets a script in a stage call the services that its application shares with production. */
 export function shareServicesOf(script: string): void {
   const stage = stageOfSource(script);
-  // Outside of an application, the child of a stage's service keeps what its parent shares.
+  // Outside an application, a child process of a staged service inherits its parent's shared services.
   if (stage?.shared.length) Object.assign(process.env, stageVariables(stage));
 }

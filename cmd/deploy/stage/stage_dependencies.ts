@@ -4,7 +4,7 @@ import { nameList } from "../../terminal/name_list.ts";
 
 type Named = { readonly name: string };
 
-/** Throws FAILED_PRECONDITION if the stage could not call one of the dependencies of `service`. */
+/** Throws FAILED_PRECONDITION if a dependency of `service` cannot be called from the stage. */
 export function assertShared(service: string | undefined, dependencies: readonly string[], stage: Stage): void {
   const own = service && plainName(service, stage.name);
   const unshared = dependencies.filter((name) => name !== own && !stage.shared.includes(name));
@@ -16,7 +16,7 @@ export function assertShared(service: string | undefined, dependencies: readonly
   );
 }
 
-/** Throws FAILED_PRECONDITION if one of `requests` would change a service that the node has. */
+/** Throws FAILED_PRECONDITION if an installation for a stage would change a service that is already on the node. */
 export function assertKeepsProduction(requests: readonly Named[], present: readonly Named[], stage: string): void {
   const changed = new Set(requests.map(({ name }) => name)).intersection(new Set(present.map(({ name }) => name)));
   if (changed.size === 0) return;

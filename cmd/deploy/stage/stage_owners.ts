@@ -30,7 +30,8 @@ export function stageSelection(
   const recorded = members.filter(({ app }) => app.endsWith(`/${stage}`)).map(({ service }) => service);
   const ownersOf = (services: readonly string[]) => [...new Set(services.flatMap((one) => recordedOwnerOf(one) ?? []))];
   if (asked !== undefined) {
-    // A server does not see the laptop's folder. A service without an owner is then the only application's.
+    // Under `--remote` the server cannot see the user's folder. A service without an owner then belongs to the stage's
+    // only application.
     const isOnlyApp = asked.services.length === 0 && ownersOf([...kept, ...recorded]).join() === asked.name;
     return (service) => {
       const owner = recordedOwnerOf(service);

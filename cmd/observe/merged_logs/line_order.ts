@@ -1,7 +1,9 @@
 import { MS } from "../../../lib/base/mod.ts";
 import type { LogLine } from "../../../lib/host/logs/mod.ts";
 
-/** A new line waits this long for earlier lines of other nodes, which read their files every 100 ms. */
+/**
+ * How long a line is buffered so that earlier lines from other nodes can arrive. Nodes read their files every 100 ms.
+ */
 export const HOLD_MS = 300 * MS;
 
 /** A line, and the name of the node that logged it. */
@@ -16,7 +18,7 @@ export class LineOrder {
     return this.#held.length;
   }
 
-  /** Holds a line that arrives at `nowMs`. */
+  /** Buffers a line that arrives at `nowMs`. */
   add(line: NodeLine, nowMs = 0): void {
     const key = `${line.node}/${line.instance}`;
     const rank = Math.max(line.time.getTime(), this.#ranks.get(key) ?? 0);
@@ -24,7 +26,9 @@ export class LineOrder {
     this.#held.push({ line, rank, dueMs: nowMs + HOLD_MS });
   }
 
-  /** Removes the lines that have waited long enough, and all earlier ones. By default that is every line. */
+  /**
+   * Removes and returns the lines that were buffered long enough, and all earlier lines. By default that is every line.
+   */
   take(nowMs = Infinity): NodeLine[] {
     this.#held.sort((one, other) => one.rank - other.rank);
     const due = this.#held.splice(0, this.#held.findLastIndex(({ dueMs }) => dueMs <= nowMs) + 1);

@@ -1,6 +1,6 @@
 import type { LogLine } from "../../../lib/host/logs/mod.ts";
 
-/** How far a log has been read, by its node's own clock. A new stream goes on from there without repeating a line. */
+/** The read position in a log, by its node's clock. A new stream resumes there without repeating a line. */
 export class LogCursor {
   /** How many lines of the millisecond `sinceMs` have been read, by instance. */
   readonly #counts = new Map<string, number>();

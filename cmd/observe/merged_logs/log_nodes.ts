@@ -18,13 +18,16 @@ export interface LogNodes {
   readonly note?: string;
 }
 
-/** The node that a user has named. Throws NOT_FOUND with near names. */
+/** Looks up the node that the user has named. Throws NOT_FOUND with similar names. */
 export async function namedNode(name: string): Promise<LogNodes> {
   await using agent = await connectToAgent();
   return { nodes: [findMember(await agent.members(), name)], isCluster: false };
 }
 
-/** All nodes for `ALL_SERVICES` and for a kept service, and else this one. This node's logs need no agent. */
+/**
+ * Returns the nodes to read: all nodes for `ALL_SERVICES` or a kept service, and otherwise this node. Local logs need
+ * no agent.
+ */
 export async function nodesFor(service: string): Promise<LogNodes> {
   const name = orElse(() => readNodeFile(nodeFile())?.id, undefined) ?? nodeIdOfHost();
   const alone = { nodes: [{ id: name, name, isSelf: true }], isCluster: service === ALL_SERVICES };

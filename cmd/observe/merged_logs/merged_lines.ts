@@ -4,15 +4,16 @@ import { NODES_AT_ONCE_MAX } from "../ask_nodes.ts";
 import { LineOrder, type NodeLine } from "./line_order.ts";
 import { type LogNode, NodeLogs } from "./node_logs.ts";
 
-/** How often a follower looks for nodes and services that are new or have returned. */
+/** How often to check for new or returning nodes and services while following logs. */
 const POLL_MS = 1 * SECOND;
 const PRINT_MS = 50 * MS;
 /** The number of buffered lines at which the streams are paused. */
 const HELD_LINES_MAX = 10_000;
 
 /**
- * The lines of several nodes in order of time, in batches. With `follow` it goes on until `signal` aborts, and asks `laterNodes`
- * for nodes that join. Otherwise it throws if no node has answered. The streams end with the process.
+ * Yields the lines of several nodes in time order, in batches. With `follow` it continues until `signal` aborts, and
+ * calls `laterNodes` to find nodes that join. Without it, it throws if no node answered. The streams stay open until
+ * the process exits.
  */
 export async function* mergedLines(
   query: LogQuery,

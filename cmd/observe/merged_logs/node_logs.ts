@@ -18,14 +18,17 @@ import { LogCursor } from "./log_cursor.ts";
 /** A node whose logs are read. */
 export type LogNode = Pick<Member, "id" | "name" | "isSelf">;
 
-/** Reads one node's logs: this node's from its files, and another's through its agent. A failure is a note on stderr. */
+/**
+ * Reads one node's logs: from files for this node, and through the agent for another node. Failures are printed on
+ * stderr.
+ */
 export class NodeLogs {
   /** Why the node's lines are missing at the moment. */
   failure: CellError | undefined;
   readonly #cursors = new Map<string, LogCursor>();
   readonly #followed = new Set<string>();
   #agent: Promise<AgentClient> | undefined;
-  /** An older agent refuses `ALL_SERVICES`, and is asked for each of its services. */
+  /** Whether the agent is too old for `ALL_SERVICES`, and must be asked for each service separately. */
   #isOlder = false;
   #isPolling = false;
 
@@ -86,7 +89,7 @@ export class NodeLogs {
     const stream = this.#open({ ...this.query, service, last, follow: false });
     const lines: LogLine[] = [];
     const reading = Array.fromAsync(stream, (line) => lines.push(line));
-    // A long log may take its time, as long as lines arrive.
+    // A long log does not time out as long as lines keep arriving.
     for (let count = 0; await answerWithin(reading, ANSWER_MS_MAX) === undefined; count = lines.length) {
       if (lines.length === count) throw silence();
     }
@@ -115,7 +118,7 @@ export class NodeLogs {
     this.#followed.delete(service);
   }
 
-  /** A log that the node does not have is empty. */
+  /** Opens a stream of log lines. It is empty if the node has no such log. */
   async *#open(query: LogQuery): AsyncGenerator<LogLine, void, void> {
     const wanted = { ...query, ...query.since && { sinceMs: query.since.getTime() } };
     try {

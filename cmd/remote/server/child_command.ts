@@ -6,7 +6,7 @@ import { makePipe, TreeWatcher } from "../../../lib/host/sys/mod.ts";
 import { selfCommand } from "../../cli/self_exec_argv.ts";
 import { FORWARDED_VARIABLES, type RunOutput, type RunRequest } from "../protocol.ts";
 
-/** A command has this long to end after SIGHUP. */
+/** The grace period for a command to exit after SIGHUP. */
 const HANG_UP_MS_MAX = 5 * SECOND;
 /** The number of output chunks queued for the client at which the command is paused. */
 const QUEUED_PIECES_MAX = 64;
@@ -20,7 +20,8 @@ export class ChildCommand {
   constructor({ words, env, terminals, columns, rows }: RunRequest, input: AsyncIterable<Uint8Array>) {
     const pipes = [0, 1, 2].filter((fd) => !terminals.includes(fd)).map((fd) => ({ fd, ...makePipe() }));
     const childEnds = pipes.map(({ fd, readFd, writeFd }) => fd === 0 ? readFd : writeFd);
-    // The runtime gives a terminal all three streams, so a shell moves the pipes into place. The words stay its arguments.
+    // The runtime attaches all three streams to a terminal, so a shell redirects the piped ones. The user's words are
+    // passed as arguments, not as shell code.
     const moves = pipes.map(({ fd }, index) => `${fd}>&${3 + index} ${3 + index}>&-`).join(" ");
     const forwarded = FORWARDED_VARIABLES.map((name) => [name, env.find((one) => one.name === name)?.value]);
     const terminalClosed = Promise.withResolvers<void>();
@@ -61,7 +62,9 @@ export class ChildCommand {
     this.#child.terminal?.resize(columns, rows);
   }
 
-  /** Asks the command to end, and waits a moment. The watcher kills what is left when this process ends. */
+  /**
+   * Sends SIGHUP to the command and waits briefly. The watcher kills any remaining processes when this process exits.
+   */
   async hangUp(): Promise<void> {
     this.signal("SIGHUP");
     this.signal("SIGCONT");
@@ -79,7 +82,10 @@ export class ChildCommand {
     }
   }
 
-  /** The runtime cannot stop reading a terminal, so the command is stopped until a slow client has caught up. */
+  /**
+   * Queues terminal output for the client. The runtime cannot pause reading a terminal, so the command is suspended
+   * until a slow client catches up.
+   */
   #show(piece: RunOutput): void {
     if (this.#output.write(piece) || this.#isStopped) return;
     this.#isStopped = true;

@@ -28,7 +28,7 @@ const CHANGES = [
 /** The agent's methods whose last argument names one or more services of an application. They are refused for roles, too. */
 const APP_CHANGES = ["beginAppStep", "finishAppDeploy", "cancelAppDeploy", "restoreAppMember"] as const;
 
-/** All methods that the key may call, by service. */
+/** All methods that a deploy-only ssh key may call, by service. */
 const ALLOWED: ReadonlyMap<string, readonly string[]> = new Map([
   [NUCLEUS, [...QUERIES, ...CHANGES, ...APP_CHANGES, "storePackage", "tunnel"]],
   ["gateway", ["status"]],
@@ -41,12 +41,14 @@ const SESSION_METHODS = ["heartbeat", "find", "connect", "hasEvents", "foundStor
 export class DeployOnly {
   constructor(private readonly roles: readonly string[]) {}
 
-  /** The error for a method of the session that the key may not call. */
+  /** Returns the error for a session method that a deploy-only key may not call, or undefined if it is allowed. */
   sessionRefusal(method: string): CellError | undefined {
     return SESSION_METHODS.includes(method) ? undefined : refusal(method);
   }
 
-  /** The error for a method of a service, or of an agent, that the key may not call. */
+  /**
+   * Returns the error for a service or agent method that a deploy-only key may not call, or undefined if it is allowed.
+   */
   callRefusal(service: string, method: string): CellError | undefined {
     return ALLOWED.get(service)?.includes(method) ? undefined : refusal(`calling ${service}.${method}`);
   }
@@ -56,7 +58,7 @@ export class DeployOnly {
     if (!isStageRemoval(words)) throw refusal(`this cell ${words[0]}`);
   }
 
-  /** The methods of `agent` whose arguments need a check, with that check. */
+  /** Returns wrappers that check the arguments of the restricted methods of `agent`. */
   checkedMethods(agent: AgentMethods): Pick<AgentMethods, "storePackage"> {
     const check = (method: AgentMethod, index: number) => [method, async (...args: unknown[]) => {
       for (const subject of [args.at(index)].flat()) await this.#assertNoRole(agent, subject as string | DeployRequest);
@@ -82,7 +84,10 @@ export class DeployOnly {
   }
 }
 
-/** Throws for a package that this node cannot inspect, unless the service runs it already. */
+/**
+ * Whether a deploy's package runs a role. Throws if this node cannot inspect the package, unless the service already
+ * runs it.
+ */
 async function bringsRole(agent: AgentMethods, { service, package: sha256 }: DeployRequest): Promise<boolean> {
   const releases = (await agent.status()).services.find(({ name }) => name === service)?.releases ?? [];
   if (!releases.some((release) => release.package === sha256)) packageManifest(sha256);

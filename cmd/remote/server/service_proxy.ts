@@ -13,7 +13,7 @@ import type { DeployOnly } from "./deploy_only.ts";
 const CALL_MS_MAX = 24 * HOUR;
 
 /**
- * A server that passes each call on to a service, or to this node's agent. It sees the calls, so `limit` can refuse some.
+ * Creates a server that forwards each call to a service or to this node's agent, unless `limit` refuses the call.
  * Throws if the service does not answer.
  */
 export function proxyOf(service: string, limit: DeployOnly | undefined): Promise<RpcServer> {
@@ -25,7 +25,7 @@ export function proxyOf(service: string, limit: DeployOnly | undefined): Promise
   );
 }
 
-/** Lets `server` answer the frames of `input`. Returns the bytes of its answers. */
+/** Feeds the frames of `input` to `server`, and yields the bytes of its answers. */
 export async function* serveBytes(server: RpcServer, input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const output = Promise.withResolvers<AsyncIterable<Uint8Array>>();
   // ssh has authenticated the peer, so it counts as a process of this user.
@@ -43,13 +43,13 @@ export async function* serveBytes(server: RpcServer, input: AsyncIterable<Uint8A
   }
 }
 
-/** Plain functions as the handlers of a server. */
+/** Wraps plain functions as RPC handlers. */
 export function handlersOf(functions: Record<string, Handler["fn"]>): Record<string, Handler> {
   return Object.fromEntries(Object.entries(functions).map(([name, fn]) => [name, { fn }]));
 }
 
 function agentProxy(agent: AgentClient, limit: DeployOnly | undefined): RpcServer {
-  /** The agent's own tunnel would carry any call past the limit, so the other node gets a proxy, too. */
+  /** The agent's own tunnel would bypass `limit`, so calls to the other node go through a proxy too. */
   async function* tunnel(node: string, input: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
     await using other = await connectToAgent({ node, timeoutMs: CALL_MS_MAX });
     yield* serveBytes(agentProxy(other, limit), input);
@@ -80,7 +80,10 @@ async function serviceProxy(service: string, limit: DeployOnly | undefined): Pro
   });
 }
 
-/** A deploy needs the types even of a service that admits no commands. If that runs on another node, the agents have them. */
+/**
+ * Fetches a service's schema. A deploy needs it even if the access list excludes commands; for such a service on
+ * another node, the agents supply it.
+ */
 async function describe(client: RemoteService, service: string): Promise<{ schema: Schema; isRefused: boolean }> {
   try {
     return { schema: await client.schema(), isRefused: (await client.hello()).isRefused === true };

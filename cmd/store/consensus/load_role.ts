@@ -1,7 +1,10 @@
 import { readArchive } from "../../../lib/project/package/mod.ts";
 import { ConsensusRole } from "../../../lib/store/mod.ts";
 
-/** The store's role. It sends its own package to the node of a new member, and `lib/store` may not import packages. */
+/**
+ * Creates the store's role. The role sends its own package to a new member's node, and gets that function from here
+ * because `lib/store` may not import the package code.
+ */
 export function consensusRole(): ConsensusRole {
   return new ConsensusRole((agent, sha256) => agent.storePackage(sha256, readArchive(sha256)));
 }

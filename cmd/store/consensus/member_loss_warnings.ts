@@ -7,7 +7,10 @@ import { isOnNode } from "./resolve_member.ts";
 /** The timeout for asking the store, which must not delay the removal of a stolen node. */
 const ASK_MS_MAX = 2 * SECOND;
 
-/** Asks the store for its members now, while all nodes can answer. The result gives the warnings for a node's removal. */
+/**
+ * Fetches the store's members now, while all nodes can still answer. Returns a function that gives the warnings for
+ * removing a node.
+ */
 export async function lossWarnings(program: Pick<Program, "roles">): Promise<(node: { id: string }) => string[]> {
   const asking = withStore(program, (store) => store.ask("members"), { timeout: ASK_MS_MAX })
     .catch((error) => toCellError(error).code === "NOT_FOUND" ? [] : undefined);

@@ -11,7 +11,10 @@ import { warn } from "../../terminal/warn.ts";
 import { STORE } from "../kv/open_store.ts";
 import { isOnNode, knownNodes } from "./resolve_member.ts";
 
-/** Throws FAILED_PRECONDITION if a node that answers has a stopped member: that one is not lost, and may have the best copy. */
+/**
+ * Throws FAILED_PRECONDITION if a reachable node has a stopped member. That member is not lost, and may have the best
+ * copy.
+ */
 export async function assertNoneStopped(): Promise<void> {
   const found = (await liveNodes()).find(({ store }) => store?.state === "stopped");
   if (found === undefined) return;
@@ -22,7 +25,7 @@ export async function assertNoneStopped(): Promise<void> {
   );
 }
 
-/** Throws FAILED_PRECONDITION if a node answers and its member does not: that one may have the best copy. */
+/** Throws FAILED_PRECONDITION if a node answers but its member does not, since that member may have the best copy. */
 export async function assertAllAnswer({ answering }: Pick<StrandedStore, "answering">): Promise<void> {
   const found = (await liveNodes()).find(({ node, store }) =>
     store !== undefined && !answering.includes(node.isSelf ? undefined : node.id)
@@ -50,7 +53,7 @@ export async function warnOfNodesOff(): Promise<void> {
   ]);
 }
 
-/** Says which copy the new store is made of, and which writes it may lack. */
+/** Describes which copy the new store starts from, and which writes it may lack. */
 export async function describeLoss({ members, nodeId }: StrandedStore, file: string | undefined): Promise<string> {
   if (file !== undefined) return `the new store is made of ${file}: all later writes are lost`;
   const nodes = await knownNodes();
@@ -61,7 +64,10 @@ export async function describeLoss({ members, nodeId }: StrandedStore, file: str
   return `the new store is made of the copy on ${source}: writes that only ${others} had are lost`;
 }
 
-/** Deploys a member on up to `count` nodes that have none. They wait for the store, and join it. Returns how many there are. */
+/**
+ * Deploys a member on up to `count` nodes that have none, and returns how many it deployed. The members wait for the
+ * store and then join it.
+ */
 export async function startReplacements({ roles }: Pick<Program, "roles">, count: number): Promise<number> {
   let started = 0;
   for (const { node, store } of await liveNodes()) {

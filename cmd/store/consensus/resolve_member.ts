@@ -32,7 +32,7 @@ export function isOnNode(member: string, { id }: Pick<Member, "id">): boolean {
   return member.startsWith(`${shortNodeId(id)}.`);
 }
 
-/** All nodes that the agent remembers; none where no agent runs. */
+/** Returns all nodes that the agent knows, or none if no agent runs. */
 export async function knownNodes(): Promise<Member[]> {
   try {
     await using agent = await connectToAgent();

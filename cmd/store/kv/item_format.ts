@@ -2,13 +2,13 @@ import { orElse } from "../../../lib/base/mod.ts";
 import type { Item, Value } from "../../../lib/store/client/mod.ts";
 import { onOneLine } from "../../terminal/escape_controls.ts";
 
-/** An item as JSON: `value` if it is text, else `base64`. */
+/** Converts an item to JSON, with the field `value` for text or `base64` for bytes. */
 export function itemJson({ value, ...item }: Item): object {
   const { key, ...rest } = item;
   return typeof value === "string" ? { key, value, ...rest } : { key, base64: value.toBase64(), ...rest };
 }
 
-/** A value on one line, for people. */
+/** Formats a value for display on one line. */
 export function valueText(value: Value): string {
   return onOneLine(typeof value === "string" ? value : new TextDecoder().decode(value));
 }

@@ -1,6 +1,7 @@
 /**
- * `if stock > 20` for numbers. The store compares bytes, and its log must keep that meaning. So the command reads the keys,
- * decides all conditions itself, and commits the chosen operations if no key has changed meanwhile.
+ * Numeric comparisons such as `if stock > 20`. The store compares bytes, and entries in its log must keep that meaning.
+ * So the command reads the keys, evaluates all conditions itself, and commits the chosen operations if no key has
+ * changed meanwhile.
  */
 import { MS, shortened } from "../../../lib/base/mod.ts";
 import {
@@ -23,17 +24,17 @@ const PAUSE_MS_MAX = 50 * MS;
 const DECIMAL = /^\s*([+-]?(?=\.?\d)\d*)(?:\.(\d*))?\s*$/;
 const SIGNS = { equal: [0], different: [-1, 1], less: [-1], greater: [1] };
 
-/** Whether a condition asks for a value below or above another one. */
+/** Whether a condition compares a key's value with `<` or `>`. */
 function ordersValues({ is, value }: Condition): boolean {
   return (is === "less" || is === "greater") && value !== undefined;
 }
 
-/** Whether a condition asks for a value below or above a number. */
+/** Whether a condition compares a key's value to a number with `<` or `>`. */
 export function ordersByNumber(condition: Condition): boolean {
   return ordersValues(condition) && decimalOf(condition.value) !== undefined;
 }
 
-/** Warns of the numbers that the store will order as text, in a transaction that the store decides. */
+/** Warns of numbers that will be compared as text, because the store evaluates the transaction's conditions. */
 export async function warnOfTextOrder(store: StoreClient, txn: WrittenTxn): Promise<void> {
   const orders = txn.if.filter(ordersValues);
   if (orders.some(ordersByNumber)) {
@@ -65,7 +66,7 @@ export async function decideInCommand(store: StoreClient, txn: WrittenTxn): Retu
   }
 }
 
-/** Decides a condition of the line notation as the store does, except that `<` and `>` order two numbers by value. */
+/** Evaluates a condition as the store does, except that `<` and `>` compare two numbers numerically. */
 export function conditionHolds(condition: Condition, item: Item | null): boolean {
   const { is = "equal", exists, value, mod_revision = 0 } = condition;
   if (exists !== undefined) return exists === (item !== null);

@@ -31,7 +31,10 @@ export async function openStore({ roles }: Pick<Program, "roles">, timeoutMs = S
   }
 }
 
-/** A node that is off may still have the store: a node of an earlier release does not tell the others of its roles. */
+/**
+ * Returns the message for a missing store. A node that is off may still have the store, since older nodes do not
+ * announce their roles.
+ */
 async function describeNoStore(): Promise<string> {
   const advice = "`cell deploy consensus` makes one, with --instances 3 one of three members";
   const off = (await knownNodes()).filter(({ state }) => state === "left").map(({ name }) => name);

@@ -19,7 +19,10 @@ import { withStore } from "./open_store.ts";
 import { conditionFailed, timeoutOption } from "./store_options.ts";
 import { assertLength, depthCheck, readTxnText, type WrittenTxn } from "./txn_parser.ts";
 
-/** The store takes 16 MiB in one transaction. In UTF-16 its text has twice as many bytes, and in base64 a third more. */
+/**
+ * The maximum size of the input. The store accepts 16 MiB per transaction, which takes twice as much in UTF-16, and a
+ * third more in base64.
+ */
 const INPUT_BYTES_MAX = 32 * MIB;
 const TOO_LONG = `stdin: the transaction is longer than ${INPUT_BYTES_MAX / MIB} MiB`;
 
