@@ -5,7 +5,7 @@ import { type CommandEntry, COMMANDS } from "./commands.ts";
 const GROUPS = ["Services", "Node", "Cluster", "Development"] as const;
 
 /** Texts that `cell help TOPIC` shows beside the commands' own. */
-export const TOPICS = ["commands", "environment", "exit-codes"] as const;
+export const TOPICS = ["commands", "environment", "exit-codes", "guide"] as const;
 
 const USAGE_WIDTH = Math.max(...COMMANDS.map(({ usage }) => usage.length)) + 2;
 
@@ -31,7 +31,7 @@ export function helpText(version: string, style: Style): string {
     style.bold("Examples"),
     "  cell new hello && cell run hello/hello.ts",
     "  cell up && cell deploy hello/hello.ts --instances 3 && cell ps",
-    "`cell help commands` lists every command, `cell COMMAND --help` explains one.",
+    "More: `cell help commands`, `cell COMMAND --help`. The manual: `cell help guide`",
   ].join("\n");
 }
 
@@ -45,7 +45,7 @@ export function commandsText(commands: readonly CommandEntry[], style: Style): s
     "`cell COMMAND --help` shows options and examples, `cell help exit-codes` what\n" +
     "exit codes mean, `cell help environment` the variables that are read. Data goes\n" +
     "to stdout, all else to stderr; listings take --json. With --remote HOST, a\n" +
-    "command goes to another machine over ssh.",
+    "command goes to another machine over ssh. `cell help guide` has the manual.",
   ].join("\n");
 }
 

@@ -33,7 +33,9 @@ async function help(program: Program, commands: readonly CommandEntry[], args: s
   else if (topic === "commands") await printLines([commandsText(commands, stdoutStyle())]);
   else if (topic === "environment") await printLines([ENVIRONMENT_TEXT]);
   else if (topic === "exit-codes") await printLines([EXIT_CODES_TEXT]);
+  else if (topic === "guide") await (await import("../guide/guide.ts")).showGuide(actions);
   else {
+    if (!commands.some(({ name }) => name === topic)) (await import("../guide/guide.ts")).assertNoGuideTopic(topic);
     const { name } = await find(commands, topic, actions, TOPICS);
     return await runCommand(program, name, [...actions, "--help"]);
   }

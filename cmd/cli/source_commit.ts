@@ -1,6 +1,7 @@
 /** Runs while Cell is built, never in a built Cell: it is imported `with { type: "macro" }`. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { USER_PAGES } from "../guide/embed_pages.ts";
 
 const ROOT = join(import.meta.dir, "../..");
 /** The sources of the binary. A change anywhere else does not make a build differ from its commit. */
@@ -13,6 +14,7 @@ const SOURCES = [
   "package-lock.json",
   "scripts/build.ts",
   "scripts/bytecode.order",
+  ...USER_PAGES.map((pattern) => `docs/${pattern}`),
 ];
 
 /** The commit of the sources, with "-dirty" appended if they have changes that are not committed. Null outside of a git clone. */

@@ -52,6 +52,7 @@ export async function complete(words: readonly string[], program: Program): Prom
     return { candidates: [...commands.map(aboutCommand), ...OTHERS], files: false };
   }
   if (name === "help") {
+    if (rest.length === 2 && rest[0] === "guide") return { candidates: await guideCandidates(), files: false };
     return rest.length === 1
       ? { candidates: [...commands.map(aboutCommand), ...TOPICS.map((value) => ({ value }))], files: false }
       : NOTHING;
@@ -215,6 +216,11 @@ async function memberCompletion(action: string | undefined): Promise<{ candidate
   if (action !== "demote") return { candidates: await nodeCandidates(), files: false };
   const authorities = await ask((agent) => agent.holders()) ?? [];
   return { candidates: authorities.map(({ name }) => ({ value: name })), files: false };
+}
+
+async function guideCandidates(): Promise<Candidate[]> {
+  const { guidePages } = await import("../guide/pages.ts");
+  return guidePages().map(({ topic, title }) => ({ value: topic, about: title }));
 }
 
 async function eventCandidates(): Promise<Candidate[]> {

@@ -37,6 +37,8 @@ test("commands and topics", async () => {
   expect(await offered("cell ")).toEqual(expect.arrayContaining(["run", "call", "help"]));
   expect(await offered("cell help exit")).toEqual(["exit-codes"]);
   expect(await offered("cell help comm")).toEqual(["commands"]);
+  expect(await offered("cell help gui")).toEqual(["guide"]);
+  expect(await offered("cell help guide insta")).toEqual(["installing"]);
   expect(await offered("cell completions ")).toEqual(["bash", "zsh", "fish"]);
 });
 

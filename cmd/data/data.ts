@@ -26,7 +26,8 @@ const COPY_COLUMNS: readonly Column[] = ["NODE", "COPY", "LAG", "NOTE"].map((tit
 export function command(): AnyCommand {
   return createCommand("data", {
     description: "Show the files of a service with [cell.data], and their copies.",
-    examples: [["cell data orders", "see docs/services/data.md"]],
+    examples: [["cell data orders", "its files, its owner and each copy"]],
+    notes: "See `cell help guide data`.",
   }).helpCommand(false)
     .argument("<service>", "a service with [cell.data]", parseDeployedName)
     .option("--json", "print { service, owner, files, copies, warnings, ... }")

@@ -41,7 +41,7 @@ export function command({ roles }: Program): AnyCommand {
     ],
     notes: "With --keep the cluster places the replicas, replaces lost ones, and rolls each\n" +
       "release out node by node; later commands for the name mean the cluster, on any\n" +
-      "node (docs/cluster/kept-services.md). Passwords belong in `cell secret`.",
+      "node (`cell help guide kept-services`). Passwords belong in `cell secret`.",
   })
     .argument("<path>")
     .option("-n, --name <name>", "the service's name (default: the file's)", parseServiceName);

@@ -29,7 +29,7 @@ export function command(): AnyCommand {
       ["cell restart nucleus", "the agent executes its binary anew"],
     ],
     notes: "The agent keeps its pid and its workers: this is how a new binary is put to use\n" +
-      "(docs/operating/upgrading.md). A service that the cluster keeps restarts on all nodes.",
+      "(`cell help guide upgrading`). A kept service restarts on all nodes.",
   })
     .argument(
       "<service>",

@@ -66,7 +66,7 @@ function assertNoLoss(service: string, omitted: readonly RoleOption[], answers: 
     "FAILED_PRECONDITION",
     `${service} runs with ${lost.flags}${where}. This deploy replaces all its options, and would ${lost.loss}. ` +
       `Repeat ${lost.flags} and the options that belong to it, or add ${negatedFlag(lost)}. ` +
-      "Options apply to every node of a deploy. For a single public node, see docs/operating/https.md.",
+      "Options apply to every node of a deploy. For a single public node, see `cell help guide https`.",
   );
 }
 

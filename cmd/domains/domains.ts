@@ -27,7 +27,7 @@ export function command(): AnyCommand {
       ["cell domains", "a line for each host"],
       ["cell domains renew shop.example.com", "after repairing its DNS record"],
     ],
-    notes: "A service publishes a host by [cell.http] hosts; see docs/operating/https.md.",
+    notes: "A service publishes a host by [cell.http] hosts; see `cell help guide https`.",
   }).helpCommand(false).allowExcessArguments()
     .option("--json", "print [{ host, services, certificate, expiresAt, ... }]");
   return domains.addCommand(certCommand()).addCommand(renewCommand()).action(({ json }) => {

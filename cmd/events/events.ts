@@ -25,7 +25,7 @@ export function command(): AnyCommand {
       ["cell events retry ID", "give one to its handler again"],
       ["cell events retry --all shop.bill", "all of one handler, in order"],
     ],
-    notes: "A method handles an event by method({ on: NAME }, fn); see docs/services/events.md.",
+    notes: "Declare a handler with method({ on: NAME }, fn); see `cell help guide events`.",
   }).helpCommand(false).allowExcessArguments().option(
     "--json",
     "print { handlers, schedules, delayed, ... }",
@@ -61,7 +61,7 @@ async function showStatus(json: boolean): Promise<void> {
   const unhandled = [...published].filter((name) => !handlers.some(({ event }) => event === name)).sort();
   if (json) return await printJson({ handlers, unhandled, schedules, delayed, silent });
   if (handlers.length + unhandled.length + delayed.length === 0) {
-    say("no service handles or publishes events: see docs/services/events.md");
+    say("no service handles or publishes events: see `cell help guide events`");
   } else {await printLines([
       ...statusLines(handlers, unhandled),
       ...schedules.map(scheduleLine),

@@ -31,7 +31,7 @@ export function command(): AnyCommand {
       ["cell publish yield-found - < found.jsonl", "an event for each value, in order"],
     ],
     notes: "The event is checked against the types of its publishers and handlers. An event\n" +
-      "without handlers is no error, and is not kept. See docs/services/events.md.",
+      "without handlers is no error, and is not kept. See `cell help guide events`.",
   })
     .argument("<event>", "the event's name", (name) => stagedEvent(name, currentStage()))
     .argument("[fields...]", "key=text, key:=json, JSON, or - for stdin")

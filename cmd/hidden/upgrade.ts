@@ -80,7 +80,7 @@ async function install(file: string, allowsDowngrade: boolean): Promise<SshOutco
   if (path !== COMMAND_BINARY) {
     throw new CellError(
       "PERMISSION_DENIED",
-      `the agent's user may not replace ${path}: see docs/operating/upgrading.md`,
+      `the agent's user may not replace ${path}: see \`cell help guide upgrading\``,
     );
   }
   await beginAttempt();

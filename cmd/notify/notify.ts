@@ -21,7 +21,7 @@ export function command(): AnyCommand {
       ["cell notify add https://ntfy.example/me", "once for the cluster"],
       ["cell notify test", "sends a message now"],
     ],
-    notes: "A URL is a secret: no command shows it. See docs/operating/notifications.md.",
+    notes: "A URL is a secret: no command shows it. See `cell help guide notifications`.",
   }).helpCommand(false).allowExcessArguments().option("--json", STATUS_JSON);
   for (const action of [addCommand(), listCommand(), removeCommand(), testCommand()]) {
     notify.addCommand(

@@ -155,7 +155,7 @@ export function assertNothingInTheWay(facts: HostFacts, { sha256 }: Binary): voi
   const other = runningHomes.split("\n").find((home) => home === AGENT_HOME || (!unit && home.endsWith("/.cell")));
   if (other !== undefined && !active) {
     refuse(
-      `an agent runs in ${other} already. Stop it with \`cell down\` first. docs/operating/backups.md moves a node to another home`,
+      `an agent runs in ${other} already. Stop it with \`cell down\` first. To move a node to another home, see \`cell help guide backups\``,
     );
   }
   if (unit && !agentHash && commandHash && commandHash !== sha256) {

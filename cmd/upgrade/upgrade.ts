@@ -22,7 +22,7 @@ export function command(program: Program): AnyCommand {
       ["cell upgrade --from dist/release", "for several platforms"],
       ["cell upgrade --ssh pi@attic", "with a node of an early release"],
     ],
-    notes: "Nodes that are off are named, and the next run finishes (docs/operating/upgrading.md).",
+    notes: "Run it again for nodes that were off. See `cell help guide upgrading`.",
   })
     .option("--from <path>", "a binary, an archive, or the folder of make release")
     .option("--remote <host>", "upgrade the cluster of this ssh host")

@@ -34,7 +34,7 @@ function findHome(): string {
   if (running.length <= 1) return running[0] ?? (existsSync(UNIT_HOME) ? UNIT_HOME : home());
   throw new CellError(
     "FAILED_PRECONDITION",
-    `agents run in ${running.join(" and ")}. Choose one with CELL_HOME on that machine: see docs/operating/remote.md`,
+    `agents run in ${running.join(" and ")}. Choose one with CELL_HOME on that machine: see \`cell help guide remote\``,
   );
 }
 

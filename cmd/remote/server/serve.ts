@@ -18,7 +18,7 @@ const MISSED_HEARTBEATS_MAX = 30;
 export async function main(args: string[], { roles }: Program): Promise<void> {
   if (args.some((word) => word !== "--deploy-only") || process.stdin.isTTY) {
     throw new UsageError(
-      `cell ${SERVER_COMMAND} [--deploy-only] is what --remote starts over ssh. See docs/operating/remote.md`,
+      `cell ${SERVER_COMMAND} [--deploy-only] is what --remote starts over ssh. See \`cell help guide remote\``,
     );
   }
   delete process.env["CELL_STAGE"];

@@ -45,7 +45,7 @@ export async function readCondition(): Promise<Condition> {
     if (!isSettled && performance.now() < deadlineMs) continue;
     if (problem !== undefined) {
       const advice =
-        "Repair that first (`cell doctor` on the node helps), or upgrade it by hand: docs/operating/upgrading.md";
+        "Repair that first (`cell doctor` on the node helps), or upgrade it by hand: see `cell help guide upgrading`";
       throw new CellError("FAILED_PRECONDITION", `the node's network has a problem: ${problem}\n${advice}`);
     }
     for (const { service } of starting) failing.add(service);

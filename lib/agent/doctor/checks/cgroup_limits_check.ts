@@ -16,7 +16,7 @@ export interface LimitFacts {
   readonly isMissed: boolean;
 }
 
-const UNIT = "run the agent in a systemd unit with `Delegate=yes` (docs/operating/agent.md)";
+const UNIT = "run the agent in a systemd unit with `Delegate=yes`, as `cell setup` does (`cell help guide setup`)";
 const DIAGNOSES: { readonly [problem in DelegationProblem]: readonly [found: string, advice: string] } = {
   absent: ["no cgroup v2", 'boot with `systemd.unified_cgroup_hierarchy=1` (OpenRC: `rc_cgroup_mode="unified"`)'],
   "read-only": ["the agent cannot write its control group", `${UNIT}; give a container a writable cgroup`],

@@ -51,14 +51,14 @@ ${place("zone", zone)}
 # With 2, its instances get twice the calls of those on other nodes; 0 lets them stand by. No restart is needed.
 # weight = 1
 
-# For services that the cluster keeps (docs/cluster/kept-services.md). A capacity of 0 takes none; the default is min(cores, GiB).
+# For services that the cluster keeps (cell help guide kept-services). A capacity of 0 takes none; the default is min(cores, GiB).
 # labels = { disk = "ssd" }
 # capacity = 2
 
 # How often instances say how they are. One that hangs is noticed after three times this.
 heartbeat = "5s"
 
-# How it talks to other machines, once \`cell token create\` or \`cell join\` has turned that on; docs/cluster/network.md.
+# How it talks to other machines, once \`cell token create\` or \`cell join\` has turned that on (cell help guide network).
 [network]
 # host = "${NETWORK_DEFAULTS.host}"               # the interface to listen at
 # addresses = ["203.0.113.7"]    # where others reach this node, if not at this machine's addresses
@@ -70,8 +70,8 @@ heartbeat = "5s"
 # preset = "${NETWORK_DEFAULTS.preset}"                 # "lan", "wan" or "local": timings for the distance between nodes
 # managers = ["*"]               # nodes whose commands may look into this one and manage it; "*" for all
 
-# With a table [gateway] the agent keeps a gateway running: HTTP for services, a dashboard, metrics; docs/operating/gateway.md.
-# A table [registry] refuses stale histories, and holds back fresh releases; docs/cluster/registry-trust.md.
+# With a table [gateway] the agent keeps a gateway running: HTTP for services, a dashboard, metrics (cell help guide gateway).
+# A table [registry] refuses stale histories, and holds back fresh releases (cell help guide registry-trust).
 `;
 }
 

@@ -1,0 +1,22 @@
+/** Runs while Cell is built, never in a built Cell: it is imported `with { type: "macro" }`. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+
+const DOCS = join(import.meta.dir, "../../docs");
+
+/** The pages for users, as patterns below `docs`, in the order in which `cell help guide` lists them. */
+export const USER_PAGES: readonly string[] = [
+  "start/*.md",
+  "services/*.md",
+  "operating/*.md",
+  "cluster/*.md",
+  "reference/*.md",
+  "troubleshooting.md",
+];
+
+/** The Markdown of each page by its path below `docs`: a JSON object, compressed with zstd, in base64. */
+export function packedPages(): string {
+  const paths = USER_PAGES.flatMap((pattern) => [...new Bun.Glob(pattern).scanSync(DOCS)].sort());
+  const pages = Object.fromEntries(paths.map((path) => [path, readFileSync(join(DOCS, path), "utf8")]));
+  return Bun.zstdCompressSync(JSON.stringify(pages)).toString("base64");
+}
