@@ -51,10 +51,10 @@ declare module "cell" {
     readonly data: unknown;
   }
 
-  /** What a function's types cannot say about the method. */
+  /** The options of `method`: retries, limits, events and schedules. */
   export interface MethodOptions {
     /**
-     * Whether a call that may have run already may be made again. It then is, on another instance: after a crash, after
+     * Whether the method is safe to run twice. If so, the caller repeats a call on another instance: after a crash, after
      * UNAVAILABLE, and beside a first attempt that is unusually slow.
      * @default false
      */
@@ -65,7 +65,7 @@ declare module "cell" {
      */
     timeoutMs?: number;
     /**
-     * How many calls run at once; further ones wait their turn.
+     * The maximum number of concurrent calls. Further calls are queued.
      * @default Infinity
      */
     maxConcurrency?: number;
@@ -89,9 +89,9 @@ declare module "cell" {
     ranges?: readonly number[];
     /** "key": a failing event holds up the later ones of its key. "none": they pass it. @default "key" */
     order?: "key" | "none";
-    /** An event goes only to an instance whose node has this much free. */
+    /** An event goes only to an instance whose node has these resources free. */
     needs?: Needs;
-    /** Waiting raises an event one level per 30 s. @default "medium" */
+    /** The priority of the handler's events. A waiting event rises one level every 30 s. @default "medium" */
     priority?: Priority;
     /** How long one event usually takes. Shards leave an instance that is much slower. @default the median of the last day */
     expectedMs?: number;
@@ -101,9 +101,9 @@ declare module "cell" {
 
   /** The resources that a handler needs. */
   export interface Needs {
-    /** Cores. The words stand for 0.1, 0.5, 1 and 2. */
+    /** The number of cores. "low", "medium", "high" and "critical" mean 0.1, 0.5, 1 and 2. */
     cpu?: number | Priority;
-    /** Such as "256MB", or bytes. */
+    /** A size such as "256MB", or a number of bytes. */
     memory?: string | number;
   }
 
@@ -114,7 +114,7 @@ declare module "cell" {
   /** Declares a macro, which `@expand SERVICE.NAME` applies to a type: `export const stamped = macro(() => ({ ... }))`. */
   export function macro(fn: Macro): Macro;
 
-  /** A method that is told a type, and answers with properties to add and files to write. */
+  /** A method that receives a type, and returns properties to add and files to write. */
   export interface Macro {
     (input: MacroInput): MacroAnswer | Promise<MacroAnswer>;
     readonly __cellMacro?: true;
@@ -204,7 +204,7 @@ declare module "cell" {
   /** The receipt for an event that is on disk. */
   export interface Published {
     readonly id: string;
-    /** How many methods will get it. With 0 it is not kept. */
+    /** The number of handlers that will get the event. With 0 the event is not stored. */
     readonly handlers: number;
   }
 
@@ -216,7 +216,7 @@ declare module "cell" {
     key?: string | number | bigint;
   };
 
-  /** Publishes one event. Rejects with INVALID_ARGUMENT if it does not fit, and RESOURCE_EXHAUSTED if too many wait. */
+  /** Publishes one event. Rejects with INVALID_ARGUMENT for a wrong type, and RESOURCE_EXHAUSTED if the queue is full. */
   export interface Publisher<T> {
     (event: T): Promise<Published>;
     /** Stores the event now, and delivers it when it is due: within a year. */
@@ -225,7 +225,7 @@ declare module "cell" {
     readonly event: string;
   }
 
-  /** Declares an event: `const placed = event<Order>("order-placed"); await placed(order)`. Exported, it is no method. */
+  /** Declares an event: `const placed = event<Order>("order-placed"); await placed(order)`. A publisher is never a method. */
   export function event<T = unknown>(name: string): Publisher<T>;
 
   /**
@@ -236,7 +236,7 @@ declare module "cell" {
   export function durable(): Promise<void>;
 
   /**
-   * Runs `fn` out of the reach of the current call's deadline and cancellation, and returns its result. Use it for a promise that
+   * Runs `fn` without the current call's deadline and cancellation, and returns its result. Use it for a promise that
    * several callers share: `rates ??= detached(() => loadRates())`.
    */
   export function detached<T>(fn: () => T): T;
@@ -265,9 +265,9 @@ declare module "cell" {
 
   /** The event that a handler was called for. */
   export interface EventContext {
-    /** The same in every attempt: the key for a handler that must not act twice. */
+    /** The event's id, which is the same in every attempt. Use it to detect a repeated delivery. */
     readonly id: string;
-    /** From 1. */
+    /** The number of this delivery attempt, starting at 1. */
     readonly attempt: number;
     /** Epoch milliseconds, by the clock of the publisher's node. For a delayed event, when it became due. */
     readonly publishedAt: number;
@@ -278,7 +278,7 @@ declare module "cell" {
   /** The HTTP request that a method was called for. */
   export interface RequestContext {
     readonly method: string;
-    /** Without the query. */
+    /** The URL's path, without the query. */
     readonly path: string;
     readonly headers: Headers;
     /**
@@ -296,17 +296,17 @@ declare module "cell" {
     remainingMs(): number;
     /** Aborts when the caller cancels or goes away, and at the deadline. */
     readonly signal: AbortSignal;
-    /** Who calls. */
+    /** The caller's identity. */
     readonly caller: {
       /**
-       * The calling service's name; undefined for the command line and scripts. A caller on another node has proved it
-       * with its certificate; the kernel tells it of a sandboxed one. Any other on this machine says it, and runs as this
+       * The calling service's name; undefined for the command line and scripts. A caller on another node proves the name
+       * with its certificate; the kernel identifies a sandboxed caller. Any other local caller only claims it, and runs as this
        * user or as root.
        */
       readonly service: string | undefined;
-      /** The calling process; undefined when it is another node's. */
+      /** The calling process; undefined for a caller on another node. */
       readonly pid: number | undefined;
-      /** Its user; undefined when it is another node's. */
+      /** The caller's user id; undefined for a caller on another node. */
       readonly uid: number | undefined;
       /** The id of the calling node; undefined for callers on this machine. */
       readonly node: string | undefined;
@@ -315,30 +315,30 @@ declare module "cell" {
     readonly trace: string;
     readonly service: string;
     readonly method: string;
-    /** Undefined in an ordinary call, also of a handler. */
+    /** The event that is being delivered; undefined in a direct call, even of a handler. */
     readonly event?: EventContext | undefined;
     /** The browser's request, if it came to the path `[cell.http] methods`. Nested calls do not inherit it. */
     readonly request?: RequestContext | undefined;
   }
 
-  /** The call that is being answered; throws FAILED_PRECONDITION outside of one. */
+  /** Returns the context of the current call. Throws FAILED_PRECONDITION outside of a call. */
   export function context(): CallContext;
 
-  /** How a client calls. */
+  /** The options of `connect`. */
   export interface ConnectOptions {
     /** The deadline of every call. @default 30_000 */
     timeoutMs?: number;
     /**
-     * What moves the bytes.
+     * The transport of the calls.
      *
      * - "auto": to an instance on this machine a connection begins on a Unix socket and moves into shared memory after its
      *   first calls. It stays on the socket where that does not work: between two users, say, or where there is no memory
      *   left for it. To an instance on another node it is QUIC or TLS over TCP, whichever is faster there, and TLS through
      *   the agent of that node where the instance cannot be reached directly. Instances that are near are preferred.
-     * - "uds": it stays on the socket; instances on other nodes are not called.
-     * - "shm": it is in shared memory from the first call on; instances on other nodes are not called. Where that does not
+     * - "uds": the connection stays on the socket; instances on other nodes are not called.
+     * - "shm": calls use shared memory from the first call on; instances on other nodes are not called. Where that does not
      *   work, connecting fails with FAILED_PRECONDITION, and the error says why.
-     * - "quic", "tls": it goes over the network, by one of the two, even to an instance on this machine. Where this node has
+     * - "quic", "tls": calls go over the network, by one of the two, even to an instance on this machine. Where this node has
      *   no network, connecting fails with FAILED_PRECONDITION.
      *
      * @default the environment variable CELL_TRANSPORT, else "auto"
@@ -366,11 +366,11 @@ declare module "cell" {
       | "consistent-hash";
     /** For "consistent-hash": the parameter or field that is a call's key, such as "user.id". @default the first argument */
     key?: string;
-    /** From 1, for no retries, to 3. @default 3 */
+    /** The maximum number of attempts of a call, from 1 (no retries) to 3. @default 3 */
     attempts?: number;
     /** Whether a slow call of an idempotent method is also sent to a second instance. @default true */
     hedge?: boolean;
-    /** Of calls that are not part of a call with a priority. @default "medium" */
+    /** The priority of calls that do not inherit one from the current call. @default "medium" */
     priority?: Priority;
     /** How many instances this client connects to. @default 16; 256 for round-robin, random and weighted */
     subset?: number;
@@ -387,11 +387,11 @@ declare module "cell" {
   /** Where a client sends its calls: what `cell route --json` prints, for this client. */
   export interface Route {
     readonly strategy: string;
-    /** The instances that it is connected to. */
+    /** The instances that the client is connected to. */
     readonly instances: readonly {
       readonly instance: string;
       readonly transport: string;
-      /** What one more call is expected to take; null before a call was timed. */
+      /** The expected latency of the next call; null before a call was timed. */
       readonly latencyMs: number | null;
       /** Calls in flight: this client's, and those of all callers. */
       readonly inFlight: number;
@@ -402,7 +402,7 @@ declare module "cell" {
       readonly ejectedUntil: number | null;
       readonly weight: number;
       readonly picks: number;
-      /** Its part of all picks, from 0 to 1. */
+      /** The instance's share of all picks, from 0 to 1. */
       readonly share: number;
       readonly failures: number;
       readonly refusals: number;
@@ -414,13 +414,13 @@ declare module "cell" {
       readonly hedges: number;
       readonly hedgesWon: number;
     };
-    /** By method, the latency of its calls. */
+    /** The latency percentiles of each method. */
     readonly methods: {
       readonly [name: string]: { readonly p50Micros: number; readonly p95Micros: number; readonly p99Micros: number };
     };
   }
 
-  /** How one call differs from the client's options. */
+  /** Options for one call, which override those of the client. */
   export interface CallOptions {
     timeoutMs?: number;
     signal?: AbortSignal;
@@ -428,7 +428,7 @@ declare module "cell" {
     priority?: Priority;
     /** For the strategy "consistent-hash": the call's key, in place of the one in its arguments. */
     key?: string;
-    /** From 1, for no retries, to 3. */
+    /** The maximum number of attempts of a call, from 1 (no retries) to 3. */
     attempts?: number;
     /** False keeps this call from being sent to a second instance when it is slow. */
     hedge?: boolean;
@@ -438,24 +438,24 @@ declare module "cell" {
   export interface Client {
     readonly service: string;
     /**
-     * What calls go over now: a Unix socket, shared memory, QUIC or TLS to other nodes, TLS through the agent of a node
+     * The current transport: a Unix socket, shared memory, QUIC or TLS to other nodes, TLS through the agent of a node
      * ("relay"), or "mixed" while the connections to several instances differ. It changes while the client is used; undefined while there is no connection.
      */
     readonly transport: "uds" | "shm" | "quic" | "tls" | "relay" | "mixed" | undefined;
     /** Calls a method that takes and returns single values. */
     call<T = unknown>(method: string, args?: readonly unknown[], options?: CallOptions): Promise<T>;
     /**
-     * Calls a method that takes and returns single values, and returns when the answer is there: for hot loops, in which
+     * Calls a method that takes and returns single values, and blocks until the answer arrives. In a hot loop
      * it saves a promise for every call. It needs a connection in shared memory, so connect with
      * `transport: "shm"`; without one it throws FAILED_PRECONDITION, which says why, and calls nothing.
      *
-     * What it costs: until the answer is there this process does nothing else. No timer fires, no other call goes on,
-     * nothing that it serves itself is answered, and one core is busy with waiting. A method that calls back into this
-     * process cannot be called like this: both would wait until the deadline, which applies as for `call`. That the
-     * other process has died is noticed within about a millisecond.
+     * Until the answer arrives, this process does nothing else. No timer fires, no other call goes on,
+     * the process answers no calls, and one core is busy with waiting. A method that calls back into this
+     * process cannot be called like this: both would wait until the deadline, which applies as for `call`. The caller
+     * notices the death of the other process within about a millisecond.
      *
-     * It is made once. What `call` would make again on another instance, or after a restart, is an error here; whoever
-     * catches it may go on with `call`, which connects again.
+     * The call is never retried. Where `call` would retry on another instance or after a restart, `callSync` throws. After
+     * such an error, use `call`, which connects again.
      */
     callSync<T = unknown>(method: string, args?: readonly unknown[], options?: { timeoutMs?: number }): T;
     /** Calls a method that returns a stream. */

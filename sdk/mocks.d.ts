@@ -1,4 +1,4 @@
-/** What tests of services import. `cell test` resolves it, and so does the npm package. */
+/** Mocks for the tests of services. `cell test` resolves the import, and so does the npm package. */
 declare module "cell/test" {
   import type { CallContext, EventContext, Publisher, RequestContext } from "cell";
 
@@ -6,7 +6,7 @@ declare module "cell/test" {
   // deno-lint-ignore no-empty-interface
   export interface Services {}
 
-  /** What stands in for the methods of a service: any of them, each as it would be written in the service. */
+  /** Mock implementations of any of a service's methods, each with the signature that it has in the service. */
   export type Handlers<Service> = {
     [Name in keyof Service]?: Service[Name] extends (...args: infer Args) => infer Result ? (
         ...args: Args
@@ -15,9 +15,9 @@ declare module "cell/test" {
       : never;
   };
 
-  /** A service that is stood in for. `using` ends it with its scope. */
+  /** A mocked service. With `using`, the mock ends with its scope. */
   export interface Mock {
-    /** The calls that it has received, in order. */
+    /** The calls that the mock has received, in order. */
     readonly calls: readonly { readonly method: string; readonly args: readonly unknown[] }[];
     /** Ends the mock: calls go to the mock before it, or to the service itself. */
     restore(): void;
@@ -28,15 +28,15 @@ declare module "cell/test" {
   type AnyService = { [method: string]: (...args: any[]) => unknown };
 
   /**
-   * Stands in for a service, for "cell:NAME" and `connect`, also where they were imported before. A method without a handler
-   * fails with UNIMPLEMENTED. Where `cell check` has recorded the service's schema, arguments and results are checked by it.
+   * Mocks a service for "cell:NAME" and `connect`, also where they were imported before. A method without a handler
+   * fails with UNIMPLEMENTED. Where `cell check` has recorded the service's schema, arguments and results are checked against it.
    */
   export function mock<Name extends string>(
     service: Name,
     handlers: Handlers<Name extends keyof Services ? Services[Name] : AnyService>,
   ): Mock;
 
-  /** An event that is kept from the agent. `using` ends it with its scope. */
+  /** A mocked event. With `using`, the mock ends with its scope. */
   export interface EventMock<T> {
     /** Copies of the events that were published, in order. */
     readonly published: readonly T[];
@@ -45,10 +45,10 @@ declare module "cell/test" {
     [Symbol.dispose](): void;
   }
 
-  /** Takes the events of a name, or of a publisher, in place of the agent. No handler gets them. */
+  /** Records the events of a name or a publisher instead of sending them to the agent. No handler gets them. */
   export function mockEvent<T = unknown>(event: string | Publisher<T>): EventMock<T>;
 
-  /** How a mocked clock begins. */
+  /** The options of `mockClock`. */
   export interface ClockOptions {
     /** @default the real time */
     now?: Date | string | number;
@@ -58,18 +58,18 @@ declare module "cell/test" {
 
   /** A clock that only the test moves. `using` ends it with its scope. */
   export interface ClockMock {
-    /** Moves on by a duration such as "10m", or milliseconds. Rejects with the error of a scheduled method. */
+    /** Advances the clock by a duration such as "10m", or milliseconds. Rejects with the error of a scheduled method. */
     advance(duration: string | number): Promise<void>;
     restore(): void;
     [Symbol.dispose](): void;
   }
 
-  /** Stops `Date`; timers go on. A delayed event then reaches its `mockEvent` only when it is due. */
+  /** Freezes `Date`; timers keep running. A delayed event then reaches its `mockEvent` only when it is due. */
   export function mockClock(options?: ClockOptions): ClockMock;
 
-  /** How the call of a test differs from one that a shell makes without a deadline. */
+  /** The options of `withContext`. By default the call comes from the command line and has no deadline. */
   export interface ContextOptions {
-    /** Who calls: `{ service: "shop" }`. */
+    /** The caller's identity: `{ service: "shop" }`. */
     caller?: Partial<CallContext["caller"]>;
     /** The time until the deadline, at which `signal` aborts. */
     timeoutMs?: number;
@@ -82,6 +82,6 @@ declare module "cell/test" {
     request?: Partial<Omit<RequestContext, "headers">> & { headers?: Record<string, string> };
   }
 
-  /** Runs `action` as if it answered a call: `context()` gives these options there, also after an await. */
+  /** Runs `action` as if it answered a call: inside it, `context()` returns these options, also after an await. */
   export function withContext<T>(options: ContextOptions, action: () => T): T;
 }
