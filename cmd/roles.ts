@@ -40,7 +40,7 @@ export const ROLES: readonly RoleEntry[] = [{
   example: "cell dht put greeting hello",
   swap: "after",
   options: [
-    { flags: "--bootstrap <host:port>", description: "a node to enter by; repeatable", variable: "DHT_BOOTSTRAP" },
+    { flags: "--bootstrap <host:port>", description: "a node to join through; repeatable", variable: "DHT_BOOTSTRAP" },
     {
       flags: "--public",
       description: "join BitTorrent's DHT, and map the port",
@@ -63,7 +63,7 @@ export const ROLES: readonly RoleEntry[] = [{
     },
     {
       flags: "--limits <whom>",
-      description: "by address: all, remote (default), none",
+      description: "rate limits per address: all, remote (default), none",
       variable: "DHT_LIMITS",
     },
   ],
@@ -96,7 +96,7 @@ export const ROLES: readonly RoleEntry[] = [{
     { flags: "--origins <urls>", description: "origins of web pages that may call", variable: "GATEWAY_ORIGINS" },
     {
       flags: "--trusted-proxies <ips>",
-      description: "whose X-Forwarded-* to believe",
+      description: "proxies whose X-Forwarded-* is trusted",
       variable: "GATEWAY_TRUSTED_PROXIES",
     },
     {

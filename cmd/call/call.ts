@@ -7,10 +7,10 @@ import { parseCalledName } from "../options/service_name.ts";
 import { whichMethod, whichService } from "./missing_operand_errors.ts";
 
 const NOTES = `How arguments are written:
-  key=value        text; where the type has no room for text, a number, true,
+  key=value        text; if the type allows no text, a number, true,
                    false, null, or JSON in brackets
   key:=json        JSON as it is: \`name:=3\` is the number 3
-  address.city=..  a part of a part; lists take a number: lines.0.sku=a
+  address.city=..  a nested field; lists take an index: lines.0.sku=a
   tags=a tags=b    a name that is given again adds to a list
   data=@file       bytes from a file
   '{"name":"x"}'   JSON, or plain text, by position

@@ -30,7 +30,7 @@ export function command(): AnyCommand {
   })
     .usage("<service> [method] [args...] [options]")
     .argument("[service]", "the service's name", parseCalledName)
-    .argument("[method]", "a method to call all the while")
+    .argument("[method]", "a method to call repeatedly")
     .argument("[args...]", "arguments as for `cell call`")
     .addOption(strategyOption())
     .option("-w, --watch", "go on showing it, every second")

@@ -56,15 +56,15 @@ function commandLine({ usage, summary }: CommandEntry): string {
 /** `cell help environment`. */
 export const ENVIRONMENT_TEXT = `Environment variables
 
-  CELL_HOME           the home directory; ~/.cell without it
+  CELL_HOME           the home directory (default: ~/.cell)
   CELL_REMOTE         the ssh host that commands go to, like --remote HOST
-  CELL_STAGE          the stage, as --stage; production without it
-  CELL_TRANSPORT      what calls go over:
+  CELL_STAGE          the stage, like --stage (default: production)
+  CELL_TRANSPORT      the transport of calls:
                       uds   a Unix socket: reaches this machine only
-                      shm   shared memory, or connecting fails: likewise
+                      shm   shared memory or an error: this machine only
                       quic, tls
                             the network, even to this machine
-                      auto  as without it: here shared memory where it works,
+                      auto  the default: locally shared memory where it works,
                             once a connection has made some calls; to others
                             the faster of QUIC and TLS, else via their agent
   CELL_UDP            what receives datagrams: runtime (default), or uring
@@ -75,7 +75,7 @@ export const ENVIRONMENT_TEXT = `Environment variables
   NO_COLOR, FORCE_COLOR, TERM=dumb
                       whether output has colours
 
-What a client's own options say wins: connect("hello", { transport: "uds" }).`;
+A client's own option wins: connect("hello", { transport: "uds" }).`;
 
 /** `cell help exit-codes`. */
 export const EXIT_CODES_TEXT = `Exit codes

@@ -40,21 +40,21 @@ export interface Discovered extends Omit<CatalogInstance, "rttMs"> {
 /** `cell discover` */
 export function command(): AnyCommand {
   return createCommand("discover", {
-    description: "List the instances in the cluster that can be called, where and how they are.",
+    description: "List the instances in the cluster that can be called, with their nodes and health.",
     examples: [
       ["cell discover", "all of them, of every node"],
       ["cell discover hello --watch", "those of one service, live"],
       ["cell discover hello --near paris", "the nearest to a node first"],
       ["cell discover --cluster KEY hello", "a public one of another cluster"],
     ],
-    notes: "A call goes to the nearest that has room; `cell route` shows which that is.\n" +
-      "What sleeps is not listed, and woken by a call. A restricted service answers\n" +
-      "only to those in its [cell.access].",
+    notes: "A call goes to the nearest instance with free capacity: see `cell route`.\n" +
+      "A sleeping service is not listed; a call wakes it. A restricted service answers\n" +
+      "only the callers in its [cell.access].",
   })
     .argument("[name]", "only this service", parseObservedName)
     .option("--wide", "also show where they listen, in the order of trying")
     .option("--near <node>", "sort by the estimated round trip from this node")
-    .option("-w, --watch", "go on showing them as they change")
+    .option("-w, --watch", "keep showing changes")
     .addOption(
       new Option("--cluster <key>", "look in the DHT for a service of this cluster: ed25519:...")
         .argParser(parseKeyText).conflicts(["watch", "near"]),

@@ -29,16 +29,15 @@ interface Joined {
 /** `cell join` */
 export function command(): AnyCommand {
   return createCommand("join", {
-    description: "Make this machine a node of the cluster that a token is of. Without a token: come back " +
-      "to the cluster that this node has left.",
+    description: "Join the cluster that issued a token. Without a token, rejoin the cluster that this node has left.",
     examples: [
       ["cell join cell-AUA...", "the token of `cell token create` there"],
       ["cell join cell-AUA... 203.0.113.7:9043", "asks there, and nowhere else"],
       ["cell token create | ssh pi cell join -", "a token from stdin"],
       ["cell join", "back again after `cell leave`"],
     ],
-    notes: "The addresses in the token are tried, then the LAN is asked. What runs here goes\n" +
-      "on, and services of the other nodes can be called by their names.",
+    notes: "The node tries the addresses in the token, and then searches the LAN. Its\n" +
+      "services keep running, and can call those of the other nodes by name.",
   })
     .usage("[token] [address] [options]")
     .argument("[token...]", "- reads it from stdin. After it: an address of a node of the cluster")

@@ -12,14 +12,14 @@ import { warn } from "../terminal/warn.ts";
 /** `cell leave` */
 export function command(program: Program): AnyCommand {
   return createCommand("leave", {
-    description: "Say goodbye to the other nodes and turn the network off. What runs here goes on for " +
+    description: "Leave the cluster and turn this node's network off. Its services keep running for " +
       "callers on this machine. Another node takes over its waiting events, delayed events and dead letters.",
     examples: [
       ["cell leave", "before a machine is switched off for long"],
       ["cell join", "come back, without a token"],
-      ["cell members remove NODE", "for good: its right to be a member"],
+      ["cell members remove NODE", "revoke a node's membership for good"],
     ],
-    notes: "A machine that is only restarted need not leave: the others notice both.",
+    notes: "A machine that is only restarted need not leave: it rejoins by itself.",
   })
     .action(async () => {
       await using agent = await connectToAgent();

@@ -54,7 +54,7 @@ interface MembersOptions {
 /** `cell members` */
 export function command(program: Program): AnyCommand {
   return createCommand("members", {
-    description: "List the nodes of the cluster as this node sees them, take a node's right to be one away, " +
+    description: "List the nodes of the cluster as this node sees them, remove a node, " +
       "or choose the holders: the keys that admit, remove and renew nodes.",
     examples: [
       ["cell members", "* is this node, + is a holder"],
@@ -63,11 +63,11 @@ export function command(program: Program): AnyCommand {
       ["cell members remove pi-kitchen", "lost or stolen: cut it off"],
       ["cell members promote vps", "vps admits nodes, too"],
       ["cell members demote vps", "take its key back"],
-      ["cell members recovery key", "a holder on paper; - prints it"],
+      ["cell members recovery key", "make an offline key; - prints it"],
       ["cell members remove pi --recovery key", "outvote a stolen holder"],
       ["cell members holders", "who promoted whom; open votes"],
     ],
-    notes: "A suspect node does not answer and is asked through others; then it has failed.\n" +
+    notes: "A silent node is suspect at first, and failed if no other node reaches it.\n" +
       "SINCE: how long in its state. REGION has the zone after a slash. A node that\n" +
       "was removed can join again only with a new token.\n\n" +
       "A holder is demoted by itself, by one that promoted it, directly or not, or by\n" +
@@ -76,7 +76,7 @@ export function command(program: Program): AnyCommand {
   })
     .addArgument(new Argument("[action]", "what to do").choices(MEMBERS_SUBCOMMANDS.map(({ value }) => value)))
     .argument("[node]", "its name or id; for recovery, the new file")
-    .option("-w, --watch", "go on showing them as they change")
+    .option("-w, --watch", "keep showing changes")
     .option("--json", "print an array of objects; with --watch one line for each change")
     .option("--recovery <file>", "sign with this recovery key; - reads it from stdin")
     .option("--wait <duration>", "promote, recovery: for outdated agents and workers (default: 30s)", parseDuration)

@@ -35,14 +35,14 @@ interface TokenOptions {
 /** `cell token` */
 export function command(): AnyCommand {
   return createCommand("token", {
-    description: "Let other machines join the cluster of this node. A token works once and for an hour " +
-      "unless it is told otherwise; the first one turns the network on.",
+    description:
+      "Let other machines join the cluster of this node. By default a token works once, within an hour. The first token turns the network on.",
     examples: [
       ["cell token create", "prints a token; there: cell join TOKEN"],
       ["cell token create --uses 20 --ttl 10m", "for a rack of machines"],
       ["cell token create | ssh pi cell join -", "without showing it to anybody"],
       ["cell token ls", "those that can still be used"],
-      ["cell token revoke 3f9c2a71", "make one worthless"],
+      ["cell token revoke 3f9c2a71", "invalidate a token"],
     ],
     notes: "Whoever has a token can join: send it as you would send a password. A node\n" +
       "that is no holder asks one for it; after cell leave it founds a new cluster.",

@@ -15,9 +15,9 @@ const POLL_MS = 200 * MS;
 
 /** `cell data takeover` */
 export function takeoverCommand(): AnyCommand {
-  return createSubcommand("takeover", "go on with the furthest copy that is left", {
-    description:
-      "Make the furthest copy that answers the owner, where no copy may take over by itself or too few are left for writes. It needs no store.",
+  return createSubcommand("takeover", "make the most recent copy the owner", {
+    description: "Make the most recent reachable copy the owner of the data. " +
+      "Use it when automatic failover is impossible, or too few copies are left for writes. It needs no store.",
     examples: [["cell data takeover orders", "says what may be lost, and asks"]],
   })
     .argument("<service>", "a service with [cell.data]", parseDeployedName)

@@ -28,8 +28,8 @@ const APP_OPTIONS = ["prune", "breaking", "force", "observe", "leave-data", "dry
 /** `cell deploy` */
 export function command({ roles }: Program): AnyCommand {
   const deploy = createCommand("deploy", {
-    description: "Keep instances of a service running, of a copy of a FILE or FOLDER (cell.toml). " +
-      "A name that is deployed gets a new release, which takes over without losing a call, or is rolled back.",
+    description: "Pack a file or a folder, and keep it running as a service. " +
+      "A service that is already deployed gets a new release, which takes over without losing a call, or is rolled back.",
     examples: [
       ["cell deploy .", "all services of an application"],
       ["cell deploy hello.ts -i 3", "returns when three answer"],
@@ -47,7 +47,7 @@ export function command({ roles }: Program): AnyCommand {
     .option("-n, --name <name>", "the service's name (default: the file's)", parseServiceName);
   for (const role of roles) addRoleOptions(deploy, role, "hidden");
   return addKeyOptions(addReleaseOptions(deploy), CELL_KEYS.cluster)
-    .option("--leave-data", "let --where take it off a node with its files in data/")
+    .option("--leave-data", "let --where move the service away from its files in data/")
     .option("--breaking", "allow changes that break only the application's callers")
     .addOption(new Option("--replicas <count>").argParser(parseReplicas).hideHelp())
     .option("--prune", "remove the services that have left the application")

@@ -28,12 +28,12 @@ const OBSERVE_MS_MAX = 10 * MINUTE;
 
 /** Adds the options that `cell deploy` and `cell swap` share. */
 export function addReleaseOptions<Command extends AnyCommand>(command: Command): Command {
-  command.option("-i, --instances <count>", "how many shall run (default: as before, else 1)", parseInstances);
+  command.option("-i, --instances <count>", "the number of instances (default: as before, else 1)", parseInstances);
   addKeyOptions(command, CELL_KEYS.service)
     .option("--env-file <file>", "like --env: NAME=VALUE lines of a file; repeatable; --env wins", collect)
     .option("--parallel", "keep the old species running beside the new one")
-    .option("--force", "replace it although callers of the old types break")
-    .option("--observe <duration>", "watch both releases so long before the old goes", parseObserve)
+    .option("--force", "deploy even if callers of the old types break")
+    .option("--observe <duration>", "compare both releases for this long before the old one stops", parseObserve)
     .option(
       "--canary <share>",
       "give the new release only this share of calls, such as 5%, for 1m or --observe",

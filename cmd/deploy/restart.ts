@@ -22,10 +22,10 @@ const POLL_MS = 20 * MS;
 /** `cell restart` */
 export function command(): AnyCommand {
   return createCommand("restart", {
-    description: "Replace every instance of a deployed service by a fresh one, without a gap: each old one " +
+    description: "Replace every instance of a deployed service by a fresh one, without downtime: each old one " +
       "finishes its calls after a new one has taken its place. When a fresh one fails, the old ones stay.",
     examples: [
-      ["cell restart hello", "also starts what was stopped or crash-loops"],
+      ["cell restart hello", "also starts a stopped or crash-looping service"],
       ["cell restart nucleus", "the agent executes its binary anew"],
     ],
     notes: "The agent keeps its pid and its workers: this is how a new binary is put to use\n" +

@@ -16,8 +16,8 @@ import { sayingWhere } from "../cluster/service_elsewhere_hints.ts";
 /** `cell rm` */
 export function command(program: Program): AnyCommand {
   return createCommand("rm", {
-    description: "Let all instances of a deployed service finish their calls and end, and forget it with " +
-      "its settings, releases and logs. What it wrote into data/ stays.",
+    description: "Remove a deployed service with its settings, releases and logs. " +
+      "Its instances finish their calls first. Its files in data/ stay.",
     examples: [
       ["cell rm hello", "all of it"],
       ["cell rm hello --species a7474d0577529b8c", "one of several"],

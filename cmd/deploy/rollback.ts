@@ -42,7 +42,7 @@ const COLUMNS: readonly Column[] = [
 export function command({ roles }: Program): AnyCommand {
   return createCommand("rollback", {
     description: "Bring back an earlier release under a new number, without losing a call. " +
-      "Five are remembered. A kept service goes back on all nodes at once.",
+      "Cell keeps five releases. A kept service goes back on all nodes at once.",
     examples: [
       ["cell rollback hello", "the release before the one that runs"],
       ["cell rollback hello --to 4", "one of those that --list shows"],

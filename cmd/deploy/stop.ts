@@ -16,8 +16,8 @@ export function command(): AnyCommand {
     examples: [
       ["cell stop hello", "returns when the last instance has ended"],
       ["cell restart hello", "start it again"],
-      ["cell scale hello 0", "none either, but a call starts one"],
-      ["cell rm hello", "stop it and forget it"],
+      ["cell scale hello 0", "no instances, but a call starts one"],
+      ["cell rm hello", "stop it and remove it"],
     ],
     notes: "A service that the cluster keeps stops on all nodes.",
   })

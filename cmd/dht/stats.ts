@@ -7,7 +7,7 @@ const BAR_WIDTH = 30;
 
 /** `cell dht stats` */
 export function statsCommand(program: Program): AnyCommand {
-  return createSubcommand("stats", "how this node is", {
+  return createSubcommand("stats", "show this node's statistics", {
     description: "Show this node of the DHT: its tables, what it holds, its traffic, and how its lookups went.",
     examples: [
       ["cell dht stats", "with histograms of hops and times"],

@@ -101,7 +101,7 @@ function deadCommand(): AnyCommand {
 const SETTLE = {
   retry: {
     summary: "give a dead event to its handlers again",
-    description: "Give dead events again to the handlers that gave them up, with the same id and all retries.",
+    description: "Deliver dead letters again to the handlers that failed, with the same id and a new set of retries.",
     done: "goes again to",
   },
   drop: {

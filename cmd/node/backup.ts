@@ -13,8 +13,8 @@ export function command(): AnyCommand {
     description: "Save this node in one file that only you can read: its settings, the deployed services " +
       "with code, environment and what they wrote into data/, and the events that wait. Services go on meanwhile.",
     examples: [
-      ["cell backup /mnt/usb/pi.backup", "every night, over the one before"],
-      ["cell backup --keys pi.backup", "also what others know the node by"],
+      ["cell backup /mnt/usb/pi.backup", "replaces the previous file"],
+      ["cell backup --keys pi.backup", "with the node's identity"],
       ["cell restore pi.backup", "bring it back, here or on another machine"],
     ],
     notes: "With --keys, a reader of the file can take the node's place in its cluster.\n" +
@@ -23,7 +23,7 @@ export function command(): AnyCommand {
       "that moment, are named; the exit code is 0.",
   })
     .argument("<file>", "a new file, or a backup that is to be replaced")
-    .option("--keys", "with the node's keys, and the authority's where it holds that")
+    .option("--keys", "include the node's keys, and its authority key if it has one")
     .option("--no-data", "without the folders of services, and without events")
     .option("--json", "print { file, bytes, services, warnings }")
     .action(async (file, { json, ...options }) => {

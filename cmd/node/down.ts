@@ -22,13 +22,13 @@ const LISTED_MAX = 8;
 /** `cell down` */
 export function command(): AnyCommand {
   return createCommand("down", {
-    description: "Let the instances of all deployed services finish their calls and end, then the agent. " +
-      "What was deployed is started again by the next `cell up`.",
+    description: "Stop all deployed services, and then the agent. Instances finish their calls first. " +
+      "The next `cell up` starts the services again.",
     examples: [
       ["cell down", "returns when everything has ended"],
       ["cell stop hello", "one service only"],
     ],
-    notes: "What `cell run` started goes on. Nothing to stop is no error.",
+    notes: "Services under `cell run` keep running. It is no error if no agent runs.",
   })
     .action(async () => {
       const limitMs = DOWN_MS_MAX + extraDrainMs();

@@ -8,16 +8,16 @@ import { printJson } from "../terminal/stdout.ts";
 /** `cell init` */
 export function command(): AnyCommand {
   return createCommand("init", {
-    description: "Lay out the home directory: folders that are yours alone, node.toml with the name of " +
-      "this node, and its keys. What is there already stays as it is. `cell up` does the same.",
+    description: "Create the home directory: private folders, node.toml with this node's name, and its keys. " +
+      "Existing files stay unchanged. `cell up` does the same.",
     examples: [
       ["cell init", "~/.cell, the name made from the host's"],
       ["cell init --node-id pi-kitchen", "a name of your choice"],
-      ["cell init --region eu --zone attic", "callers prefer what is near"],
+      ["cell init --region eu --zone attic", "callers prefer near instances"],
       ["CELL_HOME=/var/lib/cell cell init", "another home"],
     ],
-    notes: "A node is known by its key: the id behind its name is made from that. Key and\n" +
-      "cluster are its own until `cell join`, which gives it new ones.",
+    notes: "A node's id is derived from its key. A new node is a cluster of its own until\n" +
+      "`cell join` gives it a new key in another cluster.",
   })
     .option("--node-id <name>", "the node's name among others (letters, digits, . - _)")
     .option("--region <region>", REGION)

@@ -21,8 +21,8 @@ const ROLES_VARIABLE = "CELL_AGENT_ROLES";
 /** `cell nucleus` */
 export function command({ version, roles }: Program): AnyCommand {
   return createCommand("nucleus", {
-    description: "Run the agent in the foreground, for systemd, a container or a look at what it does. " +
-      "There is one for each home: a second one says who holds it.",
+    description: "Run the agent in the foreground, for systemd, a container or debugging. " +
+      "A home has one agent: a second agent names the first and exits.",
     examples: [
       ["cell nucleus", "until SIGTERM or Ctrl-C"],
       ["cell up", "the same in the background"],

@@ -9,16 +9,16 @@ import { warn } from "../terminal/warn.ts";
 /** `cell restore` */
 export function command(): AnyCommand {
   return createCommand("restore", {
-    description: "Put what `cell backup` has saved in the place of what this home has. The agent and its " +
-      "services have to be down; `cell up` starts what was restored.",
+    description: "Replace the contents of this home with a file of `cell backup`. The agent and its " +
+      "services have to be down; `cell up` starts the restored services.",
     examples: [
       ["cell restore pi.backup && cell up", "on a new machine"],
       ["cell down && cell restore pi.backup && cell up", "where services run"],
       ["CELL_HOME=/tmp/look cell restore pi.backup", "only to look into it"],
     ],
     notes: "The files that it replaces are kept in a folder of the home, which is named.\n" +
-      "Keys are replaced only by a backup that has some. A file that is not whole, and\n" +
-      "an interruption, leave the home as it was.",
+      "Keys are replaced only by a backup that has some. A damaged backup or an\n" +
+      "interruption leaves the home unchanged.",
   })
     .argument("<file>", "a backup")
     .option("--json", "print { home, node, createdAt, services, replaced }")

@@ -18,11 +18,11 @@ export function command(): AnyCommand {
     description: "Start the agent of this home in the background and return when it answers. Services " +
       "that were deployed are started; those that run already are taken over as they are.",
     examples: [
-      ["cell up", "says node and pid; runs already: exit 0, too"],
+      ["cell up", "prints node and pid, also if the agent already runs"],
       ["cell up --json", "{ node, pid, version, services, ... }"],
       ["cell logs nucleus -f", "what the agent does"],
     ],
-    notes: "Nobody starts it again after a reboot: `cell setup` installs a systemd unit.",
+    notes: "The agent does not start at boot. For that, run `cell setup` instead.",
   })
     .option("--region <region>", REGION)
     .option("--zone <zone>", ZONE)

@@ -18,16 +18,15 @@ const UNANSWERED: ReadonlySet<string> = new Set(["DEADLINE_EXCEEDED", "UNAVAILAB
 /** `cell health` */
 export function command({ roles }: Program): AnyCommand {
   return createCommand("health", {
-    description: "Say whether the agent runs and every deployed service is as it was asked for; if not, " +
-      "what is wrong and why.",
+    description: "Check that the agent and all deployed services run as configured, and explain each problem.",
     examples: [
       ["cell health", "exit code 0: healthy, 1: degraded or down"],
       ["cell health --all", "the same for the whole cluster"],
       ["cell health --json", "{ healthy, problems }"],
       ["cell health >/dev/null || reboot", "in a watchdog's script"],
     ],
-    notes: "A full disk is a warning: what runs goes on, and a reboot makes no room.\n" +
-      "Give a watchdog no --all: a reboot here mends nothing on another node.",
+    notes: "A full disk is only a warning: services keep running, and a reboot cannot help.\n" +
+      "Do not use --all in a watchdog: a reboot here does not repair another node.",
   })
     .option("-a, --all", "of every node and every kept service")
     .option("--on <node>", "ask another node of the cluster: its name or id")

@@ -37,13 +37,13 @@ export function command(): AnyCommand {
       ["cell logs --all -f", "every service on every node"],
       ["cell logs pi-kitchen/hello -f -n 10", "10 lines of another node, then more"],
     ],
-    notes: "What `cell run` starts prints into its own terminal.",
+    notes: "A service under `cell run` prints to its own terminal instead.",
   })
     .argument("[service]", "a deployed service, or nucleus; NODE/SERVICE", parsePlacedName)
     .option("--all", "of all nodes; without a name, of all services")
-    .option("-f, --follow", "go on with what is printed from now on")
+    .option("-f, --follow", "keep printing new lines")
     .option("-n, --lines <count>", `how many (default: ${LINES_DEFAULT}, all with --since)`, parseLines)
-    .option("--since <duration>", "only what is not older, such as 5m", durationWithin(0, Infinity))
+    .option("--since <duration>", "only lines newer than this, such as 5m", durationWithin(0, Infinity))
     .option("--instance <number>", "only one instance", parseNumber)
     .option("--access", "the requests at the public listeners of all nodes")
     .option("--on <node>", "of another node of the cluster, as NODE/SERVICE")

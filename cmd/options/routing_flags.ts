@@ -4,7 +4,7 @@ import { UsageError } from "../cli/usage_error.ts";
 
 /** `--strategy`, for commands that call a service. */
 export function strategyOption(): Option<"--strategy <name>", undefined, undefined, RoutingOptions["strategy"]> {
-  return new Option("--strategy <name>", "choose instances so, such as round-robin")
+  return new Option("--strategy <name>", "how to choose an instance, such as round-robin")
     .argParser((text) => checked("strategy", strategyNamed(text) ?? text));
 }
 

@@ -17,7 +17,7 @@ import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
 /** `cell check` */
 export function command(): AnyCommand {
   return createCommand("check", {
-    description: "Check that what files export can cross the wire, that their types are right, and that " +
+    description: "Check that the exports of files can be serialized, that their types are right, and that " +
       'their calls fit the services they import from "cell:NAME" as these run now.',
     examples: [
       ["cell check hello.ts", "one file, and what it imports"],

@@ -23,8 +23,8 @@ export function command(): AnyCommand {
     notes: "Exit code 1 if a change breaks callers of OLD. OLD and NEW are running services,\n" +
       ".ts files or schema documents (`cell describe NAME --json`).",
   })
-    .argument("<old>", "what callers were written against")
-    .argument("<new>", "what would answer them")
+    .argument("<old>", "the version that callers were written against")
+    .argument("<new>", "the version that would replace it")
     .option("--json", "print { compatible, changes: [{ path, compatible, message }] }")
     .action(async (oldReference, newReference, { json }) => {
       warnUntrustedFiles([oldReference, newReference].filter(isFile));

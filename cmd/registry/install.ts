@@ -22,13 +22,13 @@ export function installCommand(): AnyCommand {
       ["cell registry install bob/exchange --as bob-exchange", "beside another author's"],
       ["cell registry install --update", "the newest releases, for cell.lock"],
     ],
-    notes: "Packages come from the fastest holder: a node of the cluster, a peer that the\n" +
+    notes: "Packages come from the fastest source: a node of the cluster, a peer that the\n" +
       "DHT names, or a git mirror. Installing again updates; cell rm NAME uninstalls.",
   })
     .argument("[service]", "NAME, AUTHOR/NAME or KEY/NAME", parsePublishedName)
     .option("--as <name>", "its name on this node", parseServiceName)
     .addOption(mirrorOption("one more git repository to ask"))
-    .option("-e, --env <name=value>", "its environment, instead of the one before; repeatable", collect)
+    .option("-e, --env <name=value>", "set a variable; replaces all earlier ones; repeatable", collect)
     .option("--env-file <file>", "the same, NAME=VALUE lines of a file; repeatable; --env wins", collect)
     .option("--host <name>", "a host name for its [cell.http], instead of those before; repeatable", collect)
     .option("--no-host", "take its host names away")

@@ -76,8 +76,9 @@ function removeCommand(): AnyCommand {
 }
 
 function revokeCommand(): AnyCommand {
-  return byAuthority("revoke", "end a stolen release key", {
-    description: "End a stolen release key, and strike out all that its thief has signed or will sign. Releases up " +
+  return byAuthority("revoke", "revoke a stolen release key", {
+    description:
+      "Revoke a stolen release key, and invalidate all that its thief has signed or will sign. Releases up " +
       "to the line of --keep stay as they are. If the key is this machine's, a new one takes its place.",
     examples: [
       ["cell registry key revoke ed25519:91c2...", "list the lines; change nothing"],

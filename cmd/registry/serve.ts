@@ -9,7 +9,7 @@ const PORT = 9046;
 
 /** `cell registry serve` */
 export function serveCommand(): AnyCommand {
-  return createSubcommand("serve", "offer this node's packages to strangers", {
+  return createSubcommand("serve", "offer this node's packages outside the cluster", {
     description: "Offer the published and installed packages of this node to machines outside of the cluster, " +
       "read-only, until SIGTERM or Ctrl-C. The role dht on this machine announces them.",
     examples: [

@@ -19,8 +19,8 @@ const TTL_MS_MIN = 3 * SECOND;
 /** `cell lock` */
 export function command(program: Program): AnyCommand {
   return createCommand("lock", {
-    description: "Run a command while holding a lock. Of all in the cluster that want it one has it, " +
-      "the others wait in the order of arrival.",
+    description:
+      "Run a command while holding a lock. One process in the cluster holds the lock, and the others wait in order of arrival.",
     examples: [
       ["cell lock deploy -- ./deploy.sh", "runs when nobody else deploys"],
       ["cell lock backup --no-wait -- ./backup.sh", "exit code 124 if one runs"],

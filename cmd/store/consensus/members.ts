@@ -18,7 +18,7 @@ const COLUMNS: readonly Column[] = [
 
 /** `cell consensus members` */
 export function membersCommand(program: Program): AnyCommand {
-  return createSubcommand("members", "who the members are", {
+  return createSubcommand("members", "list the members", {
     description: "List the members of the store. A learner has no vote: it is catching up.",
     examples: [
       ["cell consensus members", "a line for each"],

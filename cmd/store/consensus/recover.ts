@@ -7,7 +7,7 @@ import { STORE } from "../kv/open_store.ts";
 
 /** `cell consensus recover` */
 export function recoverCommand(program: Program): AnyCommand {
-  return createSubcommand("recover", "go on after a majority is gone for good", {
+  return createSubcommand("recover", "rebuild the store after losing a majority", {
     description: "Make a new store of the most advanced member that is left, when a majority will not come back. " +
       "Writes that only the lost members had are lost.",
     examples: [

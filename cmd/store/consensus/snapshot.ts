@@ -12,7 +12,7 @@ export function snapshotCommand(program: Program): AnyCommand {
   return createSubcommand("snapshot", "save the store in a file, or restore it", {
     description: "Save the whole store in one file while it serves, or fill a new store from one.",
     examples: [
-      ["cell consensus snapshot save store.snapshot", "every night, over the one before"],
+      ["cell consensus snapshot save store.snapshot", "replaces the previous file"],
       ["cell consensus snapshot save old.snapshot --consistency stale", "what one member has, without a majority"],
       ["cell consensus snapshot restore store.snapshot", "a new store, before cell deploy consensus"],
     ],

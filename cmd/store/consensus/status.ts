@@ -8,7 +8,7 @@ import { printJson, printLines } from "../../terminal/stdout.ts";
 
 /** `cell consensus status` */
 export function statusCommand(program: Program): AnyCommand {
-  return createSubcommand("status", "how the store is", {
+  return createSubcommand("status", "show the state of the store", {
     description: "Show the store as its nearest member sees it, and what is wrong with it.",
     examples: [
       ["cell consensus status", "size, revision, leader"],

@@ -7,14 +7,14 @@ import { resolveMember } from "./resolve_member.ts";
 
 /** `cell consensus transfer` */
 export function transferCommand(program: Program): AnyCommand {
-  return createSubcommand("transfer", "have another member lead", {
+  return createSubcommand("transfer", "make another member the leader", {
     description: "Hand leadership to another member, without waiting for an election.",
     examples: [
       ["cell consensus transfer", "to one that answers, before its machine restarts"],
       ["cell consensus transfer 7848c1de.2.90", "to this one: see cell consensus members"],
     ],
   })
-    .argument("[member]", "who shall lead: its name, or that of its node")
+    .argument("[member]", "the new leader: its name, or that of its node")
     .action(async (name) => {
       await withStore(program, async (store) => {
         const to = name === undefined ? anotherVoter(await store.ask("members")) : await resolveMember(store, name);

@@ -15,7 +15,7 @@ export function delCommand(program: Program): AnyCommand {
     examples: [
       ["cell kv del color", "one key"],
       ["cell kv del --prefix tmp/", "all below tmp/"],
-      ["cell kv del --all", "whatever there is"],
+      ["cell kv del --all", "every key"],
     ],
   })
     .argument("[key]", "the key", parseName)

@@ -12,7 +12,7 @@ export function command(program: Program): AnyCommand {
     description: "Keys and values that several machines agree on. `cell deploy consensus` makes the store.",
     examples: [
       ["cell kv put color blue", "and cell kv get color"],
-      ["cell kv txn 'add visits 1'", "count, however many do it at once"],
+      ["cell kv txn 'add visits 1'", "increment a counter atomically"],
       ["cell kv watch --prefix config/", "changes as they happen"],
     ],
     notes: "Exit code 6: no such key; 7: the conditions did not hold.",

@@ -16,7 +16,7 @@ export function lsCommand(program: Program): AnyCommand {
     examples: [
       ["cell kv ls", "KEY, tab, VALUE"],
       ["cell kv ls config/ --keys-only", "a key on each line"],
-      ["cell kv ls --json | jq -r '.[].key'", "whatever they have in them"],
+      ["cell kv ls --json | jq -r '.[].key'", "keys with any characters"],
     ],
   })
     .argument("[prefix]", "only keys that begin with it", "")

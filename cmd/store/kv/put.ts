@@ -40,10 +40,10 @@ export function putCommand(program: Program): AnyCommand {
     .addOption(new Option("--if-absent", "only if the key does not exist").conflicts("ifRevision"))
     .option("--if-revision <number>", "only if its value is of this revision (mod_revision)", parseRevision)
     .addOption(
-      new Option("--ttl <duration>", "the key goes after this long, such as 30s").argParser(parseTtl)
+      new Option("--ttl <duration>", "the key expires after this time, such as 30s").argParser(parseTtl)
         .conflicts("lease"),
     )
-    .option("--lease <id>", "the key goes with this lease", parseLease)
+    .option("--lease <id>", "the key expires with this lease", parseLease)
     .addOption(timeoutOption())
     .option("--json", "print { revision, lease }")
     .action(async (key, text, { timeout, json, ...options }) => {

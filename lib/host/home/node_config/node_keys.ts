@@ -74,7 +74,7 @@ export const NODE_KEYS = {
     region: key("node.region", LOCATION, {
       default: "default",
       option: "init --region",
-      doc: "Where the node is. Callers prefer instances in their own zone, then in their own region.",
+      doc: "The node's location. Callers prefer instances in their own zone, then in their own region.",
     }),
     zone: key("node.zone", LOCATION, {
       default: "default",
@@ -83,12 +83,13 @@ export const NODE_KEYS = {
     }),
     weight: key("node.weight", WEIGHT, {
       default: WEIGHT_DEFAULT,
-      doc: "With 2, its instances get twice the calls of those on other nodes; with 0 they stand by. Needs no restart.",
+      doc:
+        "The node's share of calls. With 2, its instances get twice the calls of those on other nodes; with 0 they stand by. Needs no restart.",
     }),
     // More often, 200 workers would keep the agent busy. Less often, a hang would go unnoticed for a quarter of an hour.
     heartbeatMs: key("node.heartbeat", duration("100ms", "5m"), {
       default: 5 * SECOND,
-      doc: "How often instances report. The agent notices a hanging instance after three times this.",
+      doc: "The interval of each instance's heartbeat. The agent notices a hanging instance after three intervals.",
     }),
     labels: key("node.labels", LABELS, {
       default: {},
@@ -97,7 +98,7 @@ export const NODE_KEYS = {
     }),
     capacity: key("node.capacity", between(0, 10_000, "a number from 0 to 10000"), {
       unset: "min(cores, GiB), not rounded",
-      doc: "The node's size beside the others, for kept services: a weight and no limit. 0 takes no replica.",
+      doc: "The node's relative share of kept replicas. It is a weight, not a limit. With 0 the node gets no replica.",
     }),
   },
   network: {
@@ -111,7 +112,7 @@ export const NODE_KEYS = {
     ),
     addresses: key("network.addresses", ADDRESSES, {
       unset: "this machine's own",
-      doc: "Where others reach this node.",
+      doc: "The addresses at which other nodes reach this node.",
     }),
     port: key("network.port", wholeNumber(0, PORT_MAX), {
       unset: `${NODE_PORT}, any if taken`,
@@ -119,7 +120,7 @@ export const NODE_KEYS = {
     }),
     gossipPort: key("network.gossip_port", wholeNumber(0, PORT_MAX), {
       unset: `${GOSSIP_PORT}, any if taken`,
-      doc: "The port of its gossip, UDP. 0 is any free port.",
+      doc: "The UDP port for gossip. 0 is any free port.",
     }),
     instancePorts: key("network.instance_ports", PORT_RANGE, {
       unset: "any",
@@ -127,12 +128,12 @@ export const NODE_KEYS = {
     }),
     seeds: key("network.seeds", SEEDS, {
       default: [],
-      doc: "The gossip ports of nodes that this one asks first. It looks their names up again each time.",
+      doc: "The gossip addresses of the nodes that this node contacts first. It resolves their names each time.",
     }),
     isMulticast: key("network.multicast", BOOLEAN, { default: true, doc: "Whether to look for nodes on the LAN." }),
     multicastPort: key("network.multicast_port", wholeNumber(1, PORT_MAX), {
       default: 9042,
-      doc: "The UDP port for that.",
+      doc: "The UDP port for `multicast`.",
     }),
     preset: key("network.preset", oneOf(["lan", "wan", "local"]), {
       default: "lan",
@@ -140,13 +141,13 @@ export const NODE_KEYS = {
     }),
     managers: key("network.managers", MANAGERS, {
       default: [EVERY_NODE],
-      doc: "The nodes that may look into this one and manage it.",
+      doc: "The nodes that may inspect and manage this node.",
     }),
   },
   gateway: {
-    http: listener("http", 8080, "Calls, the dashboard and metrics."),
-    consul: listener("consul", 8500, "The catalog in Consul's API."),
-    dns: listener("dns", 8600, "The catalog in DNS, over UDP and TCP."),
+    http: listener("http", 8080, "The address that serves calls over HTTP, the dashboard and metrics."),
+    consul: listener("consul", 8500, "The address that serves the catalog in Consul's API."),
+    dns: listener("dns", 8600, "The address that serves the catalog in DNS, over UDP and TCP."),
     hosts: key("gateway.hosts", listOf(HOST_NAME, 256), {
       default: [],
       option: "gateway --hosts",
@@ -155,7 +156,7 @@ export const NODE_KEYS = {
     origins: key("gateway.origins", listOf(ORIGIN, 256), {
       default: [],
       option: "gateway --origins",
-      doc: "The web pages that may call.",
+      doc: "The origins of the web pages that may call the gateway (CORS).",
     }),
     trustedProxies: key("gateway.trusted_proxies", listOf(ADDRESS_RANGE, 256), {
       default: [],
@@ -205,15 +206,15 @@ export const NODE_KEYS = {
   registry: {
     maxAgeMs: key("registry.max_age", amountOrOff('a duration such as "30d"', parseDurationMs, Infinity), {
       default: Infinity,
-      doc: "The node refuses a history whose last record is older. Authors sign a record weekly.",
+      doc: "The node refuses an author's history whose last record is older than this. Authors sign a record weekly.",
     }),
     minAgeMs: key("registry.min_age", amountOrOff('a duration such as "3d"', parseDurationMs, 0), {
       default: 0,
-      doc: "The node skips younger releases, which gives their authors time to notice a stolen key.",
+      doc: "The node skips releases that are younger than this, which gives their authors time to notice a stolen key.",
     }),
     keepBytes: key("registry.keep", amountOrOff('a size such as "2GiB"', parseSizeBytes, 0), {
       default: 2 * GIB,
-      doc: "Unused packages from the registry stay for other nodes, up to this size together.",
+      doc: "The total size of unused registry packages that the node keeps for other nodes.",
     }),
   },
 };

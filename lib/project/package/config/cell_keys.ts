@@ -112,21 +112,22 @@ export const CELL_KEYS = {
     }),
     entry: key("cell.entry", text("a path in quotes"), {
       unset: "index, main or mod",
-      doc: "The source file, relative to the folder. The settings then count for no other file.",
+      doc: "The source file, relative to the folder. The settings then apply only to this file.",
     }),
     swap: key("cell.swap", oneOf(["beside", "after"]), {
       unset: "beside, where that works",
-      doc: "Whether a [new release](../operating/releases.md) starts beside the one before, or after its end.",
+      doc:
+        "Whether a [new release](../operating/releases.md) starts while the old release still runs, or after it has stopped.",
     }),
     isPublic: key("cell.public", BOOLEAN, {
       unset: "`false`",
       doc: "Whether [other clusters](../cluster/federation.md) can find the service.",
     }),
     external: key("cell.external", listOf(text('a list such as ["sharp"]')), {
-      doc: "npm packages that a deploy [takes along](../services/packing.md) whole.",
+      doc: "npm packages that a deploy [packs](../services/packing.md) whole instead of bundling them.",
     }),
     files: key("cell.files", listOf(text('a list such as ["templates/**"]')), {
-      doc: "Patterns of files that a deploy takes along, relative to the folder.",
+      doc: "Patterns of further files that a deploy packs, relative to the folder.",
     }),
     build: key("cell.build", COMMAND, {
       example: '["npm", "run", "build"]',
@@ -136,11 +137,11 @@ export const CELL_KEYS = {
       option: "deploy --env <name=value>",
       flag: {
         short: "-e",
-        help: "its environment, instead of the one before; repeatable",
+        help: "set a variable; replaces all earlier ones; repeatable",
         // The deploy parses the texts, together with those of `--env-file`.
         parse: (text, before: string[] = []) => [...before, text],
       },
-      doc: "Variables, also as the table `[cell.env]`. No package holds them.",
+      doc: "Environment variables, also written as the table `[cell.env]`. They are not part of the package.",
     }),
     secrets: key("cell.secrets", listOf(SECRET_NAME), {
       doc: "The secrets that the service needs. A deploy changes nothing while one of them is not set.",
@@ -148,20 +149,20 @@ export const CELL_KEYS = {
     minReplicas: key("cell.biology.min_replicas", wholeNumber(0, INSTANCES_MAX), {
       unset: "`--instances`, or 1",
       option: "deploy --min <count>",
-      flag: { help: "keep this many when nobody calls; 0 lets it sleep" },
+      flag: { help: "the minimum of instances; 0 lets the service sleep" },
       doc: "The number of instances that stay when nobody calls. 0 lets the service sleep.",
     }),
     maxReplicas: key("cell.biology.max_replicas", wholeNumber(1, INSTANCES_MAX), {
       unset: "with a scaling target: 10, or `min_replicas` if that is greater",
       option: "deploy --max <count>",
-      flag: { help: "never run more than this many" },
+      flag: { help: "the maximum of instances" },
       doc: "The maximum number of instances: in the cluster for a kept service, else on each node.",
     }),
     idleMs: key("cell.biology.idle_after", IDLE_TIME, {
       unset: '`"5m"`',
       option: "deploy --idle <duration>",
-      flag: { help: "end what is above the minimum after so long unused", parse: parseIdleOption },
-      doc: "An instance above the minimum ends after so long without a call.",
+      flag: { help: "stop instances above the minimum after this idle time", parse: parseIdleOption },
+      doc: "An instance above the minimum stops after this time without a call.",
     }),
   },
   // New keys go here. The manifest holds them, so they reach every node and roll back with their release: see `releaseSettings`.
@@ -218,7 +219,8 @@ export const CELL_KEYS = {
     }),
     uses: key("cell.uses", listOf({ ...SERVICE_NAME, expected: 'a list of at most 32 services such as ["pg"]' }, 32), {
       default: [],
-      doc: "Services with `[cell.tcp]`. Each gets a loopback port, named in `NAME_HOST` and `NAME_PORT`.",
+      doc:
+        "The `[cell.tcp]` services that this service connects to. Each gets a loopback port, named in `NAME_HOST` and `NAME_PORT`.",
     }),
     tcp: key("cell.tcp", EMPTY_TABLE, {
       doc: "The empty table `[cell.tcp]` says that the service speaks another protocol than HTTP at `$PORT`.",
@@ -237,7 +239,9 @@ export const CELL_KEYS = {
       unset: "any answer below 500 at `path`",
       doc: "The path of the health check. It has to answer with a status below 400.",
     }),
-    static: key("cell.http.static", INNER_FOLDER, { doc: "A folder of files, which answer before the program does." }),
+    static: key("cell.http.static", INNER_FOLDER, {
+      doc: "A folder of static files. A request that matches a file does not reach the program.",
+    }),
     spa: key("cell.http.spa", BOOLEAN, {
       default: false,
       doc: "Whether `index.html` answers for pages that have no file.",
@@ -269,17 +273,20 @@ export const CELL_KEYS = {
   },
   scaling: {
     cpuTarget: key("cell.biology.cpu_target", CPU_TARGET, {
-      doc: "The CPU use of one instance, as a share of one core. A service with threads may exceed 100 %.",
+      doc:
+        "The target for the CPU use of one instance, as a share of one core. A service with threads may exceed 100 %.",
     }),
     inFlightTarget: key("cell.biology.in_flight_target", scalingRule("inFlightTarget", numberIn), {
-      doc: "Calls at once, waiting ones included.",
+      doc: "The target for concurrent calls of one instance, including queued calls.",
     }),
-    rpsTarget: key("cell.biology.rps_target", scalingRule("rpsTarget", numberIn), { doc: "Calls a second." }),
+    rpsTarget: key("cell.biology.rps_target", scalingRule("rpsTarget", numberIn), {
+      doc: "The target for calls per second of one instance.",
+    }),
     p99TargetMs: key("cell.biology.p99_target", scalingRule("p99TargetMs", durationOrZero), {
-      doc: "The 99th percentile of the latency of all calls but streams.",
+      doc: "The target for the 99th percentile of call latency. Streams do not count.",
     }),
     memoryTargetBytes: key("cell.biology.memory_target", scalingRule("memoryTargetBytes", fromText(parseSizeBytes)), {
-      doc: "Private memory. `MB` and `MiB` both mean 1024 × 1024 bytes.",
+      doc: "The target for the private memory of one instance. `MB` and `MiB` both mean 1024 × 1024 bytes.",
     }),
     metric: key("cell.biology.metric", scalingRule("metric", trimmed), {
       doc: "The service's own measure of its load.",
@@ -296,7 +303,7 @@ export const CELL_KEYS = {
     }),
     timeZone: key("cell.biology.time_zone", scalingRule("timeZone", trimmed), {
       unset: '`"UTC"`',
-      doc: "The time zone of those spans.",
+      doc: "The time zone of `min_replicas_at`.",
     }),
     nearMs: key("cell.cluster.near", scalingRule("nearMs", durationOrZero), {
       doc:
@@ -317,7 +324,7 @@ export const CELL_KEYS = {
     }),
     key: key("cell.routing.key", routingOption("key", String), {
       unset: "the first argument",
-      doc: "What `consistent-hash` hashes.",
+      doc: "The parameter or field that the strategy `consistent-hash` hashes.",
     }),
     attempts: key("cell.routing.attempts", routingOption("attempts", Number), {
       unset: "`3`",
@@ -336,11 +343,11 @@ export const CELL_KEYS = {
       doc: "How many instances one caller connects to.",
     }),
     injectDelayMs: key("cell.routing.inject_delay", INJECTED_DELAY, {
-      doc: "For tests: calls wait so long before they are sent.",
+      doc: "For tests: the delay before a call is sent.",
     }),
     injectDelayShare: key("cell.routing.inject_delay_share", routingOption("injectDelayShare", parsePercentage), {
       unset: '`"100%"`',
-      doc: "The share of calls that wait.",
+      doc: "The share of calls that `inject_delay` delays.",
     }),
     injectError: key(
       "cell.routing.inject_error",
@@ -351,7 +358,7 @@ export const CELL_KEYS = {
     ),
     injectErrorShare: key("cell.routing.inject_error_share", routingOption("injectErrorShare", parsePercentage), {
       unset: '`"100%"`',
-      doc: "The share of calls that fail.",
+      doc: "The share of calls that fail with `inject_error`.",
     }),
   },
   overload: {
@@ -366,7 +373,7 @@ export const CELL_KEYS = {
       default: CAPSID_DEFAULTS.sandbox,
       example: '"auto"',
       doc:
-        'The kind of sandbox. `"auto"` takes the best that the machine has. `"required"` is bubblewrap with every limit kept.',
+        'The kind of sandbox. `"auto"` takes the best that the machine has. `"required"` demands bubblewrap, with every limit enforced.',
     }),
     network: key("cell.capsid.network", oneOf(NETWORK_CHOICES), {
       default: CAPSID_DEFAULTS.network,
@@ -376,24 +383,27 @@ export const CELL_KEYS = {
     read: key("cell.capsid.read", PATHS, {
       default: [],
       example: '["/srv/photos"]',
-      doc: "Absolute paths that it may read.",
+      doc: "Absolute paths that the service may read.",
     }),
     write: key("cell.capsid.write", PATHS, {
       default: [],
       example: '["/srv/photos"]',
-      doc: "Absolute paths that it may read and write.",
+      doc: "Absolute paths that the service may read and write.",
     }),
   },
   limits: {
     memoryBytes: key("cell.capsid.memory", MEMORY, {
       example: '"256MB"',
-      doc: "The memory of one instance with its children.",
+      doc: "The memory limit of one instance, including its child processes.",
     }),
-    cpuShare: key("cell.capsid.cpu", CPU, { example: '"50%"', doc: "The CPU time of one instance with its children." }),
+    cpuShare: key("cell.capsid.cpu", CPU, {
+      example: '"50%"',
+      doc: "The CPU limit of one instance, including its child processes.",
+    }),
     // Linux has no more pids.
     processes: key("cell.capsid.processes", wholeNumber(1, 2 ** 22), {
       example: "64",
-      doc: "The processes of one instance.",
+      doc: "The maximum number of processes of one instance.",
     }),
   },
   cluster: {
@@ -405,7 +415,7 @@ export const CELL_KEYS = {
     spread: key("cell.cluster.spread", oneOf(["region", "zone", "node"]), {
       unset: '`"node"`',
       option: "deploy --spread <by>",
-      flag: { help: "over the region, zone or node of the whole cluster", hasChoices: true },
+      flag: { help: "spread the replicas over regions, zones or nodes", hasChoices: true },
       doc: "Each region, zone or node gets a replica before any gets a second.",
     }),
     where: key(
@@ -414,7 +424,7 @@ export const CELL_KEYS = {
       {
         option: "deploy --where <label=value>",
         flag: {
-          help: "keep it only on such nodes; also !=, or any; repeatable",
+          help: "use only nodes with this label; also !=, or any; repeatable",
           parse: (text, before: string[] = []) =>
             text.trim().toLowerCase() === "any" ? [] : parseConditions([...before, text]),
         },
@@ -424,16 +434,19 @@ export const CELL_KEYS = {
     replaceAfterMs: key("cell.cluster.replace_after", REPLACE_AFTER, {
       unset: '`"30s"`',
       option: "deploy --replace-after <duration>",
-      flag: { help: "wait so long for a missing node (default: 30s), or never" },
+      flag: { help: "how long to wait for a missing node (default: 30s), or never" },
       doc:
-        "How long the cluster waits for a missing node. Without it, a single replica waits for its [files](../cluster/kept-services.md#files).",
+        "How long the cluster waits before it replaces the replicas of a missing node. Without this key, a single replica waits for its [files](../cluster/kept-services.md#files).",
     }),
   },
   dependency: {
-    authority: key("cell.dependencies.NAME.authority", AUTHOR_KEY, { isRequired: true, doc: "Whose service it is." }),
+    authority: key("cell.dependencies.NAME.authority", AUTHOR_KEY, {
+      isRequired: true,
+      doc: "The public key of the service's author.",
+    }),
     mirrors: key("cell.dependencies.NAME.mirrors", listOf(text('a list such as ["github.com/acme/exchange"]')), {
       default: [],
-      doc: "Places that may have the author's records.",
+      doc: "Git repositories that may have the author's signed records.",
     }),
     service: key("cell.dependencies.NAME.service", SERVICE_NAME, {
       unset: "NAME",
