@@ -65,10 +65,9 @@ soak: build
 vectors: node_modules/.installed
 	@for script in scripts/vectors/*.ts; do $(BUN) $$script; done
 
-# Rewrites docs/reference from the tables of keys. A test fails when the pages differ from them.
+# Rewrites docs/reference from the tables of keys, the commands and sdk. A test fails when a page is outdated.
 reference: node_modules/.installed
 	@$(BUN) scripts/reference.ts
-	@scripts/deno.sh fmt --quiet docs/reference
 
 # Rewrites the tables and the plot of docs/internals/routing from the simulation; takes some minutes.
 routing-figures: node_modules/.installed

@@ -21,11 +21,13 @@ export interface HelpParts {
 /** Help is no wider than the narrowest terminal that people use. */
 export const HELP_WIDTH = 80;
 
+const HELP_PARTS = new WeakMap<object, HelpParts>();
+
 /** A parser for one command that throws instead of printing errors and ending the process. */
 export function createCommand(name: string, help: HelpParts) {
   const parts = ["", "Examples:", ...exampleLines(help.examples)];
   if (help.notes !== undefined) parts.push("", help.notes);
-  return new Command(`cell ${name}`)
+  const command = new Command(`cell ${name}`)
     .description(help.description)
     .helpOption("-h, --help", "show this help")
     .allowExcessArguments(false)
@@ -34,6 +36,13 @@ export function createCommand(name: string, help: HelpParts) {
     .configureHelp({ helpWidth: HELP_WIDTH })
     .configureOutput({ writeErr: () => {}, outputError: () => {} })
     .addHelpText("after", parts.join("\n"));
+  HELP_PARTS.set(command, help);
+  return command;
+}
+
+/** The texts that `createCommand` got for a command. The manual's reference is generated from them. */
+export function helpPartsOf(command: AnyCommand): HelpParts {
+  return HELP_PARTS.get(command)!;
 }
 
 /** `put` of `cell kv`: a command of its own below another one, which lists it with its summary. */

@@ -13,6 +13,7 @@ const STARTS = { "a worker": "cmd/hidden/worker.ts", "cell run FILE": "cmd/run/s
 /** The modules of the runtime that are cheap. `node:stream` alone would cost 2 MB. */
 const CHEAP_MODULES = ["bun", "node:fs", "node:module", "node:os", "node:path"];
 const HEAVY_FILES = [
+  /^cmd\/guide\//,
   /^cmd\/cli\/(?:commands|command|report_error)\.ts$/,
   /^lib\/(?:service\/agent_client|cluster|project\/codegen|events|registry|agent(?!\/worker\/))\//,
   /^lib\/net\/(?:identity|quic|tls)\//,

@@ -83,7 +83,8 @@ test.each([
 
 test("the page of commands lists every command, and no other", () => {
   const names = new Set([...COMMANDS, ...ROLES].map(({ name }) => name));
-  expect(wordsInTables("docs/reference/commands.md").sort()).toEqual([...names].sort());
+  const sections = read("docs/reference/commands.md").match(/(?<=^### `cell )\w+/gm);
+  expect(sections?.toSorted()).toEqual([...names].sort());
 });
 
 test("the index of benchmarks has a page for every case", () => {

@@ -31,6 +31,7 @@ test("a tarball holds nothing of this platform, and gives the command and the mo
   await npm(machine.folder, "install", "--ignore-scripts", "--prefer-offline", `./${packed.filename}`);
   const command = [join(machine.folder, "node_modules/.bin/cell")];
   expect((await machine.cell(["--version"], { command })).stdout).toBe(`cell ${version}\n`);
+  expect((await machine.cell(["help", "guide", "installing"], { command })).stdout).toStartWith("Installing\n");
 
   machine.write(
     "hello.ts",

@@ -94,7 +94,7 @@ export const NODE_KEYS = {
     labels: key("node.labels", LABELS, {
       default: {},
       doc:
-        `For \`where\` of kept services: up to ${LABELS_MAX}, of ${LABELS_BYTES_MAX} characters together, in any letter case.`,
+        `Labels for \`where\` of kept services: up to ${LABELS_MAX}, of ${LABELS_BYTES_MAX} characters together, in any letter case.`,
     }),
     capacity: key("node.capacity", between(0, 10_000, "a number from 0 to 10000"), {
       unset: "min(cores, GiB), not rounded",

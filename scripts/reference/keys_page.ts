@@ -1,0 +1,87 @@
+/** The references of `cell.toml` and `node.toml`, from their tables of keys. */
+import { DAY, GIB, HOUR, MINUTE, orElse, SECOND } from "../../lib/base/mod.ts";
+import { type ListenAddress, NODE_KEYS } from "../../lib/host/home/mod.ts";
+import { type Key, type KeyTable, rowsOf } from "../../lib/host/toml/mod.ts";
+import { APP_KEYS } from "../../lib/project/app/mod.ts";
+import { CELL_KEYS } from "../../lib/project/package/config/cell_keys.ts";
+
+/** One page: its keys, and the prose around them. */
+interface Page {
+  readonly file: string;
+  readonly keys: KeyTable;
+  readonly introduction: string;
+  /** The opening of each table's section. */
+  readonly tables: { readonly [table: string]: string };
+}
+
+/** The pages, by their paths from the root of the repository. */
+export const KEY_PAGES: { readonly [path: string]: Page } = {
+  "docs/reference/cell-toml.md": {
+    file: "cell.toml",
+    keys: { ...CELL_KEYS, ...APP_KEYS },
+    introduction:
+      "`cell.toml` stands beside a service's source, in any letter case. An option of the command line wins over its key. " +
+      "[deploying.md](../operating/deploying.md#celltoml) has an example, and says which settings a later deploy keeps.",
+    tables: {
+      app: "This table makes the folder an [application](../operating/applications.md). Such a file has no `[cell]`.",
+      "cell.biology": "The number of instances. Each target is per instance: [scaling.md](../operating/scaling.md).",
+      "cell.access": "Without this table every service may call.",
+      "cell.routing":
+        "How all callers call this service: [routing.md](../operating/routing.md). A table `[cell.routing.NAME]` " +
+        "has the same keys for this service's own calls of NAME, and wins over what NAME says.",
+      "cell.capsid":
+        "The [sandbox](../operating/sandbox.md) and its [limits](../operating/resources.md). Even an empty table narrows the sandbox.",
+      "cell.cluster": "How the cluster keeps the service: [kept-services.md](../cluster/kept-services.md).",
+      "cell.dependencies.NAME":
+        "A [service of the registry](../cluster/registry-install.md#dependencies) that the code " +
+        "imports as NAME. A table `[cell.NAME]` with an `authority` means the same, under any name but `env`.",
+    },
+  },
+  "docs/reference/node-toml.md": {
+    file: "node.toml",
+    keys: NODE_KEYS,
+    introduction:
+      "`node.toml` stands in the [home](home.md) of a node, in any letter case. `cell init` or the first `cell up` writes it, " +
+      "and `cell restart nucleus` reads it again.",
+    tables: {
+      network: "How the node listens to the others and finds them: [network.md](../cluster/network.md).",
+      gateway:
+        "With this table the agent keeps a [gateway](../operating/gateway.md) running. A port alone means loopback.",
+      registry: "What the node accepts from the [registry](../cluster/registry-trust.md). A change needs no restart.",
+    },
+  },
+};
+
+/** The Markdown blocks of a page. */
+export function keysPage({ file, keys, introduction, tables }: Page): string[] {
+  const sections = [...Map.groupBy(rowsOf(keys), ({ path }) => path.slice(0, path.lastIndexOf(".")))];
+  return [
+    "<!-- `make reference` writes this page from the table of keys. Change that table. -->",
+    `# The keys of ${file}`,
+    introduction,
+    ...sections.flatMap(([table, rows]) => [`## \`[${table}]\``, tables[table] ?? [], ...rows.map(entryOf)].flat()),
+  ];
+}
+
+function entryOf(row: Key): string {
+  const facts = {
+    Value: row.type.expected.replace(/\{.*\}|\[.*\]|\(\) => number|"[^"]*"/g, "`$&`"),
+    Default: row.isRequired ? "none; the table needs this key" : row.unset ?? writtenDefault(row),
+    Option: row.option && `\`cell ${row.option.replace(/ <.*/, "")}\``,
+  };
+  const list = Object.entries(facts).filter(([, fact]) => fact).map(([name, fact]) => `- ${name}: ${fact}`);
+  return `### \`${row.path.split(".").at(-1)}\`\n\n${row.doc}\n\n${list.join("\n")}`;
+}
+
+/** The default as a user would write it: the first spelling that the key's own parser reads as the default. */
+function writtenDefault({ path, type, default: value }: Key): string | undefined {
+  if (value === undefined) return undefined;
+  const { host, port } = value as ListenAddress;
+  const amounts = Object.entries({ GiB: GIB, d: DAY, h: HOUR, m: MINUTE, s: SECOND })
+    .filter(([, size]) => Number(value) > 0 && Number(value) % size === 0)
+    .map(([unit, size]) => `${Number(value) / size}${unit}`);
+  const found = [false, value, `${host}:${port}`, port, ...amounts]
+    .find((spelling) => Bun.deepEquals(orElse(() => type.read(spelling), undefined), value));
+  if (found === undefined) throw new Error(`writing the reference: found no spelling of the default of ${path}`);
+  return `\`${JSON.stringify(found)}\``;
+}
