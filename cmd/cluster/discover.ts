@@ -40,7 +40,7 @@ export interface Discovered extends Omit<CatalogInstance, "rttMs"> {
 /** `cell discover` */
 export function command(): AnyCommand {
   return createCommand("discover", {
-    description: "List the instances in the cluster that can be called, with their nodes and health.",
+    description: "List the cluster's callable instances, with their nodes and health.",
     examples: [
       ["cell discover", "all of them, of every node"],
       ["cell discover hello --watch", "those of one service, live"],
