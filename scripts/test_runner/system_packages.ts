@@ -32,7 +32,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "rustfmt": ["rustfmt"],
   "sqlite3": ["sqlite3"],
   "systemd": ["systemd-analyze"],
-  "util-linux": ["nsenter", "prlimit", "setpriv", "setsid", "taskset"],
+  "util-linux": ["nsenter", "prlimit", "setpriv", "setsid", "taskset", "unshare"],
   "zsh": ["zsh"],
 };
 

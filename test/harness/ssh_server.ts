@@ -19,8 +19,8 @@ export interface SshServerOptions {
   readonly cell?: readonly string[];
   /** The variables of a login, such as CELL_HOME. @default none */
   readonly env?: Readonly<Record<string, string>>;
-  /** The path of the network namespace that sshd runs in. @default that of the test */
-  readonly namespace?: string;
+  /** The options of nsenter(1) for the namespaces that sshd runs in. @default those of the test */
+  readonly namespaces?: string;
 }
 
 /**
@@ -35,8 +35,10 @@ export class SshServer implements Disposable {
   readonly folder = mkdtempSync(join(tmpdir(), "cell-test-"));
   /** With these variables, `ssh` reaches this server as "vps", and under the names of `addKey`. */
   readonly env = { PATH: `${this.#path("client")}:${process.env["PATH"]}` };
+  /** The settings with which ssh reaches this server. */
+  readonly clientConfig = this.#path("ssh_config");
 
-  constructor({ cell, env = {}, namespace }: SshServerOptions) {
+  constructor({ cell, env = {}, namespaces }: SshServerOptions) {
     // As root, sshd demands the empty folder that its service makes.
     if (userInfo().uid === 0) mkdirSync("/run/sshd", { recursive: true, mode: 0o755 });
     const variables = Object.entries({ HOME: this.folder, PATH: "/usr/bin:/bin", ...env });
@@ -48,14 +50,14 @@ export class SshServer implements Disposable {
       "StrictModes no\nPasswordAuthentication no\nKbdInteractiveAuthentication no\nPermitUserRC no",
       "KexAlgorithms curve25519-sha256",
     ]);
-    const enter = namespace === undefined ? "" : `nsenter --net=${namespace} `;
+    const enter = namespaces === undefined ? "" : `nsenter ${namespaces} `;
     this.#write("ssh_config", [
       `ProxyCommand ${enter}${SSHD} -i -E ${this.#path("sshd.log")} -f ${this.#path("sshd_config")}`,
       `UserKnownHostsFile ${this.#path("known_hosts")}`,
       `IdentityFile ${this.#path("%h.key")}`,
       "HostKeyAlias server\nGlobalKnownHostsFile none\nIdentitiesOnly yes\nIdentityAgent none\nBatchMode yes",
     ]);
-    this.#script("client/ssh", [Bun.which("ssh")!, "-F", this.#path("ssh_config")]);
+    this.#script("client/ssh", [Bun.which("ssh")!, "-F", this.clientConfig]);
     if (cell !== undefined) this.#script(".local/bin/cell", cell);
     this.addKey("vps");
   }
@@ -68,8 +70,8 @@ export class SshServer implements Disposable {
   /** The server of a machine of the home stage: root logs in, and the agent runs as another user. */
   static onStage(stage: HomeStage, machine: HomeMachine = "vps"): SshServer {
     const { command, home } = stage.node(machine);
-    const namespace = stage.network.namespacePath(machine);
-    return new SshServer({ cell: command.slice(-1), env: { CELL_HOME: home }, namespace });
+    const namespaces = `--net=${stage.network.namespacePath(machine)}`;
+    return new SshServer({ cell: command.slice(-1), env: { CELL_HOME: home }, namespaces });
   }
 
   /** Admits a new key, which ssh uses for the host `name`. `options` stand before it in `authorized_keys`. */

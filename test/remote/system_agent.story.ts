@@ -8,7 +8,10 @@ test.skipIf(lacksSsh() || whyNoHomeStage() !== undefined)(
     await using stage = await HomeStage.start({ nodes: { vps: {}, ann: {} } });
     await using laptop = new CommandMachine();
     const vps = stage.node("vps");
-    using ssh = new SshServer({ cell: vps.command.slice(-1), namespace: stage.network.namespacePath("vps") });
+    using ssh = new SshServer({
+      cell: vps.command.slice(-1),
+      namespaces: `--net=${stage.network.namespacePath("vps")}`,
+    });
     const cell = (...args: string[]) => laptop.cell([...args, "--remote", "root@vps"], { env: ssh.env });
 
     // As in /var/lib, only root can have made the home.

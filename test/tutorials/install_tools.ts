@@ -1,0 +1,2 @@
+/** The tutorial of the web application needs pebble. */
+import "../https/install_tools.ts";
