@@ -2,6 +2,7 @@ import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Machine } from "../harness/mod.ts";
+import { recipe } from "../recipes/manual.ts";
 
 const ROOT = join(import.meta.dir, "../..");
 
@@ -30,6 +31,13 @@ test("the first minute is what the binary does", async () => {
   const [command = "", ...complaint] = block("docs/services/writing.md", "console").trimEnd().split("\n");
   const refused = await machine.cell(command.replace("$ cell ", "").split(" "));
   expect(refused.stderr.trimEnd()).toBe(complaint.join("\n"));
+});
+
+test("the README's five commands to a domain are those of the tutorial, which a story types", () => {
+  const tutorial = readFileSync(join(ROOT, "docs/start/web-application.md"), "utf8");
+  const lines = recipe("../README", "From a laptop to a domain");
+  expect(lines).toHaveLength(5);
+  for (const line of lines) expect(tutorial).toContain(`$ ${line}\n`);
 });
 
 test("what cell bench is shown to print is what it prints, but for the figures", async () => {
