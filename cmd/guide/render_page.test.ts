@@ -9,6 +9,7 @@ test.each([
   ["[the shop](../../examples/shop)", "the shop (examples/shop in Cell's source)"],
   ["[a site](https://example.com)", "a site (https://example.com)"],
   ["`handlers[name](event)`", "`handlers[name](event)`"],
+  ["``Host(`a`)`` and `b`", "Host(`a`) and `b`"],
   ["<!-- generated -->\n\nText", "Text"],
   ["Code:\n\n```ts\nall[0](`a`)\n  | b\n```", "Code:\n\n    all[0](`a`)\n      | b"],
   ["Code:\n\n    echo `date`\n", "Code:\n\n    echo `date`"],

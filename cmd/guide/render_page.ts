@@ -3,8 +3,8 @@ import { type GuidePage, topicOf } from "./pages.ts";
 
 /** A fenced or indented block of code. It is one group, so `split` returns the blocks at the odd indexes. */
 const CODE_BLOCK = /(^ *```[^]*?^ *```$|(?<=\n\n)(?: {4}.*\n)+)/m;
-const CODE_SPAN = /`[^`]+`/g;
-const CODE_SPAN_OR_LINK = /`[^`]+`|!?\[((?:`[^`]+`|[^[\]`])*)\]\(([^)#:]*)(?:#[^)]*)?\)/g;
+const CODE_SPAN = /``.+?``|`[^`]+`/gs;
+const CODE_SPAN_OR_LINK = /``[^]+?``|`[^`]+`|!?\[((?:`[^`]+`|[^[\]`])*)\]\(([^)#:]*)(?:#[^)]*)?\)/g;
 /** The frame that Bun's renderer draws around a block of code. */
 const FRAMED_CODE = /^ *\+-(?: \S+)?\n([^]*?)\n *\+-$/gm;
 
@@ -24,7 +24,10 @@ export function renderPage(
   };
   // The renderer drops the backticks of a span, which are its only mark in plain text. A second pair keeps them.
   const rewriteProse = (prose: string): string =>
-    prose.replace(CODE_SPAN_OR_LINK, rewriteLink).replace(CODE_SPAN, (span) => `\`\` ${span} \`\``);
+    prose.replace(CODE_SPAN_OR_LINK, rewriteLink).replace(
+      CODE_SPAN,
+      (span) => span.startsWith("``") ? span : `\`\` ${span} \`\``,
+    );
   const source = markdown.replace(/^<!--.*-->/, "").split(CODE_BLOCK)
     .map((part, index) => index % 2 === 0 ? rewriteProse(part) : part).join("");
   // Code is indented instead of framed, so that the reader can copy it.
