@@ -4,8 +4,8 @@ import type { ReleaseOptions } from "./deploy_options.ts";
 import type { KeepOptions } from "./kept/keep_options.ts";
 
 /**
- * Throws FAILED_PRECONDITION if the command line asks for several replicas of a service with a database, and cell.toml
- * does not.
+ * Throws FAILED_PRECONDITION if the command line asks for several replicas of a service that may be a database server,
+ * and cell.toml does not.
  */
 export function assertOneDatabase(
   { service, sha256, config }: BuiltPackage,

@@ -7,7 +7,7 @@ import { type ExampleFacts, firstExample } from "../call/example_call.ts";
 import { EXIT } from "../cli/exit_code.ts";
 import { say } from "../terminal/stderr.ts";
 
-/** The maximum number of methods that the banner lists. Beyond that, it shows a count. */
+/** The maximum number of methods that the banner lists. The rest are only counted. */
 const METHODS_SHOWN_MAX = 10;
 
 /** Prints that a service or role is ready, and how to call it. `address` is where it answers HTTP or TCP. */

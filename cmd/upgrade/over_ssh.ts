@@ -13,13 +13,17 @@ export interface Target {
   readonly allowsDowngrade: boolean;
 }
 
-/** Prints the home of the login's own agent, or else "setup" for a machine that `cell setup` has installed. */
+/**
+ * A script that prints the home of the login user's own agent, or else "setup" if `cell setup` has installed the
+ * machine.
+ */
 const HOME_SCRIPT = `home=\${CELL_HOME:-$HOME/.cell}
 if [ -S "$home/run/nucleus.sock" ]; then echo "$home"; elif [ -e ${AGENT_BINARY} ]; then echo setup; fi`;
 
 /**
- * Root only swaps its own file. Each step of `$new` drops to the agent's user. After `make install`, the agent runs a deleted file,
- * which is then the previous binary. The agent's user names the process, so root takes the file only if it was root's own `cell`.
+ * The upgrade script that runs as root. Root replaces only its own binary, and each step of `$new` drops to the agent's
+ * user. After `make install`, the agent runs a deleted file, which is then the previous binary. The agent's user
+ * supplies the process id, so root uses that file only if it was root's own `cell`.
  */
 const ROOT_SCRIPT = `cell=${COMMAND_BINARY}
 exec 9<"$(dirname $cell)"
@@ -39,7 +43,9 @@ if back=$("$new" __upgrade back 2>&1 9<&-); then back="The node was put back, an
 else back="Putting the node back failed, too: $back"; fi
 echo "$reason. $back" | tr '\\n' ' ' >&2; exit 1`;
 
-/** Upgrades the node of `host`, whose agent is too old to take a binary, or may not replace its own. */
+/**
+ * Upgrades the node of `host` over ssh, because its agent is too old to receive a binary, or may not replace its own.
+ */
 export async function upgradeOverSsh(host: string, target: Target): Promise<void> {
   const shell = new HostShell(host);
   const [platform = "", ownHome] = (await shell.run(`${PLATFORM_SCRIPT}\n${HOME_SCRIPT}`)).trim().split("\n");

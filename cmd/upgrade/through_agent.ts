@@ -6,12 +6,18 @@ import type { Binary } from "../setup/find_binary.ts";
 
 /** The timeout for an agent's upgrade status. The agent hashes its binary before its first answer. */
 export const STATUS_MS_MAX: number = 30 * SECOND;
-/** A node may be silent for this long: its guard waits for the new agent, and then for the old one. */
+/**
+ * The maximum time that a node may be unreachable during its upgrade. Its guard process waits for the new agent, and on
+ * failure for the old one.
+ */
 const SILENCE_MS_MAX = 4 * MINUTE;
 const PIECE_BYTES = 256 * KIB;
 const POLL_MS = 250 * MS;
 
-/** Sends a binary to a node's agent, and waits for the result. Throws ABORTED if the node does not run it then. */
+/**
+ * Sends a binary to a node's agent, and waits for the upgrade. Throws ABORTED if the node does not end up running that
+ * binary.
+ */
 export async function upgradeThroughAgent(
   member: Member,
   binary: Binary,
@@ -31,7 +37,7 @@ export async function upgradeThroughAgent(
   return status;
 }
 
-/** Waits until no upgrade runs on a node. Throws UNAVAILABLE if the node stays silent. */
+/** Waits until no upgrade is running on a node. Throws UNAVAILABLE if the node stays unreachable. */
 export async function untilIdle(member: Member): Promise<UpgradeStatus> {
   for (let heardAtMs = performance.now();; await Bun.sleep(POLL_MS)) {
     const { value, error } = (await askNodes([member], (agent) => agent.upgradeStatus(), STATUS_MS_MAX))[0]!;

@@ -12,9 +12,12 @@ import { upgradeNotes } from "./upgrade_notes.ts";
 
 /** The number of retries, a second apart, for a node that gossip reports as alive but that does not answer. */
 const RETRIES_MAX = 30;
-/** The copies of data on an upgraded node get this long to catch up. */
+/** The maximum wait for the data copies on an upgraded node to catch up. */
 const CATCH_UP_MS_MAX = 5 * MINUTE;
-/** A copy that is out of sync before the run gets this long. Its node may be off. */
+/**
+ * The maximum wait for a copy that is already out of sync before the upgrade. It is short because the copy's node may
+ * be off.
+ */
 const FIRST_CATCH_UP_MS_MAX = 30 * SECOND;
 
 /** A node's upgrade status, which is undefined if its agent is too old. */
@@ -27,7 +30,10 @@ export interface NodeResult {
   readonly reason?: string;
 }
 
-/** Upgrades one node after the other. `host` leads to the node that the command talks to. Throws at the first failure. */
+/**
+ * Upgrades the nodes one at a time. `host` is the ssh host of the node that the command talks to. Throws at the first
+ * failure.
+ */
 export async function upgradeCluster(program: Program, host: string, target: Target): Promise<NodeResult[]> {
   const members = await membersInOrder(program);
   const upgraded = new Set<string>();
@@ -107,7 +113,7 @@ async function lackingCopies(members: readonly Member[]): Promise<string[]> {
  */
 async function membersInOrder(program: Program): Promise<Member[]> {
   await using agent = await connectToAgent();
-  // A key that may only deploy is refused here.
+  // This call fails early for a deploy-only ssh key.
   await unlessTooOld(agent.upgradeStatus());
   const hasStore = (await agent.discover("consensus")).length > 0;
   const voters = hasStore ? await withStore(program, (store) => store.ask("members")) : [];
@@ -116,7 +122,7 @@ async function membersInOrder(program: Program): Promise<Member[]> {
   return (await agent.members()).sort((a, b) => rank(a) - rank(b) || a.name.localeCompare(b.name, "en"));
 }
 
-/** Asks all nodes, once none of them is being upgraded by another run, or by one that was interrupted. */
+/** Fetches the upgrade status of all nodes, after waiting for upgrades begun by a concurrent or interrupted run. */
 async function survey(members: readonly Member[]): Promise<Survey[]> {
   for (let retries = 0;;) {
     const nodes = await askNodes(members, (agent) => unlessTooOld(agent.upgradeStatus()), STATUS_MS_MAX);
@@ -128,7 +134,7 @@ async function survey(members: readonly Member[]): Promise<Survey[]> {
     }
     await using agent = await connectToAgent();
     const alive = new Set((await agent.members()).filter(({ state }) => state === "alive").map(({ id }) => id));
-    // The agent of such a node may be restarting for another run.
+    // A live node that does not answer may be restarting its agent for another run.
     const silent = nodes.find(({ member, error }) => error?.code === "UNAVAILABLE" && alive.has(member.id));
     if (silent === undefined || ++retries > RETRIES_MAX) return nodes;
     await Bun.sleep(SECOND);

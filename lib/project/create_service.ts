@@ -36,8 +36,8 @@ export interface CreatedService {
 }
 
 /**
- * Makes a service in a folder: its file, and what an editor needs unless it is there. Throws ALREADY_EXISTS before
- * anything is written when the service's file exists.
+ * Creates a service's file in a folder, and any missing editor configuration. Throws ALREADY_EXISTS, before writing
+ * anything, if the service's file exists.
  */
 export function createService(name: string, folder: string): Promise<CreatedService> {
   const main = `${name}.ts`;
@@ -51,7 +51,7 @@ export function createApp(name: string, folder: string): Promise<CreatedService>
 
 interface Template {
   readonly kind: "service" | "application";
-  /** The texts, by relative path. */
+  /** The text of each file, by relative path. */
   readonly files: Readonly<Record<string, string>>;
   /** The file for which the editor is set up. */
   readonly main: string;
@@ -86,7 +86,7 @@ async function writeTemplate(root: string, { files, main }: Template, created: s
   const kept: string[] = [];
   const write = (path: string, text: string): void => {
     mkdirSync(dirname(path), { recursive: true });
-    // "wx" fails where somebody else has made the file since.
+    // "wx" fails if another process has created the file meanwhile.
     const fd = openSync(path, "wx");
     created.push(path);
     try {

@@ -44,7 +44,7 @@ export class Backup implements Disposable {
   /** The time of the last trial restore that has succeeded. */
   verifiedAtMs: number | undefined;
   #writer: SegmentWriter | undefined;
-  /** When the writer's last whole read began. */
+  /** When the writer's last complete read of the folder began. */
   #readAtMs = 0;
   #clockOffsetMs = 0;
   #keepMs = 0;
@@ -75,7 +75,7 @@ export class Backup implements Disposable {
     return trial.error ? `does not open: ${trial.error}` : prune.error && `is not pruned: ${prune.error}`;
   }
 
-  /** Starts the work that is due, and resolves when that has ended. To be called once a second, without waiting for it. */
+  /** Starts the jobs that are due, and resolves when they have ended. Call it once a second, without awaiting it. */
   async tick(): Promise<void> {
     const { snapshot, read, upload, check, trial, prune } = this.#jobs;
     const before = Object.values(this.#jobs).map((job) => job.running);
@@ -150,7 +150,7 @@ export class Backup implements Disposable {
 
   async #read(): Promise<void> {
     const [writer, startMs] = [this.#writer, Date.now()];
-    // While the storage is away, further changes wait in the folder itself.
+    // While the storage is unreachable, stop reading. Further changes are read from the folder later.
     if (writer === undefined || this.source.ended.aborted || (writer.isFull && this.#jobs.upload.error !== undefined)) {
       return;
     }
@@ -171,7 +171,7 @@ export class Backup implements Disposable {
     if (writer === this.#writer) this.completeAtMs = readAtMs;
   }
 
-  /** Notices that the place was emptied, or that another owner has begun a generation. */
+  /** Detects that the destination was emptied, or that another owner has begun a generation. */
   async #checkPlace(): Promise<void> {
     const writer = this.#writer;
     const newest = (await this.repository.generations()).at(-1);
@@ -203,7 +203,7 @@ export class Backup implements Disposable {
     this.#jobs.prune.dueMs = Infinity;
   }
 
-  /** Ends a generation. False if it had ended already. */
+  /** Ends the generation of `writer`. Returns false if it had already ended. */
   #drop(writer: SegmentWriter | undefined): boolean {
     if (writer !== this.#writer) return false;
     writer?.[Symbol.dispose]();

@@ -8,7 +8,10 @@ const TAG_BYTES = 16;
 /** Each key encrypts one object, so the nonce can be constant. */
 const NONCE = new Uint8Array(12);
 
-/** Compresses with zstd, and encrypts with AES-256-GCM. An object's key depends on its name, so it opens under no other name. */
+/**
+ * Compresses objects with zstd and encrypts them with AES-256-GCM. Each object's key is derived from its name, so a
+ * renamed object cannot be decrypted.
+ */
 export class BackupKey {
   private constructor(private readonly master: Uint8Array) {}
 
@@ -30,7 +33,7 @@ export class BackupKey {
     return this.#hmac("id", "").toString("hex", 0, 4);
   }
 
-  /** A hash in 32 hexadecimal digits that reveals nothing of the content. */
+  /** Returns a keyed hash of 32 hexadecimal digits, which reveals nothing about the content. */
   hash(content: Uint8Array | string): string {
     return this.#hmac("hash", content).toString("hex", 0, 16);
   }

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { orElse } from "../../base/mod.ts";
 import { blockBytesOf, PLAIN_BLOCK_BYTES } from "../changes/mod.ts";
 
-/** Opens a file that a program may have replaced with a link or a pipe. */
+/** Opens a file for reading, safely even if the program has replaced it with a link or a pipe. */
 export function openToRead(path: string): Disposable & { readonly fd: number } {
   const fd = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
   return { fd, [Symbol.dispose]: () => closeSync(fd) };

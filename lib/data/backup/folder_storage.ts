@@ -20,7 +20,7 @@ export class FolderStorage implements Storage {
     return this.#inRoot(async () => {
       const path = join(this.root, name);
       const firstMade = await mkdir(dirname(path), { recursive: true, mode: 0o700 });
-      // Pruning removes a draft that a crash has left, as it does any object that no generation needs.
+      // If a crash leaves this temporary file behind, pruning removes it like any object that no generation needs.
       const draft = `${path}.${crypto.randomUUID()}`;
       try {
         await using file = await open(draft, "wx", 0o600);

@@ -2,19 +2,19 @@ import { ByteReader, ByteWriter, CellError, MIB } from "../../base/mod.ts";
 import type { ChangeReader } from "../capture/mod.ts";
 import { countGarbage, decodeChanges, encodeChanges, FileTable, FolderWriter } from "../changes/mod.ts";
 
-/** The end of a batch. The state has no write from after `timeMs`. */
+/** Marks the end of a batch, with the folder's checksum. The state contains no write made after `timeMs`. */
 export interface Mark {
   readonly timeMs: number;
   readonly checksum: string;
 }
 
-/** Encoded changes. The frames up to a mark take an empty folder to a consistent state. */
+/** A run of encoded changes. Replaying all frames up to a mark turns an empty folder into a consistent state. */
 export interface Frame {
   readonly changes: Uint8Array;
   readonly mark: Mark | null;
 }
 
-/** The frame that ends a batch now. */
+/** Returns the frame that ends a batch, with the current time and the table's checksum. */
 export function endFrame({ checksum }: FileTable): Frame {
   return { changes: new Uint8Array(), mark: { timeMs: Date.now(), checksum } };
 }

@@ -20,7 +20,7 @@ export class Job {
     if (performance.now() >= this.dueMs) this.running ??= this.#run().finally(() => this.running = undefined);
   }
 
-  /** Resolves after a run that has begun after this call. */
+  /** Runs the job now. Resolves after a run that began after this call. */
   async runNow(): Promise<void> {
     await this.running;
     this.dueMs = 0;

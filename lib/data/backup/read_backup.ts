@@ -10,7 +10,7 @@ interface Segment {
   readonly firstMarkMs: number;
 }
 
-/** A generation, and its last state up to the wanted time. */
+/** A generation, with the time of its last state at or before the requested time. */
 interface Candidate {
   readonly generation: Generation;
   readonly stateMs: number;
@@ -18,8 +18,9 @@ interface Candidate {
 }
 
 /**
- * The frames of the last state at or before `atMs`; by default, of the newest state. It never gives an earlier state in the place of a
- * damaged one: it throws DATA_LOSS, and names a time to try. Throws NOT_FOUND if there is no such state.
+ * Yields the frames of the last state at or before `atMs`, by default the newest state. If that state is damaged, it
+ * does not fall back to an earlier one, but throws DATA_LOSS with a time to try. Throws NOT_FOUND if there is no such
+ * state.
  */
 export async function* readBackup(repository: Repository, atMs = Infinity): AsyncGenerator<Frame, void, void> {
   const generations = await repository.generations();
@@ -103,7 +104,7 @@ async function listSegments({ storage }: Repository, { id }: Generation): Promis
   return segments.sort((one, other) => one.index - other.index);
 }
 
-/** The time of the next generation, if only its segments are left. */
+/** Returns the start time of the next generation if that generation is lost and only its segments remain. */
 async function lostSuccessorMs(
   { storage }: Repository,
   all: readonly Generation[],

@@ -6,7 +6,7 @@ import { FileTable } from "../changes/mod.ts";
 import { findDatabases, openToRead } from "./find_databases.ts";
 import { type Frame, readFrames } from "./frames.ts";
 
-/** SQLite's SHARED lock. */
+/** The byte range of SQLite's SHARED lock. */
 const READ_LOCK: ByteRange = [GIB + 2, 510];
 const LOCK_MS_MAX = 10 * SECOND;
 const WAL_VERSION = 2;
@@ -16,14 +16,14 @@ export async function* readSourceFolder(folder: string): AsyncGenerator<Frame, v
   using locks = new DisposableStack();
   for (const { path, header } of findDatabases(folder)) {
     if (header[18] === WAL_VERSION) continue;
-    // Without a log to follow, every commit would start the reading over.
+    // Lock the database: without a log to follow, every commit would restart the read.
     const { fd } = locks.use(openToRead(join(folder, path)));
     for (const untilMs = performance.now() + LOCK_MS_MAX; !tryLockShared(fd, READ_LOCK); await Bun.sleep(1 * MS)) {
       if (performance.now() > untilMs) throw unreadable(join(folder, path), "a program keeps the database locked");
     }
   }
   using capture = openCapture(folder, { exclude: () => [], onChange: () => {} });
-  // From here on the capture takes open files too, and switches no database to WAL.
+  // From here on, the capture also reads open files, and does not switch databases to WAL.
   await capture.onProgramEnd();
   using reader = capture.reader(new FileTable());
   for await (const frame of readFrames(reader)) {

@@ -1,7 +1,8 @@
 /**
- * Replaces the files of a data folder, all or nothing. The folder itself stays, because it may be a mount point. Whatever needs space
- * happens first: the old files are linked or copied aside, and the new ones into `.incoming.here`. Then a plan is written, and the rest
- * is deletions and renames, which `finishReplacement` repeats after a crash.
+ * Atomically replaces the files of a data folder. The folder itself stays, because it may be a mount point. The steps
+ * that need disk space come first: the old files are linked or copied aside, and the new ones into `.incoming.here`.
+ * Then a plan is written. The remaining steps are deletions and renames, which `finishReplacement` repeats after a
+ * crash.
  */
 import {
   accessSync,

@@ -14,12 +14,12 @@ export interface Author {
   readonly epoch: number;
 }
 
-/** A generation, as the storage lists it. */
+/** A backup generation (a snapshot and its later batches), as the storage lists it. */
 export interface Generation {
   readonly id: string;
   readonly number: number;
   readonly epoch: number;
-  /** The time of its snapshot. */
+  /** The time of the generation's snapshot. */
   readonly timeMs: number;
   readonly dataHash: string;
   readonly keyId: string;
@@ -28,7 +28,7 @@ export interface Generation {
 
 /** The first state of a generation. */
 export interface Snapshot {
-  /** The names of the objects that have its changes, in order. */
+  /** The names of the objects that hold the snapshot's changes, in order. */
   readonly chunks: readonly string[];
   readonly checksum: string;
 }
@@ -103,7 +103,7 @@ export class Repository {
     return JSON.parse(new TextDecoder().decode(await this.read(`generations/${id}`))) as Snapshot;
   }
 
-  /** The newest generation. Throws FAILED_PRECONDITION unless `author` may write the one after it. */
+  /** Returns the newest generation. Throws FAILED_PRECONDITION unless `author` may write the next generation. */
   async newestFor(author: Author): Promise<Generation | undefined> {
     const generations = await this.generations();
     const newest = generations.at(-1);
@@ -112,7 +112,7 @@ export class Repository {
     ) return newest;
     const isOwn = ({ dataHash }: Generation): boolean => dataHash === this.key.hash(author.dataId);
     const whose = isOwn(newest) ? "a later owner of this data" : "other data";
-    // A restore would give this service the data of the one that adopted its backup.
+    // Do not suggest a restore if another service has adopted this backup, since it would bring that service's data.
     const advice = !isOwn(newest) && generations.some(isOwn)
       ? "Another service has adopted it. Name"
       : "Bring that back with cell data restore, or name";
@@ -133,7 +133,7 @@ export class Repository {
     return true;
   }
 
-  /** Whether a generation is of the author's data, and not of a later owner. */
+  /** Whether `author` may continue after a generation: it has the same data, and was not written by a later owner. */
   continues({ dataHash, epoch }: Generation, author: Author): boolean {
     return dataHash === this.key.hash(author.dataId) && epoch <= author.epoch;
   }
@@ -148,7 +148,7 @@ export function segmentFolder(id: string): string {
   return `segments/${id.replace("-", "/")}`;
 }
 
-/** For `catch`: rethrows all but a damaged or missing object. */
+/** A `catch` handler that ignores a damaged or missing object, and rethrows other errors. */
 export function ignoreDamage(error: unknown): undefined {
   if (!(error instanceof CellError) || error.code !== "DATA_LOSS") throw error;
 }

@@ -1,4 +1,4 @@
-/** Notes SQLite's schema cookies whenever one release follows another, so that a rollback can tell of later migrations. */
+/** Records SQLite's schema cookies at each change of release, so that a rollback can warn of later migrations. */
 import { join } from "node:path";
 import { MS, orElse } from "../../base/mod.ts";
 import { jsonIfReadable, replaceFile } from "../../host/sys/mod.ts";
@@ -33,7 +33,9 @@ export function noteReleaseStart({ folder, metaFolder }: CopyFolders, release: n
   replaceFile(join(metaFolder, NOTES_FILE), JSON.stringify({ release, epoch, ends: ends.slice(-NOTES_MAX) }));
 }
 
-/** The databases whose schema has changed since a release ended; null if it did not end on this node. */
+/**
+ * Returns the databases whose schema has changed since a release ended. Null if the release did not end on this node.
+ */
 export function schemaChangesSince(
   { folder, metaFolder }: CopyFolders,
   release: number,
@@ -56,7 +58,7 @@ function readCookies(folder: string): Map<string, number> {
   );
 }
 
-/** The cookie of the last committed first page in a write-ahead log. */
+/** Returns the schema cookie from the last committed version of page 1 in a write-ahead log. */
 function loggedCookie(path: string, pageBytes: number): number | undefined {
   using log = openToRead(path);
   const salts = bytesAt(log.fd, 16, 8);

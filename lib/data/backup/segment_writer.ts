@@ -37,7 +37,7 @@ export class SegmentWriter implements Disposable {
     return this.#closed !== undefined || this.#frames.length > 0;
   }
 
-  /** Reads one batch. Only a large one waits for the storage. After a failure the writer cannot be used again. */
+  /** Reads one batch. It waits for uploads only if the batch is large. After a failure, the writer cannot be reused. */
   async read(signal: AbortSignal): Promise<void> {
     const bytesBefore = this.bytes;
     for await (const { changes, mark } of readFrames(this.reader)) {

@@ -8,7 +8,7 @@ import { type Author, type Generation, ignoreDamage, type Repository } from "./r
 const CHUNK_BYTES_MEAN = 512 * KIB;
 const CHUNK_BYTES_MAX = 2 * MIB;
 
-/** A generation that has just begun. */
+/** The result of `writeSnapshot`, which identifies the new generation. */
 export interface WrittenSnapshot {
   readonly id: string;
   readonly timeMs: number;
@@ -57,7 +57,10 @@ export async function writeSnapshot(
   };
 }
 
-/** The chunks that no pruning removes, by their hashes: those of the newest generation, and of interrupted attempts at the next. */
+/**
+ * Returns, by hash, the chunks that are safe from pruning: those of the newest generation, and of interrupted attempts
+ * at the next.
+ */
 async function reusableChunks(
   repository: Repository,
   newest: Generation | undefined,
@@ -71,7 +74,10 @@ async function reusableChunks(
   return stored;
 }
 
-/** Cuts a batch at places that depend on paths and offsets, so that a change in one chunk does not shift the others. */
+/**
+ * Splits a batch into chunks. The boundaries depend on paths and offsets, so that a change in one chunk does not shift
+ * the others.
+ */
 async function* readChunks(reader: ChangeReader): AsyncGenerator<Uint8Array> {
   const pieces: Uint8Array[] = [];
   let [bytes, lastEntry] = [0, ""];

@@ -20,13 +20,13 @@ export interface UnprotectedFile {
 
 /** The settings of a capture. */
 export interface CaptureOptions {
-  /** The patterns of `[cell.data] exclude`, as they are now. A reader leaves these paths of its copy as they are. */
+  /** Returns the current patterns of `[cell.data] exclude`. Readers leave these paths unchanged in their copies. */
   exclude(): readonly string[];
   /** The folder's contents at the start, if the caller is sure of them. Readers then need not read the files that stay the same. */
   readonly known?: FileTable | undefined;
   /** Called within about a second of a change. */
   onChange(): void;
-  /** Logs the capture's changes to databases. */
+  /** Logs the changes that the capture itself makes to databases. */
   readonly log?: (line: string) => void;
 }
 

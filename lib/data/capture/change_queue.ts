@@ -9,7 +9,10 @@ const GROUP_BYTES = 224 * KIB;
 const CHANGE_OVERHEAD_BYTES = 40;
 const GROUPS_IN_MEMORY_MAX = 4 * MIB / GROUP_BYTES;
 
-/** The changes that a reader has found and its caller has not taken yet. Those that do not fit in memory wait in a nameless file. */
+/**
+ * A queue of the changes that a reader has found and its caller has not yet consumed. Overflow goes to an unlinked
+ * temporary file.
+ */
 export class ChangeQueue implements Disposable {
   /** Whether groups are held back, so that the reader can catch up with a program that is faster than the caller. */
   isHeld = false;
@@ -36,12 +39,14 @@ export class ChangeQueue implements Disposable {
     [this.#group, this.#groupBytes] = [[], 0];
   }
 
-  /** Whether `spill` is due. */
+  /** Whether the caller should call `spill`. */
   get isFull(): boolean {
     return this.isHeld && this.#groups.length >= GROUPS_IN_MEMORY_MAX;
   }
 
-  /** Moves the groups to the file, off the event loop: on a busy disk a write can wait for seconds. */
+  /**
+   * Moves the queued groups to the temporary file. It is asynchronous, because a write can take seconds on a busy disk.
+   */
   async spill(): Promise<void> {
     if (this.#spool === undefined) {
       const path = `${this.folder.path}/.${crypto.randomUUID()}${HERE_SUFFIX}`;
@@ -61,7 +66,7 @@ export class ChangeQueue implements Disposable {
     return decodeChanges(readAt(spool.file.fd, spool.offset - length, length));
   }
 
-  /** Frees the file. The queue can be used again. */
+  /** Frees the temporary file. The queue can still be used afterwards. */
   [Symbol.dispose](): void {
     this.#spool?.file.close().catch(() => {});
     this.#spool = undefined;

@@ -4,7 +4,10 @@ import { isGone, type OpenFolder } from "../watch/mod.ts";
 
 const { O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK, O_RDONLY } = constants;
 
-/** A folder in which a sandboxed program may replace anything at any moment. Paths are resolved name by name, and never by a link. */
+/**
+ * Safe access to a folder in which a sandboxed program may replace anything at any moment. Paths are resolved one
+ * component at a time, without following links.
+ */
 export class ConfinedFolder implements Disposable {
   #fd: number;
   readonly #identity: Stats;
@@ -28,7 +31,10 @@ export class ConfinedFolder implements Disposable {
     return { fd, location: `/proc/self/fd/${fd}` };
   }
 
-  /** Calls `use` with a location of `path` in which only the last name can be a link. Undefined if the path is gone. */
+  /**
+   * Calls `use` with a path to the same file in which only the last component can be a link. Returns undefined if the
+   * path no longer exists.
+   */
   at<T>(path: string, use: (location: string) => T): T | undefined {
     try {
       return this.#resolve(path, use);

@@ -22,7 +22,7 @@ export class DatabaseImage extends FileImage {
   /** All blocks before this index have known hashes. */
   #knownBlocks = 0;
 
-  /** The image of a main file whose contents were known before its first event. */
+  /** Creates the image of a database file from known contents, which date from before its first file event. */
   static ofKnown(file: FileAccess, { blockBytes, size, hashes }: Contents): DatabaseImage {
     const image = Object.assign(new DatabaseImage(file, blockBytes), { size, hashes });
     image.#knownBlocks = image.blockCount;
@@ -62,11 +62,11 @@ export class DatabaseImage extends FileImage {
   *update(): Steps<boolean> {
     // A page that is overwritten while it is hashed here is in the log, which then corrects the hash.
     for (let startMs = performance.now(); yield* this.#followLogs(); startMs = performance.now()) {
-      // Hashing gets as much time as the log, or a fast writer would leave it none.
+      // Give hashing as much time as following the log took, or a fast writer would starve it.
       const endMs = 2 * performance.now() - startMs;
       if (!this.#hashUnknownRun()) return true;
       while (performance.now() < endMs && this.#hashUnknownRun()) yield;
-      // A write shows in the file a moment before its event.
+      // A write is visible in the file shortly before its inotify event arrives.
       if ((this.#wal ?? this.#journal) === undefined && this.#mayBeInTransaction()) return false;
       yield;
     }
@@ -124,7 +124,10 @@ export class DatabaseImage extends FileImage {
     }
   }
 
-  /** The last connection has closed. Only the log's pages are hashed again, in case it was deleted without a checkpoint. */
+  /**
+   * Handles the removal of the log when the last connection closes. Only the log's pages are rehashed, in case it was
+   * deleted without a checkpoint.
+   */
   *#finishRemovedWal({ writes, walWrites, writesBeforeWal }: WalRemoval): Steps<boolean> {
     // A log that was never read has all commits if no checkpoint came before its last write.
     const isWhole = this.file.hasEarlyWal && writesBeforeWal === this.#explainedWrites;

@@ -4,7 +4,7 @@ import { IN } from "../../host/sys/file_events/mod.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
 import { usesWal } from "./database_file.ts";
 
-/** The events after which a name stands for another file, or for none. */
+/** The inotify events after which a name refers to a different file, or to none. */
 export const NAME_EVENTS: number = IN.CREATE | IN.DELETE | IN.MOVED_FROM | IN.MOVED_TO;
 /** The maximum number of files kept open. Each has up to three descriptors. */
 const OPEN_FILES_MAX = 64;
@@ -19,9 +19,9 @@ export interface FileContext {
   readonly hasProgramEnded: boolean;
   /** The sum of the files' `blocks`. */
   blocks: number;
-  /** Delivers the waiting events. */
+  /** Delivers the pending inotify events. */
   drain(): void;
-  /** Makes the readers and the next poll look at a path. */
+  /** Tells the readers and the next poll that a path may have changed. */
   announce(path: string): void;
   log(line: string): void;
 }
@@ -30,11 +30,11 @@ export interface FileContext {
 export interface WalRemoval {
   readonly writes: number;
   readonly walWrites: number;
-  /** The writes to the main file that came before the last write to the log. */
+  /** The number of writes to the main file before the last write to the log. */
   readonly writesBeforeWal: number;
 }
 
-/** The path no longer leads to the file that was being read. */
+/** Thrown if a path no longer refers to the file that was being read. */
 export class FileReplaced extends Error {}
 
 /** The descriptors of a file and of its logs, and counts of their events. A descriptor is valid only within one step. */
@@ -48,14 +48,17 @@ export class FileAccess {
   locksByFolder = false;
   /** Whether a journal or a lock has been seen. If not, the program may only be storing a database's bytes here. */
   isUsedBySqlite = false;
-  /** The number of hashes that its image has memory for. */
+  /** The number of block hashes for which the file's image has allocated memory. */
   blocks = 0;
   writes = 0;
   walWrites = 0;
   walRemovals = 0;
-  /** The counts when the log was first removed. The descriptor of that log stays until `forgetWal`. */
+  /** The write counts when the log was first removed. That log's descriptor stays open until `forgetWal`. */
   atWalRemoval: WalRemoval | undefined;
-  /** Whether `openWalEarly` creates a missing log. SQLite ignores an empty one, and then uses it. */
+  /**
+   * Whether `openWalEarly` creates a missing log. SQLite treats an empty log as absent, and then writes to the same
+   * file.
+   */
   createsWal = false;
   /** Whether the log's descriptor is known to be from before `atWalRemoval`. */
   hasEarlyWal = false;
@@ -94,7 +97,7 @@ export class FileAccess {
     folder.at(`${path}-wal`, unlinkSync);
   }
 
-  /** Brings the counts up to date. Throws FileReplaced. */
+  /** Processes pending events to update the write counts. Throws FileReplaced. */
   drain(): void {
     this.context.drain();
     if (this.isReplaced) throw new FileReplaced();

@@ -20,7 +20,7 @@ export class FileTooLarge extends Error {}
 export class FileImage implements Contents {
   size = 0;
   hashes: BigUint64Array = new BigUint64Array(0);
-  /** Counts the changes of hashes. */
+  /** A counter that is incremented whenever a block's hash changes. */
   version = 0;
   /** The indexes of the most recently changed blocks, one for each version. */
   #recent: number[] = [];
@@ -65,7 +65,7 @@ export class FileImage implements Contents {
     }
   }
 
-  /** The bytes of a run of blocks; undefined if the program has overwritten one. */
+  /** Reads a run of blocks and verifies their hashes. Returns undefined if the program has overwritten one. */
   readVerified(first: number, count: number): Buffer | undefined {
     const bytes = this.read(first, count, Buffer.allocUnsafe(this.#runBytes(first, count)));
     for (let at = 0, index = first; at < bytes.length; at += this.blockBytes, index++) {
@@ -74,7 +74,10 @@ export class FileImage implements Contents {
     return bytes;
   }
 
-  /** The blocks in which a copy differs, in order. It is faster with the `version` at which the copy was equal. */
+  /**
+   * Returns the sorted indexes of the blocks in which a copy differs. It is faster with `equalAt`, the `version` at
+   * which the copy was last equal.
+   */
   differences(entry: TableEntry | undefined, equalAt = -Infinity): number[] {
     const theirs = entry?.kind === "file" && entry.blockBytes === this.blockBytes
       ? entry.hashes
@@ -84,7 +87,7 @@ export class FileImage implements Contents {
       const changed = [...new Set(this.#recent.slice(from))];
       return changed.filter((index) => index < count && theirs[index] !== this.hashes[index]).sort((a, b) => a - b);
     }
-    // Reading a bigint allocates.
+    // Compare the hashes in 32-bit halves, because reading a bigint allocates.
     const [a, b, blocks] = [halves(this.hashes), halves(theirs), [] as number[]];
     for (let at = 0; at < 2 * count; at += 2) {
       if (at >= b.length || a[at] !== b[at] || a[at + 1] !== b[at + 1]) blocks.push(at >> 1);

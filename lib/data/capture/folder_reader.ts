@@ -22,11 +22,11 @@ export class FolderReader implements ChangeReader, PathListener {
   readonly #queue: ChangeQueue;
   readonly #copier: PathCopier;
   #changed = new Set<string>();
-  /** The paths of the running round. */
+  /** The paths that the current round reads. */
   #round = new Set<string>();
   /** The new names of the running round's paths that were renamed. */
   readonly #renamed = new Set<string>();
-  /** The old names of what was renamed during this batch. */
+  /** The old names of the paths that were renamed during this batch. */
   readonly #sources = new Set<string>();
   #overflows = -1;
   #state: "idle" | "reading" | "closed" = "idle";
@@ -91,7 +91,8 @@ export class FolderReader implements ChangeReader, PathListener {
       this.#renamed.clear();
       if (this.#round.size === 0 && this.#overflows === tracked.overflows) break;
       for (const path of this.#round) {
-        // No database is read after these rounds, so a row of the copy may still name a deleted file.
+        // Defer deletions to the next batch: no database is read after these rounds, so a row in the copy may still
+        // refer to the deleted file.
         if (round >= FULL_ROUNDS - 1 && !hasOverflowed && this.#isDeleted(path)) this.#changed.add(path);
         else yield* this.#copier.copy(path);
         yield;
@@ -111,7 +112,7 @@ export class FolderReader implements ChangeReader, PathListener {
 
   #takeRound(round: number): Set<string> {
     const changed = this.#changed;
-    // If one file alone changes, each of its states is a state of the folder.
+    // If only one file is changing, any of its states gives a consistent state of the folder.
     const isCut = round > 0 && this.#round.size === 1 && this.#renamed.size === 0 && changed.isSubsetOf(this.#round);
     if (changed.size === 0 || isCut) return new Set();
     if (round < FULL_ROUNDS) {

@@ -7,7 +7,7 @@ import type { FileAccess } from "./file_access.ts";
 import { OrphanedLog } from "./orphaned_log.ts";
 import type { Steps } from "./steps.ts";
 
-/** https://sqlite.org/walformat.html#wal_locks */
+/** The byte range of the lock that holds off checkpoints; see https://sqlite.org/walformat.html#wal_locks */
 const BACKFILL_LOCK: ByteRange = [123, 1];
 const LEASE = "lease";
 /**
@@ -16,26 +16,28 @@ const LEASE = "lease";
 const COSTLY_BYTES_MIN = 256 * KIB;
 const COSTLY_TOTAL_BYTES = 16 * MIB;
 const GAPS_MIN = 4;
-/** After so many failed attempts in a row, the program writes faster than the file can be hashed. */
+/** The number of consecutive failed attempts that shows that the program writes faster than the file can be hashed. */
 const STARVED_ATTEMPTS = 16;
-/** The time for the readers to copy the pages that have been hashed. */
+/** How long locks are kept after hashing, so that readers can copy the hashed pages. */
 const HOLD_AFTER_HASH_MS = 50;
 const LEASE_TRY_MS = 20;
 /**
  * The maximum time to hold a file lease, which blocks the program. A worker that blocks for much longer counts as hung.
  */
 const LEASE_MS_MAX = 3 * SECOND;
-/** After a lease that was too short, the program runs undisturbed for this long. */
+/** How long no new file lease is taken after one expired before hashing finished. */
 const LEASE_PAUSE_MS = 30 * SECOND;
 const GUARD_MS = 10 * SECOND;
-/** After a connection has closed, the next one is expected for this long. */
+/** How long a new connection is expected after one has closed. */
 const RECONNECT_MS = 2 * SECOND;
 
 /**
- * Acts on a database whose gaps cost too much. No measure takes a write lock, or keeps the last connection from moving its log into
- * the main file: a program may rename or replace that file at once.
+ * Takes countermeasures for a database with costly gaps, which are writes that force it to be rehashed. No measure
+ * takes a write lock or blocks the last connection's checkpoint, since the program may rename or replace the main file
+ * right afterwards.
  * - With a rollback journal each commit is a gap, so the database is switched to WAL.
- * - With a connection for each request, each close deletes the log. So the next log is created and opened ahead of the program.
+ * - With a connection for each request, each close deletes the log. So the next log is created and opened before the
+ *   program needs it.
  * - If logs still end before they are read, checkpoints and new connections wait until the file has been hashed.
  */
 export class GapControl {
@@ -134,7 +136,8 @@ export class GapControl {
       if (header.length < HEADER.length) return;
       header.fill(WAL_VERSION, HEADER.versions, HEADER.versions + 2);
       const hasPageCount = header.readUInt32BE(HEADER.changeCounter) === header.readUInt32BE(HEADER.validFor);
-      // Connections drop their caches when the counter differs. The step is one that no concurrent commits add up to.
+      // Connections drop their caches when the change counter differs. The increment is too large for concurrent
+      // commits to reach the same value.
       header.writeUInt32BE(header.readUInt32BE(HEADER.changeCounter) + 2 ** 16 >>> 0, HEADER.changeCounter);
       const lock = lockOn(fd, DATABASE_LOCK);
       if (lock === "shared" || (lock === "exclusive" && !isStarved)) return;

@@ -9,7 +9,7 @@ import { isPageSize, type PageListener } from "./wal_reader.ts";
 const MAGIC = 0xd9d505f920a163d7n;
 const HEADER = { records: 8, nonce: 12, pageCount: 16, sectorBytes: 20, pageBytes: 24, length: 28 };
 const CHECKSUM_STRIDE = 200;
-/** The length of a super-journal's name, its checksum, and the magic number. */
+/** The size of a journal's trailer: the length of the super-journal's name, its checksum, and the magic number. */
 const TRAILER_BYTES = 16;
 const scratch = Buffer.allocUnsafeSlow(64 * KIB + 8);
 

@@ -1,18 +1,20 @@
 /**
  * Finds the changes that a running program makes to its databases and files.
  *
- * Each file has an *image*: the hashes of its blocks in its latest complete state. A reader compares the image with its copy's
- * table, reads the blocks that differ, and checks each against the image. So reading needs no lock, a block that the program has
- * overwritten meanwhile is noticed, and a slow reader holds up nobody.
+ * Each file has an *image*: the hashes of its blocks in its latest complete state. A reader compares the image with its
+ * copy's table, reads the blocks that differ, and verifies each against the image. So reading needs no lock, a block
+ * that the program has overwritten meanwhile is detected, and a slow reader blocks nothing.
  *
- * - A plain file is hashed while nobody has it open for writing.
- * - A database's image follows the commits in its write-ahead log. They are taken from the frames and not from `-shm`, so that an
- *   inotify event precedes every visible commit. During a transaction with a rollback journal, the journal has the old pages.
- * - A write to a database that no followed log explains is a *gap*: the file is hashed anew, once for all readers.
+ * - A plain file is hashed while no process has it open for writing.
+ * - A database's image follows the commits in its write-ahead log. They are read from the log's frames and not from
+ *   `-shm`, so that an inotify event precedes every visible commit. During a transaction with a rollback journal, the
+ *   journal has the old pages.
+ * - A write to a database that its log does not account for is a *gap*. The file is then rehashed, once for all
+ *   readers.
  *
- * Turned down: a read transaction that stays open, as in Litestream. It makes `wal_checkpoint(TRUNCATE)` and changes of the journal
- * mode fail, and leaves commits in the log when the program closes a database in order to rename it. `gap_control.ts` has the three
- * measures that are taken when gaps cost too much.
+ * Turned down: a read transaction that stays open, as in Litestream. It makes `wal_checkpoint(TRUNCATE)` and changes of
+ * the journal mode fail, and leaves commits in the log when the program closes a database in order to rename it.
+ * `gap_control.ts` has the three countermeasures for costly gaps.
  */
 export type { Capture, CaptureOptions, ChangeReader, UnprotectedFile } from "./capture_interface.ts";
 export { foldLogs } from "./fold_logs.ts";

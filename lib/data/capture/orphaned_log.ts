@@ -6,8 +6,9 @@ import { DATABASE_LOCK } from "./database_file.ts";
 const SUFFIXES = ["-wal", "-shm"];
 
 /**
- * The log of a database that Cell has switched to WAL. The program knows nothing of it. If the program renames or deletes the database
- * without closing it first, the same has to happen to the log. The methods throw like the file system.
+ * Manages the log of a database that Cell has switched to WAL without the program's knowledge. If the program renames
+ * or deletes the database without closing it, the log must be renamed or deleted too. The methods throw file system
+ * errors.
  */
 export class OrphanedLog {
   #seenLog: Stats | undefined;

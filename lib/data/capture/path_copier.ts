@@ -14,12 +14,15 @@ import type { TrackedFolder } from "./tracked_folder.ts";
 const STEP_BYTES = MIB;
 const STEP_BYTES_MAX = 8 * MIB;
 const PASSES_MAX = 1000;
-/** `rm -r` of the whole folder begins with its files, so a database is removed from a copy only once deletions have paused. */
+/**
+ * How long deletions must pause before a database is removed from a copy, since they may be the start of `rm -r` of the
+ * whole folder.
+ */
 const DELETION_PAUSE_MS = 50;
 
 /** Brings single paths of one copy up to date. */
 export class PathCopier {
-  /** The image that an entry of the table is equal to. Each change of a file makes a new entry. */
+  /** For each image, the version that a table entry is equal to. Each change of a file creates a new entry. */
   readonly #versions = new WeakMap<FileImage, { readonly entry: TableEntry | undefined; readonly version: number }>();
   /** Whether the copy has received only part of the current file's changes. */
   #isTorn = false;
@@ -71,7 +74,7 @@ export class PathCopier {
     const [found, entry, file] = [tracked.folder.stat(path), this.#entry(path), tracked.files.get(path)];
     if (tracked.watch.filter.ignores(path, found?.isDirectory() ?? entry?.kind === "folder")) return;
     if (found?.isFile() && !this.#isSideFile(path)) {
-      // Its folder may be new, and not watched yet.
+      // The file's folder may be new, and not watched yet.
       if (file === undefined) yield* tracked.catchUp();
       tracked.noteInode(tracked.track(path), found.ino);
       yield* this.#copyFile(tracked.track(path));
@@ -188,7 +191,7 @@ export class PathCopier {
   #complete(file: TrackedFile, image: FileImage): void {
     this.#isTorn = false;
     file.problem = undefined;
-    // Other readers may have skipped it.
+    // Other readers may have skipped this file.
     if (this.tracked.unsettled.delete(file)) this.tracked.announce(file.path);
     if (!file.isDatabase) return;
     this.#versions.set(image, { entry: this.#entry(file.path), version: image.version });

@@ -8,11 +8,11 @@ export type Steps<Result = void> = Generator<typeof PAUSE | undefined, Result, v
 export const PAUSE = "pause";
 const SLICE_MS = 2;
 
-/** Gives the event loop a turn between steps. */
+/** Limits how long steps run before they yield to the event loop. */
 export class TimeSlice {
   #endMs = performance.now() + SLICE_MS;
 
-  /** The promise to await after a step; undefined while the slice lasts. */
+  /** Returns a promise to await after a step, or undefined if the next step may run at once. */
   after(step: typeof PAUSE | undefined | void): Promise<unknown> | undefined {
     if (step !== PAUSE && performance.now() < this.#endMs) return undefined;
     return (step === PAUSE ? Bun.sleep(1) : new Promise(setImmediate)).then(() =>
@@ -21,7 +21,7 @@ export class TimeSlice {
   }
 }
 
-/** Runs all steps. */
+/** Runs a task to completion, yielding to the event loop between time slices. */
 export async function runSteps(steps: Steps<unknown>): Promise<void> {
   const slice = new TimeSlice();
   for (const step of steps) {

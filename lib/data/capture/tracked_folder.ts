@@ -8,7 +8,7 @@ import type { Contents } from "./file_image.ts";
 import type { Steps } from "./steps.ts";
 import { TrackedFile } from "./tracked_file.ts";
 
-/** The times of files lag behind the clock by up to one tick of the kernel. */
+/** The maximum lag of file timestamps behind the clock, which is one kernel tick. */
 const CLOCK_TICK_MS = 10;
 /** The number of listing steps that run before the program can start. */
 const FIRST_LISTING_STEPS = 200;
@@ -22,7 +22,7 @@ export interface PathListener {
   onRename?(from: string, to: string, isFolder: boolean): void;
 }
 
-/** The paths of a folder, kept up to date by its events. */
+/** Tracks the files of a folder through its inotify events. */
 export class TrackedFolder implements FileContext, Disposable {
   readonly files = new Map<string, TrackedFile>();
   readonly opened = new Set<FileAccess>();
@@ -33,13 +33,13 @@ export class TrackedFolder implements FileContext, Disposable {
   hasProgramEnded = false;
   blocks = 0;
   events = 0;
-  /** Counts the calls of `startOver`. Paths that vanished before one are not announced. */
+  /** The number of calls of `startOver`. Paths that vanished before such a call are not announced to listeners. */
   overflows = 0;
   deletedAtMs = -Infinity;
   /** Contents that a listing may adopt for a file that has not changed since `atMs`. */
   readonly #known = new Map<string, Contents & { readonly atMs: number; readonly inode?: number | undefined }>();
   readonly #byInode = new Map<number, TrackedFile[]>();
-  /** The first halves of renames, by cookie. */
+  /** The source paths of renames whose target event is still to come, by inotify cookie. */
   readonly #renamed = new Map<number, { readonly path: string; readonly file: TrackedFile | undefined }>();
   #isStarting = true;
 
@@ -74,7 +74,7 @@ export class TrackedFolder implements FileContext, Disposable {
     this.watch.drain();
   }
 
-  /** Tells the listeners of all changes from before this call. Throws if the folder cannot be watched. */
+  /** Notifies the listeners of all changes made before this call. Throws if the folder cannot be watched. */
   *catchUp(): Steps {
     const exclude = this.exclude();
     if (!Bun.deepEquals(exclude, this.watch.filter.exclude)) {
@@ -89,7 +89,7 @@ export class TrackedFolder implements FileContext, Disposable {
     }
   }
 
-  /** Forgets everything that relies on events, after some were missed. */
+  /** Discards all state that depends on file events, after events were missed. */
   startOver(): void {
     this.overflows++;
     for (const file of this.files.values()) {
@@ -108,7 +108,7 @@ export class TrackedFolder implements FileContext, Disposable {
     return file;
   }
 
-  /** Notes why a file is unprotected. */
+  /** Records why a file's changes cannot be copied. */
   report(file: TrackedFile, problem: string): void {
     file.problem = problem;
     if (!file.isReplaced) this.unsettled.add(file);
@@ -178,7 +178,7 @@ export class TrackedFolder implements FileContext, Disposable {
 
   #onFound(path: string): void {
     const before = this.files.get(path);
-    // It may have missed events.
+    // The previously tracked file may have missed events.
     if (before !== undefined) this.forget(before);
     const known = before === undefined ? this.#known.get(path) : undefined;
     const file = this.track(path);
@@ -223,7 +223,7 @@ export class TrackedFolder implements FileContext, Disposable {
       for (const listener of this.listeners) listener.onRename?.(source.path, path, (mask & IN.ISDIR) !== 0);
     }
     this.announce(path);
-    // Without their database these are plain files.
+    // Once the database is gone, its side files are plain files.
     if (before?.isDatabase) { for (const suffix of SIDE_SUFFIXES) this.announce(this.track(path + suffix).path); }
   }
 }

@@ -22,7 +22,7 @@ export interface PageListener {
   setHash(index: number, hash: bigint): void;
 }
 
-/** Whether SQLite allows this size of pages. */
+/** Whether this is a valid SQLite page size. */
 export function isPageSize(bytes: number): boolean {
   return bytes >= 512 && 64 * KIB % bytes === 0;
 }

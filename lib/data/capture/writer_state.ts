@@ -6,7 +6,7 @@ import { IN, isOpenForWriting } from "../../host/sys/file_events/mod.ts";
  * and the query could disturb the next open.
  */
 const REOPEN_MS = 50;
-/** A new file, such as an upload, may be open for so long before it counts as unprotected. */
+/** How long a new file, such as an upload, may stay open for writing before it is reported as unprotected. */
 const NEW_FILE_OPEN_MS_MAX = 10 * SECOND;
 const OPEN_MS_MAX = 2 * SECOND;
 
@@ -16,7 +16,7 @@ const OPEN_MS_MAX = 2 * SECOND;
  */
 export class WriterState {
   closes = 0;
-  /** The file was created under this name or an earlier one, and has not been complete since. */
+  /** Whether the file was newly created, possibly under another name, and has not been closed since. */
   isNew = false;
   #state: "closed" | "unsure" | "open" = "unsure";
   #hasUnclosedWrite = false;

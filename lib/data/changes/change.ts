@@ -7,9 +7,10 @@ const BLOCK_BYTES_MIN = 512;
 const KINDS = ["file", "write", "folder", "link", "remove"] as const;
 
 /**
- * One change below a folder. A path's parent has come before it as a "folder". An entry of another kind at the path is replaced.
- * - "file" creates or resizes a file, and comes before its writes in each batch. Writes follow for all blocks whose bytes or length
- *   change, and for all blocks if `blockBytes` changes.
+ * One change in a folder. A "folder" change for a path's parent always comes first. An existing entry of another kind
+ * at the path is replaced.
+ * - "file" creates or resizes a file, and precedes its writes in each batch. Writes follow for all blocks whose bytes
+ *   or length change, and for all blocks if `blockBytes` changes.
  * - "write" has whole blocks. Only the file's last block may be shorter.
  * - "remove" also removes everything below the path.
  */

@@ -18,7 +18,7 @@ const SQLITE_MAGIC = "SQLite format 3\0";
 export interface FileEntry extends Extract<Change, { kind: "file" }> {
   /** The hash of each block, or 0 for a block that was not written. The array may be longer than the file needs. */
   readonly hashes: BigUint64Array;
-  /** The exclusive or of `hashes`. */
+  /** The XOR of all `hashes`. */
   sum: bigint;
 }
 
@@ -28,25 +28,31 @@ export type TableEntry = FileEntry | Extract<Change, { kind: "link" }> | {
   readonly path: string;
 };
 
-/** The page size if a file begins like a SQLite database, and else `PLAIN_BLOCK_BYTES`. It needs the first 18 bytes. */
+/**
+ * Returns a file's block size from its first 18 bytes: the page size for a SQLite database, and otherwise
+ * `PLAIN_BLOCK_BYTES`.
+ */
 export function blockBytesOf(head: Uint8Array): number {
   if (head.length < 18 || String.fromCharCode(...head.subarray(0, 16)) !== SQLITE_MAGIC) return PLAIN_BLOCK_BYTES;
   const pageBytes = head[16]! << 8 | head[17]! << 16;
   return pageBytes >= 512 && 64 * KIB % pageBytes === 0 ? pageBytes : PLAIN_BLOCK_BYTES;
 }
 
-/** The hash of the block with this index. */
+/** Hashes a block, with its index as the seed. */
 export function hashBlock(bytes: Uint8Array, index: number): bigint {
   return Bun.hash.xxHash3(bytes, BigInt(index));
 }
 
-/** The contents of a folder as hashes: 2 MiB for each GiB of databases. Equal folders have equal checksums, whatever their history. */
+/**
+ * Describes a folder's contents by block hashes, which take 2 MiB for each GiB of databases. Equal folders have equal
+ * checksums, whatever their history.
+ */
 export class FileTable {
   readonly #entries = new Map<string, TableEntry>();
   #checksum = 0n;
   #blocks = 0;
 
-  /** Reads the pieces of `encode`. Throws MalformedError. */
+  /** Decodes the output of `encode`. Throws MalformedError. */
   static decode(pieces: readonly Uint8Array[]): FileTable {
     const [table, reader] = [new FileTable(), new ByteReader(Buffer.concat(pieces))];
     while (reader.left > 0) {
@@ -161,7 +167,7 @@ function resized(before: TableEntry | undefined, change: Extract<Change, { kind:
   const sum = cut.reduce((rest, hash) => rest ^ hash, before.sum);
   cut.fill(0n);
   if (count <= before.hashes.length) return { ...change, hashes: before.hashes, sum };
-  // A database grows page by page.
+  // Allocate spare capacity, since a database grows page by page.
   const hashes = new BigUint64Array(Math.ceil(count * 1.125));
   hashes.set(before.hashes);
   return { ...change, hashes, sum };

@@ -30,7 +30,10 @@ const OWNER_READS_AND_WRITES = 0o600;
 /** Applies changes to a folder that no program is using. It follows no link, so no change reaches a file outside of the folder. */
 export class FolderWriter implements Disposable {
   readonly #unsynced = new Set<string>();
-  /** The times of the files of this batch. Each write changes a file's time, so it is set when the file is closed. */
+  /**
+   * The modification time of each file in this batch. It is applied when the file is closed, because each write changes
+   * it.
+   */
   readonly #modifiedMs = new Map<string, number>();
   #open: { readonly path: string; readonly fd: number } | undefined;
 
@@ -131,7 +134,10 @@ export class FolderWriter implements Disposable {
       this.#writable(path)?.isDirectory() === true;
   }
 
-  /** The status of a path. The service may have made it read-only while it ran on this node, so that is undone. */
+  /**
+   * Returns a path's status, and makes the path writable. The service may have made it read-only while it ran on this
+   * node.
+   */
   #writable(path: string): Stats | undefined {
     const found = lstatSync(join(this.folder, path), { throwIfNoEntry: false });
     const needed = found?.isDirectory() ? 0o700 : found?.isFile() ? OWNER_READS_AND_WRITES : 0;

@@ -1,14 +1,17 @@
 import { MIB } from "../../base/mod.ts";
 
-/** Reading, encoding, compressing and encrypting leave about so many copies of each byte. */
+/**
+ * The approximate number of copies of each byte that reading, encoding, compressing and encrypting leave as garbage.
+ */
 const BACKUP_COPIES = 7;
 const GARBAGE_BYTES_MIN = 24 * MIB;
 
 let bytesUntilCollection = GARBAGE_BYTES_MIN;
 
 /**
- * Counts changes of a backup, a restore or a large batch, and collects their buffers in time. By itself, the runtime lets over 200 MiB
- * of them pile up. `countStreamGarbage` does not serve here: it stops at a size of the heap that these buffers reach.
+ * Counts the buffers of a backup, a restore or a large batch, and triggers garbage collection. The runtime alone lets
+ * over 200 MiB of them pile up. `countStreamGarbage` does not work here, because it stops at a heap size that these
+ * buffers reach.
  */
 export function countGarbage(changes: Uint8Array, copies: number = BACKUP_COPIES): void {
   if ((bytesUntilCollection -= copies * changes.length) > 0) return;

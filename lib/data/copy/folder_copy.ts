@@ -16,7 +16,7 @@ const RELEASED_TABLE_MS = 10 * SECOND;
 export interface FolderCopyOptions {
   readonly folder: string;
   readonly metaFolder: string;
-  /** Makes the data folder. Throws if its disk is away. */
+  /** Creates the data folder. Throws if its disk is not available. */
   prepareFolder(): void;
   exclude(): readonly string[];
   log(line: string): void;
@@ -28,11 +28,11 @@ interface Loaded {
   readonly writer: FolderWriter;
   readonly table: FileTable;
   position: Position | undefined;
-  /** Whether it takes batches: `follow` has told the owner its id and its table. */
+  /** Whether the follower accepts batches, which it does once `follow` has given the owner its id and table. */
   hasSession: boolean;
 }
 
-/** A copy in a folder of this machine. */
+/** This node's copy of a service's data, stored in a local folder. */
 export class FolderCopy implements CopyDisk {
   #stored: StoredCopy | undefined;
   #loaded: Loaded | undefined;
@@ -94,7 +94,8 @@ export class FolderCopy implements CopyDisk {
         (isDiverged ? newSetAsideName(this.options.metaFolder, kind) : undefined);
       if (follower !== undefined) this.#write({ ...this.#stored, ...state, id: this.#stored!.id, setAsideIn });
       else {
-        // Files stay a consistent state until the first batch is whole. Only an empty folder is filled without the journal.
+        // Existing files must stay consistent until the first batch is complete. Only an empty folder is filled without
+        // the journal.
         const hasFiles = table.entries.size > 0 || before?.id === state.id;
         const position = hasFiles
           ? { epoch: before?.epoch ?? 0, counter: before ? counterOfOwner(before) : 0, checksum: table.checksum }
@@ -140,7 +141,7 @@ export class FolderCopy implements CopyDisk {
   async verify(): Promise<void> {
     const wasLoaded = this.#loaded !== undefined;
     const loaded = await this.#exclusively(() => this.#load());
-    // Loading has compared all files.
+    // If the copy was loaded just now, all its files have already been verified.
     if (!wasLoaded || loaded?.position === undefined) return;
     const damaged = await findDamage(this.options.folder, loaded.table, (work) => this.#exclusively(work));
     if (damaged === undefined) return;
@@ -225,7 +226,10 @@ export class FolderCopy implements CopyDisk {
     });
   }
 
-  /** Applies a follower's journal, and compares its files with its position. Undefined for any other copy. */
+  /**
+   * Loads a follower: replays its journal, and verifies its files against its position's checksum. Returns undefined
+   * for other roles.
+   */
   async #load(): Promise<Loaded | undefined> {
     if (this.#stored?.role !== "follower" || !this.isIntact()) return void this.#unload();
     if (this.#loaded !== undefined) return this.#loaded;
@@ -311,7 +315,7 @@ export class FolderCopy implements CopyDisk {
   }
 }
 
-/** The position after the journal's batches; undefined if one of them is malformed. */
+/** Applies the journal's batches, and returns the resulting position. Undefined if a batch is malformed. */
 async function replay(
   journal: Journal,
   writer: FolderWriter,

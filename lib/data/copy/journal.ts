@@ -12,7 +12,10 @@ const GROWTH_BYTES = 256 * KIB;
 const HEAD_BYTES = 12;
 const FRAME_BYTES_MAX = 4 * MIB;
 
-/** A place between two frames. Each CRC continues the one before, so frames from an earlier use of the file do not count. */
+/**
+ * A position between two frames of the journal. The CRCs are chained, so frames left from an earlier use of the file
+ * are invalid.
+ */
 interface Mark {
   readonly offset: number;
   readonly crc: number;
@@ -24,14 +27,17 @@ export interface Frame {
   readonly position: Position | undefined;
 }
 
-/** The batches that a follower has acknowledged, and has not synced in their files. Its methods throw like the file system. */
+/**
+ * A follower's write-ahead journal: the batches that it has acknowledged but not yet synced to their files. The methods
+ * throw file system errors.
+ */
 export class Journal implements Disposable {
   readonly #fd: number;
   #taken: Mark;
   #committed: Mark;
   #end: Mark;
 
-  /** `salt` begins the CRC of the first frame. */
+  /** `salt` seeds the CRC of the first frame. */
   constructor(path: string, salt: number) {
     this.#fd = openSync(path, constants.O_RDWR | constants.O_CREAT, 0o600);
     syncPath(dirname(path));

@@ -15,7 +15,10 @@ const BLOCKING_MS_MAX = 3 * SECOND;
 /** The transient error codes, which mean that the agent is absent, stopping or frozen. */
 const PASSING: ReadonlySet<Code> = new Set(["UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED"]);
 
-/** The gate's connection to the agent. It waits for an absent agent without a limit: the lease ends the worker in time. */
+/**
+ * The gate's connection to the agent. It waits indefinitely for an absent agent, since the worker exits anyway when its
+ * lease expires.
+ */
 export class AgentConnection {
   #client: RpcClient | undefined;
   #connecting: Promise<RpcClient> | undefined;
@@ -40,7 +43,7 @@ export class AgentConnection {
     outsideCalls(() => client.callSync(method, args, { timeoutMs: BLOCKING_MS_MAX }));
   }
 
-  /** Resolves when there is a connection. A lost one is replaced at once, so that `callSync` finds one. */
+  /** Resolves when the agent is connected. A lost connection is reopened at once, because `callSync` cannot connect. */
   connect(): Promise<RpcClient> {
     return this.#connecting ??= outsideCalls(async () => {
       let client: RpcClient | undefined;
@@ -57,7 +60,7 @@ export class AgentConnection {
     const socket = join(runDirectory(), `${NUCLEUS}.sock`);
     const link = await dialLocal(socket, { transport: "shm", secret: localSecret }).catch(() => dialUnix(socket));
     const client = createClient(link, { schema: PROCESS_SCHEMA, service: NUCLEUS, callerService: this.service });
-    // `callSync` needs the method's place in the agent's schema.
+    // Load the agent's schema now, because `callSync` needs the method's index in it.
     await client.isStream("syncData").catch(() => link.close());
     if (client.draining) throw new CellError("UNAVAILABLE", "the agent does not answer");
     return client;

@@ -21,7 +21,7 @@ const DELETE_REPLACED = `DELETE FROM delayed WHERE row IN (
 /** The dependencies of `DelayedJournal`. */
 export type DelayedPorts = Omit<JournalPorts, "publishEvents"> & Pick<EventsApi, "delayEvents" | "droppedEvents">;
 
-/** Does for delayed events what `EventJournal` does for others. It asks the agent about an event only once that is due. */
+/** Like `EventJournal`, for delayed events. It asks the agent about an event only once the event is due. */
 export class DelayedJournal {
   #database: Database | undefined;
   /** The inherited rows after `#replayedRow`, up to `#inheritedRow`, have not been sent to the agent yet. */
@@ -35,7 +35,7 @@ export class DelayedJournal {
 
   constructor(private readonly path: string, private readonly ports: DelayedPorts) {}
 
-  /** Takes over the events of earlier workers. They go to the agent before any new one. */
+  /** Loads the events left by earlier workers. They are sent to the agent before any new event. */
   resume(): void {
     if (!existsSync(this.path)) return;
     this.#all(DELETE_REPLACED, 0);
@@ -43,7 +43,10 @@ export class DelayedJournal {
     if (this.#inheritedRow > 0) this.#sweepAfter(0);
   }
 
-  /** Like the agent's `delayEvents`, once the copies have the events and all earlier writes. One call at a time. */
+  /**
+   * Stores the events, waits until the copies have them and all earlier writes, and then calls the agent's
+   * `delayEvents`. Calls must not overlap.
+   */
   async publish(events: OutgoingDelayedEvent[]): Promise<PublishOutcome[]> {
     await this.#replay();
     const journal = { publishedAtMs: Date.now(), isReplay: false };

@@ -3,10 +3,10 @@ import { existsSync } from "node:fs";
 import { CellError, MIB, MS, SECOND, toCellError } from "../../base/mod.ts";
 import type { EventsApi, OutgoingEvent, PublishOutcome } from "../../service/agent_api/mod.ts";
 
-/** Handled events are deleted this often, and less often while many wait. */
+/** The interval for deleting handled events. It grows with the number of waiting events. */
 const SWEEP_MS = 250 * MS;
 const SWEEP_MS_PER_EVENT = 0.1 * MS;
-/** One call to the agent has at most this many inherited events, and bytes of them. */
+/** The maximum number and total size of inherited events in one call to the agent. */
 export const PAGE_EVENTS_MAX = 1024;
 export const PAGE_BYTES_MAX = 4 * MIB;
 /** SQLite's busy timeout. Other threads of the worker may be writing. */
@@ -19,14 +19,15 @@ export interface JournalPorts extends Pick<EventsApi, "publishEvents" | "waiting
 }
 
 /**
- * Keeps a service's events in a database of its copied folder until they are handled. The agent delivers them as it does all
- * events. The next worker publishes the remaining ones again with the same ids, and an agent that still has one ignores it.
+ * Stores the events that a service publishes in a database in its replicated folder, until they are handled. The agent
+ * delivers them like any event. The next worker republishes the remaining events with the same ids, and the agent
+ * ignores those that it still has.
  */
 export class EventJournal {
   #database: Database | undefined;
-  /** The row of each event that the agent has got, by id. */
+  /** The row of each event that was sent to the agent, by event id. */
   readonly #published = new Map<string, number>();
-  /** The rows of earlier workers that the agent has not got yet. */
+  /** The rows left by earlier workers that have not been sent to the agent yet. */
   #inherited: { readonly row: number; readonly bytes: number }[] = [];
   #replaying: Promise<void> | undefined;
   #timer: Timer | undefined;
@@ -34,7 +35,7 @@ export class EventJournal {
 
   constructor(private readonly path: string, private readonly ports: JournalPorts) {}
 
-  /** Takes over the events of earlier workers. They go to the agent before any new one. */
+  /** Loads the events left by earlier workers. They are sent to the agent before any new event. */
   resume(): void {
     if (!existsSync(this.path)) return;
     const sql = "SELECT row, length(payload) AS bytes FROM events ORDER BY row";
@@ -42,7 +43,10 @@ export class EventJournal {
     this.#schedule();
   }
 
-  /** Like the agent's `publishEvents`, once the copies have the events and all earlier writes. One call at a time. */
+  /**
+   * Stores the events, waits until the copies have them and all earlier writes, and then calls the agent's
+   * `publishEvents`. Calls must not overlap.
+   */
   async publish(events: OutgoingEvent[]): Promise<PublishOutcome[]> {
     await this.#replay();
     const insert = this.#open().query("INSERT INTO events (event, id, payload) VALUES (?, ?, ?)");

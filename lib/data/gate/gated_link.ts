@@ -11,7 +11,10 @@ interface Batch {
   frames: Frame[];
 }
 
-/** A link whose frames wait at the gate, in order. It has its own buffer, because a peer can read the buffer of shared memory. */
+/**
+ * A link that holds outgoing frames, in order, until the output gate releases them. It has its own buffer, because the
+ * peer could read a shared-memory buffer early.
+ */
 export class GatedLink implements Link, LinkReceiver {
   readonly writer = new GrowableBuffer();
   readonly peer: Peer;
@@ -78,7 +81,10 @@ export class GatedLink implements Link, LinkReceiver {
     if (isAnySent) inner.commit();
   }
 
-  /** A synchronous call waits in here, so its request cannot wait for the event loop. */
+  /**
+   * Receives for a synchronous call. That call blocks the event loop, so held frames are first released with a blocking
+   * sync.
+   */
   receiveNow(): void {
     if (this.#held.length > 0) {
       if (this.#held.some(isWaiting)) this.gate.syncBlocking();
@@ -163,7 +169,7 @@ export class GatedLink implements Link, LinkReceiver {
     this.#send(endings.filter(({ kind }) => kind === sentKind));
   }
 
-  /** One commit for all, since a commit may call back and cause further frames. */
+  /** Sends the frames with a single commit, since a commit may run callbacks that write more frames. */
   #send(frames: readonly Frame[]): void {
     for (const { bytes } of frames) this.inner.writer.append(bytes);
     if (frames.length > 0) this.inner.commit();

@@ -20,7 +20,9 @@ export function revealsNoData({ kind, method, bytes, start, end }: Frame): boole
   return kind === Kind.error && (readError(bytes, start, end).data as { started?: unknown } | null)?.started === false;
 }
 
-/** The frames that end the call of a frame: an error for its client, and a cancel for its server. */
+/**
+ * Returns the frames that abort the call that a frame belongs to: an error for the client, and a cancel for the server.
+ */
 export function endingFrames({ method, callId }: Frame, error: CellError): Frame[] {
   const writer = new GrowableBuffer();
   const start = beginFrame(writer, Kind.error, 0, method, callId, 0, 0);

@@ -21,7 +21,7 @@ const LAST_SWEEP_MS_MAX = 200 * MS;
 
 /** The options of `installGate`. */
 export interface GateOptions extends Omit<DataOwner, "folder"> {
-  /** `[cell.data] exclude` */
+  /** The patterns of `[cell.data] exclude`. */
   readonly exclude: readonly string[];
   hasLease(): boolean;
   log(line: string): void;
@@ -46,8 +46,8 @@ export async function installGate(
 }
 
 /**
- * The gate of a further thread. It has no watch, because a terminated thread would leak its inotify instance. So each output waits
- * for a sync, which the agent refuses without the lease.
+ * Installs the gate in an additional thread. It does not watch the folder, because a terminated thread would leak its
+ * inotify instance. So every output waits for a sync, which the agent refuses without the lease.
  */
 export async function installThreadGate(owner: DataOwner): Promise<void> {
   await install(owner, { hasChanged: () => true, hasLease: () => true }, console.error);

@@ -22,14 +22,14 @@ export async function claim(ports: ReplicaPorts, stored: StoredRecord): Promise<
   if (stored.record !== undefined && stored.record.phase !== "detached") {
     const { id } = disk.state!;
     const record = takenOver(stored.record, id);
-    // A machine that has joined again has another id.
+    // Update the node id, which changes when a machine rejoins.
     return await swap(ports, stored, {
       ...record,
       inSync: record.inSync.map((copy) => copy.id === id ? { id, node: nodeId() } : copy),
     });
   }
   const dataId = stored.record?.dataId ?? disk.state?.dataId ?? ports.randomId();
-  // An earlier swap with this id may still be under way.
+  // Reuse the copy's id, since an earlier compare-and-swap with it may still be in flight.
   const id = disk.isIntact() ? disk.state!.id : ports.randomId();
   const state = {
     id,
@@ -45,22 +45,25 @@ export async function claim(ports: ReplicaPorts, stored: StoredRecord): Promise<
   return await swap(ports, stored, firstRecord(stored.store, { ...state, history: epoch, epoch }, nodeId()));
 }
 
-/** The claim of a copy that a user has made the owner, while no store answers. */
+/** Returns the claim of a copy after a manual takeover, for use while the store is unavailable. */
 export function forcedClaim({ disk: { state }, nodeId }: ReplicaPorts): Claim {
   return { record: firstRecord("", { ...state!, epoch: state!.epoch + 1 }, nodeId()), revision: undefined };
 }
 
-/** Makes this node's files the beginning of a new history, whatever they are. `known` has the highest values of all copies. */
+/**
+ * Starts a new history from this node's files, whatever their state. `known` has the highest epoch and fence of all
+ * copies.
+ */
 export async function force(ports: ReplicaPorts, known: Pick<CopyState, "epoch" | "fence">): Promise<void> {
   const { disk, randomId } = ports;
   const epoch = firstEpoch(ports, known.epoch);
   const fence = Math.max(known.fence, disk.state?.fence ?? 0) + 1;
-  // Other files must not be taken for the data that the backup has.
+  // Unrelated files get a new data id, so that they are not mistaken for the data in the backup.
   const dataId = disk.isIntact() ? disk.state!.dataId : randomId();
   await disk.save({ id: randomId(), dataId, history: epoch, epoch, fence, role: "released", isForced: true });
 }
 
-/** Writes a takeover by hand into the store, unless the store has a later one. */
+/** Records a manual takeover in the store, unless the store has a later one. */
 export async function recordTakeover(ports: ReplicaPorts, stored: StoredRecord): Promise<void> {
   const state = ports.disk.state!;
   if ((stored.record?.epoch ?? 0) < state.epoch) {
@@ -69,7 +72,10 @@ export async function recordTakeover(ports: ReplicaPorts, stored: StoredRecord):
   await ports.disk.save({ ...state, isForced: false });
 }
 
-/** Tells the store that the service has run here without copies, so that the other copies are outdated. */
+/**
+ * Records in the store that the service has run on this node without replication, which makes the other copies
+ * outdated.
+ */
 export async function recordDetachment(ports: ReplicaPorts, stored: StoredRecord): Promise<void> {
   const { record } = stored;
   if (record === undefined || record.owner !== ports.disk.state!.id || record.phase === "detached") return;

@@ -5,7 +5,7 @@ import type { CopyPeer, ReplicaPorts, SessionHeader } from "./ports.ts";
 
 /** A follower that needs longer than this for a batch, or is silent this long, is removed from the in-sync set. */
 export const SLOW_MS = 2 * SECOND;
-/** An idle link is tested this often. */
+/** The heartbeat interval of an idle link. */
 export const HEARTBEAT_MS = 4 * SECOND;
 /** The maximum time that a write waits for a copy that makes no progress. */
 export const SYNC_MS_MAX = 10 * SECOND;
@@ -22,7 +22,7 @@ export interface LinkOwner {
   readonly ports: ReplicaPorts;
   readonly capture: Capture;
   readonly header: Omit<SessionHeader, "session">;
-  /** The last ticket that was given out. */
+  /** The most recently issued ticket, which numbers a request to sync. */
   readonly ticket: number;
   isInSync(id: string): boolean;
   /** Called when the copy `id` has every write from before `ticket`. */
@@ -34,12 +34,12 @@ export interface LinkOwner {
 export class CopyLink {
   /** The id of the follower's copy, once it has answered. */
   id: string | undefined;
-  /** Why the last session has ended; undefined again after a batch. */
+  /** The error that ended the last session. It is cleared after a successful batch. */
   error: string | undefined;
   answeredAtMs = -Infinity;
-  /** The last ticket that the follower has in this session; 0 before its first batch. */
+  /** The last ticket that the follower has confirmed in this session, or 0 before its first batch. */
   #synced = 0;
-  /** Since when the follower owes an answer to the current batch. */
+  /** When the owner began to wait for the follower's answer to the current batch. */
   #owesSinceMs: number | undefined;
   #lastBatchMs = Infinity;
   #progressUntilMs = -Infinity;
@@ -59,12 +59,15 @@ export class CopyLink {
     return this.#owesSinceMs === undefined ? 0 : this.#nowMs() - this.#owesSinceMs;
   }
 
-  /** Whether the follower fails, or does not answer. One that receives a long batch only lags. */
+  /** Whether the follower is failing or not answering. A follower that is receiving a long batch does not count. */
   get isSilent(): boolean {
     return this.lagMs >= SLOW_MS && this.#nowMs() - this.answeredAtMs >= SLOW_MS;
   }
 
-  /** Whether the follower has lately taken a piece of a large batch. Progress does not count after an error: its disk may be full. */
+  /**
+   * Whether the follower has recently accepted a piece of a large batch. False after an error, since its disk may be
+   * full.
+   */
   get isProgressing(): boolean {
     return this.error === undefined && this.#nowMs() < this.#progressUntilMs;
   }
@@ -75,7 +78,7 @@ export class CopyLink {
     return this.#synced > 0 && isQuick && this.lagMs < SLOW_MS / 2;
   }
 
-  /** The follower's contents, if it has the last ticket. */
+  /** The follower's file table, or undefined unless it has confirmed the latest ticket. */
   get table(): FileTable | undefined {
     return this.#synced === this.owner.ticket ? this.#reader?.table : undefined;
   }
@@ -162,7 +165,7 @@ export class CopyLink {
       } while (removals >= (++reads === 1 ? 1 : MASS_REMOVALS) && this.#nowMs() - beganAtMs < REMOVAL_MS_MAX);
       if (hasChanges || isHeartbeatDue) await send(hasChanges ? reader.table.checksum : "");
     } finally {
-      // An error in reading the owner's folder is not the follower's.
+      // Do not count an error in reading the owner's folder as the follower's lag.
       if (!isSending) this.#owesSinceMs = undefined;
     }
     [this.#synced, this.#lastBatchMs, this.#failures, this.error] = [counter, this.#nowMs() - beganAtMs, 0, undefined];

@@ -19,12 +19,12 @@ export class Follower implements CopyPeer {
     private readonly onStatus: () => void,
   ) {}
 
-  /** Whether an owner has called lately. */
+  /** Whether an owner has contacted this follower recently. */
   get hasOwner(): boolean {
     return this.ports.clock.steadyMs() - this.#heardAtMs < 3 * HEARTBEAT_MS;
   }
 
-  /** Whether the owner's last message has called the copy in sync, and no heartbeat is overdue. */
+  /** Whether the owner's last message reported this copy as in sync, and no heartbeat is overdue. */
   get isInSync(): boolean {
     return this.#isInSync && this.ports.clock.steadyMs() - this.#heardAtMs < HEARTBEAT_MS + SLOW_MS;
   }
@@ -46,7 +46,7 @@ export class Follower implements CopyPeer {
       if (this.#isPaused || this.ports.isRunning()) throw new CellError("UNAVAILABLE", "the service still runs there");
       const before = disk.isIntact() ? disk.state : undefined;
       const mayDiverge = before?.role !== "follower" || before.history !== history;
-      // Files that may lack confirmed writes must not pass for the copy that was in sync.
+      // A copy that may lack confirmed writes gets a new id, so that it no longer counts as in sync.
       const id = before?.role === "follower" || before?.role === "released" ? before.id : randomId();
       [this.#header, this.#isInSync] = [undefined, false];
       const table = await disk.follow(

@@ -15,7 +15,10 @@ export interface Clock {
 /** The service's record in the Raft store. Both methods throw if no majority answers. */
 export interface RecordStore {
   read(): Promise<StoredRecord>;
-  /** Writes if the record still has this revision, and returns the new one. A swap that has failed may have been carried out. */
+  /**
+   * Compare-and-swap: writes the record and returns the new revision, or returns undefined if the revision has changed.
+   * A call that throws may still have written it.
+   */
   swap(revision: number, record: OwnerRecord): Promise<number | undefined>;
 }
 
@@ -47,13 +50,16 @@ export interface CopyPeer {
 /** This node's copy. Its asynchronous methods run one after the other, and resolve when their change is durable. */
 export interface CopyDisk {
   readonly state: CopyState | undefined;
-  /** False if the folder is not the one that `state` describes: it was deleted or replaced, or its disk is away. */
+  /**
+   * Whether the folder is still the one that `state` describes. False if it was deleted or replaced, or its disk is
+   * missing.
+   */
   isIntact(): boolean;
   /** Stores the copy's state, without changing any other file. */
   save(state: CopyState): Promise<void>;
   /**
-   * Becomes a follower, and drops an unfinished batch. Unless the copy has the checksum `setAsideUnless`, its next batch sets aside
-   * the files that it changes. A damaged copy gets a new id.
+   * Makes the copy a follower, and drops any unfinished batch. Unless the copy has the checksum `setAsideUnless`, the
+   * files that the next batch changes are set aside first. A damaged copy gets a new id.
    */
   follow(state: CopyState, setAsideUnless: string | undefined): Promise<FileTable>;
   /** Stores a piece of a batch. The last piece has a `position`. */
@@ -85,11 +91,11 @@ export interface ReplicaPorts {
   wantedNodes(count: number, current: readonly string[]): readonly string[];
   /** Whether a node is alive and reports that its copy is current. */
   hasLiveCopy(node: string): boolean;
-  /** The fence of the lease, while this node has it. */
+  /** Returns the lease's fencing token, or undefined if this node does not hold the lease. */
   fence(): number | undefined;
-  /** Whether this node neither has the lease nor is giving it back. */
+  /** Whether this node neither holds the lease nor is releasing it. */
   isLeaseIdle(): boolean;
-  /** Whether a process of the service lives on this node. */
+  /** Whether a process of the service is running on this node. */
   isRunning(): boolean;
   /**
    * Called when this node becomes the owner. The returned function is called when that ends, after the program's last

@@ -14,11 +14,14 @@ const CHOSEN_STEP_MS = 250 * MS;
 const STEP_MS = 2 * SECOND;
 const UNUSED_STEP_MS = 15 * SECOND;
 const PROCESS_POLL_MS = 10 * MS;
-/** A follower compares its files with their checksums this often, and whenever it is chosen. */
+/**
+ * How often a follower verifies its files against their checksums. It also verifies them when it is chosen as the
+ * owner.
+ */
 const VERIFY_MS = 1 * DAY;
 /** The timeout for sending a whole folder. */
 const TRANSFER_MS_MAX = 1 * HOUR;
-/** After a restart of the agent, a write waits so long for the store and for the reading of the folder. */
+/** How long a write waits after an agent restart, while the agent reaches the store and reads the folder. */
 const RESUME_MS_MAX = 5 * MINUTE;
 
 /**
@@ -27,8 +30,8 @@ const RESUME_MS_MAX = 5 * MINUTE;
 export type Placement = "chosen" | "elsewhere" | "unused";
 
 /**
- * One service's data on one node. Placement chooses a node by gossip; this class asks the store whether that node may own the data,
- * and only then asks for the lease. One loop makes all changes of the role.
+ * Manages one service's data on one node. Placement chooses a node through gossip. This class then asks the store
+ * whether that node may own the data, and only then requests the lease. A single loop makes all role changes.
  */
 export class Replica {
   readonly follower: Follower;
@@ -38,7 +41,7 @@ export class Replica {
   mayRun: boolean;
   /** Why this copy may not become the owner, as far as it knows. */
   problem: string | undefined;
-  /** The copy that `problem` is about. A new or damaged one has another id. */
+  /** The id of the copy that `problem` applies to. A new or damaged copy has a different id. */
   #judgedId: string | undefined;
   #placement: Placement;
   /** Whether the folder is that of an owner, and may have lost writes that were not synced. */
@@ -67,12 +70,12 @@ export class Replica {
     this.follower = new Follower(ports, () => this.owner?.onLaterEpoch(), () => this.wake());
   }
 
-  /** Whether this node is chosen, and has not verified its copy yet. */
+  /** Whether placement has chosen this node, and its copy is not verified yet. */
   get isPreparing(): boolean {
     return this.#placement === "chosen" && !this.#isVerified;
   }
 
-  /** The hint that gossip carries for placement. It may be outdated, so it decides nothing. */
+  /** The copy's state as gossiped for placement. It may be outdated, so it never decides ownership. */
   get hint(): { epoch: number; state: "owner" | "ready" | "behind" | "detached" } | undefined {
     const { id, role, epoch = 0 } = this.ports.disk.state ?? {};
     if (role === undefined) return undefined;
@@ -111,12 +114,15 @@ export class Replica {
     this.wake();
   }
 
-  /** To be called when the lease or the disk's state has changed. */
+  /** Wakes the replica's loop. Call it when the lease or the disk's state has changed. */
   wake(): void {
     this.#woken.notify();
   }
 
-  /** See `Owner.sync`. `fence` is the worker's. After a restart of the agent it waits for the new owner. */
+  /**
+   * Like `Owner.sync`. `fence` is the worker's fencing token. After an agent restart, it waits until this node is the
+   * owner again.
+   */
   async sync(fence: number): Promise<void> {
     if (this.owner === undefined) await this.#until(() => this.owner !== undefined || !this.#isResuming, RESUME_MS_MAX);
     if (this.owner?.header.fence !== fence) throw notOwner();
@@ -183,7 +189,7 @@ export class Replica {
     const fence = this.#fenceToOwn();
     if (fence === undefined) return;
     using _paused = await this.follower.pause();
-    // Until the pause, the copy could still change.
+    // Read the record again, since the copy could change until the follower was paused.
     const stored = await this.ports.store.read();
     if (this.#mayOwn(stored)) await this.#own(await claim(this.ports, stored), fence);
   }
@@ -214,7 +220,10 @@ export class Replica {
     }
   }
 
-  /** A forced owner needs neither the store nor its lease. It goes back to both as soon as the store answers. */
+  /**
+   * Runs one step after a manual takeover. A forced owner needs neither the store nor a lease, and uses both again as
+   * soon as the store answers.
+   */
   async #stepForced(): Promise<void> {
     using _paused = await this.follower.pause();
     if (!this.ports.disk.state?.isForced) return;
@@ -256,7 +265,7 @@ export class Replica {
     return this.ports.settings() !== undefined && (isResumed || !this.ports.isRunning()) ? fence : undefined;
   }
 
-  /** Owns the data for as long as this node is chosen and has this fence. */
+  /** Acts as the data's owner for as long as placement chooses this node and it holds this fence. */
   async #own({ record, revision }: Claim, fence: number): Promise<void> {
     const { ports, ports: { disk, clock } } = this;
     const { dataId, history, epoch, owner: id } = record;

@@ -12,7 +12,7 @@ export interface OpenFolder {
   readonly location: string;
 }
 
-/** Whether an error says that a path is missing, or has become something else. */
+/** Whether an error means that a path is missing, or is now a different kind of file. */
 export function isGone(error: unknown): boolean {
   const code = error instanceof CellError ? (error.data as { errno?: string } | undefined)?.errno : errorCode(error);
   return code === "ENOENT" || code === "ENOTDIR" || code === "ELOOP";
@@ -22,7 +22,7 @@ export function isGone(error: unknown): boolean {
  * Watches a folder recursively. Paths are relative, and the root is "". A new folder is first watched and then listed.
  */
 export class FolderWatch implements Disposable {
-  /** The folders whose events are missed, each with the reason. */
+  /** The folders that cannot be watched, each with the reason. */
   readonly unwatched = new Map<string, string>();
   readonly #inotify = new Inotify();
   readonly #folders = new Map<number, string>();
@@ -36,7 +36,7 @@ export class FolderWatch implements Disposable {
     private readonly onEvent: (path: string, mask: number, cookie: number) => void,
   ) {}
 
-  /** Reports the waiting events. Those in new folders are complete only once `listNext` returns false. */
+  /** Delivers the pending events. Events in new folders are complete only once `listNext` returns false. */
   drain(): void {
     this.#inotify.drain(this.#dispatch);
   }
@@ -48,7 +48,7 @@ export class FolderWatch implements Disposable {
     return true;
   }
 
-  /** Treats a folder as new. */
+  /** Queues a folder to be listed again, as if it were new. */
   listAgain(path: string): void {
     this.#unlisted.add(path);
   }

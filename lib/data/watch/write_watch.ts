@@ -52,7 +52,7 @@ export class WriteWatch implements Disposable {
   #counts(path: string, mask: number): boolean {
     const database = mask & IN.ISDIR || path.endsWith("-journal") ? undefined : databaseOf(path);
     if (database !== undefined) {
-      // A connection that only reads also makes, closes and removes these two files.
+      // A read-only connection also creates, closes and removes the `-wal` and `-shm` files.
       if (mask & (IN.MODIFY | IN.MOVED_TO) && path.endsWith("-wal")) return true;
       if (this.#stat(database)?.isFile()) return false;
     }
@@ -60,7 +60,8 @@ export class WriteWatch implements Disposable {
       this.#closed.delete(path);
       return true;
     }
-    // SQLite opens a database for writing even to read it. A write through a mapping has no event, but changes the time.
+    // SQLite opens a database for writing even to read it, so a close proves no write. A write through mmap causes no
+    // event, but changes the ctime.
     const changedMs = this.#stat(path)?.ctimeMs ?? NaN;
     if (this.#closed.get(path) === changedMs) return false;
     setBounded(this.#closed, path, changedMs, CLOSED_FILES_MAX);

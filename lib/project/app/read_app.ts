@@ -20,7 +20,7 @@ export interface AppService {
   readonly name: string;
   /** The absolute path of the service's folder. */
   readonly folder: string;
-  /** Its own `cell.toml`, without the overrides of a stage. */
+  /** The service's own `cell.toml`, without a stage's overrides. */
   readonly config: ServiceConfig;
 }
 
@@ -29,14 +29,17 @@ export interface App {
   readonly name: string;
   /** The absolute path of the application's folder. */
   readonly folder: string;
-  /** The services of production that every stage uses, too. */
+  /** The production services that all stages share. */
   readonly shared: readonly string[];
   /** The application's services, sorted by name. */
   readonly services: readonly AppService[];
   readonly stages: StageTables;
 }
 
-/** Reads an application and the `cell.toml` of each of its services. Throws INVALID_ARGUMENT with the place of a mistake. */
+/**
+ * Reads an application and the `cell.toml` of each of its services. Throws INVALID_ARGUMENT with the position of an
+ * error.
+ */
 export function readApp(path: string): App {
   const { reader, ...app } = readAppTable(path);
   const services = readServices(app.folder);
@@ -44,7 +47,7 @@ export function readApp(path: string): App {
   return { ...app, services, stages: readStageTables(reader, services.map(({ name }) => name), hosts) };
 }
 
-/** The name of an application, whatever state its services are in. Throws like `readApp`. */
+/** Reads only an application's name, even if its services are invalid. Throws like `readApp`. */
 export function readAppName(path: string): string {
   return readAppTable(path).name;
 }

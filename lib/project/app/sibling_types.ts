@@ -13,8 +13,9 @@ export interface AppTypes {
 }
 
 /**
- * Reads the schemas of TypeScript entries, given by their services' names, and records each in `.cell/types` of the entries that
- * import it. Checks and builds then see the sources of the siblings, whatever runs. `outside` finds any other service.
+ * Reads the schemas of `entries`, which maps service names to entry files, and records each in `.cell/types` of its
+ * importers. Checks and builds then use the sibling services' sources, and not their running versions. `outside` finds
+ * the schema of any other service.
  */
 export async function recordAppTypes(
   entries: ReadonlyMap<string, string>,
@@ -33,7 +34,7 @@ export async function recordAppTypes(
   const failures = new Map<string, SchemaErrors>();
   const order = stepsOf(imports, entries.keys()).flat();
   const due = new Set(order);
-  // In a cycle a service is read before one that it imports, and again after that one.
+  // In an import cycle, a service is read before one of its callees, and again afterwards.
   for (let round = 0; round <= order.length && due.size > 0; round++) {
     for (const name of order) {
       if (!due.delete(name)) continue;
@@ -51,7 +52,7 @@ export async function recordAppTypes(
   return { schemas, failures: [...failures.values()] };
 }
 
-/** Reads as a build does, so that the build finds the result in the cache. */
+/** Reads a schema in the same way as a build, so that the build finds the result in the cache. */
 async function readSchema(name: string, file: string): Promise<Schema | SchemaErrors> {
   const remoteDeclarations = (service: string): string | undefined => {
     const schema = service === name ? undefined : findPinnedSchema(file, service);

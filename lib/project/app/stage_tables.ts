@@ -14,7 +14,7 @@ export function readStageTables(
   services: readonly string[],
   productionHosts: readonly string[],
 ): StageTables {
-  // The checks take tables out of the reader's document.
+  // Copy the tables, because the checks remove them from the reader's document.
   const stages = JSON.parse(JSON.stringify(reader.table("stage") ?? {})) as StageTables;
   for (const stage of Object.keys(stages)) {
     try {

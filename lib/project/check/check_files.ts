@@ -26,16 +26,19 @@ import { typeCheck } from "./type_check.ts";
 const CONNECT_TIMEOUT_MS = 10 * SECOND;
 /** The fallback name for a file whose name is not a valid service name, which a script does not need. */
 const NAMELESS = "script";
-/** Import types whose default export is text: the content of a file, or the path of its copy. */
+/** The `type` import attributes that give a string: a file's content, or the path of its copy. */
 const TEXTS: ReadonlySet<string> = new Set(["text", "file"]);
 
 /** The options of `checkFiles`. */
 export interface CheckOptions {
   /** Checks against the schemas in `.cell/types` instead of those of running services. @default false */
   offline?: boolean;
-  /** The schemas of a file's dependencies, which need not run to be checked against. @default none */
+  /** Returns the schemas of a file's dependencies, so that they need not be running. @default none */
   dependenciesOf?: (file: string) => Promise<ReadonlyMap<string, Schema>>;
-  /** Brings the declarations of macros up to date, once those of services are written. Resolves to warnings. @default none */
+  /**
+   * Updates the macros' declarations, after the services' declarations were written. Resolves to warnings. @default
+   * none
+   */
   expand?: (files: readonly string[]) => Promise<readonly string[]>;
 }
 
@@ -52,8 +55,8 @@ export interface CheckReport {
 }
 
 /**
- * Checks TypeScript files: that what they export can cross the wire, and that all types fit, those of the services they
- * import included. Writes the declarations of these services. Throws when a file cannot be read at all.
+ * Checks that the exports of TypeScript files are serializable, and type-checks the files, including their calls of
+ * other services. Writes the declarations of those services. Throws if a file cannot be read at all.
  */
 export async function checkFiles(
   files: readonly string[],
@@ -107,7 +110,7 @@ async function checkProject(
   const config = configFile === undefined ? undefined : await readProjectConfig(configFile);
   const user = files.find((file) => [...scanImports(file).files].some(importsCell));
   const { advice } = config === undefined || user === undefined ? {} : await pointToTypes(project, config, user);
-  // The child checks on another core while the reader works here.
+  // The type checker runs in a child process, in parallel with the schema reader in this process.
   const typeProblems = typeCheck(project, config, files, declarations);
   const problems: Problem[] = [];
   if (advice !== undefined) warnings.push(advice);
@@ -164,7 +167,7 @@ async function readExports(
     const follows = (hint: string): boolean => [...missing.keys()].some((name) => hint.includes(`"cell:${name}"`));
     // Drop the problems caused by an unknown service. It is reported once, at its import.
     const own = error.problems.filter(({ hint }) => !follows(hint));
-    // The reader of services does not know the module of tests. The type check does.
+    // Ignore errors about "cell/test", which only the type checker knows.
     return { problems: own.filter(({ message }) => !message.endsWith('"cell/test"')).map(problemOf), warnings: [] };
   }
 }

@@ -64,7 +64,7 @@ export function checkerOptions({ compiler, options }: ProjectConfig, source: str
   return changed;
 }
 
-/** Whether the checker only objects to something that older versions of TypeScript take. */
+/** Whether a problem is only about a compiler option that older TypeScript versions accept. */
 export function isOutdatedOption({ message }: Problem, { options }: ProjectConfig): boolean {
   const [, name] = /^Argument for '--(target|module)' option/.exec(message) ?? [];
   return OUTDATED.test(message) || (name !== undefined && options[name] === UNNAMED[name as keyof typeof UNNAMED]);

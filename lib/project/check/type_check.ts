@@ -101,7 +101,7 @@ async function configurationFor(
   };
 }
 
-/** A problem with the options, at the line of the user's tsconfig.json that names the first of them. */
+/** Moves a problem about compiler options to the line of the user's tsconfig.json that has the first such option. */
 function inConfig(problem: Problem, { path }: ProjectConfig): Problem {
   const lines = (textIfReadable(path) ?? "").split("\n");
   const names = [...problem.message.matchAll(/'(?:--)?([\w@/.-]+)'/g)].map(([, name]) => `"${name}"`);

@@ -56,7 +56,8 @@ function operationOf(name: string, index: number, method: Method, table: ShapeTa
     const slot = table.slot(param.name, param, `${name} ${isRequest ? "request" : param.name}`);
     return { ...slot, form: param.stream ? "stream" : param.rest ? "rest" : "single" };
   });
-  // A result of a parameter's type can be passed back, even if the type has no name.
+  // Reuse a parameter's shape for a result of the same type, so that callers can pass it back even if the type is
+  // anonymous.
   const resultText = comparable(method.result);
   const twin = method.params.find(({ type }) => comparable(type) === resultText);
   return {

@@ -12,7 +12,7 @@ import { rustModels } from "./rust/mod.ts";
 export interface BuiltInMacro {
   /** A fingerprint of 16 hex digits that changes when the macro's output changes. */
   readonly gene: string;
-  /** Throws INVALID_ARGUMENT for a wrong option, and for a type that the language cannot express. */
+  /** Runs the macro. Throws INVALID_ARGUMENT for an invalid option, or a type that the language cannot express. */
   expand(input: MacroInput): MacroAnswer;
 }
 

@@ -3,7 +3,7 @@ import { type Annotations, documentation, type Type } from "../../schema/mod.ts"
 import type { Doc } from "./intermediate_model.ts";
 
 const LINE_END = /\r\n|[\n\r\u0085\u2028\u2029]/;
-/** Go refuses a byte order mark inside a file. */
+/** Matches control characters and the byte order mark, which Go rejects inside a file. */
 const UNPRINTABLE = new RegExp(`[${CONTROLS}\\ufeff]`, "gu");
 
 /** Builds a doc comment from a description and the constraints of its type. */

@@ -34,10 +34,10 @@ const SIGNS: Readonly<Record<string, string>> = {
  */
 const OTHER_CHARACTERS = /[^\p{L}\p{Nd}]+|\u2e2f/u;
 
-/** Signs that only join two words, as in `content-type`, or that end a phrase, as in `Yes, please!`. */
+/** Matches punctuation that only joins two words, as in `content-type`, or ends a phrase, as in `Yes, please!`. */
 const PUNCTUATION = /(?<=[\p{L}\p{Nd}])(?:[-_.,:/]+(?=[\p{L}\p{Nd}])|[.,:!?](?= |$))/gu;
 
-/** Where a word ends inside a run of letters: `userId`, `HTTPServer`, `utf8Text`. */
+/** Matches the word boundaries in camel case: `userId`, `HTTPServer`, `utf8Text`. */
 const HUMPS = /(?<=[\p{Ll}\p{Nd}])(?=\p{Lu})|(?<=\p{Lu})(?=\p{Lu}\p{Ll})/u;
 
 /**
@@ -45,7 +45,7 @@ const HUMPS = /(?<=[\p{Ll}\p{Nd}])(?=\p{Lu})|(?<=\p{Lu})(?=\p{Lu}\p{Ll})/u;
  * other names, so a name keeps its identifier when the schema grows.
  */
 function wordsOf(name: string): string[] {
-  // Python and Rust take names that differ only in their normal form for the same.
+  // Python and Rust treat names as equal if they differ only in Unicode normalization.
   const normal = name.normalize("NFKC").replace(/\p{M}/gu, "");
   const spelled = normal.replace(PUNCTUATION, " ").replace(
     /[!-~]/g,
@@ -57,7 +57,10 @@ function wordsOf(name: string): string[] {
   return words.with(0, words[0]!.replace(/^\p{Nd}/u, "n$&"));
 }
 
-/** Changing the case of a letter may add a mark to it, as with `İ`. Two numbers stay apart: `v1.1` is not `v11`. */
+/**
+ * Joins a name's words after applying `change` to each. A case change may add a combining mark, as with `İ`. Adjacent
+ * numbers stay separate, so `v1.1` does not become `v11`.
+ */
 function cased(name: string, separator: string, change: (word: string, index: number) => string): string {
   return wordsOf(name).map(change).join(" ").replace(/(?<=\p{Nd}) (?=\p{Nd})/gu, "_").replaceAll(" ", separator)
     .normalize("NFKC").replace(/\p{M}/gu, "");
@@ -100,11 +103,14 @@ export function nameWithin(root: string, identifier: string): string {
   return `${root}_${/^\p{Lu}/u.test(rest) ? rest : identifier}`;
 }
 
-/** Identifiers that must differ from each other: the types of a file, the fields of a struct, the methods of a client. */
+/**
+ * Allocates unique identifiers within one scope, such as the types of a file, the fields of a struct, or the methods of
+ * a client.
+ */
 export class Scope {
   readonly #reserved: ReadonlySet<string>;
   readonly #warn: (message: string) => void;
-  /** For each identifier the name that it stands for. */
+  /** The original name of each allocated identifier. */
   readonly #owners = new Map<string, string>();
 
   /** `reserved` are the language's keywords and the names that the runtime or the client uses in this scope. */
@@ -114,8 +120,8 @@ export class Scope {
   }
 
   /**
-   * An identifier that is new in this scope: `wanted`, with `_` behind it if it is reserved, or with `_2`, `_3` and a
-   * warning if it is taken. `original` is the name in the schema.
+   * Allocates a unique identifier: `wanted`, with the suffix `_` if it is reserved, or with `_2`, `_3` and a warning if
+   * it is taken. `original` is the name in the schema.
    */
   claim(wanted: string, original: string = wanted): string {
     let first = wanted;

@@ -1,8 +1,8 @@
 import type { ResolvedType, Schema } from "../../schema/mod.ts";
 
 /**
- * A schema as generators need it: references followed, constraints left out, a name for each type that needs one, and
- * a table for each union. Names are raw text; `identifiers.ts` makes identifiers of them.
+ * The generators' view of a schema: references are resolved, constraints are dropped, types have names where needed,
+ * and each union has a decision table. Names are raw text, which `identifiers.ts` converts to identifiers.
  */
 export interface Model {
   /** The service's name, such as `my-service`. */
@@ -11,9 +11,9 @@ export interface Model {
   readonly doc: Doc;
   /** The methods, in the order of their wire indexes. */
   readonly methods: readonly Operation[];
-  /** Every shape that a method reaches, once, at the index `id`. Shapes may form cycles. */
+  /** All shapes that the methods use, indexed by `id`. Shapes may form cycles. */
   readonly shapes: readonly Shape[];
-  /** The shapes with a name, in the order in which to claim names: those of the source first. */
+  /** The named shapes, in the order in which to allocate identifiers. Those named in the source come first. */
   readonly declarations: readonly Declaration[];
   /** The declarations, each after those that it contains by value. Lists, maps and indirect slots do not count. */
   readonly buildOrder: readonly Declaration[];
@@ -28,10 +28,10 @@ export interface TypeModel extends Pick<Model, "name" | "methods" | "declaration
   readonly schema: Pick<Schema, "types">;
 }
 
-/** The part of either model that gives types their names. */
+/** Either kind of model, for code that only names and declares types. */
 export type Declarations = Model | TypeModel;
 
-/** A description. No line has control characters; a language still escapes the end of its comments. */
+/** A doc comment. Its lines have no control characters, but each generator must still escape its comment terminator. */
 export interface Doc {
   /** The description, then constraints and defaults as tags: `@minLength 3`. */
   readonly lines: readonly string[];
@@ -53,7 +53,7 @@ export interface Operation {
   readonly result: Shape;
   readonly isResultStream: boolean;
   readonly isIdempotent: boolean;
-  /** These bytes and then `Model.negotiationTail` are the payload of `negotiate` for this method. */
+  /** The start of this method's `negotiate` payload. `Model.negotiationTail` follows it. */
   readonly negotiationHead: Uint8Array;
 }
 
@@ -83,7 +83,7 @@ export interface Parameter extends Slot {
 /** A literal of the schema. */
 export type Literal = string | number | boolean | bigint;
 
-/** The shapes without parts. `nil` is null, undefined and void. */
+/** The kinds of scalar shapes. `nil` covers null, undefined and void. */
 export type ScalarKind =
   | ("unknown" | "nil" | "boolean" | "string" | "bytes" | "date")
   | ("f32" | "f64" | "i8" | "u8" | "i16" | "u16" | "i32" | "u32" | "i64" | "u64" | "bigint");
@@ -111,7 +111,7 @@ interface Named extends Identified {
   readonly doc: Doc;
 }
 
-/** A shape without parts. */
+/** A scalar shape, such as a number or a string. */
 export interface ScalarShape extends Identified {
   readonly kind: ScalarKind;
 }
@@ -133,22 +133,22 @@ export interface MapShape extends Identified {
   readonly kind: "map";
   readonly key: Shape;
   readonly value: Shape;
-  /** A `Record`: its keys are strings, and `__proto__` is refused. */
+  /** Whether the map is a `Record`, whose keys are strings other than `__proto__`. */
   readonly isRecord: boolean;
 }
 
-/** Nil, or a value of a shape that does not take nil. */
+/** A shape that adds nil to a shape that does not allow it. */
 export interface NullableShape extends Identified {
   readonly kind: "nullable";
   readonly of: Shape;
 }
 
-/** An object with declared properties, or without any. */
+/** An object with zero or more declared properties. */
 export interface ObjectShape extends Named {
   readonly kind: "object";
   /** The properties, in the order in which they are written. */
   readonly fields: readonly Slot[];
-  /** The shape of all other properties. Without it, a reader skips them. */
+  /** The shape of undeclared properties. If absent, a decoder skips them. */
   readonly index?: Shape;
 }
 
@@ -186,7 +186,7 @@ export interface RecursiveShape extends Named {
 export interface UnionShape extends Named {
   readonly kind: "union";
   readonly variants: readonly Variant[];
-  /** Indexes of variants, for each of `ROWS`. */
+  /** The indexes of the candidate variants for each of `ROWS`. */
   readonly byRow: readonly (readonly number[])[];
   readonly mapTests: readonly PlaceTest<string>[];
   /** The tests of list elements, by ascending index. */
@@ -201,8 +201,8 @@ export interface Variant {
 }
 
 /**
- * How a value begins on the wire. `bigint` is the lead byte 0xcf or 0xd3, `number` any other integer or float, `date` any
- * extension. `absent` is a missing property or element.
+ * The categories of values, by their first byte on the wire. `bigint` is the lead byte 0xcf or 0xd3, `number` is any
+ * other integer or float, and `date` is any extension. `absent` is a missing property or element.
  */
 export const ROWS = [
   "absent",
@@ -253,7 +253,7 @@ export function isDeclaration(shape: Shape): shape is Declaration {
   return "name" in shape;
 }
 
-/** The map that holds the further properties of an object. */
+/** Returns the shape of the map that holds an object's undeclared properties. */
 export function recordOf(value: Shape): MapShape {
   return { kind: "map", id: -1, text: "a map", key: { kind: "string", id: -1, text: "string" }, value, isRecord: true };
 }

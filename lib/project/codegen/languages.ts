@@ -25,7 +25,7 @@ export const LANGUAGES: readonly Language[] = [
   c,
 ];
 
-/** The language of a name or alias in any letter case. */
+/** Looks up a language by name or alias, ignoring case. */
 export function languageNamed(name: string): Language | undefined {
   const wanted = name.toLowerCase();
   return LANGUAGES.find((language) => language.name === wanted || language.aliases.includes(wanted));

@@ -1,7 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import type { MacroInput } from "../../schema/mod.ts";
 
-/** A language that a built-in macro writes one type in. */
+/** The generator with which a built-in macro writes a type in one language. */
 export interface MacroTargetLanguage {
   /** The prefix of a line comment. Absent if the language has no comments. */
   readonly lineComment?: string;

@@ -1,6 +1,6 @@
 import { type Declaration, isDeclaration, type Shape, type Slot } from "./intermediate_model.ts";
 
-/** The declaration that a value of a shape holds in place, if any. */
+/** Returns the declaration that a shape contains by value, if any. */
 function heldBy(shape: Shape): Declaration[] {
   const held = shape.kind === "nullable" ? shape.of : shape;
   return isDeclaration(held) ? [held] : [];
@@ -15,7 +15,10 @@ function partsOf(declaration: Declaration): Declaration[] {
   return slotsOf(declaration).flatMap(({ shape, isIndirect }) => isIndirect ? [] : heldBy(shape));
 }
 
-/** The slots whose shape holds their owner by value. They share a strongly connected component (Kosaraju). */
+/**
+ * Returns the slots whose shape contains their owner by value. It finds them as strongly connected components
+ * (Kosaraju).
+ */
 export function cyclicSlots(declarations: readonly Declaration[]): Slot[] {
   const owners = new Map(declarations.map((declaration) => [declaration, [] as Declaration[]]));
   for (const owner of declarations) for (const part of partsOf(owner)) owners.get(part)!.push(owner);

@@ -34,9 +34,9 @@ export class ShapeTable {
   readonly #definitions: Definitions;
   readonly #keepsConstraints: boolean;
   readonly #sourceNames = new Map<Type, string>();
-  /** Shapes without a name by their parts, and declarations by their type. */
+  /** A cache of shapes. Unnamed shapes are keyed by their parts, and declarations by their type. */
   readonly #known = new Map<string | Type, Shape>();
-  /** Declarations whose parts are still to be made. Recursion would overflow the stack on a long chain of types. */
+  /** A queue of tasks that complete declarations. Recursion would overflow the stack on a long chain of types. */
   readonly #unfinished: (() => void)[] = [];
   readonly #named: Declaration[] = [];
   readonly #unnamed: Declaration[] = [];
@@ -168,7 +168,7 @@ export class ShapeTable {
     return this.#declare("object", type, name, () => {
       const kindOf = (part: Type): Type["kind"] => resolve(part, this.#definitions).kind;
       const properties = Object.entries(type.properties)
-        // `deleted?: undefined` only tells the members of a union apart.
+        // Drop properties such as `deleted?: undefined`, which only distinguish the members of a union.
         .filter(([, property]) =>
           !property.optional || kindOf(property.type) !== "undefined" || type.index !== undefined
         );

@@ -1,4 +1,4 @@
-/** Source text, or parts of it that each begin a line. `false` and `undefined` are left out, for `condition && "line"`. */
+/** Source text, or a nested list of lines. `false` and `undefined` are skipped, which allows `condition && "line"`. */
 export type Lines = string | false | undefined | readonly Lines[];
 
 /** Joins the parts into lines, without a trailing newline. */

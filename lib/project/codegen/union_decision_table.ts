@@ -14,13 +14,13 @@ export interface UnionTable extends Pick<UnionShape, "byRow" | "mapTests" | "lis
   readonly members: readonly Member[];
 }
 
-/** Turns the plan that the server's own reader follows into plain tables. */
+/** Converts the server's own decoding plan for a union into plain tables. */
 export function unionTable(plan: UnionPlan, keepsLiterals: boolean): UnionTable {
   const members: Member[] = [];
   const add = (...types: (ResolvedType | undefined)[]): number[] =>
     types.flatMap((type) => type === undefined ? [] : [members.push({ type }) - 1]);
   const literal = (value: string | number | boolean): ResolvedType => ({ kind: "literal", value });
-  // A literal needs no variant beside a member that holds it. Constraints of that member may exclude it, though.
+  // A literal needs no variant if a general member covers it, unless that member's constraints may exclude it.
   const strings = add(...(plan.string && !keepsLiterals ? [] : plan.strings.map(literal)), plan.string);
   const holdsAllNumbers = !keepsLiterals && plan.number?.kind === "number" && plan.number.format === undefined;
   const numbers = add(...(holdsAllNumbers ? [] : plan.numbers.map(literal)), plan.number);

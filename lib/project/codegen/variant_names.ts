@@ -2,7 +2,7 @@ import type { ResolvedType } from "../../schema/mod.ts";
 import type { Literal } from "./intermediate_model.ts";
 import type { Member } from "./union_decision_table.ts";
 
-/** The literal that a type is, if it is one. */
+/** Returns the value of a literal type, or undefined for other types. */
 export function literalOf(type: ResolvedType): Literal | undefined {
   return type.kind === "literal" ? type.value : type.kind === "bigintLiteral" ? BigInt(type.value) : undefined;
 }

@@ -11,7 +11,7 @@ import { writeIfChanged } from "./write_if_changed.ts";
 
 /** A marker file, written after all of the runtime's types. Its text changes with the runtime's version. */
 const COMPLETE_MARK = ".complete";
-/** Packages that declare the runtime's globals, where somebody has installed them. */
+/** The npm packages that declare the runtime's globals. */
 const INSTALLED_RUNTIME_TYPES = ["@types/bun", "bun-types"];
 
 /** Writes the declaration of "cell" into a project; returns its path. */
@@ -21,7 +21,10 @@ export function writeSdkDeclaration(project: string): string {
   return path;
 }
 
-/** Writes the declaration of "cell/test" into a project; returns its path. No service has a dot in its name. */
+/**
+ * Writes the declaration of "cell/test" into a project, and returns its path. The dot in the file's name avoids a clash
+ * with any service.
+ */
 export function writeTestDeclaration(project: string): string {
   const path = join(typesFolder(project), "cell.mocks.d.ts");
   writeIfChanged(path, testDeclarations());
@@ -81,7 +84,7 @@ export function hasInstalledRuntimeTypes(source: string): boolean {
   );
 }
 
-/** Every node_modules that counts for a source file, the nearest first. */
+/** Returns the trusted node_modules folders above a source file, nearest first. */
 export function installedPackages(source: string): string[] {
   const hidden = new UntrustedPackageFilter(source);
   return foldersAbove(source).map((folder) => join(folder, "node_modules")).filter((path) => !hidden.has(path));

@@ -62,7 +62,7 @@ export function testDeclarations(): string {
   return readFileSync(join(root, "sdk/mocks.d.ts"), "utf8");
 }
 
-/** An ambient module as the declaration file of a package. */
+/** Converts an ambient module declaration to a package's declaration file. */
 function unwrapped(path: string): string {
   const [, body = ""] = /^declare module "[^"]+" \{\n([\s\S]*)^\}/m.exec(readFileSync(join(root, path), "utf8")) ?? [];
   return `${body.replace(/^ {2}/gm, "")}export {};\n`;

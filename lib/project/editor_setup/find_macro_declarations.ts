@@ -5,8 +5,8 @@ import { textIfReadable } from "../../host/sys/mod.ts";
 import { typesFolder } from "./project_folder.ts";
 
 /**
- * The declarations of `cell expand` for a check of these sources: all of the project, as tsc sees them, and those of
- * sources that lie in another project. The project has its folder of types already.
+ * Returns the declaration files from `cell expand` that a check of these sources needs: all in the project, as for tsc,
+ * and those of sources in other projects. The project's types folder must exist.
  */
 export function expansionDeclarations(project: string, sources: readonly string[]): string[] {
   const folder = typesFolder(project);

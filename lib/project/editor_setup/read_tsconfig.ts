@@ -2,7 +2,7 @@ import { dirname } from "node:path";
 import type ts from "typescript";
 import { loadCompiler } from "../../schema/typescript/mod.ts";
 
-/** A tsconfig.json with all that it extends. */
+/** A parsed tsconfig.json, with `extends` resolved. */
 export interface ProjectConfig {
   readonly path: string;
   readonly compiler: typeof ts;
@@ -11,7 +11,7 @@ export interface ProjectConfig {
   readonly fileNames: readonly string[];
 }
 
-/** Reads a tsconfig.json as far as it can be read; the type checker reports what is wrong with it. */
+/** Reads a tsconfig.json and ignores its errors, which the type checker reports. */
 export async function readProjectConfig(path: string): Promise<ProjectConfig> {
   const compiler = await loadCompiler();
   const { config } = compiler.readConfigFile(path, compiler.sys.readFile);

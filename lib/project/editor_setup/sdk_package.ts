@@ -5,7 +5,7 @@ import { textIfReadable } from "../../host/sys/mod.ts";
 import { installedPackages } from "./declaration_files.ts";
 import { writeIfChanged } from "./write_if_changed.ts";
 
-/** Where the npm package has the files of its module. */
+/** The folder of the "cell" module's files within the npm package. */
 export const SDK_FOLDER = "dist/npm/client";
 /** The package description that distinguishes a copy written by the binary from an installed package. */
 const DESCRIPTION = "Written by the cell binary: the module of its npm package, without the command";

@@ -5,7 +5,9 @@ import { typesFolder } from "./project_folder.ts";
 import { type ProjectConfig, readProjectConfig } from "./read_tsconfig.ts";
 import { writeIfChanged } from "./write_if_changed.ts";
 
-/** The file that leads tsc and editors to `.cell/types`, which no pattern of a tsconfig.json finds by itself. */
+/**
+ * The file that points tsc and editors to `.cell/types`, which the patterns of a tsconfig.json do not match by default.
+ */
 export const POINTER_FILE = "cell-env.d.ts";
 const POINTER_HEAD = '// Written by cell: it makes "cell" and "cell:NAME" known to tsc and to editors.\n';
 
@@ -36,7 +38,7 @@ export async function pointToTypes(project: string, config: ProjectConfig, sourc
   const text = POINTER_HEAD + references.join("");
   writeIfChanged(path, text);
   const done = { ...(before === undefined && { created: path }), ...(before !== text && { written: path }) };
-  // A tsconfig.json without files only refers to others, which include them.
+  // A tsconfig.json without files only references other configurations, which include the sources.
   if (known !== undefined || config.fileNames.length === 0) return done;
   if ((await readProjectConfig(config.path)).fileNames.includes(path)) return done;
   const entry = JSON.stringify(relative(dirname(config.path), path));

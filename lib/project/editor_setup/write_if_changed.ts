@@ -3,10 +3,7 @@ import { dirname } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { textIfReadable } from "../../host/sys/mod.ts";
 
-/**
- * Writes a file of ours unless it has this content already. Readers see the old or the new content, never a part: two
- * checks may run at once.
- */
+/** Writes a generated file unless it already has this text. The write is atomic, since two checks may run at once. */
 export function writeIfChanged(path: string, text: string): void {
   if (textIfReadable(path) === text) return;
   const partial = `${path}.${process.pid}.tmp`;

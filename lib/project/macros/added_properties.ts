@@ -2,7 +2,7 @@ import type ts from "typescript";
 import { CONTROLS, escapeControl, KIB, shortened } from "../../base/mod.ts";
 import { type Tag, tagError } from "./find_tags.ts";
 
-/** The longest text of one property's type. */
+/** The maximum length of the text of one property's type. */
 export const TYPE_TEXT_LENGTH_MAX = 16 * KIB;
 const NAME_LENGTH_MAX = 256;
 const SHOWN_LENGTH_MAX = 120;
@@ -14,7 +14,7 @@ const NUMBER_FORMAT = /^(?:[iu](?:8|16|32|64)|f32)$/;
 export interface AddedProperty {
   tag: Tag;
   name: string;
-  /** `name: type`, on one line. */
+  /** The property's declaration, `name: type`, on one line. */
   text: string;
   /** The number formats, such as `u32`, that the property's type imports from "cell". */
   formats: string[];
@@ -49,7 +49,7 @@ export function addedProperties(compiler: typeof ts, tag: Tag, texts: { [name: s
   });
 }
 
-/** Undefined unless the text is exactly one type. */
+/** Parses a type. Returns undefined unless the text is exactly one type. */
 function parseType(compiler: typeof ts, text: string): ts.TypeNode | undefined {
   const whole = `type Added = (${text}\n);`;
   let source: ts.SourceFile;

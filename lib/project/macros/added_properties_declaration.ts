@@ -2,19 +2,22 @@ import { dirname, relative } from "node:path";
 import type { AddedProperty } from "./added_properties.ts";
 import type { TaggedType } from "./find_tags.ts";
 
-/** The quoted specifier by which every kind of module resolution finds a TypeScript file from another one. */
+/** Returns a quoted specifier with which `from` imports the TypeScript file `file` under any module resolution mode. */
 export function specifierOf(file: string, from: string): string {
   const path = relative(dirname(from), file).replace(/\.([cm]?)tsx?$/, ".$1js");
   return JSON.stringify(path.startsWith("../") ? path : `./${path}`);
 }
 
-/** The text of a module at `path` that merges the properties into their types; undefined without properties. */
+/**
+ * Generates a declaration file for `path` that adds the properties to their types by declaration merging. Undefined if
+ * there are no properties.
+ */
 export function declarationText(path: string, added: readonly AddedProperty[]): string | undefined {
   if (added.length === 0) return undefined;
   const formats = [...new Set(added.flatMap(({ formats }) => formats))].sort();
   return [
     "// Written by `cell expand`. Do not edit it; commit it with .cell/expand.lock.",
-    // Only a module can add to another module.
+    // The file must be a module in order to augment another module.
     formats.length === 0 ? "export {};" : `import type { ${formats.join(", ")} } from "cell";`,
     ...[...Map.groupBy(added, ({ tag }) => tag.on.file)].flatMap(([file, ofFile]) => [
       "",
@@ -28,7 +31,8 @@ export function declarationText(path: string, added: readonly AddedProperty[]): 
 }
 
 function interfaceLines({ name, declaration }: TaggedType, properties: readonly AddedProperty[]): string[] {
-  // A merged declaration may leave out constraints and defaults, whose names it could not always see.
+  // A merged declaration may omit the constraints and defaults of type parameters, whose names may be out of scope
+  // here.
   const parameters = declaration.typeParameters?.map((parameter) => parameter.name.text).join(", ");
   return [
     `  interface ${name}${parameters === undefined ? "" : `<${parameters}>`} {`,

@@ -11,15 +11,15 @@ import { isSameAnswer, outdatedPin, pinnedAnswer } from "./outdated_pins.ts";
 import { placeObjection } from "./check_output_paths.ts";
 import type { TaggedTypes } from "./tagged_type_reader.ts";
 
-/** The result of one tag. */
+/** The result of applying one `@expand` tag. */
 export interface AppliedTag {
   tag: Tag;
   project: string;
   pin: Pin;
-  /** Whether the lock had this pin. */
+  /** Whether the lock file already had this pin. */
   wasPinned: boolean;
   added: AddedProperty[];
-  /** The texts of the pin's files; undefined if the files on the disk fit the pin. */
+  /** The texts of the files to write, or undefined if the files on disk already match the pin. */
   texts: { [path: string]: string } | undefined;
 }
 
@@ -27,13 +27,16 @@ export interface AppliedTag {
 export interface AnswerSource {
   /** Whether to call a macro even if its pin is up to date, and accept a newer answer. */
   update: boolean;
-  /** Lets a changed file be generated again. */
+  /** Whether to regenerate a file that was changed by hand. */
   force: boolean;
   /** Calls the macro of a tag that has no usable pin. `why` explains why the pin is not usable. */
   ask(tag: Tag, input: MacroInput, why: string): Promise<Answered>;
 }
 
-/** Applies every tag in order, in memory. Throws as `source.ask` and `types.read` do, and for a property that exists. */
+/**
+ * Applies every tag in order, in memory. Throws as `source.ask` and `types.read` do, and if a macro adds a property
+ * that already exists.
+ */
 export async function applyTags(scope: ExpandScope, types: TaggedTypes, source: AnswerSource): Promise<AppliedTag[]> {
   const applied: AppliedTag[] = [];
   for (const tag of scope.order.tags) {
@@ -67,7 +70,7 @@ async function answerTo(
     return { project, pin: { ...fitting, ...key }, wasPinned: true, texts: undefined };
   }
 
-  // No answer could help here, so the macro need not run for this refusal.
+  // Refuse a hand-edited file before calling the macro, since no answer could change the outcome.
   const changed = force ? undefined : Object.keys(pinned[0]?.files ?? {}).find((path) => {
     const found = digestOfFile(join(project, path));
     return found !== null && !pins.some(({ files }) => files[path] === found);

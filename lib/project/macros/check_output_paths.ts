@@ -3,10 +3,12 @@ import { join } from "node:path";
 import { CONTROLS } from "../../base/mod.ts";
 
 const PATH_BYTES_MAX = 1024;
-/** File systems allow 255; the name of the temporary file is longer by a UUID. */
+/**
+ * The maximum length of an output's file name. File systems allow 255 bytes, and the temporary file's name adds a UUID.
+ */
 const NAME_BYTES_MAX = 200;
 const ODD_CHARACTER = new RegExp(`[${CONTROLS}\\p{Cf}\\p{Cs}\\\\]`, "u");
-/** These files decide how a project is built and what runs in it. */
+/** The files that no macro may write, because they control how a project is built and what runs in it. */
 const SETTINGS = new Set(["cell.toml", "cell.lock", "package.json", "tsconfig.json", "bunfig.toml", "cell-env.d.ts"]);
 
 /** Normalizes a path's case and Unicode form, to detect paths that some file systems treat as one file. */
@@ -14,7 +16,10 @@ export function foldedPath(path: string): string {
   return path.normalize("NFC").toLowerCase();
 }
 
-/** Why no macro may write to a path, as the end of "the path ..."; undefined if one may. The disk is not looked at. */
+/**
+ * Returns why a macro may not write to a path, phrased to follow "the path", or undefined if it may. Does not access
+ * the disk.
+ */
 export function pathObjection(path: string): string | undefined {
   const names = foldedPath(path).split("/");
   if (/^(?:\/|~\/|[A-Za-z]:)/.test(path) || names.includes("..")) return "leads outside of the project";

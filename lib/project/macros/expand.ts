@@ -3,9 +3,9 @@ import { pinsFit } from "./lock_freshness_cache.ts";
 
 /** The options of `expand`. */
 export interface ExpandOptions {
-  /** Calls every macro, also where its pin fits, and takes newer answers. @default false */
+  /** Calls every macro even if its pin is up to date, and accepts newer answers. @default false */
   update?: boolean;
-  /** Replaces files that somebody wrote or changed. @default false */
+  /** Replaces files that a user wrote or changed. @default false */
   force?: boolean;
   /**
    * Whether the expansion is part of another command. An invalid tag without a pin may then be prose, and only gets a
@@ -15,9 +15,9 @@ export interface ExpandOptions {
 }
 
 /**
- * Expands the tags of the files and of their imports; without files, those of the working folder's project. Writes everything
- * or nothing. Throws NOT_FOUND for a missing service or macro, DEADLINE_EXCEEDED for a silent one, else INVALID_ARGUMENT or
- * ALREADY_EXISTS. Loads the compiler.
+ * Expands the tags in the files and their imports or, without files, in the working folder's project. Writes all
+ * outputs or none. Throws NOT_FOUND for a missing service or macro, DEADLINE_EXCEEDED if a macro does not answer, and
+ * otherwise INVALID_ARGUMENT or ALREADY_EXISTS. Loads the compiler.
  */
 export async function expand(files: readonly string[], options: ExpandOptions = {}): Promise<ExpandReport> {
   const { runExpansion } = await import("./run_expansion.ts");

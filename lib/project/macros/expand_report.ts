@@ -6,13 +6,13 @@ import { LOCK_FILE } from "./text_digest.ts";
 
 /** The outcome of `expand`. Paths are absolute. */
 export interface ExpandReport {
-  /** The files that were asked for; without any, those of the project that have tags. */
+  /** The requested files or, if none were named, the project's files that have tags. */
   files: string[];
   /** The macros that were called and changed something, in the order of the calls. */
   expanded: { file: string; type: string; macro: string; properties: string[]; files: string[] }[];
   /** Every file with new content, declarations and lock included. */
   written: string[];
-  /** Generated files that no tag asks for any more. */
+  /** The generated files that were deleted because no tag produces them any more. */
   removed: string[];
   /** With `update`: how the written files differ from the former ones, as lines of a unified diff. */
   difference: string[];
@@ -20,8 +20,8 @@ export interface ExpandReport {
 }
 
 /**
- * The report for people; no lines if nothing has changed. Each changed file has a line. The line of a macro also stands for
- * its pin and for the declaration of its properties.
+ * Formats a report with a line for each changed file, and no lines if nothing changed. A macro's line also covers its
+ * pin and the declaration of its properties.
  */
 export function reportLines({ expanded, written, removed }: ExpandReport): string[] {
   const told = new Set(expanded.flatMap(({ file, properties, files }) => [

@@ -40,7 +40,10 @@ export interface FileSet extends Pick<ExpandScope, "compiler" | "followed"> {
   roots: string[];
 }
 
-/** Follows the imports of the files. A subfolder without a mark belongs to the importer's project, or to a `known` one. */
+/**
+ * Follows the files' imports, and assigns each source to a project. A subfolder without a project marker belongs to the
+ * importer's project, or to a `known` one.
+ */
 export async function fileSetOf(files: readonly string[], known: readonly string[]): Promise<FileSet> {
   const compiler = await loadCompiler();
   const followed = followImports(compiler, files);

@@ -6,7 +6,7 @@ import type { CTypes, Member } from "./c_types.ts";
 
 const NUMBER_KINDS: Readonly<Record<string, string>> = { f: "FLOAT", i: "SIGNED", u: "UNSIGNED" };
 
-/** The member of an initializer that points to an array; nothing for an empty one, which C does not have. */
+/** Returns a designated initializer that points to an array, or nothing if it is empty, since C has no empty arrays. */
 export function arrayOf(member: string, type: string, items: readonly string[]): Lines {
   return items.length > 0 && block(`.${member} = (const ${type}[])`, items.map((item) => `${item},`), "},");
 }
@@ -20,13 +20,13 @@ export class CTables {
     this.#types = types;
   }
 
-  /** A pointer to the description of a shape. */
+  /** Returns a C expression that points to a shape's descriptor. */
   pointer(shape: Shape): string {
     if (!this.#indexes.has(shape)) this.#indexes.set(shape, this.#indexes.size);
     return `&${this.#types.prefix}__types[${this.#indexes.get(shape)}]`;
   }
 
-  /** The array of all descriptions, and of those that they point to. */
+  /** Generates the array of all requested descriptors, and of the descriptors that they point to. */
   code(): Lines {
     const rows: string[] = [];
     for (const [shape, index] of this.#indexes) rows.push(block(`[${index}] =`, this.#describe(shape), "},"));
@@ -132,7 +132,7 @@ function testCode({ at, expected, literals, rows }: PlaceTest): string {
   ]);
 }
 
-/** An array with an element for each row. Those that are left out have no variants. */
+/** Generates an array with an element for each row of a union's table. Rows without variants are omitted. */
 function byRows(member: string, rows: readonly (string | false)[]): Lines {
   return rows.some((row) => row) &&
     block(`.${member} =`, rows.map((row, index) => row && `[${index}] = ${row},`), "},");

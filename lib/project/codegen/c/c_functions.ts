@@ -20,7 +20,7 @@ export type Passing = "omitted" | "flag" | "value" | "pointer" | "source";
 const NIL: Shape = { kind: "nil", id: -1, text: "null" };
 const ERROR = "cell_error **error";
 
-/** How a parameter is passed, the shape of what is passed, and the runtime's flag for it. */
+/** Returns how a parameter is passed in C, the shape of the passed value, and the runtime's flag for it. */
 export function passingOf({ shape, form, isOptional }: Parameter): { passing: Passing; shape: Shape; flag: string } {
   if (form === "stream") return { passing: "source", shape: NIL, flag: "CELL__OPTIONAL" };
   if (form === "rest") return { passing: "value", shape: listOf(shape), flag: "CELL__REST" };
@@ -161,7 +161,7 @@ function parametersOf({ params, index: methodIndex }: Operation, types: CTypes) 
   };
 }
 
-/** Says how a caller leaves an argument out, or passes null. */
+/** Returns doc lines on how a caller omits an argument or passes null. */
 function absenceOf(param: Parameter): string[] {
   if (param.form !== "single" || !(param.isOptional || param.shape.kind === "nullable")) return [];
   const none = passingOf(param).passing === "flag" ? "false" : "NULL";

@@ -7,11 +7,14 @@ import { typeDeclarations } from "./c_structs.ts";
 import { guarded } from "./c_syntax.ts";
 import { CTypes } from "./c_types.ts";
 
-/** Headers of the C library that are named like a type could be. With `-I`, a file of such a name hides the header. */
+/**
+ * The C library headers whose names a type could have. With `-I`, a generated file of that name would shadow the
+ * header.
+ */
 const SYSTEM_HEADERS = ("alloca assert complex endian error features float limits link locale math memory paths poll " +
   "regex search signal string strings threads time values wait").split(" ");
 
-/** A header with the structs of a C client, and the `cell_` types that all such headers share. */
+/** Generates a header with a type's structs, as in a C client, and the `cell_` types that all such headers share. */
 export const cModels: MacroTargetLanguage = {
   lineComment: "//",
   defaultFileName(typeName) {

@@ -53,7 +53,7 @@ export function sharedDeclarations(): string {
   return joined(shared);
 }
 
-/** The runtime. All its functions are static. */
+/** Returns the source of the C runtime. All its functions are static. */
 export function cRuntime(): string {
   return joined(...PARTS);
 }

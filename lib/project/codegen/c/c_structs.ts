@@ -15,7 +15,7 @@ import { type CTypes, isUnit, listOf, type Member, nullableSlot } from "./c_type
 /** The members of a struct for an object, a tuple or a nullable value. */
 export interface StructLayout {
   readonly members: readonly Member[];
-  /** The further properties of an object, or the rest of a tuple. */
+  /** The member that holds an object's undeclared properties, or a tuple's rest elements. */
   readonly others?: { readonly name: string; readonly shape: Shape };
 }
 
@@ -38,14 +38,14 @@ export function variantMembers({ variants }: UnionShape, types: CTypes): (string
   return types.localNames(variants, ["kind"]).map((name, index) => isUnit(variants[index]!.shape) ? undefined : name);
 }
 
-/** The enum that tells which variant a union holds. */
+/** Returns the name of a union's tag enum. */
 export function kindType(shape: UnionShape, types: CTypes): string {
   return types.typeName(`kind ${shape.id}`, `${shape.name} kind`);
 }
 
 /**
- * The declarations of all types, each after those that it holds by value. Lists and maps hold pointers only. Call this
- * last: it declares the containers that `types` was asked for.
+ * Generates all type declarations, each after the types that it contains by value; lists and maps hold only pointers.
+ * Call it last, because it declares the containers that were requested from `types`.
  */
 export function typeDeclarations(model: Declarations, types: CTypes): Lines {
   const enums = model.declarations.flatMap((shape) => enumCode(shape, types) ?? []);

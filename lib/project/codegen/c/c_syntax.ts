@@ -23,17 +23,17 @@ export const MEMBER_MACROS = /^(?:if[acr]|s6|sa|si|sigev|uh|ut)_/;
 /** The number of bytes on each line of an array initializer. */
 const LINE_BYTES = 24;
 
-/** `head {`, the body indented, and `}` or another end. */
+/** Formats a block: `head {`, the indented body, and `end`. */
 export function block(head: string, body: Lines, end = "}"): string {
   return lines(`${head} {`.trimStart(), indented("    ", body), end);
 }
 
-/** An identifier in ASCII: `ö` is `_u00f6`. */
+/** Converts an identifier to ASCII: `ö` becomes `_u00f6`. */
 export function asciiName(name: string): string {
   return name.replace(/[^\w]/gu, (letter) => `_u${letter.codePointAt(0)!.toString(16).padStart(4, "0")}`);
 }
 
-/** `type name`, without a space behind a star. */
+/** Formats the declaration `type name`, with no space after a `*`. */
 export function declared(type: string, name: string): string {
   return type.endsWith("*") ? type + name : `${type} ${name}`;
 }
@@ -55,7 +55,7 @@ export function stringCode(text: string): string {
   return `{${quoted(text)}, ${Buffer.byteLength(text)}}`;
 }
 
-/** The initializer of a `cell_bytes`. A string literal may be too long for a compiler. */
+/** Returns the initializer of a `cell_bytes` as an array, since a string literal may exceed a compiler's limit. */
 export function bytesCode(bytes: Uint8Array): string {
   const rows: string[] = [];
   for (let at = 0; at < bytes.length; at += LINE_BYTES) rows.push(`${bytes.slice(at, at + LINE_BYTES).join(",")},`);
@@ -76,7 +76,7 @@ export function tokenCode(value: Literal | null): string {
   }
 }
 
-/** A comment for a description; nothing if it is empty. */
+/** Formats a description as a C comment, or returns nothing if it is empty. */
 export function documented({ lines: text, deprecated }: Doc): Lines {
   const all = [...text, ...deprecated === undefined ? [] : [`@deprecated ${deprecated}`.trimEnd()]]
     .map((line) => line.replace(/\*(?=\/)|\/(?=\*)|\?(?=\?)/g, "$& "));

@@ -3,7 +3,7 @@ import type { Declarations, ListShape, MapShape, Shape, Slot } from "../intermed
 import { sharedDeclarations } from "./c_runtime.ts";
 import { asciiName, KEYWORDS, MEMBER_MACROS } from "./c_syntax.ts";
 
-/** Functions of the C library that look like those of a client: the service `timer` may have a method `create`. */
+/** The C library functions that a generated name could clash with: the service `timer` may have a method `create`. */
 const LIBRARY_FUNCTIONS =
   ("aio_cancel aio_error aio_read aio_return aio_suspend aio_write aligned_alloc at_quick_exit " +
     "bsd_signal call_once canonicalize_file_name clock_adjtime clock_getcpuclockid clock_getres " +
@@ -19,7 +19,7 @@ const LIBRARY_FUNCTIONS =
 /** Whole families of the C library's functions, types and constants: `pthread_create`, `size_t`. */
 const LIBRARY_FAMILIES = /^(?:cnd|epoll|mtx|posix|pthread|thrd|tss)_|^(?:POSIX|PTHREAD)_|_t$/;
 
-/** The client's own functions, behind `PREFIX_client_`. */
+/** The functions that every client has. Their names begin with `PREFIX_client_`. */
 const OWN_FUNCTIONS = ["new", "with_timeout", "connect", "cancel", "close", "free"];
 
 const SCALAR_TYPES: Readonly<Record<string, string>> = {
@@ -48,13 +48,16 @@ export interface Member {
   readonly isNull: string | undefined;
 }
 
-/** How C spells the shapes of a model. Functions are `hello_greet`, types `HelloRequest`, constants `HELLO_COLOR_RED`. */
+/**
+ * Assigns C names to a model's shapes. Functions look like `hello_greet`, types like `HelloRequest`, and constants like
+ * `HELLO_COLOR_RED`.
+ */
 export class CTypes {
   readonly prefix: string;
   readonly clientName: string;
   /** The requested structs that have no name in the model: lists, maps and nullable values. */
   readonly containers = new Map<string, { readonly name: string; readonly shape: Shape }>();
-  /** In the file of one type, that type's name. All other names begin with it, in place of the prefix. */
+  /** When generating a single type's file, that type's name. It replaces the prefix in all other names. */
   readonly #root: string | undefined;
   readonly #warn: (message: string) => void;
   readonly #scope: Scope;
@@ -130,7 +133,7 @@ export class CTypes {
     });
   }
 
-  /** The type of a shape's values. */
+  /** Returns the C type of a shape. */
   type(shape: Shape): string {
     if ("name" in shape) return this.typeName(shape, shape.name);
     const parts = partsOf(shape);
@@ -158,7 +161,7 @@ function wordsOf(shape: Shape): string {
   if ("name" in shape) return shape.name;
   const parts = partsOf(shape).map(wordsOf).join(" ");
   if (shape.kind === "nullable") return `nullable ${parts}`;
-  // `NullableStringList` would be a list that may be null, too.
+  // Avoid `NullableStringList`, which could also mean a nullable list.
   if (parts !== "") return parts.startsWith("nullable ") ? `${shape.kind} of ${parts}` : `${parts} ${shape.kind}`;
   return SCALAR_TYPES[shape.kind]?.replace("cell_", "") ?? shape.kind;
 }
@@ -178,7 +181,7 @@ export function isUnit({ kind }: Shape): boolean {
   return kind === "nil" || kind === "constant";
 }
 
-/** Whether a value of a shape points to nothing, so that a result of it needs no freeing. */
+/** Whether a shape's values contain no pointers, so that a result need not be freed. */
 export function isCopied(shape: Shape): boolean {
   if (shape.kind === "nullable") return isCopied(shape.of);
   return isUnit(shape) || /^(?:[iuf]\d+|bigint|boolean|date|enum)$/.test(shape.kind);

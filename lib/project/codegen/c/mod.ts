@@ -50,7 +50,7 @@ export const c: Language = {
   },
 };
 
-/** A client, and the names that it has given to types and functions. */
+/** Generates a C client. Returns its text, and the names of its types and functions. */
 export function cClient(
   model: Model,
   prefix: string,

@@ -4,7 +4,10 @@ import type { GoNames } from "./go_names.ts";
 import { literalType, untypedLiteral, wireLiteral } from "./go_type_expressions.ts";
 import { aligned, block, comment, quoted } from "./go_syntax.ts";
 
-/** The Go type that holds all literals of an enum; undefined if there is none, and the constants are numbered. */
+/**
+ * Returns the Go type that can hold all literals of an enum. If there is none, returns undefined, and the constants are
+ * numbered instead.
+ */
 export function underlyingType({ members }: EnumShape): string | undefined {
   if (members.every(({ value }) => typeof value === "number" && (value | 0) === value)) return "int";
   const types = new Set(members.map(({ value }) => literalType(value)));
@@ -25,7 +28,7 @@ export function enumType(shape: EnumShape, names: GoNames): Lines[] {
   ];
 }
 
-/** The method that prints an enum whose constants are numbered. */
+/** Generates the `String` method of an enum whose constants are numbered. */
 export function enumString(shape: EnumShape, names: GoNames): Lines {
   return underlyingType(shape) === undefined && [
     comment("String returns the literal that the constant stands for."),
@@ -33,7 +36,10 @@ export function enumString(shape: EnumShape, names: GoNames): Lines {
   ];
 }
 
-/** The methods for `encoding/json` of an enum whose constants are numbered. Without them JSON would have those numbers. */
+/**
+ * Generates the `encoding/json` methods of an enum whose constants are numbered, so that JSON has the literals and not
+ * the numbers.
+ */
 export function enumJson(shape: EnumShape, names: GoNames): Lines[] {
   if (underlyingType(shape) !== undefined) return [];
   const name = names.of(shape);
@@ -67,7 +73,7 @@ export function enumJson(shape: EnumShape, names: GoNames): Lines[] {
   ];
 }
 
-/** The table of an enum, and the method that writes it. */
+/** Generates an enum's codec table and its write method. */
 export function enumCodec(shape: EnumShape, names: GoNames): Lines[] {
   const table = names.internal("enum", shape);
   return [
@@ -80,7 +86,7 @@ export function enumCodec(shape: EnumShape, names: GoNames): Lines[] {
   ];
 }
 
-/** The table of a single literal. */
+/** Generates the codec table of a single literal. */
 export function constantCodec(shape: ConstantShape, names: GoNames): string {
   const { text, value } = shape;
   const parts = [quoted(text), untypedLiteral(value), wireLiteral(value)];

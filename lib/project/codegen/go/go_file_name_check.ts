@@ -1,11 +1,11 @@
-/** The values of GOOS and GOARCH that `go build` knows as the end of a file's name. */
+/** The values of GOOS and GOARCH that `go build` treats as a build constraint at the end of a file name. */
 const PLATFORMS = `
   aix android darwin dragonfly freebsd hurd illumos ios js linux nacl netbsd openbsd plan9 solaris wasip1 windows zos
   386 amd64 amd64p32 arm armbe arm64 arm64be loong64 mips mipsle mips64 mips64le mips64p32 mips64p32le ppc ppc64
   ppc64le riscv riscv64 s390 s390x sparc sparc64 wasm
 `.trim().split(/\s+/);
 
-/** Why `go build` would leave out a file of this name; undefined if it takes it. */
+/** Returns why `go build` would ignore a file of this name, or undefined if it would not. */
 export function fileNameProblem(fileName: string, content = "client"): string | undefined {
   if (!/^[^_.].*\.go$/.test(fileName)) return "Go builds only files whose name ends with .go and begins without _ or .";
   if (fileName.endsWith("_test.go")) return `Go takes a file of this name for a test. Try ${content}.go`;

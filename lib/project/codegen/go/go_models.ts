@@ -16,10 +16,10 @@ import { unionType, variantMarkers } from "./go_unions.ts";
 
 const IMPORTS = { "encoding/json": "json.Marshal", "errors": "errors.New", "math/big": "big.Int", "time": "time.Time" };
 
-/** The names that `encoding/json` takes in a tag. */
+/** Matches the names that `encoding/json` accepts in a struct tag. */
 const TAG_NAME = /^[\p{L}\p{Nd}!#$%&()*+\-./:;<=>?@[\]^_{|}~ ]+$/u;
 
-/** The structs of a Go client, with tags for `encoding/json`. */
+/** Generates a type's Go structs, as in a client, with tags for `encoding/json`. */
 export const goModels: MacroTargetLanguage = {
   lineComment: "//",
   options: ["package"],
@@ -45,7 +45,7 @@ export const goModels: MacroTargetLanguage = {
   },
 };
 
-/** The source without comments, tags and strings. Go refuses an import that only those mention. */
+/** Strips comments, tags and strings from source, to find the imports in use. Go rejects an unused import. */
 function codeOf(parts: readonly string[]): string {
   return parts.join("\n").replace(/\/\/.*|`[^`]*`|"(?:\\.|[^"\\])*"/g, "");
 }
@@ -75,7 +75,7 @@ function declarationOf(shape: Declaration, names: GoNames): Lines[] {
 function jsonTag({ name, isOptional }: Slot, type: string, owner: string): string {
   if (!TAG_NAME.test(name)) refuse(`${owner}: a JSON tag of Go cannot name the property ${jsonText(name)}`);
   const options = [
-    // `omitempty` would also leave out an empty list, and never a struct.
+    // `omitempty` would also omit an empty list, and would never omit a struct.
     ...isOptional ? [type.startsWith("*") ? "omitempty" : "omitzero"] : [],
     .../^\*?u?int64$/.test(type) ? ["string"] : [],
   ];

@@ -16,7 +16,7 @@ import { CONTAINERS } from "./go_containers.ts";
 import { RUNTIME_NAMES } from "./go_runtime.ts";
 import { exportedName, KEYWORDS, withInitialisms } from "./go_syntax.ts";
 
-/** The client's own methods, and those of which `go vet` demands another signature. */
+/** The reserved method names: the client's own methods, and those for which `go vet` requires a specific signature. */
 const RESERVED_METHODS = ("Close Connect GobDecode GobEncode MarshalJSON MarshalXML ReadByte ReadRune UnmarshalJSON " +
   "UnmarshalXML UnreadByte UnreadRune WriteByte").split(" ");
 
@@ -31,7 +31,10 @@ export function hasField({ isOptional, shape }: Slot): boolean {
   return isOptional || (shape.kind !== "constant" && shape.kind !== "nil");
 }
 
-/** The identifiers of a Go client, or of one type's file. Several such files share a package, so their names begin with the type's. */
+/**
+ * Assigns the identifiers of a Go client, or of a single type's file. Such files share a package, so their identifiers
+ * begin with the type's name.
+ */
 export class GoNames {
   readonly client: string;
   /** The prefix of the names in `SUPPORT`. */

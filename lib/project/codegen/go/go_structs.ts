@@ -6,7 +6,7 @@ import { aligned, block, comment, quoted, type Row } from "./go_syntax.ts";
 
 type Struct = ObjectShape | TupleShape;
 
-/** The declaration of an object or a tuple. `tagOf` gives the tag of a field of some Go type. */
+/** Declares an object or a tuple as a Go struct. `tagOf` returns a field's struct tag. */
 export function structType(
   struct: Struct,
   names: GoNames,
@@ -36,7 +36,7 @@ export function structType(
   return [comment(struct.doc), rows.length === 0 ? `${head}{}` : block(head, aligned(rows))];
 }
 
-/** Without the tag, JSON would turn absent into null. */
+/** Returns the `omitzero` tag for a `Maybe` field. Without it, JSON would turn an absent value into null. */
 function omitAbsent(_: Slot, type: string): string | undefined {
   return type.startsWith("Maybe[") ? '`json:",omitzero"`' : undefined;
 }

@@ -27,7 +27,7 @@ export function exportedName(name: string): string {
   return withInitialisms(pascalCase(name)).replace(/^\P{Lu}/u, "X$&");
 }
 
-/** A string literal in which every character can be seen. */
+/** Returns a Go string literal, with invisible characters escaped. */
 export function quoted(text: string): string {
   return JSON.stringify(text.toWellFormed()).replace(
     /[^ -~\p{L}\p{N}]/gu,
@@ -37,7 +37,7 @@ export function quoted(text: string): string {
 
 const BYTES_A_LINE = 64;
 
-/** An expression for a string of any bytes. Its further lines are indented once. */
+/** Returns a Go string expression for arbitrary bytes. Continuation lines are indented once. */
 export function byteString(bytes: Uint8Array): string {
   const parts: string[] = [];
   for (let start = 0; start < bytes.length; start += BYTES_A_LINE) {
@@ -49,7 +49,7 @@ export function byteString(bytes: Uint8Array): string {
   return parts.join(" +\n\t");
 }
 
-/** `head {`, the body indented, and `tail`. */
+/** Formats a block: `head {`, the indented body, and `tail`. */
 export function block(head: string, body: Lines, tail = "}"): string[] {
   return [`${head} {`, ...indented("\t", body), tail];
 }
@@ -62,7 +62,7 @@ export interface Row {
   readonly tag?: string | undefined;
 }
 
-/** The rows as gofmt aligns them: a comment begins a new column. */
+/** Aligns rows as gofmt does. A comment starts a new alignment group. */
 export function aligned(rows: readonly Row[]): string[] {
   const runs: Row[][] = [];
   for (const row of rows) {
@@ -93,7 +93,7 @@ function withTags(rows: readonly Row[]): string[] {
   );
 }
 
-/** A doc comment of the descriptions, each a paragraph, in the form that gofmt leaves as it is. */
+/** Formats descriptions as a doc comment with a paragraph each, in a form that gofmt leaves unchanged. */
 export function comment(...docs: (Doc | string | false)[]): string[] {
   const paragraphs = docs.flatMap((doc) =>
     doc === false ? [] : paragraphsOf(typeof doc === "string" ? [doc] : doc.lines)
@@ -109,7 +109,10 @@ export function comment(...docs: (Doc | string | false)[]): string[] {
   ]);
 }
 
-/** Fenced code becomes an indented paragraph. Other lines lose their indentation, which Go would take for code. */
+/**
+ * Splits lines into paragraphs. Fenced code is indented. Other lines lose their indentation, which Go would treat as
+ * code.
+ */
 function paragraphsOf(lines: readonly string[]): string[][] {
   const paragraphs: string[][] = [[]];
   let isCode = false;
@@ -122,7 +125,10 @@ function paragraphsOf(lines: readonly string[]): string[][] {
   return paragraphs.filter((paragraph) => paragraph.length > 0);
 }
 
-/** gofmt makes curly quotes of doubled ones, and a build constraint of `+build`. */
+/**
+ * Rewrites a comment line so that gofmt leaves it alone. gofmt turns doubled quotes into curly ones, and `+build` into
+ * a build constraint.
+ */
 function prose(line: string): string {
   return line.trim().replaceAll("``", "“").replaceAll("''", "”").replace(/^\+build/, "+ build");
 }

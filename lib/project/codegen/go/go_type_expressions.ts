@@ -17,7 +17,7 @@ export interface Spelling {
   readonly read: string;
   /** Whether nil is a value of the type, so that absence needs no pointer. */
   readonly isNilable?: boolean;
-  /** The plain slice or map of one of a model's `CONTAINERS`. JSON has its nil as null. */
+  /** The plain slice or map type underlying one of the `CONTAINERS`. JSON encodes its nil as null. */
   readonly bare?: string;
 }
 
@@ -56,9 +56,9 @@ function orNil(value: Spelling): Spelling {
     : wrapped(`*${value.type}`, "Pointer", value);
 }
 
-/** A slice or a map as a client has it, or as one of a model's `CONTAINERS`. */
+/** Returns a slice or map type: plain in a client, and one of the `CONTAINERS` in a macro's output. */
 function contained(plain: Spelling, container: string, { isClient, prefix }: GoNames): Spelling {
-  // JSON has a plain []uint8 as base64.
+  // JSON encodes a plain []uint8 as base64.
   const isNilable = plain.type !== "[]uint8";
   return isClient ? plain : { ...plain, type: prefix + container, bare: plain.type, isNilable };
 }
@@ -120,7 +120,9 @@ export function isComparable(key: Shape): boolean {
   return key.kind !== "bigint" && key.kind !== "nullable";
 }
 
-/** A slot's spelling, and for an optional one the condition that `value` is there. */
+/**
+ * A slot's Go type and codec functions. For an optional slot, `isThere` returns the condition that a value is present.
+ */
 export interface SlotSpelling extends Spelling {
   readonly isThere?: (value: string) => string;
 }

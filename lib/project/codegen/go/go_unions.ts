@@ -12,7 +12,9 @@ import type { GoNames } from "./go_names.ts";
 import { onlyValue, spell, wireLiteral } from "./go_type_expressions.ts";
 import { block, comment, quoted } from "./go_syntax.ts";
 
-/** A variant that is no declared type gets a type of its own, since only those can have the union's method. */
+/**
+ * The wrapper type of a variant that is not a declared type. Only declared types can have the union's marker method.
+ */
 interface Wrapper {
   readonly underlying: string;
   /** An expression for the value that the wrapper `v` holds. */
@@ -88,13 +90,13 @@ export function unionCodec(union: UnionShape, names: GoNames): Lines[] {
   ];
 }
 
-/** The methods that make types the variants of a union. */
+/** Generates the marker methods by which the variants implement a union's interface. */
 export function variantMarkers(union: UnionShape, names: GoNames): Lines[] {
   const types = new Set(union.variants.map((variant) => typeOf(variant, names)));
   return [...types].map((type) => marker(type, names.of(union)));
 }
 
-/** gofmt keeps a function on one line only while it is short. */
+/** Generates one marker method. gofmt keeps a function on one line only if it is short. */
 function marker(type: string, union: string): Lines {
   const head = `func (${type}) is${union}()`;
   return new TextEncoder().encode(head).length < 90 ? `${head} {}` : block(head, []);

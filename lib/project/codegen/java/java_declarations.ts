@@ -6,7 +6,7 @@ import { recordType, wrapperType } from "./java_records.ts";
 import { type JavaType, spell } from "./java_type_expressions.ts";
 import { unionTypes } from "./java_unions.ts";
 
-/** The Java types of a declaration. `warn` is told of one that is too large for Java. */
+/** Generates the Java types of a declaration. Calls `warn` if a type is too large for Java. */
 export function typesOf(shape: Declaration, names: JavaNames, warn: LanguageOptions["warn"]): JavaType[] {
   switch (shape.kind) {
     case "object":

@@ -11,7 +11,10 @@ import { block, javadoc, literalExpression, quoted, spaced } from "./java_syntax
  */
 const CONSTANTS_MAX = 2000;
 
-/** The enum of some literals. Too many for an enum become a record around the literal, which the server checks. */
+/**
+ * Generates a Java enum. With too many literals, it generates a record that wraps the literal instead, and the server
+ * validates the value.
+ */
 export function enumType(shape: EnumShape, names: JavaNames, warn: (message: string) => void): JavaType {
   const name = names.of(shape);
   const { members } = shape;

@@ -11,7 +11,7 @@ import maybe from "./runtime/Maybe.java" with { type: "text" };
 
 const IMPORTS = ["java.math.BigInteger", "java.time.Instant", "java.util.List", "java.util.Map"];
 
-/** The records of a Java client, as members of one class that is named like its file. */
+/** Generates a type's Java records, as in a client, nested in one class that is named after its file. */
 export const javaModels: MacroTargetLanguage = {
   lineComment: "//",
   options: ["package"],

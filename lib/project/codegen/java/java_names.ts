@@ -13,10 +13,10 @@ import {
 import { RUNTIME_NAMES } from "./java_runtime.ts";
 import { fileSafe, KEYWORDS } from "./java_syntax.ts";
 
-/** The methods of `Object` that no record component may be called like. */
+/** The methods of `Object` whose names a record component must not have. */
 const OBJECT_METHODS = "clone finalize getClass hashCode notify notifyAll toString wait".split(" ");
 const CLIENT_METHODS = "close connect equals withTimeout".split(" ");
-/** The types that generated code names beside those of the runtime. */
+/** The type names that generated code uses in addition to the runtime's. */
 const GENERATED_TYPES = "Deprecated SafeVarargs WireMethods WireTypes".split(" ");
 
 /** The name of the client's class. */

@@ -27,7 +27,7 @@ function hasComponent({ isOptional, shape }: Slot): boolean {
   return isOptional || (shape.kind !== "constant" && shape.kind !== "nil");
 }
 
-/** The record of an object or a tuple. One that is too wide for a record holds a map or a list. */
+/** Generates the record of an object or a tuple. With too many components, the record wraps a map or a list instead. */
 export function recordType(
   struct: ObjectShape | TupleShape,
   names: JavaNames,
@@ -44,7 +44,7 @@ export function recordType(
   const unused = components.values();
   const withComponent = ({ field, name: accessor }: Component): string => `.with(${field}, ${name}::${accessor})`;
   const steps = fields.map((slot) => hasComponent(slot) ? withComponent(unused.next().value!) : withFixed(slot, names));
-  // The values of the runtime have one place for each field, also for those without a component.
+  // The runtime's values have an index for every field, including fields without a component.
   const places = [...fields.flatMap((slot, index) => hasComponent(slot) ? [index] : []), fields.length];
   const values = components.map((_, index) => `v.get(${places[index]})`);
   return {
@@ -84,7 +84,7 @@ function componentsOf(
   return others === undefined ? components : [...components, others];
 }
 
-/** A slot's description, with what its Java type cannot say. */
+/** Returns a slot's doc lines, plus notes on what its Java type cannot express. */
 export function describeSlot({ doc, shape, isOptional }: Slot): string[] {
   const isMaybe = isOptional && ["nullable", "unknown", "nil"].includes(shape.kind);
   const note = isMaybe

@@ -57,7 +57,7 @@ export const RUNTIME_TYPES: readonly string[] = FILES.map((file) =>
 
 const COMMENTS_AND_LITERALS = /'(?:\\.|[^'\\])'|"(?:\\.|[^"\\])*"|\/\*[^]*?\*\/|\/\/.*/g;
 
-/** The types that the runtime names. A generated type of such a name would hide it. */
+/** The type names that the runtime uses, which generated types must not shadow. */
 export const RUNTIME_NAMES: readonly string[] = [
   ...new Set(RUNTIME_TYPES.join("\n").replace(COMMENTS_AND_LITERALS, "").match(/(?<![\w.])[A-Z]\w*[a-z]\w*/g)),
 ];

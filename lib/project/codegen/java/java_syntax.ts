@@ -11,7 +11,7 @@ export const KEYWORDS: readonly string[] =
 const unicodeEscape = (prefix: string) => (unit: string): string =>
   prefix + unit.charCodeAt(0).toString(16).padStart(4, "0");
 
-/** A whole source file in ASCII: JDK 17 reads sources in the machine's charset. */
+/** Escapes all non-ASCII characters of a source file, because JDK 17 reads sources in the machine's charset. */
 export function inAscii(source: string): string {
   return source.replace(/[\u0080-\uffff]/g, unicodeEscape("\\u"));
 }
@@ -31,10 +31,12 @@ export function quoted(text: string): string {
 }
 
 const BYTES_A_LINE = 48;
-/** The compiler joins these lines into one constant, which holds 65,535 bytes of UTF-8. */
+/**
+ * The number of lines per string constant. The compiler joins them, and a constant holds at most 65,535 bytes of UTF-8.
+ */
 const LINES_A_CONSTANT = 500;
 
-/** An expression for any bytes. */
+/** Returns a Java expression for a byte array. */
 export function byteArray(bytes: Uint8Array): string {
   const parts: string[] = [];
   for (let start = 0; start < bytes.length; start += BYTES_A_LINE) {
@@ -51,7 +53,7 @@ export function literalExpression(value: Literal): string {
   return typeof value === "number" && /^-?\d+$/.test(String(value)) ? `${value}.0` : String(value);
 }
 
-/** `head {`, the body indented, and `}`. */
+/** Formats a block: `head {`, the indented body, and `}`. */
 export function block(head: string, ...body: Lines[]): string[] {
   const inner = indented("  ", body);
   return inner.length === 0 ? [`${head} {}`] : [`${head} {`, ...inner, "}"];
@@ -62,7 +64,7 @@ export function spaced(...members: Lines[]): Lines {
   return members.map((member) => lines(member)).filter((text) => text !== "").join("\n\n") || undefined;
 }
 
-/** A list in parentheses: on one line if it is short, else one item a line. */
+/** Formats a list in parentheses: on one line if it is short, and otherwise one item per line. */
 export function parenthesized(items: readonly string[]): string {
   const line = items.join(", ");
   if (line.length <= 60 && !line.includes("\n")) return `(${line})`;
@@ -75,7 +77,7 @@ export interface ParamDoc {
   readonly lines: readonly string[];
 }
 
-/** A Javadoc comment, and the annotation of what is deprecated. */
+/** Generates a Javadoc comment, and `@Deprecated` if needed. */
 export function javadoc(doc: Doc, params: readonly ParamDoc[] = []): Lines {
   const prose = doc.lines.join("\n").trim().split(/\n{2,}/).map(html).join("\n\n<p>").replace(/\n(?=&#64;)/g, "<br>\n");
   const tags = [

@@ -6,7 +6,7 @@ import { literalExpression, quoted } from "./java_syntax.ts";
 /** A Java type, and an expression for its `WireCodec`. */
 export interface Spelling {
   readonly type: string;
-  /** The type where it may be null, or is a type argument. */
+  /** The boxed type, for nullable values and type arguments. */
   readonly boxed: string;
   readonly codec: string;
 }
@@ -38,7 +38,7 @@ const SCALARS: Readonly<Record<ScalarKind, Spelling>> = {
   bigint: scalar("BIGINT", "BigInteger"),
 };
 
-/** The spelling of the type that holds a literal. */
+/** Returns the Java type and the codec of a literal. */
 export function spellLiteral(value: Literal): Spelling {
   return SCALARS[typeof value === "number" ? "f64" : typeof value as "string" | "boolean" | "bigint"];
 }

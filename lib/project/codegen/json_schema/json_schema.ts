@@ -10,7 +10,7 @@ type Kind<Name extends Type["kind"]> = Extract<Type, { kind: Name }>;
 export class JsonSchemas {
   readonly #keys = new Map<string, string>();
 
-  /** A named type is found at `refBase`, under a key that begins with `keyPrefix`. */
+  /** References to named types point below `refBase`, to keys that begin with `keyPrefix`. */
   constructor(readonly types: Definitions, private readonly refBase: string, keyPrefix = "") {
     // OpenAPI allows fewer characters in a component's name than TypeScript does in a type's.
     const taken = new Set<string>();
@@ -27,12 +27,16 @@ export class JsonSchemas {
     return Object.entries(this.types).map(([name, definition]) => [this.#keys.get(name)!, this.described(definition)]);
   }
 
-  /** A type with the comment of the property, parameter or definition that has it. `schema` may replace the type's own. */
+  /**
+   * Returns a type's JSON Schema with the documentation of its property, parameter or definition. `schema` overrides
+   * the type's own schema.
+   */
   described(
     { type, doc, title, deprecated, default: initial, examples }: { type: Type; doc?: string } & Annotations,
     schema: JsonSchema = this.of(type),
   ): JsonSchema {
-    // A comment's default is free text, and validators check the keyword `default` against the type.
+    // Put `@default` into the description. It is free text, and validators check the keyword `default` against the
+    // type.
     const notes = [
       doc,
       schema["description"],
@@ -103,14 +107,14 @@ export class JsonSchemas {
     return this.#members(type).some(({ kind }) => kind === "undefined" || kind === "unknown");
   }
 
-  /** Whether all values of this type are written as JSON text. */
+  /** Whether all values of this type are JSON strings. */
   #isText(type: Type): boolean {
     return this.#members(type).every((member) =>
       member.kind === "string" || (member.kind === "literal" && typeof member.value === "string")
     );
   }
 
-  /** Whether equal values of this type are one item of a Set. Equal objects and dates are not. */
+  /** Whether a Set deduplicates equal values of this type. It does not for objects and dates. */
   #isPrimitive(type: Type): boolean {
     return this.#members(type).every(({ kind }) => !/^(unknown|date|bytes|array|set|map|tuple|object)$/.test(kind));
   }
@@ -174,7 +178,7 @@ export class JsonSchemas {
     };
   }
 
-  /** Literals of one JSON type become an `enum`, which generators of clients know. */
+  /** Converts a union. Literals of one JSON type become an `enum`, which client generators understand. */
   #union({ members }: Kind<"union">): JsonSchema {
     const literals = members.flatMap((member) => member.kind === "literal" ? [member.value] : []);
     const enums = [...Map.groupBy(literals, (value) => typeof value)].map(([type, values]) => ({ type, enum: values }));
@@ -204,7 +208,7 @@ function numberSchema(type: Kind<"number" | "integer">): JsonSchema {
   };
 }
 
-/** JSON Schema cannot compare digits in a string, so the bounds stand in the description. */
+/** Converts a bigint type. JSON Schema cannot compare numbers in strings, so the bounds go into the description. */
 function bigintSchema({ format, minimum, maximum, checks }: Kind<"bigint">): JsonSchema {
   const bounds = Object.entries({ minimum, maximum, ...checks }).filter(([, bound]) => bound !== undefined);
   return {
@@ -266,7 +270,7 @@ function tightest(choose: (...bounds: number[]) => number, ...bounds: (number | 
   return given.length === 0 ? undefined : choose(...given);
 }
 
-/** An example is JSON where it parses, else text. */
+/** Parses an example as JSON, or else returns it as text. */
 function valueOf(text: string): unknown {
   return orElse(() => JSON.parse(text), text);
 }

@@ -3,7 +3,7 @@ import type { MacroTargetLanguage } from "../macro_target_language.ts";
 import { typesWithRoot } from "../build_intermediate_model.ts";
 import { JsonSchemas } from "./json_schema.ts";
 
-/** One document, with the type and those that it reaches in `$defs`. */
+/** Generates one JSON Schema document, with the type and all types that it references in `$defs`. */
 export const jsonSchemaModels: MacroTargetLanguage = {
   defaultFileName: (typeName) => `${snakeCase(typeName)}.schema.json`,
   generate(input) {

@@ -1,6 +1,6 @@
 /**
- * Code of this project as one CommonJS file for Node 20: the module of the npm package, and the runtime of generated
- * TypeScript clients. It runs while Cell is built, never in a built Cell.
+ * Bundles Cell's own code into one CommonJS file for Node 20, for the npm package and for the runtime of generated
+ * TypeScript clients. It runs only while Cell is built.
  */
 import { join } from "node:path";
 
@@ -36,7 +36,7 @@ export function bundledForNode(entry: string): string {
     stderr: "pipe",
   });
   if (!built.success) throw new Error(`bundling ${entry} for Node failed:\n${built.stderr}`);
-  // No call from Node gets as far as FFI, but the bundler of an app would look for the module.
+  // Node never reaches the FFI code, but an application's bundler would try to resolve the module.
   const code = built.stdout.toString().replaceAll('require("bun:ffi")', 'process.getBuiltinModule("bun:ffi")');
   return `"use strict";\n${later.map(({ own, code }) => `const ${own} = ${code};\n`).join("")}${code}`;
 }

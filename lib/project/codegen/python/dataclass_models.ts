@@ -7,7 +7,7 @@ import { attributeNames, MODULE_NAMES, PYTHON_FILES, pythonModule } from "./pyth
 import { docstring, INDENT, literal } from "./python_syntax.ts";
 import { PythonTypes } from "./python_types.ts";
 
-/** The annotations of a Python client, with a dataclass for each object. */
+/** Generates a type's Python annotations, as in a client, but with a dataclass for each object. */
 export const dataclassModels: MacroTargetLanguage = {
   ...PYTHON_FILES,
   generate: (input) =>
@@ -17,7 +17,7 @@ export const dataclassModels: MacroTargetLanguage = {
 class DataclassTypes extends PythonTypes {
   protected override declaration(shape: Declaration, name: string): string {
     if (shape.kind !== "object") return super.declaration(shape, name);
-    // `dataclass` takes the method `mro` of every class for a default.
+    // Reserve `mro`, because `dataclass` would treat that method of every class as the field's default.
     const reserved = [...MODULE_NAMES, ...this.names.values(), "mro", ...shape.index ? ["extra"] : []];
     const attributes = attributeNames(shape, new Set(reserved));
     const hidden = new Set(attributes.values());

@@ -4,7 +4,7 @@ import { pydanticPattern } from "./pydantic_pattern.ts";
 type Of<Kind extends Type["kind"]> = Extract<Type, { kind: Kind }>;
 type Bound = number | string | bigint | undefined;
 
-/** The metadata of `Annotated` that enforces a type's constraints, but for its `@format`. */
+/** Returns the `Annotated` metadata that enforces a type's constraints, except `@format`. */
 export function constraintsOf(type: ResolvedType | undefined): string[] {
   switch (type?.kind) {
     case "number":
@@ -29,7 +29,7 @@ export function constraintsOf(type: ResolvedType | undefined): string[] {
   }
 }
 
-/** A type with metadata, if there is any. */
+/** Wraps a type in `Annotated` if there is any metadata. */
 export function annotated(type: string, ...metadata: string[]): string {
   return metadata.length === 0 ? type : `Annotated[${type}, ${metadata.join(", ")}]`;
 }
@@ -48,7 +48,7 @@ function numberConstraints(type: Of<"number" | "integer" | "bigint">): string[] 
   ];
 }
 
-/** A bigint without a format may be signed or unsigned. */
+/** Returns the range of an integer format. A bigint without a format may be signed or unsigned. */
 function rangeOf(format: string | undefined): [bigint, bigint] {
   const count = 2n ** BigInt(format?.slice(1) ?? 64);
   return [format?.startsWith("u") ? 0n : -count / 2n, (format?.startsWith("i") ? count / 2n : count) - 1n];

@@ -8,7 +8,10 @@ import { MODULE_NAMES, PYTHON_FILES, pythonModule, wordsIn } from "./python_modu
 /** The builtins with a capital that the support code uses. */
 const BUILTINS = ["OverflowError", "ValueError"];
 
-/** Models for Pydantic 2.13 and later. They read the JSON that `cell call` prints, and write JSON that it takes. */
+/**
+ * Generates models for Pydantic 2.13 and later. They read the JSON that `cell call` prints, and write JSON that it
+ * accepts.
+ */
 export const pydanticModels: MacroTargetLanguage = {
   ...PYTHON_FILES,
   generate(input) {

@@ -4,7 +4,10 @@ import { literal } from "./python_syntax.ts";
 const SPACES = "\\t-\\r \\xa0\\u1680\\u2000-\\u200a\\u2028\\u2029\\u202f\\u205f\\u3000\\ufeff";
 const LAST = "\\U0010ffff";
 
-/** JavaScript's classes, as the contents of brackets. The engines of Rust and Python would take all of Unicode. */
+/**
+ * The bracket contents that equal JavaScript's character classes. In Rust and Python, these classes would match all of
+ * Unicode.
+ */
 const CLASSES: Readonly<Record<string, string>> = {
   "\\d": "0-9",
   "\\D": `\\x00-/:-${LAST}`,
@@ -46,7 +49,7 @@ export function pydanticPattern(pattern: string): string {
     if (/^\(\?<[^=!]/.test(part)) return "(";
     if (/^\\[1-9k]/.test(part)) {
       const group = part[1] === "k" ? groups.indexOf(`(?${part.slice(2)}`) + 1 : Number(part.slice(1));
-      // In JavaScript a reference to a group that took no part matches the empty text.
+      // In JavaScript, a backreference to a group that did not participate matches the empty string.
       return `(?(${group})\\${group})`;
     }
     if (part.startsWith("[")) return bracketed(part, character);
@@ -59,7 +62,7 @@ function bracketed(part: string, character: (part: string) => string): string {
   const isNegated = part.startsWith("[^");
   const content = part.slice(isNegated ? 2 : 1, -1);
   if (content === "") return `[${isNegated ? "" : "^"}\\x00-${LAST}]`;
-  // Both engines give these signs a meaning inside brackets that JavaScript does not.
+  // Escape the characters that are special inside brackets in Rust and Python, but not in JavaScript.
   const member = (text: string): string =>
     text === "\\b" ? "\\x08" : /^[[&~|^-]$/.test(text) ? `\\${text}` : character(text);
   const members = content.replace(
@@ -69,7 +72,7 @@ function bracketed(part: string, character: (part: string) => string): string {
   return `[${isNegated ? "^" : ""}${members}]`;
 }
 
-/** An escape that only JavaScript has, as one that both engines read. */
+/** Rewrites a JavaScript-only escape for the regex engines of Rust and Python. */
 function escaped(part: string): string {
   const code = (point: number): string => `\\U${point.toString(16).padStart(8, "0")}`;
   if (part === "\\/") return "/";

@@ -16,7 +16,10 @@ import { attributeNames, MODULE_NAMES } from "./python_module.ts";
 import { docstring, INDENT, listed, literal } from "./python_syntax.ts";
 import { isFraction, PythonTypes } from "./python_types.ts";
 
-/** The public attributes of `BaseModel` and of its metaclass, and `Config`, which Pydantic takes for settings. */
+/**
+ * The reserved attribute names: the public attributes of `BaseModel` and its metaclass, and `Config`, which Pydantic
+ * treats as settings.
+ */
 const BASE_MODEL_NAMES = `
   Config construct copy dict from_orm json model_computed_fields model_config model_construct model_copy model_dump
   model_dump_json model_extra model_fields model_fields_set model_json_schema model_parametrized_name model_post_init
@@ -94,14 +97,17 @@ export class PydanticTypes extends PythonTypes {
   }
 
   #tuple(shape: TupleShape): string {
-    // In a TypeAliasType, mypy follows a name that lies ahead only if the whole member is quoted.
+    // In a TypeAliasType, mypy resolves a forward reference only if the whole member is quoted.
     const isAhead = partsOf(shape).some((part) => this.looksAhead(part));
     const lengths = this.tuples(shape, (item, suffix) => this.annotation(item) + suffix)
       .map((text) => isAhead ? literal(text) : text);
     return unionOf(shape.rest === undefined ? lengths : lengths.with(-1, annotated(lengths.at(-1)!, "_Rest()")));
   }
 
-  /** Among objects Pydantic takes the one that declares most of the properties, as the service does. */
+  /**
+   * Returns a union's annotation. Among objects, Pydantic picks the one that declares the most of a value's properties,
+   * as the service does.
+   */
   #union({ variants, mapTests }: UnionShape): string {
     const shapes = variants.map(({ shape }) => shape);
     const spelled = (members: Shape[]): string[] => members.map((shape) => this.quoted(shape));
@@ -170,7 +176,10 @@ export class PydanticTypes extends PythonTypes {
     return lines(`class ${name}(_Model):`, body.length === 0 ? `${INDENT}pass` : body);
   }
 
-  /** None stands for an absent property. With `alias`, type checkers would demand that name of the constructor's caller. */
+  /**
+   * Generates a field, with None for an absent property. It avoids `alias`, with which type checkers would require that
+   * name in constructor calls.
+   */
   #field({ name, shape, isOptional, doc }: Slot, attribute: string, hidden: ReadonlySet<string>): Lines {
     const isNoneAbsent = isOptional && !takesNil(shape);
     const settings = [
@@ -200,14 +209,14 @@ function unionOf(members: readonly string[]): string {
   return distinct.length === 1 ? distinct[0]! : listed("Union[", distinct, "]");
 }
 
-/** The members of a union of these literals. `Literal` takes no fraction, and JSON has a bigint as text. */
+/** Returns the union members for these literals. `Literal` accepts no floats, and JSON encodes a bigint as a string. */
 function literalTypes(values: readonly Literal[]): string[] {
   const { plain, bigints, fractions = [] } = Object.groupBy(
     values,
     (value) => typeof value === "bigint" ? "bigints" : isFraction(value) ? "fractions" : "plain",
   );
   const exactly = (some: Literal[]): string => `Literal[${some.map(literal).join(", ")}]`;
-  // To `Literal`, 1 is True and 0 is False.
+  // `Literal` treats 1 as True and 0 as False.
   const uncoerced = (some: Literal[]): string[] => {
     const bits = some.filter((value) => typeof value !== "string" && [0, 1].includes(Number(value)));
     return bits.length === 0 ? [] : [`_same_type(${bits.map(literal).join(", ")})`];

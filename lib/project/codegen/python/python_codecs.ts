@@ -16,7 +16,10 @@ const ROW_NAMES = "_ABSENT _NONE _FALSE _TRUE _NUMBER _LONG _TEXT _BINARY _TIME 
 
 const CLASSES = { list: "_List", map: "_Map", object: "_Object", tuple: "_Tuple", union: "_Union" } as const;
 
-/** The statements that make the runtime's object for each shape: first all objects, then their parts. */
+/**
+ * Generates the statements that create the runtime's codec for each shape. They first create all codecs, and then link
+ * their parts.
+ */
 export function codecs({ shapes }: Model): string[] {
   const made = shapes.flatMap((shape) => {
     const source = construction(shape);
@@ -128,7 +131,7 @@ export function methodObject({ index }: Operation): string {
 export function methodStatement(method: Operation, result: string): string {
   const { params } = method;
   const [rest, items] = (["rest", "stream"] as const).map((form) => params.find((param) => param.form === form));
-  // The place of a stream holds nil.
+  // A stream argument is sent as nil.
   const nil: Shape = { kind: "nil", id: -1, text: "null" };
   const fixed = params.filter((param) => param !== rest)
     .map((param) => param === items ? { ...param, shape: nil, isOptional: true } : param);

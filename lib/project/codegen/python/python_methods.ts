@@ -15,7 +15,7 @@ import type { PythonTypes } from "./python_types.ts";
 const CLIENT_NAMES = new Set([...KEYWORDS, "connect", "close", "with_timeout"]);
 const PARAMETER_NAMES = new Set([...KEYWORDS, "self", "MISSING", "Stream", "AsyncStream"]);
 
-/** The parameters of a Python method, and the expression of the arguments that they make. */
+/** The parameters of a Python method, and the expressions that turn them into call arguments. */
 interface Signature {
   readonly params: string[];
   readonly args: string[];
@@ -26,12 +26,12 @@ interface Signature {
   readonly renamed?: string[];
 }
 
-/** Writes the methods of the two clients. */
+/** Generates the methods of the blocking client and the asyncio client. */
 export class PythonMethods {
   readonly #types: PythonTypes;
   readonly #warn: (message: string) => void;
   readonly #names: ReadonlyMap<Operation, string>;
-  /** A method called `list` hides the builtin in the annotations of its class. */
+  /** The builtins that methods shadow in the annotations of their class, as a method named `list` does. */
   readonly #hidden: ReadonlySet<string>;
 
   constructor({ methods }: Model, types: PythonTypes, warn: (message: string) => void) {
@@ -75,8 +75,8 @@ export class PythonMethods {
   }
 
   /**
-   * Keywords keep their names on the wire where they can, so that `client.save(**person)` works. An optional object is
-   * left out if no keyword is given.
+   * Turns an object's properties into keyword parameters. They keep their wire names where possible, so that
+   * `client.save(**person)` works. An optional object is omitted if no keyword is given.
    */
   #keywords({ fields }: ObjectShape, isOptional: boolean): Signature {
     const scope = new Scope(PARAMETER_NAMES, this.#warn);
@@ -129,12 +129,12 @@ export class PythonMethods {
   }
 }
 
-/** Whether the caller chooses a property's value. A tag has only one. */
+/** Whether the caller supplies a property's value. A required literal, such as a tag, has only one possible value. */
 function isChosen({ shape, isOptional }: Slot): boolean {
   return isOptional || shape.kind !== "constant";
 }
 
-/** The object whose properties are a method's keywords, if that is its only parameter. */
+/** Returns a method's only parameter if it is an object whose properties become keyword parameters. */
 function keywordsOf({ params: [only, ...others] }: Operation): ObjectShape | undefined {
   if (only?.form !== "single" || others.length > 0) return undefined;
   const { shape, isOptional } = only;

@@ -5,7 +5,7 @@ import { lines } from "../source_lines.ts";
 import { fileNameProblem } from "./python_file_name_check.ts";
 import { isIdentifier, KEYWORDS } from "./python_syntax.ts";
 
-/** The modules that a model may use, by the name that it knows them under, and the statement that imports each. */
+/** The names that a generated module may import, each with its import statement. */
 const IMPORTS: readonly (readonly [name: string, statement: string])[] = [
   ...["base64", "builtins", "dataclasses", "datetime", "math", "re", "typing"]
     .map((module) => [`_${module}`, `import ${module} as _${module}`] as const),
@@ -19,7 +19,7 @@ const IMPORTS: readonly (readonly [name: string, statement: string])[] = [
 /** The names that neither a type nor an attribute of a model may have. */
 export const MODULE_NAMES: readonly string[] = [...KEYWORDS, ...IMPORTS.map(([name]) => name)];
 
-/** The rules for the files of both kinds of Python models. */
+/** The file naming rules shared by the dataclass and Pydantic generators. */
 export const PYTHON_FILES: Omit<MacroTargetLanguage, "generate"> = {
   lineComment: "#",
   defaultFileName(typeName) {
@@ -29,7 +29,9 @@ export const PYTHON_FILES: Omit<MacroTargetLanguage, "generate"> = {
   fileNameProblem: (fileName) => fileNameProblem(fileName, "model"),
 };
 
-/** The words of some source, but for those behind a dot. A word in a docstring costs at most an unused import. */
+/**
+ * Returns the words in Python source, except those after a dot. A word in a docstring causes at most an unused import.
+ */
 export function wordsIn(source: string): Set<string> {
   return new Set(source.match(/(?<![\w.])\w+/g));
 }

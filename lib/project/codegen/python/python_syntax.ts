@@ -12,7 +12,10 @@ export const KEYWORDS: readonly string[] = ("False None True and as assert async
   "elif else except finally for from global if import in is lambda nonlocal not or pass raise return try while with " +
   "yield").split(" ");
 
-/** Whether a name of the schema can be an identifier as it is. Python changes names that begin with two underscores. */
+/**
+ * Whether a name is a valid Python identifier as it is. Names that begin with two underscores are not, since Python
+ * mangles them.
+ */
 export function isIdentifier(name: string): boolean {
   return /^(?!__|_\p{Lu})[\p{L}_][\p{L}\p{Nd}_]*$/u.test(name) && name === name.normalize("NFKC") &&
     !name.includes("\u2e2f") && !KEYWORDS.includes(name);
@@ -24,7 +27,7 @@ export function literal(value: Literal): string {
   return typeof value === "string" ? jsonText(value).replaceAll("\ufeff", "\\ufeff") : String(value);
 }
 
-/** A description as a docstring; nothing for an empty one. `more` are further paragraphs. */
+/** Formats a description as a docstring, or returns nothing if it is empty. `more` holds extra paragraphs. */
 export function docstring({ lines, deprecated }: Doc, ...more: (readonly string[])[]): string[] {
   const paragraphs = [lines, deprecated === undefined ? [] : [`Deprecated. ${deprecated}`.trim()], ...more];
   const text = paragraphs.map((paragraph) => paragraph.join("\n")).filter((paragraph) => paragraph !== "").join("\n\n");

@@ -20,7 +20,9 @@ const SCALARS: { readonly [Kind in ScalarKind]?: string } = { boolean: "bool", s
 export class PythonTypes {
   readonly names = new Map<Declaration, string>();
   readonly #model: Declarations;
-  /** The declarations that the file has not reached yet. An annotation with one of them needs quotes. */
+  /**
+   * The declarations that have not been emitted yet. Annotations that use them are forward references, and need quotes.
+   */
   readonly #ahead: Set<Shape>;
 
   constructor(model: Declarations, scope: Scope) {
@@ -117,7 +119,7 @@ export class PythonTypes {
     return lines(`class ${name}(TypedDict):`, text.length === 0 ? `${INDENT}pass` : text);
   }
 
-  /** A tuple for each length. An absent element before another one is None. */
+  /** Returns a tuple type for each possible length. An absent element before a present one is None. */
   protected tuples({ fields, rest }: TupleShape, spell: (shape: Shape, suffix: string) => string): string[] {
     const required = fields.filter(({ isOptional }) => !isOptional).length;
     return Array.from({ length: fields.length - required + 1 }, (_, more) => {
@@ -130,7 +132,7 @@ export class PythonTypes {
     });
   }
 
-  /** An annotation that Python can evaluate at this point of the file. */
+  /** Returns a shape's annotation, quoted if it contains a forward reference. */
   protected quoted(shape: Shape, suffix = "", hidden?: ReadonlySet<string>): string {
     const text = this.annotation(shape, hidden) + suffix;
     return this.looksAhead(shape) ? literal(text) : text;

@@ -48,7 +48,7 @@ export const rust: Language = {
   },
 };
 
-/** The part of a client that depends on the schema, and the names that it has given to the types. */
+/** Generates the schema-dependent part of a client. Also returns the names of its types. */
 export function rustService(model: Model, warn: (message: string) => void): { code: Lines; types: RustTypes } {
   const types = new RustTypes(model, warn);
   const client = clientCode(model, types);

@@ -55,7 +55,7 @@ function objectDeclaration(shape: ObjectShape, types: RustTypes): RustDeclaratio
   };
 }
 
-/** A tuple, or a tuple struct. The rest is its last element. */
+/** Declares a tuple as a Rust tuple or a tuple struct. Rest elements go into its last field. */
 function tupleDeclaration(shape: TupleShape, types: RustTypes): RustDeclaration {
   const { fields, rest } = shape;
   const [name, isAlias] = [types.name(shape), types.isAlias(shape)];
@@ -98,7 +98,7 @@ function tupleDeclaration(shape: TupleShape, types: RustTypes): RustDeclaration 
   };
 }
 
-/** An enum without fields. It prints as its literal. */
+/** Declares an enum without fields, whose variants display as their literals. */
 function enumDeclaration(shape: EnumShape, types: RustTypes): RustDeclaration {
   const [name, variants] = [types.name(shape), types.variantNames(shape.members)];
   const literal = (of: string): string => `Self::_MEMBERS[*${of} as usize].1`;
@@ -141,7 +141,7 @@ function constantDeclaration(shape: ConstantShape, types: RustTypes): RustDeclar
   };
 }
 
-/** A struct around the list or map. */
+/** Declares a recursive list or map as a struct that wraps it. */
 function recursiveDeclaration(shape: RecursiveShape, types: RustTypes): RustDeclaration {
   return {
     type: lines(documented(shape.doc), derived(true), `pub struct ${types.name(shape)}(pub ${types.type(shape.of)});`),

@@ -10,10 +10,10 @@ import { RustTypes } from "./rust_types.ts";
 /** The runtime's declaration of `unknown`, without its methods. */
 const VALUE = `/// Anything that can cross the wire.\n${/^#\[derive.*\npub enum Value \{[^]*?^\}/m.exec(value)![0]}`;
 
-/** Names of files that mean something else to Cargo. */
+/** The file names that are special to Cargo. */
 const SPECIAL_FILES = ["build", "lib", "main"];
 
-/** A module with the structs and enums of a Rust client. */
+/** Generates a module with a type's Rust structs and enums, as in a client. */
 export const rustModels: MacroTargetLanguage = {
   lineComment: "//",
   defaultFileName(typeName) {

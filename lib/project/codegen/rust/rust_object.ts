@@ -47,7 +47,7 @@ export class RustObject {
     return this.isEmpty ? `${path} {}` : `${path} { ${bindings.join(", ")} }`;
   }
 
-  /** An expression that writes what the pattern has bound. */
+  /** Returns an expression that encodes the fields bound by `pattern`. */
   write(): string {
     const { fields, index } = this.#shape;
     const statements = fields.map((slot, at) => {

@@ -8,10 +8,10 @@ export const KEYWORDS: ReadonlySet<string> = new Set(
     "try type typeof unsafe unsized use virtual where while yield").split(" "),
 );
 
-/** Bytes of a byte string on one line. */
+/** The number of bytes on each line of a byte string. */
 const LINE_BYTES = 48;
 
-/** `head {`, the body indented, and `}` or another end. */
+/** Formats a block: `head {`, the indented body, and `end`. */
 export function block(head: string, body: Lines, end = "}"): string {
   return lines(`${head} {`, indented("    ", body), end);
 }
@@ -42,7 +42,7 @@ export function literalCode(value: Literal | null): string {
   return `rt::Literal::${typeof value === "bigint" ? "BigInt" : "Bool"}(${value})`;
 }
 
-/** Markdown needs one of these for a block of code or for HTML: a fence, an indentation or a tag. */
+/** Matches what starts a code block or HTML in Markdown: a fence, an indentation or a tag. */
 const BEYOND_PROSE = /```|~~~|\s{3}|\t|</;
 
 /**

@@ -32,7 +32,7 @@ const SCALAR_TYPES: Readonly<Record<string, string>> = {
 /** A shape that has a name in Rust. A constant is a struct without fields. */
 export type NamedShape = Declaration | ConstantShape;
 
-/** How Rust spells the shapes of a model. It remembers the names that were asked for: only those are declared. */
+/** Assigns Rust types to a model's shapes. It records which named types are used, and only those are declared. */
 export class RustTypes {
   readonly clientName: string;
   /** The shapes to declare. It grows while their declarations are written. */
@@ -94,7 +94,7 @@ export class RustTypes {
     return named.map(({ name }) => scope.claim(pascalCase(name), name));
   }
 
-  /** The type of a shape's values. */
+  /** Returns the Rust type of a shape. */
   type(shape: Shape, isIndirect = false): string {
     if (shape.kind === "nullable") return `Option<${this.type(shape.of, isIndirect)}>`;
     if (isIndirect) return `Box<${this.type(shape)}>`;
@@ -132,7 +132,10 @@ export class RustTypes {
     return isNilAbsent ? { codec: `rt::Nullable<${codec}>`, suffix: ".flatten()" } : { codec, suffix: "" };
   }
 
-  /** Whether a tuple is one of Rust's own. An alias cannot contain itself, so other tuples are tuple structs. */
+  /**
+   * Whether a tuple is declared as an alias of a native Rust tuple. An alias cannot be recursive, so other tuples are
+   * tuple structs.
+   */
   isAlias(tuple: TupleShape): boolean {
     let isAlias = this.#aliases.get(tuple);
     if (isAlias === undefined) {
@@ -148,7 +151,7 @@ export class RustTypes {
   }
 }
 
-/** The shapes that the type of a shape spells out, if a tuple is an alias. */
+/** Returns the shapes that are written inline in a shape's Rust type, assuming that tuples are aliases. */
 function unnamedParts(shape: Shape): Shape[] {
   switch (shape.kind) {
     case "tuple":

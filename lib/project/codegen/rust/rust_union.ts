@@ -43,7 +43,7 @@ function variantCode(union: string, name: string, shape: Shape, types: RustTypes
     return {
       declaration: object.isEmpty ? `${name},` : block(name, object.fields(""), "},"),
       write: `${object.pattern(path)} => ${object.write()}`,
-      // In a debug build, the variables of all variants would otherwise be on the stack at each level.
+      // Use a closure, or a debug build would keep the variables of all variants on the stack at each nesting level.
       read: block("(||", object.read(path), "})()"),
     };
   }

@@ -17,7 +17,7 @@ import { runtimeText } from "./embed_runtime.ts" with { type: "macro" };
 import { clientClass } from "./typescript_class.ts";
 import { typeNames } from "./typescript_names.ts";
 
-/** Keys of a schema that only people read, where their value is text. */
+/** The schema keys that are only documentation, if their value is a string. */
 const DESCRIPTIONS: ReadonlySet<string> = new Set(["doc", "title", "deprecated"]);
 
 /** The first line of the bundled runtime, which is the rest of the file. */

@@ -52,7 +52,7 @@ function methodText(name: string, identifier: string, method: Method, printer: T
   );
 }
 
-/** The options come last, so the arguments of a rest parameter are one array. */
+/** Returns a method's parameter list. The call options come last, so a rest parameter becomes an array. */
 function parameters({ params }: Method, names: readonly string[], printer: TypePrinter): string[] {
   const lastRequired = params.findLastIndex(({ optional, rest }) => !optional && !rest);
   return params.map(({ type, optional, rest, stream }, index) => {

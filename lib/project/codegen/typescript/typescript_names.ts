@@ -14,7 +14,10 @@ const TAKEN_TYPES = [
   ..."globalThis nodeFs nodeNet nodeOs nodePath".split(" "),
 ];
 
-/** The client's own members, those of every object, and `then`, with which `await` would take a client for a promise. */
+/**
+ * The reserved method names: the client's own members, those of every object, and `then`, which would make `await`
+ * treat a client as a promise.
+ */
 const TAKEN_METHODS: ReadonlySet<string> = new Set([
   ..."close connect then toJSON constructor hasOwnProperty isPrototypeOf propertyIsEnumerable".split(" "),
   ..."toLocaleString toString valueOf __proto__".split(" "),
@@ -36,15 +39,18 @@ export function methodNames(schema: Schema, warn: Warn): Map<string, string> {
   return claimAll(Object.keys(schema.methods), new Scope(TAKEN_METHODS, warn), camelCase);
 }
 
-/** The identifiers of a method's parameters, and behind them that of the call's options. */
+/** Returns the identifiers of a method's parameters, followed by the identifier of the call options. */
 export function parameterNames(names: readonly string[]): string[] {
-  // Callers never write these names, so a number behind one is worth no warning.
+  // Callers never write these names, so a numeric suffix needs no warning.
   const scope = new Scope(RESERVED_WORDS, () => {});
   const claimed = names.map((name) => scope.claim(IDENTIFIER.test(name) ? name : camelCase(name)));
   return [...claimed, scope.claim(claimed.includes("options") ? "callOptions" : "options")];
 }
 
-/** Services are written in TypeScript, so a name that is an identifier stays as it is, and has the first claim. */
+/**
+ * Allocates an identifier for each name. Names that already are identifiers have priority and stay unchanged, since
+ * services are written in TypeScript too.
+ */
 function claimAll(names: readonly string[], scope: Scope, toIdentifier: (name: string) => string): Map<string, string> {
   const kept = names.filter((name) => IDENTIFIER.test(name));
   const changed = names.filter((name) => !IDENTIFIER.test(name));
