@@ -30,7 +30,7 @@ test("the node.toml that the guide shows means what it says", () => {
       addresses: ["203.0.113.7"],
       port: 9043,
       gossipPort: 9044,
-      instancePorts: { first: 20_000, last: 20_100 },
+      instancePorts: { first: 20_000, last: 20_999 },
       preset: "wan",
     },
   });

@@ -7,7 +7,9 @@ import { untilVoters } from "../store/wait_for_voters.ts";
 import { advice, recipe, type } from "./manual.ts";
 import { clusterWithStore, nextFence, valueOf } from "./store_probes.ts";
 
-const [BACKUP, ON_NEW_MACHINE, WHERE_SERVICES_RUN] = recipe("operating/backups", "Backups") as [string, string, string];
+type ThreeLines = [string, string, string];
+const [BACKUP_WITH_KEYS, ON_NEW_MACHINE, WHERE_SERVICES_RUN] = recipe("operating/backups", "Backups") as ThreeLines;
+const BACKUP = BACKUP_WITH_KEYS.replace(" --keys", "");
 const [COPY_STATE, ...PUT_COPY_IN_PLACE] = recipe("operating/backups", "state.db by hand");
 const HERE = { "/mnt/usb/": "", "/backup/": "" };
 const HELLO = "export const greet = (): string => 'Hello';";
@@ -86,7 +88,7 @@ test.concurrent("the events that a restore has replaced are delivered when their
   );
   await node.ok(["stop", "orders"]);
   await type(node, ["cell publish ordered k=a n:=1", BACKUP, "cell publish ordered k=a n:=2"], HERE);
-  const [down, restore, up] = WHERE_SERVICES_RUN.split(" && ") as [string, string, string];
+  const [down, restore, up] = WHERE_SERVICES_RUN.split(" && ") as ThreeLines;
   const replaced = /(replaced-\S+)\/events/.exec((await type(node, [down, restore])).stderr)![1]!;
   await type(node, [...recipe("operating/backups", "Restoring"), up, "cell scale orders 1"], {
     "replaced-TIME": replaced,
@@ -100,7 +102,7 @@ test.concurrent("the only holder comes back from a backup with its keys, and its
   const [one, two] = cluster.nodes as [ClusterNode, ClusterNode];
   await one.ok(["deploy", "consensus"]);
   await one.ok(["kv", "put", "color", "blue"]);
-  await type(one, [`${BACKUP} --keys`], HERE);
+  await type(one, [BACKUP_WITH_KEYS], HERE);
   const fence = await nextFence(two);
   await replaceMachine(one);
   await cluster.untilAgreed();
@@ -127,7 +129,7 @@ test.concurrent(
     expect(await valueOf(two, "color")).toBe("green");
 
     await valueOf(three, "color");
-    await type(three, [`${BACKUP} --keys`], HERE);
+    await type(three, [BACKUP_WITH_KEYS], HERE);
     const fence = await nextFence(one);
     await Promise.all([one.kill(), two.kill()]);
     await replaceMachine(three);

@@ -35,7 +35,7 @@ export async function type(
 ): Promise<Finished> {
   let last: Finished | undefined;
   for (const line of lines) {
-    const typed = Object.entries({ "~/.cell": machine.home, ...names })
+    const typed = Object.entries({ "/var/lib/cell": machine.home, ...names })
       .reduce((text, [example, name]) => text.replaceAll(example, name), line);
     last = await machine.bash(typed);
     if (last.exit !== 0) throw new Error(`${typed} exited with ${last.exit}:\n${last.stdout}${last.stderr}`);
