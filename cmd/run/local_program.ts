@@ -11,7 +11,7 @@ import { assertNotDeployed } from "./deployed_name.ts";
 
 /** How `cell run` serves a service that has `command`, `uses`, `[cell.http]` or `[cell.tcp]`. */
 export interface LocalProgram {
-  /** The access list. The listener for HTTP calls under the service's own name. */
+  /** Returns the access list. The HTTP listener calls the service under the service's own name. */
   allowOf(service: string): readonly string[] | undefined;
   optionsOf(service: string): Omit<ProgramOptions, "entry">;
   /** Opens the listener for HTTP, and resolves to the address at which people reach the service. */

@@ -52,7 +52,7 @@ export function isFile(reference: string): boolean {
   return existsSync(reference) && statSync(reference).isFile();
 }
 
-/** The service gets the name that `cell deploy` would give it. */
+/** Reads the schema of a source file or folder, under the name that `cell deploy` would give the service. */
 async function readSource(reference: string, schemaCommand: readonly string[]): Promise<SchemaSource> {
   if (existsSync(reference) && statSync(reference).isDirectory()) {
     const { file, name } = sourceEntry(reference, undefined);

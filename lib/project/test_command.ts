@@ -24,7 +24,7 @@ export async function testCommand(paths: readonly string[], options: readonly st
   if (missing !== undefined) {
     throw new CellError("INVALID_ARGUMENT", `testing ${missing}: there is no such file or folder`);
   }
-  // Reports of coverage leave out what lies in a node_modules.
+  // Put the module under a node_modules folder, which coverage reports omit.
   const client = await writeSdkPackage(join(cacheDirectory(), "test/node_modules/cell"));
   const tsconfig = configFileOf(resolve(paths[0] ?? "."));
   const project = tsconfig === undefined ? undefined : await readProjectConfig(tsconfig);
@@ -32,12 +32,12 @@ export async function testCommand(paths: readonly string[], options: readonly st
     command: [
       process.execPath,
       "test",
-      // As under `cell run`: no .env, no bunfig.toml, no downloads, and the one tsconfig.json that counts.
+      // As under `cell run`: no .env, no bunfig.toml, no downloads, and only the trusted tsconfig.json.
       "--no-env-file",
       "--config=/dev/null",
       "--no-install",
       `--tsconfig-override=${tsconfig ?? "/dev/null"}`,
-      // A mock of one file is unknown to the next.
+      // Keep one test file's mocks from leaking into the next.
       "--isolate",
       `--preload=${join(client, "preload.js")}`,
       ...withoutOutput(project, paths),
@@ -56,7 +56,9 @@ function metadataOptions(project: ProjectConfig | undefined): Record<string, str
   return { CELL_TEST_TSCONFIG: tsconfigText(bunTsconfigOptionsOf(compiler, options, dirname(path))!) };
 }
 
-/** The `outDir` holds the compiler's copies of the tests. They run only when a path in it is asked for. */
+/**
+ * Returns runner options that skip the compiled copies of the tests in `outDir`, unless a requested path is inside it.
+ */
 function withoutOutput(project: ProjectConfig | undefined, paths: readonly string[]): string[] {
   const outDir = project?.options.outDir;
   if (outDir === undefined) return [];

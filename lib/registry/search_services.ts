@@ -28,7 +28,10 @@ import {
 import { GitMirror } from "./mirror/mod.ts";
 import { clusterAuthors, clusterHistorySources } from "./peers/mod.ts";
 
-/** Up to so many new bytes, about 200 lines, a search checks every signature and stores what it saw. That takes 0.1 s. */
+/**
+ * The maximum amount of new history, about 200 lines, for which a search verifies every signature and stores the
+ * result. That takes 0.1 s.
+ */
 const THOROUGH_BYTES_MAX = 100_000;
 
 /** A service in a search's result. */
@@ -50,7 +53,7 @@ export interface SearchResult {
 
 type Ranked = Claim & Pick<SearchHit, "author">;
 
-/** An author's answers, unchecked. */
+/** The sources' unverified responses for one author. */
 interface AuthorFiles {
   readonly authority: PublicKey;
   readonly name: string | undefined;
@@ -129,7 +132,7 @@ function fetchAuthorFiles(sourcesOf: SourcesOf, untrustedAuthors: readonly Publi
   }));
 }
 
-/** The best hit that any of an author's files claims. It only decides whether the author is worth checking. */
+/** Returns the best hit in an author's unverified files. It only decides whether the author is worth verifying. */
 function bestClaimedHit({ name, files }: AuthorFiles, words: readonly string[]): Ranked | undefined {
   const different = files.filter((file, index) => files.findIndex((one) => Buffer.compare(one, file) === 0) === index);
   const claims = different.flatMap((file) => bestClaim(file, name ?? "", words) ?? []);

@@ -11,11 +11,11 @@ export interface Verification {
   readonly source: PackageSource;
   /** The name of the mirror or peer that delivered the source. */
   readonly from: string;
-  /** One line for each provider before it that failed, or had another source. */
+  /** A warning for each earlier provider that failed or had a different source. */
   readonly warnings: readonly string[];
 }
 
-/** The source that this machine has published, installed or verified. */
+/** The provider of the sources that this machine has published, installed or verified. */
 const THIS_MACHINE: SourceProvider = {
   name: "this machine",
   async fetchSource(sha256) {
@@ -25,8 +25,9 @@ const THIS_MACHINE: SourceProvider = {
 };
 
 /**
- * Asks one provider after the other for the signed source of a release, and builds it. Runs none of its code. Throws DATA_LOSS if
- * sources were found and none gives the signed package, UNAVAILABLE if none was found, FAILED_PRECONDITION if none is signed.
+ * Fetches a release's signed source from each provider in turn, and rebuilds it without running its code. Throws
+ * DATA_LOSS if no source that was found gives the signed package, UNAVAILABLE if none was found, and
+ * FAILED_PRECONDITION if the release has no signed source.
  */
 export async function verifyRelease(
   release: PublishedRelease,
@@ -68,7 +69,7 @@ export async function verifyRelease(
   throw new CellError("DATA_LOSS", [summary, ...warnings, ...versions].join("\n"));
 }
 
-/** Peers are searched only when no mirror has helped. */
+/** Yields the source providers in order. Peers are looked up only if no mirror had the source. */
 async function* providersOf(
   release: PublishedRelease,
   mirrors: readonly SourceProvider[],

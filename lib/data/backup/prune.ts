@@ -9,8 +9,8 @@ import { type Author, ignoreDamage, type Repository, segmentFolder } from "./rep
 const PRUNED_NAME = /^(?:chunks\/(\d+)\/[0-9a-f]{32}|segments\/(\d+)\/\d+-\d+-[0-9a-f]{32}-)/;
 
 /**
- * Removes the generations that had ended `keepMs` before the newest one began, by the owners' clocks and also by the storage's. Then
- * removes the objects that no generation needs. It can be interrupted anywhere.
+ * Deletes the generations that ended at least `keepMs` before the newest one began, by both the owners' clocks and the
+ * storage's clock. Then deletes the objects that no generation needs. It is safe to interrupt at any point.
  */
 export async function prune(
   repository: Repository,

@@ -23,7 +23,7 @@ export async function scanFolder(folder: string, known?: FileTable): Promise<Fil
   for (const paths = readdirSync(folder); paths.length > 0;) {
     const path = paths.pop()!;
     const absolute = join(folder, path);
-    // A name that is no UTF-8 is not found under its decoded form.
+    // A name that is not valid UTF-8 cannot be found under its decoded form.
     const found = isInnerPath(path) ? lstatSync(absolute, { throwIfNoEntry: false }) : undefined;
     if (found === undefined || isCellFile(absolute, found.isSymbolicLink())) continue;
     // Skip unreadable entries, such as the lost+found of a disk that is mounted here.
@@ -47,7 +47,10 @@ export async function scanFolder(folder: string, known?: FileTable): Promise<Fil
   return table;
 }
 
-/** The path of a file that differs from the table. Batches may be applied meanwhile: `betweenBatches` runs each comparison. */
+/**
+ * Returns the path of a file that differs from the table, if any. Batches may be applied meanwhile, so each comparison
+ * runs through `betweenBatches`.
+ */
 export async function findDamage(
   folder: string,
   table: FileTable,

@@ -26,7 +26,10 @@ export function newSetAsideName(metaFolder: string, kind: SetAsideKind): string 
   return `${kind}-${new Date().toISOString().replace(/[-:]/g, "")}`;
 }
 
-/** Copies the files at or below `path` durably, unless `target` has them. `table` describes `folder`; "" is all of it. */
+/**
+ * Durably copies the files at or below `path` into `target`, unless it already has them. `table` describes `folder`,
+ * and the path "" selects all of it.
+ */
 export async function setAside(folder: string, table: FileTable, path: string, target: string): Promise<void> {
   const isFolder = path === "" || table.entries.get(path)?.kind === "folder";
   const paths = isFolder

@@ -4,7 +4,7 @@ import { orElse } from "../../base/mod.ts";
 
 /** SQLite keeps these files beside a database. */
 export const SIDE_SUFFIXES = ["-wal", "-journal", "-shm"] as const;
-/** See https://bford.info/cachedir/. */
+/** The name of the file that tags a folder as a cache; see https://bford.info/cachedir/. */
 export const CACHE_TAG = "CACHEDIR.TAG";
 const CACHE_SIGNATURE = "Signature: 8a477f597d28d172789f06886806bc55";
 const CELL_FILE_OR_CACHE =
@@ -14,7 +14,7 @@ const EVENT_JOURNAL = /^\.cell-events(?:-wal|-journal|-shm)?$/;
 /** The number of lookups after which the matcher is recreated, because it caches every path. */
 const MATCHES_MAX = 10_000;
 
-/** The database that a file would belong to, by its name. */
+/** Returns the database that a `-wal`, `-journal` or `-shm` file belongs to, judging by its name. */
 export function databaseOf(path: string): string | undefined {
   return /^(.*[^/])-(?:wal|journal|shm)$/s.exec(path)?.[1];
 }

@@ -33,7 +33,8 @@ export function planDeploy(
     const handlers = services.filter(({ handles }) => handles.some((event) => publishes.includes(event)));
     return [name, [...calls, ...handlers.map((handler) => handler.name)]];
   }));
-  // A host's new service starts before the old one gives the host up, unless the new one needs the old one.
+  // When a host moves between services, the new service starts before the old one releases the host, unless it depends
+  // on the old one.
   for (const { name, hostOwners = [] } of services) {
     for (const owner of hostOwners) if (!reachableFrom(name, needs).has(owner)) needs.get(owner)?.push(name);
   }

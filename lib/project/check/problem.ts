@@ -35,17 +35,17 @@ export function sortedProblems(problems: readonly Problem[]): Problem[] {
     );
 }
 
-/** A longer line is cut around the mark. */
+/** The maximum length of an excerpt. A longer line is cut around the caret. */
 const EXCERPT_LENGTH_MAX = 120;
 
-/** The line of a text with a caret below a column, both from 1; undefined beyond the text's end. */
+/** Returns a line of a text with a caret below a column. Both are 1-based. Undefined if the text has no such line. */
 export function excerptOf(text: string, line: number, column: number): string | undefined {
   const source = text.split("\n")[line - 1]?.replace(/\r$/, "");
   if (source === undefined) return undefined;
   const shift = Math.max(0, column - EXCERPT_LENGTH_MAX / 2);
   const shown = source.slice(shift, shift + EXCERPT_LENGTH_MAX);
   const gutter = String(line);
-  // Tabs stay tabs, so that the caret stands below its place however wide they are.
+  // Keep tabs, so that the caret lines up at any tab width.
   const indent = shown.slice(0, column - 1 - shift).replace(/[^\t]/g, " ");
   return `${gutter} | ${shown}\n${" ".repeat(gutter.length)} | ${indent}^`;
 }

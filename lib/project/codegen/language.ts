@@ -1,6 +1,6 @@
 import type { Model } from "./intermediate_model.ts";
 
-/** A language that clients are generated in. Its folder exports one, and `languages.ts` lists it. */
+/** The client generator for one language. Each language's folder exports one, and `languages.ts` lists them. */
 export interface Language {
   /** The value of `--language`. */
   readonly name: string;
@@ -19,7 +19,7 @@ export interface Language {
   /** Whether `existing`, which an earlier release has generated, is as good as `current` although its text differs. */
   isEquivalent?(existing: string, current: string): boolean;
   /**
-   * The client's whole file but for the header, with a line end at the end. Equal arguments give equal text. Throws
+   * Generates the client's file without its header, and with a trailing newline. The output is deterministic. Throws
    * INVALID_ARGUMENT for a package name that the language does not allow.
    */
   generate(model: Model, options: LanguageOptions): string;

@@ -18,7 +18,7 @@ export function negotiationHead(name: string, { gene, params, result, resultStre
     result: bare(result),
     resultStream,
   };
-  // An empty map is one byte.
+  // Cut off the empty map of types, which is one byte.
   return packed([{ name, method, types: {} }]).slice(0, -1);
 }
 

@@ -82,7 +82,10 @@ export function taggedFilesIn(project: string): string[] {
   return files.sort();
 }
 
-/** Reads the tags and the locks. Throws INVALID_ARGUMENT for a wrong tag or a damaged lock, as far as the options say. */
+/**
+ * Reads the tags and the lock files. Throws INVALID_ARGUMENT for an invalid tag or a damaged lock file, unless the
+ * options tolerate it.
+ */
 export function readScope(
   { compiler, followed, projects, roots }: FileSet,
   named: readonly string[],

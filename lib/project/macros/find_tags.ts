@@ -6,7 +6,10 @@ import { tagHints } from "./tag_prescan.ts";
 
 const EXAMPLE = "@expand audit.pydantic out=models/order.py";
 const MACRO = /^[ \t]+([^\s"'=]+)\.([\p{ID_Start}_$][\p{ID_Continue}$]*)(?=\s|$)/u;
-/** An option, on the line of the tag or on the next. Between quotes a backslash escapes the quote and itself. */
+/**
+ * Matches a tag's `name=text` option, on the tag's line or the next. Inside quotes, a backslash escapes a quote or a
+ * backslash.
+ */
 const OPTION =
   /^[ \t]*(?:\n[ \t]*\*?)?[ \t]*([A-Za-z][\w-]*)=(?:"((?:[^"\\\n]|\\.)*)"|'((?:[^'\\\n]|\\.)*)'|(?!["'])(\S*))(?=\s|$)/;
 
@@ -25,13 +28,13 @@ export interface Tag {
   place: string;
   service: string;
   method: string;
-  /** `SERVICE.MACRO` */
+  /** The macro's full name, `SERVICE.MACRO`. */
   macro: string;
   /** The tag's options, sorted by name. */
   options: { [name: string]: string };
 }
 
-/** An error that begins with the place of a tag. */
+/** Creates an error whose message begins with the tag's source position. */
 export function tagError({ place }: Pick<Tag, "place">, message: string, code: Code = "INVALID_ARGUMENT"): CellError {
   return new CellError(code, `${place}: ${message}`);
 }
@@ -80,7 +83,7 @@ export function findTags(compiler: typeof ts, source: ts.SourceFile): FoundTags 
   return { types: [...types.values()], mistakes, warnings };
 }
 
-/** Whether the beginning of a comment ends inside Markdown's code. */
+/** Whether the comment text `before` ends inside a Markdown code span or code block. */
 function isInCode(before: string): boolean {
   const blocks = before.split("```");
   return blocks.length % 2 === 0 || blocks.at(-1)!.split("\n").at(-1)!.split("`").length % 2 === 0;
@@ -126,7 +129,10 @@ function firstWord(text: string): string {
   return JSON.stringify(/\S{1,60}/.exec(text)?.[0] ?? "");
 }
 
-/** TypeScript merges a declaration from another file only into an interface or a class that is exported by its name. */
+/**
+ * Returns the type that a tag is on. It must be an interface or class exported by name, since TypeScript merges
+ * declarations from other files only into those.
+ */
 function taggable(compiler: typeof ts, node: ts.Node, place: string): Pick<TaggedType, "name" | "declaration"> {
   if (compiler.isTypeAliasDeclaration(node)) {
     const advice = compiler.isUnionTypeNode(node.type)

@@ -10,7 +10,7 @@ const HASHBANG = /^#![^\n]*\n?/;
  */
 const MARK = "// Written by `cell expand`. Do not edit it.\n";
 
-/** The text that is written for a macro's file: TypeScript and JavaScript get a mark. */
+/** Returns the text to write for a macro's output file. TypeScript and JavaScript get the generated-code marker. */
 export function markedText(path: string, text: string): string {
   if (!CODE_ENDING.test(path)) return text;
   // A hashbang counts only as the very first bytes.
@@ -19,7 +19,10 @@ export function markedText(path: string, text: string): string {
   return hashbang.replace(/[^\n]$/, "$&\n") + MARK + code.slice(hashbang.length);
 }
 
-/** Whether a file with this plain text is TypeScript or JavaScript that no macro wrote. */
+/**
+ * Whether a file is TypeScript or JavaScript without the generated-code marker. `text` must be normalized by
+ * `plainText`.
+ */
 export function isSource(path: string, text: string): boolean {
   return CODE_ENDING.test(path) && !text.replace(HASHBANG, "").startsWith(MARK);
 }

@@ -2,7 +2,7 @@ import { SECOND } from "../../base/mod.ts";
 
 const GIT_TIMEOUT_MS = 2 * SECOND;
 
-/** A warning if git would keep one of the files out of a commit. Without git or a repository there is none. */
+/** Returns a warning if git ignores any of the files. There is none without git or a repository. */
 export function warnIfIgnored(project: string, paths: readonly string[]): string[] {
   const git = paths.length === 0 ? null : Bun.which("git");
   if (git === null) return [];

@@ -26,7 +26,7 @@ export function writeTogether(plans: readonly { project: string; changes: readon
   try {
     for (const { project, changes } of changing) {
       put(notePath("journal", project), JSON.stringify(changes), undo);
-      // The folder marks the project, so every later command finds the same one.
+      // This folder marks the project's root, so that later commands find the same root.
       makeFolder(join(project, ".cell", "types"), undo);
     }
     for (const { project, changes } of changing) {
@@ -40,8 +40,8 @@ export function writeTogether(plans: readonly { project: string; changes: readon
 }
 
 /**
- * Makes the remaining changes of a command that was killed, and returns all of its changes that are made now. A file that
- * somebody has changed since stays as it is.
+ * Completes the journaled changes of a command that was killed, and returns all that are now applied. A file that was
+ * edited since is left unchanged.
  */
 export function finishWriting(project: string): Change[] {
   const journal = readPlainText(notePath("journal", project));
@@ -59,7 +59,10 @@ export function finishWriting(project: string): Change[] {
   return made;
 }
 
-/** Whether a command of this home has written this text to the path. A lock cannot tell: it may come from a clone. */
+/**
+ * Whether a command in this home wrote this text to the path. The lock file cannot prove that, since it may come from a
+ * clone.
+ */
 export function wasWrittenHere(path: string, text: string): boolean {
   return readPlainText(notePath("written", path)) === digestOf(text);
 }
@@ -73,7 +76,7 @@ function closeJournal(project: string, made: readonly Change[]): void {
   rmSync(notePath("journal", project));
 }
 
-/** A kill inside `replaceFile` leaves its temporary file, which git would offer for a commit. */
+/** Deletes the temporary file that a killed `replaceFile` left behind, which git would show as untracked. */
 function removeHalfWritten(path: string): void {
   const prefix = `.${basename(path)}.`;
   for (const name of existsSync(dirname(path)) ? readdirSync(dirname(path)) : []) {

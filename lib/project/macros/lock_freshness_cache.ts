@@ -6,13 +6,13 @@ import { projectRootOf, realPath } from "../../host/file_trust/mod.ts";
 import { digestOf, digestOfFile, notePath } from "./text_digest.ts";
 import { isPlainlyUntagged } from "./tag_prescan.ts";
 
-/** The state of the disk at which the pins of a file were found to fit. */
+/** The state of the disk when a file's pins were last found to be up to date. */
 export interface FitStamp {
   /** The digest of each file that was involved; null for one that was not there. */
   digests: [path: string, digest: string | null][];
   /** The paths at which the compiler found nothing. A new file there may change the meaning of an import. */
   absent: string[];
-  /** The project of each file with tags. A new package.json in between moves the file to another one. */
+  /** The project of each file with tags. A new package.json nearer to the file would change its project. */
   projects: [file: string, project: string][];
 }
 
@@ -22,7 +22,7 @@ export function pinsFit(files: readonly string[]): boolean {
     try {
       return isPlainlyUntagged(file) || isCurrent(readStamp(file));
     } catch (error) {
-      // The full comparison names a file that cannot be read.
+      // The full comparison will report the unreadable file.
       if (errorCode(error) === undefined) throw error;
       return false;
     }
@@ -35,7 +35,7 @@ function isCurrent(stamp: FitStamp | undefined): boolean {
     !stamp.absent.some((path) => existsSync(path));
 }
 
-/** Notes that the pins of a file fit. A cache that cannot be written only costs time, so that is no error. */
+/** Caches that a file's pins are up to date. Write errors are ignored, since a missing stamp only costs time. */
 export function storeStamp(file: string, stamp: FitStamp): void {
   const path = stampPath(file);
   const body = JSON.stringify(stamp);
@@ -48,7 +48,7 @@ export function storeStamp(file: string, stamp: FitStamp): void {
   }
 }
 
-/** Undefined if the stamp is missing, damaged, or of another version. */
+/** Reads a file's stamp. Returns undefined if it is missing, damaged, or from another version. */
 function readStamp(file: string): FitStamp | undefined {
   const path = stampPath(file);
   if (!existsSync(path)) return undefined;

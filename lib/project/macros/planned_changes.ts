@@ -23,14 +23,17 @@ export interface ProjectPlan {
   warnings: string[];
 }
 
-/** How a plan treats files that are in its way or left over. */
+/** The options of `planChanges`, on conflicting and obsolete files. */
 export interface PlanOptions {
   force: boolean;
   /** Whether to also drop the pins of deleted sources, which concern no file in scope. */
   tidy: boolean;
 }
 
-/** Compares one project with the results of its tags. Throws for a file that may not be written; changes nothing. */
+/**
+ * Plans the file changes that apply the tags' results to one project, without making them. Throws if a file may not be
+ * written.
+ */
 export function planChanges(
   project: string,
   scope: ExpandScope,
@@ -103,7 +106,7 @@ class Planner {
     }
   }
 
-  /** Why a macro may not write a text with this digest. */
+  /** Returns why `macro` may not write a text with this digest to `path`, or undefined if it may. */
   #objectionTo(path: string, macro: string, digest: string): string | undefined {
     const objection = placeObjection(this.project, path);
     if (objection !== undefined) return `${objection}. Nothing was written`;
@@ -157,7 +160,7 @@ class Planner {
     return this.#old.pins.some(({ files }) => Object.hasOwn(files, path));
   }
 
-  /** The pins that have this text at the path. */
+  /** Returns the pins that record this text as their output at `path`. */
   #claimsOf(path: string, text: string): Pin[] {
     const digest = digestOf(text);
     return this.#old.pins.filter(({ files }) => files[path] === digest);
@@ -172,7 +175,7 @@ class Planner {
   }
 }
 
-/** Two outputs may not be one file on any file system, and none may be the folder of another. */
+/** Throws if two outputs would be the same file on some file system, or if one would be the folder of another. */
 function refuseSharedPaths(kept: readonly Pin[], applied: readonly AppliedTag[]): void {
   const claims = kept.flatMap((pin) =>
     Object.keys(pin.files).map((path) => ({ pin, path, key: `${foldedPath(path)}/` }))

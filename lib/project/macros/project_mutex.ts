@@ -7,13 +7,13 @@ const WAIT_MS_MAX = 1 * MINUTE;
 const RETRY_MS = 10 * MS;
 
 /**
- * Waits until no other command expands one of the projects. The lock is the kernel's, on the project's folder itself: it leaves
- * no file and ends with the process. Throws DEADLINE_EXCEEDED after a minute.
+ * Locks the projects, waiting while another command expands any of them. It takes a kernel lock on each project's
+ * folder, which leaves no file and is released on exit. Throws DEADLINE_EXCEEDED after a minute.
  */
 export async function lockProjects(projects: readonly string[]): Promise<Disposable> {
   using locks = new DisposableStack();
   const deadlineMs = performance.now() + WAIT_MS_MAX;
-  // All commands lock in one order, so no two wait for each other.
+  // Lock in sorted order, to avoid deadlocks.
   for (const project of projects.filter((path) => existsSync(path)).sort()) {
     const fd = locks.adopt(openSync(project, "r"), closeSync);
     while (!tryLockExclusive(fd)) {

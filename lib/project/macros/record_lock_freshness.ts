@@ -44,7 +44,7 @@ function nearerConfigFiles(file: string): string[] {
   return places.slice(0, places.indexOf(configFileOf(file) ?? "")).filter((path) => !existsSync(path));
 }
 
-/** One missing folder stands for all paths in it. */
+/** Returns the outermost missing ancestor of a missing path, since checking it covers everything inside. */
 function outermostMissing(path: string): string {
   return existsSync(dirname(path)) ? path : outermostMissing(dirname(path));
 }

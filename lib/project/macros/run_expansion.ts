@@ -29,7 +29,7 @@ export async function runExpansion(named: readonly string[], options: ExpandOpti
   const { roots } = await fileSetOf(files, here);
   using _lock = await lockProjects(roots);
   const finished = roots.map((project) => ({ project, changes: finishWriting(project) }));
-  // The command before this one may have written files that are imported.
+  // Follow the imports again, since the previous command may have written imported files.
   const scope = readScope(await fileSetOf(files, here), named, options);
   const types = new TaggedTypes(scope);
   await using caller = new MacroCaller();
@@ -90,7 +90,7 @@ export async function runVerification(named: readonly string[]): Promise<string[
   return scope.warnings;
 }
 
-/** A tagged type may be made of another service's types. If the project has no record of that service, it gets one. */
+/** Like `applyTags`, but records any missing schemas of other services whose types a tagged type uses. */
 async function applyWithServices(scope: ExpandScope, types: TaggedTypes, source: AnswerSource): Promise<AppliedTag[]> {
   try {
     return await applyTags(scope, types, source);
@@ -109,7 +109,7 @@ async function applyWithServices(scope: ExpandScope, types: TaggedTypes, source:
   }
 }
 
-/** Makes new and removed declarations known to editors, and adds to the report what that took. */
+/** Updates the editor set-up for new and removed declaration files, and adds the outcome to the report. */
 async function introduce(
   { project, changes }: ProjectPlan,
   { sources }: ExpandScope,

@@ -4,13 +4,13 @@ import type { Tag, TaggedType } from "./find_tags.ts";
 /** The order in which tags apply. */
 export interface TagOrder {
   tags: Tag[];
-  /** For each type, the tagged types that it may be made of, and itself. */
+  /** For each tagged type, itself and the tagged types that it may contain. */
   parts: ReadonlyMap<TaggedType, ReadonlySet<TaggedType>>;
 }
 
 /**
- * Puts the tags of a type after those of the types that it mentions. Types that mention each other take turns: all first
- * tags, then all second ones. The order of two related tags does not depend on the file that the command names.
+ * Orders each type's tags after those of the types that it mentions. Mutually recursive types are interleaved: all
+ * first tags, then all second tags. The order of related tags does not depend on which file the command names.
  */
 export function orderTags(
   compiler: typeof ts,
@@ -30,7 +30,8 @@ export function orderTags(
       parts.set(type, new Set(candidates.filter(({ name }) => names.has(name))));
     }
   }
-  // A type has more parts than each type that it mentions, unless that one mentions it in turn.
+  // Sorting by the number of parts gives a topological order: a type has more parts than any type that it mentions,
+  // except in a cycle.
   const tags = types.flatMap((type) => type.tags).sort((a, b) =>
     parts.get(a.on)!.size - parts.get(b.on)!.size ||
     roundOf(parts, a) - roundOf(parts, b) ||
@@ -39,7 +40,10 @@ export function orderTags(
   return { tags, parts };
 }
 
-/** The tag's number on its type if the type is part of a cycle, else 0: the tags of other types stay together. */
+/**
+ * Returns a tag's index on its type if the type is in a cycle. Otherwise returns 0, so that the type's tags stay
+ * together.
+ */
 function roundOf(parts: TagOrder["parts"], tag: Tag): number {
   const isInCycle = [...parts.get(tag.on)!].some((part) => part !== tag.on && parts.get(part)!.has(tag.on));
   return isInCycle ? tag.on.tags.indexOf(tag) : 0;

@@ -17,10 +17,10 @@ const SOURCE = /(?<!\.d)\.[cm]?tsx?$/;
 const TYPOS_MAX = 2;
 /** Tags of other tools that look like misspellings of `expand`. */
 const OTHER_TAGS = new Set(["extend", "extends", "export", "expose", "expect"]);
-/** The settings of a tsconfig.json that may give files other names. */
+/** Matches the tsconfig.json settings that may define import aliases. */
 const ALIASING = /^(?![ \t]*\/\/).*"(?:paths|baseUrl|extends)"/m;
 
-/** A place that looks like a tag, or like a misspelt one. */
+/** A piece of text that looks like an `@expand` tag, or like a misspelt one. */
 export interface TagHint {
   offset: number;
   /** The tag's name, without the `@`. */
@@ -34,7 +34,7 @@ export function isOwnSource(path: string): boolean {
   return SOURCE.test(path) && !path.includes("/node_modules/");
 }
 
-/** The places of a text that may be tags. Only the compiler can tell a comment from a string. */
+/** Finds possible tags by a text scan. Some may be inside strings, which only the compiler can rule out. */
 export function tagHints(text: string): TagHint[] {
   return [...text.matchAll(TAG)].map(({ index, 1: word = "", 2: macro }) => ({ offset: index, word, macro }))
     .filter(({ word, macro }) => word === "expand" || macro !== undefined && isMisspelt(word.toLowerCase()));

@@ -7,7 +7,7 @@ import { declarationText, specifierOf } from "./added_properties_declaration.ts"
 import { type Tag, tagError, type TaggedType } from "./find_tags.ts";
 import type { ExpandScope } from "./files_to_expand.ts";
 
-/** The beginning of the names that exist only for the schema reader. */
+/** The prefix of the synthetic names that exist only for the schema reader. */
 const PROBE = "$expand";
 
 /** A tagged type in the format of a schema. */
@@ -20,7 +20,7 @@ export type TypeReading = Omit<MacroInput, "options">;
 export class TaggedTypes {
   /** The files that the schema reader read from disk, excluding the texts supplied in memory. */
   readonly seen = { texts: new Map<string, string>(), presence: new Map<string, boolean>() };
-  /** The services whose recorded schemas a reading asked for. */
+  /** The services whose recorded schemas the schema reader has requested. */
   readonly services = new Set<string>();
   readonly #latest = new Map<TaggedType, { count: number; reading: TypeReading }>();
   readonly #reusable = { parsed: new Map() };
@@ -36,7 +36,8 @@ export class TaggedTypes {
     if (latest?.count === added.length) return latest.reading;
     try {
       const reading = await this.#read(tag, added, this.scope.followed.missing).catch((error: unknown) => {
-        // The type itself needs a missing file. Without the empty stand-in, the reader says so.
+        // The type itself needs a missing file. Read it again without the empty placeholder, so that the error names
+        // that file.
         if (!(error instanceof SchemaErrors) || !error.message.includes("exports no type named")) throw error;
         return this.#read(tag, added, []);
       });
@@ -50,7 +51,7 @@ export class TaggedTypes {
     }
   }
 
-  /** Drops the readings so far, to begin again with the first tag. */
+  /** Clears the cached types, to start again from the first tag. */
   forget(): void {
     this.#latest.clear();
   }
@@ -66,7 +67,8 @@ export class TaggedTypes {
     }
     const probes = this.scope.types.filter((type) => type.file === file).map(probeOf);
     texts.set(file, [this.scope.sources.get(file)!.text, ...probes].join("\n"));
-    // The properties stand in the entry: in a declaration file the reader would take a misspelt type for `unknown`.
+    // Put the added properties in the entry file. In a declaration file, a misspelt type would silently become
+    // `unknown`.
     const probe = `export { ${PROBE}${name} as probe } from ${specifierOf(file, entry)};`;
     texts.set(entry, `${declarationText(entry, added) ?? ""}${probe}`);
     const remoteDeclarations = (service: string) => {
@@ -88,7 +90,10 @@ export class TaggedTypes {
   }
 }
 
-/** A function that returns the type. A type parameter stands for its default, else its constraint, else `unknown`. */
+/**
+ * Generates the probe, a function that returns the tagged type. A type parameter is replaced by its default, or else
+ * its constraint, or else `unknown`.
+ */
 function probeOf({ name, declaration }: TaggedType): string {
   const given = new Map(declaration.typeParameters?.map((parameter) => [parameter.name.text, "unknown"]));
   for (const parameter of declaration.typeParameters ?? []) {
@@ -101,7 +106,10 @@ function probeOf({ name, declaration }: TaggedType): string {
   return `export declare function ${PROBE}${name}(): ${name}${given.size === 0 ? "" : `<${[...given.values()]}>`};`;
 }
 
-/** The definitions that `root` leads to. The root's own is called `name`, although the reader calls a generic `PageOfUser`. */
+/**
+ * Returns the definitions reachable from `root`. The root's definition is renamed to `name`, since the reader gives a
+ * generic type a name like `PageOfUser`.
+ */
 function definitionsOf(root: Type, all: Definitions, name: string): Definitions {
   const types: Definitions = {};
   const pending = [root];
@@ -125,7 +133,7 @@ function unsendable(tag: Tag, own: readonly AddedProperty[], { path, message, hi
   return tagError(tag, `${tag.macro} adds ${texts} to ${tag.on.name}, which cannot be sent: ${why}`);
 }
 
-/** The reader's problems without the names and lines that the user did not write. */
+/** Rewrites the schema reader's problems without the probe's names and lines, which the user did not write. */
 function withoutProbe(tag: Tag, text: string, { problems: all }: SchemaErrors): Error {
   const { file, name } = tag.on;
   const lines = text.split("\n").length;

@@ -11,12 +11,12 @@ export function plainText(text: string): string {
   return text.replace(/^\uFEFF/, "").replace(/\r+\n/g, "\n");
 }
 
-/** The SHA-256 of the plain text, in hex. */
+/** Returns the hex SHA-256 of a text after `plainText` has normalized it. */
 export function digestOf(text: string): string {
   return new Bun.CryptoHasher("sha256").update(plainText(text)).digest("hex");
 }
 
-/** The plain text of a file in UTF-8 or UTF-16; undefined if no plain file is there. */
+/** Reads a UTF-8 or UTF-16 file and normalizes it with `plainText`. Returns undefined unless it is a regular file. */
 export function readPlainText(path: string): string | undefined {
   try {
     // A pipe or a device may never end.
@@ -35,7 +35,7 @@ export function digestOfFile(path: string): string | null {
   return text === undefined ? null : digestOf(text);
 }
 
-/** The place in the home's cache for a note about a real path. */
+/** Returns the cache file that holds this kind of record about a real path. */
 export function notePath(kind: "stamp" | "journal" | "written", path: string): string {
   return join(cacheDirectory(), "expanded", `${digestOf(path).slice(0, 32)}.${kind}`);
 }

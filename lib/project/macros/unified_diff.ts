@@ -1,8 +1,8 @@
 const CONTEXT_LINES = 2;
-/** Beyond this many pairs of lines, the differing middle of two texts is shown as replaced. */
+/** The maximum number of line pairs to compare. Beyond it, the whole differing section is shown as replaced. */
 const PAIRS_MAX = 4_000_000;
 
-/** How two texts differ, as a unified diff; undefined stands for no file. */
+/** Returns a unified diff of two texts. An undefined text means that the file does not exist. */
 export function lineDifference(name: string, before: string | undefined, after: string | undefined): string[] {
   const edits = editsOf(linesOf(before), linesOf(after));
   const lines = [`--- ${before === undefined ? "/dev/null" : name}`, `+++ ${after === undefined ? "/dev/null" : name}`];
@@ -33,7 +33,7 @@ function linesOf(text: string | undefined): string[] {
   return text === undefined || text === "" ? [] : text.replace(/\n$/, "").split("\n");
 }
 
-/** Every line of both texts, behind " ", "-" or "+". */
+/** Returns every line of both texts, prefixed with " ", "-" or "+". */
 function editsOf(a: readonly string[], b: readonly string[]): string[] {
   const shorter = Math.min(a.length, b.length);
   let head = 0;
@@ -44,7 +44,7 @@ function editsOf(a: readonly string[], b: readonly string[]): string[] {
   return [...marked(" ", a.slice(0, head)), ...middle, ...marked(" ", a.slice(a.length - tail))];
 }
 
-/** Keeps a longest common subsequence. */
+/** Diffs two lists of lines by their longest common subsequence. */
 function middleEdits(a: readonly string[], b: readonly string[]): string[] {
   if (a.length * b.length > PAIRS_MAX) return [...marked("-", a), ...marked("+", b)];
   const width = b.length + 1;

@@ -18,13 +18,13 @@ import { type BuildStage, byStagedEvent, stagedAccessList, stagedEvents } from "
 
 /** The options of `buildPackage`. */
 export interface BuildOptions {
-  /** @default what cell.toml says, else the name of the file or the folder */
+  /** The service's name. @default the name in cell.toml, else that of the file or the folder */
   name?: string;
   /** The stage to build for. The package's service is then named NAME--STAGE. @default production */
   stage?: BuildStage | undefined;
   /** See `RunOptions.schemaCommand`. */
   schemaCommand?: readonly string[];
-  /** A command that calls `runTrial`, and knows `TRIAL_LAUNCHER`. Without it no npm package is loaded on trial. */
+  /** A command that calls `runTrial` and supports `TRIAL_LAUNCHER`. Without it, npm packages are not test-loaded. */
   trialCommand?: readonly string[];
   /** The package is for the registry, so its trial gets the sandbox of an installed service. @default false */
   isPublished?: boolean;
@@ -75,7 +75,7 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
   const config = options.configure?.(given) ?? given;
   if (entry.kind !== "typescript") return { ...await buildFolder({ ...entry, config }, stage), hasConfig };
   const { file } = entry;
-  // The code knows its own service by the plain name.
+  // In a stage, the code still refers to its own service by the name without the stage.
   const plain = plainName(name, stage?.name);
   const { source, code } = await consistentSource({ ...entry, name: plain, config }, options);
   const events = source.events && stagedEvents(source.events, stage?.name);
@@ -125,7 +125,7 @@ function programNotes(file: string, config: ServiceConfig): string[] {
   return [isTcp ? note : `${note}. To get HTTP requests from gateways, it needs [cell.http] in cell.toml`];
 }
 
-/** The package of a foreign program or a site. It has no methods but those of its table. */
+/** Builds the package of a foreign program or a site. Its only methods come from `[cell.http]` or `[cell.tcp]`. */
 async function buildFolder({ name, config, folder }: ServiceIdentity, stage: Stage | undefined): Promise<BuiltPackage> {
   const settings = programSettings(config);
   const code = await (await import("./unbundled/mod.ts")).packFolder(realpathSync(folder), config);

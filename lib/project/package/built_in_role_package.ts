@@ -8,10 +8,10 @@ import { CODE_FILE, PACKAGE_FORMAT, SCHEMA_FILE } from "./format/manifest.ts";
 import { packagePath } from "./store/open_package.ts";
 import { writePackage } from "./store/write_package.ts";
 
-/** Names the role that a package stands for. Packages of users' services have no such file. */
+/** The file in a role's package that names the role. Packages of users' services do not have it. */
 const ROLE_FILE = "role";
 
-/** A role as a package: its code is part of cell. */
+/** The input for a role's package. The role's code is in the binary, not in the package. */
 export interface RoleSource {
   readonly role: string;
   /** The role's schema. Its name becomes the service's name. */
@@ -50,7 +50,7 @@ export function packRole({ role, schema, swap, env }: RoleSource): BuiltPackage 
   return { ...stored, service, species, schema, config: env === undefined ? {} : { env }, warnings: [], notes: [] };
 }
 
-/** The role that a stored package stands for; undefined for a user's code, and for a package that is missing. */
+/** Returns the role that a stored package runs. Undefined for a user's service or a missing package. */
 export function roleOf(sha256: string): string | undefined {
   return tolerating(["ENOENT"], () => readFileSync(join(packagePath(sha256), ROLE_FILE), "utf8").trim());
 }

@@ -32,7 +32,7 @@ export type ServiceSource =
 
 const SOURCE_EXTENSIONS: readonly string[] = [".ts", ".tsx", ".mts", ".js", ".mjs"];
 const ENTRY_NAMES: readonly string[] = ["index", "main", "mod"];
-/** An error lists no more files than these. */
+/** The maximum number of files that an error lists. */
 const FILES_LISTED_MAX = 5;
 
 /** The name and the configuration of a file or a folder, in production or a stage. A folder's service is named like the folder. */
@@ -121,8 +121,8 @@ export function sourceEntry(fileOrFolder: string, name: string | undefined): Sou
 }
 
 /**
- * The configuration beside a file (absolute path), unless it is that of another file or of a program in the same folder. Throws
- * like `readServiceConfig`.
+ * Reads the `cell.toml` beside a file, whose path must be absolute. Returns an empty configuration if it names another
+ * entry or a command. Throws like `readServiceConfig`.
  */
 export function configOf(file: string): ServiceConfig {
   const folder = dirname(file);
@@ -144,7 +144,7 @@ export function configIn(folder: string): ServiceConfig {
 function countedConfig(folder: string, source: string): ServiceConfig {
   const path = configFile(folder);
   const { objection, isOwn = true } = inspectPath(path, usersThatCount(source)) ?? {};
-  // A script may lie in the folder of an application.
+  // A script may be in an application's folder, whose cell.toml does not apply to it.
   if ((objection === undefined || isOwn) && isAppFolder(folder)) return NO_CONFIG;
   if (objection === undefined) return readServiceConfig(folder);
   if (isOwn && readServiceConfig(folder).allow !== undefined) {

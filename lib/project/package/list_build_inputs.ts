@@ -16,7 +16,7 @@ export interface BuildInputs {
   readonly files: readonly string[];
   /** The paths that the build follows through a symbolic link. */
   readonly links: readonly string[];
-  /** The other services that are imported, also for their types alone. */
+  /** The other services that are imported, including by type-only imports. */
   readonly services: readonly string[];
   /** The input files that npm packages open when they load, and that no import or setting names. */
   readonly opened: readonly string[];
@@ -26,8 +26,8 @@ export interface BuildInputs {
 }
 
 /**
- * Reads a source as `buildPackage` does, and stores nothing. Other services have the types of `schemas`, and no others. Macros
- * are refused. Throws as `buildPackage`.
+ * Lists the inputs of a build without storing a package. The types of other services come only from `schemas`, and
+ * macros are refused. Throws like `buildPackage`.
  */
 export async function listBuildInputs(
   { file, name, config, folder }: SourceEntry,

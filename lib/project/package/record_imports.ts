@@ -19,11 +19,12 @@ export interface Importer {
 }
 
 /**
- * Records what a package needs to start while the services that it imports are away: the schemas that its project has
- * recorded. If the code imports a service as a whole and has no schema of it, this asks that service for the names of its methods.
+ * Records the schemas that a package needs in order to start while the services that it imports are down. They come
+ * from the project's recorded types. If the code imports a whole service that has no recorded schema, this asks that
+ * service for its method names.
  *
- * The types of such a service are left out on purpose. An instance that started without it would keep them after the
- * service has changed, and its calls would then work or fail by the order in which the machines came up.
+ * That service's types are omitted on purpose. An instance that started while it was down would keep them after it has
+ * changed, and calls would then succeed or fail depending on the order in which the machines started.
  */
 export async function recordImports({ file, name, remoteImports, services }: Importer): Promise<RecordedImports> {
   const imports: { [service: string]: Schema } = {};

@@ -9,9 +9,9 @@ const ROOT = 0;
 const STDERR = 2;
 
 /**
- * Runs `[cell] build` of a file or folder, if it has one, with its output on stderr. `tell` gets a line before it starts, or a
- * warning if another user owns the folder or its `cell.toml`: then nothing runs. Throws FAILED_PRECONDITION when it fails.
- * With `onOutput`, that gets the lines of the output instead.
+ * Runs the `[cell] build` command of a file or folder, if any. Its output goes to `onOutput`, or else to stderr. `tell`
+ * gets a line before it starts. If another user owns the folder or its `cell.toml`, nothing runs and `tell` gets a
+ * warning. Throws FAILED_PRECONDITION if the command fails.
  */
 export async function runBuildCommand(
   fileOrFolder: string,

@@ -9,7 +9,10 @@ export const CODE_NAME: RegExp = /\.(?:[cm]?[jt]sx?|py|php|rb|go|rs|java|jar|kt|
 const SERVER_NAME =
   /\.(?:pem|key|p12|env|db|sqlite3?)$|^(?:package\.json|requirements\.txt|Procfile|id_(?:rsa|ed25519))$/i;
 
-/** A relative path in a folder that is code which no browser runs, a compiled program, a key or a database. */
+/**
+ * Returns the relative path of a server-side file in a folder, if any: non-browser code, a compiled program, a key or a
+ * database.
+ */
 export function serverFileIn(folder: string): string | undefined {
   const isOfServer = (name: string): boolean =>
     SERVER_NAME.test(basename(name)) || (CODE_NAME.test(name) && !/\.m?js$/.test(name)) ||

@@ -20,7 +20,10 @@ import { trustedAuthors } from "./trusted_authors.ts";
 /** The timeout for each kind of source. A mirror sends all its authors at once, and a peer sends one file. */
 const ANSWER_MS_MAX = { mirror: 120 * SECOND, peer: 30 * SECOND } as const;
 
-/** The wait for the others once one source has a history that is as good as the stored one. The DHT names peers that are gone. */
+/**
+ * How long to wait for the remaining sources once one has a history at least as good as the stored one. The DHT also
+ * lists peers that are gone.
+ */
 export const GRACE_MS = { mirror: 20 * SECOND, peer: 2 * SECOND } as const;
 
 /** A place that may have an author's file: a git mirror, a node of the cluster, a peer from the DHT. None is trusted. */
@@ -42,8 +45,9 @@ export interface CurrentHistory extends HistoryChoice {
 }
 
 /**
- * Asks all sources, stores the best history, and resolves to it. `author` is the name for messages. Throws as `assertCurrent`:
- * DATA_LOSS for damage, a rollback, a fork or a freeze that no other source makes good; UNAVAILABLE if nobody has the history.
+ * Asks all sources for an author's history, and stores and returns the best. `author` is the name for messages. Throws
+ * like `assertCurrent`: DATA_LOSS for damage, a rollback, a fork or a stale history that no other source makes up for,
+ * and UNAVAILABLE if no source has the history.
  */
 export async function currentHistory(
   authority: PublicKey,
@@ -82,7 +86,7 @@ function forReaders(response: SourceResponse, authority: PublicKey): SourceRespo
   };
 }
 
-/** Asks all sources and stores the best history, but refuses nothing: for an author, whose mirrors may lag or be empty. */
+/** Like `currentHistory`, but rejects nothing. It is for the author, whose own mirrors may lag or be empty. */
 export async function refreshHistory(authority: PublicKey, sources: readonly HistorySource[]): Promise<HistoryChoice> {
   return await storeBestHistory(authority, await askSources(authority, sources));
 }
@@ -98,7 +102,10 @@ export async function storeBestHistory(
   return { ...choice, history: await storeHistory(choice.history) };
 }
 
-/** The answers of all sources, which are asked at once. A silent one is given up sooner when another has a good history. */
+/**
+ * Asks all sources concurrently, and returns their responses. Once one has a good history, the others get a shorter
+ * timeout.
+ */
 export function askSources(authority: PublicKey, sources: readonly HistorySource[]): Promise<SourceResponse[]> {
   const arrived: SourceResponse[] = [];
   let lastCheck = { count: 0, isGood: false };

@@ -23,9 +23,9 @@ export interface FoundService extends CurrentHistory {
 export type SourcesOf = (author: Pick<TrustedAuthor, "authority" | "mirrors">) => Promise<readonly HistorySource[]>;
 
 /**
- * Finds `exchange`, `alice/exchange` or `ed25519:.../exchange` among the trusted authors. `untrustedAuthors` tells
- * which other authors have a service of the name, for the advice. Throws PERMISSION_DENIED with the `trust` command to
- * run, `AmbiguousName`, NOT_FOUND if the named author has no such service, and as `currentHistory`.
+ * Finds `exchange`, `alice/exchange` or `ed25519:.../exchange` among the trusted authors. `untrustedAuthors` lists
+ * other authors with a service of that name, for the error's advice. Throws PERMISSION_DENIED with the `trust` command
+ * to run, `AmbiguousName`, NOT_FOUND if the named author has no such service, and the errors of `currentHistory`.
  */
 export async function findService(
   text: string,
@@ -51,7 +51,7 @@ export async function findService(
   throw unknownAuthor(`no trusted author has a service ${service}.${hint}`, await untrustedAuthors(service));
 }
 
-/** The trusted authors, and the one for whom this machine signs: nobody needs to trust themselves by hand. */
+/** Returns the trusted authors, plus the author for whom this machine signs, who is trusted implicitly. */
 export function knownAuthors(): TrustedAuthor[] {
   const [authors, own] = [trustedAuthors(), ownAuthor()];
   const isListed = own === undefined || authors.some(({ authority }) => authority === own.authority);

@@ -10,8 +10,8 @@ import { AUTHORITY_FILE, type OwnSigner, signingKeyIn, signingKeyPem } from "./o
 const FILE_BYTES_MAX = 4 * LINE_BYTES_MAX;
 
 /**
- * Moves the authority's key into a new file. It leaves the home only after the file was made durable and read back. Throws
- * ALREADY_EXISTS, or FAILED_PRECONDITION.
+ * Moves the authority's key into a new file. The key is deleted from the home only after the file was synced and read
+ * back. Throws ALREADY_EXISTS or FAILED_PRECONDITION.
  */
 export function exportAuthority({ authorityKey }: OwnSigner, file: string): void {
   const attempt = `exporting the authority's key to ${file}`;
@@ -21,7 +21,7 @@ export function exportAuthority({ authorityKey }: OwnSigner, file: string): void
   try {
     const folder = realpathSync(dirname(resolve(file)));
     if ((folder + sep).startsWith(realpathSync(home()) + sep)) throw new Error("that is inside the home");
-    // Not `createFile`: it links, and the file system of a memory stick cannot.
+    // Avoid `createFile`, which needs hard links. The file system of a USB stick may lack them.
     const fd = openSync(file, "wx", 0o600);
     try {
       writeFileSync(fd, signingKeyPem(authorityKey));
@@ -46,7 +46,10 @@ export function exportAuthority({ authorityKey }: OwnSigner, file: string): void
   syncPath(keysDirectory());
 }
 
-/** The authority's key from `file`, else from the home. Throws PERMISSION_DENIED if it is neither there nor the right one. */
+/**
+ * Loads the authority's key from `file`, or else from the home. Throws PERMISSION_DENIED if it is missing or is not
+ * this author's key.
+ */
 export function authorityKeyOf(signer: OwnSigner, file: string | undefined): SigningKey {
   const key = file === undefined ? signer.authorityKey : signingKeyIn(readCarriedFile(file));
   if (key?.publicKey === signer.authority) return key;

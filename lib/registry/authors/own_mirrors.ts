@@ -2,7 +2,10 @@ import { CellError } from "../../base/mod.ts";
 import { MIRRORS_MAX } from "../core/mod.ts";
 import { changeOwnAuthor, type MirroredService, type OwnAuthor, ownAuthor } from "./own_signer.ts";
 
-/** The services that this machine has published to a mirror with success. Only their sources go there without a `publish`. */
+/**
+ * Returns the services that this machine has successfully published to a mirror. Only their sources are pushed there
+ * without an explicit `publish`.
+ */
 export function notedServices({ services }: OwnAuthor, mirror: string): Set<string> {
   return new Set(services.filter((one) => one.mirror === mirror && !one.isPending).map(({ service }) => service));
 }
@@ -13,8 +16,8 @@ export function pendingMirrors({ services }: OwnAuthor, service: string): string
 }
 
 /**
- * Notes the mirrors of a publish before it pushes, so that the next publish of the service chooses no others. Drops the pending
- * notes of an earlier one: the author may be correcting a wrong address.
+ * Records a publish's mirrors before it pushes, so that the service's next publish uses the same ones. Replaces the
+ * pending mirrors of an earlier publish, since the author may be correcting a wrong address.
  */
 export function notePendingMirrors(service: string, mirrors: readonly string[]): Promise<void> {
   return changeOwnAuthor((author) => {
@@ -26,7 +29,10 @@ export function notePendingMirrors(service: string, mirrors: readonly string[]):
   });
 }
 
-/** Notes that a mirror has taken the history and these services. Remembers the mirror, unless `MIRRORS_MAX` are remembered. */
+/**
+ * Records that a mirror has accepted the history and these services. Adds it to the author's mirrors, up to
+ * `MIRRORS_MAX`.
+ */
 export function notePushedMirror(mirror: string, services: ReadonlySet<string>): Promise<void> {
   return changeOwnAuthor((author) => {
     const kept = author.services.filter((one) => one.mirror !== mirror || !services.has(one.service));

@@ -22,10 +22,10 @@ import { authorityOf, mirrorList } from "./trusted_authors.ts";
 export const AUTHORITY_FILE = "registry-authority.pem";
 const RELEASE_FILE = "registry-release.pem";
 const NEXT_RELEASE_FILE = "registry-release-next.pem";
-/** A key in PEM has 119 bytes. */
+/** The maximum size of a key file. A key in PEM has 119 bytes. */
 const KEY_FILE_BYTES_MAX = 16 * KIB;
 
-/** A note that a mirror gets all releases of a service. */
+/** Records that a mirror gets all releases of a service. */
 export interface MirroredService {
   readonly mirror: string;
   readonly service: string;
@@ -36,13 +36,13 @@ export interface MirroredService {
 /** The author for whom this machine signs. */
 export interface OwnAuthor {
   readonly authority: PublicKey;
-  /** The mirrors that it has published to. Withdrawals, new keys and `alive` go there. */
+  /** The mirrors that this machine has published to. Withdrawals, key changes and `alive` lines are pushed to them. */
   readonly mirrors: readonly string[];
   /** Which mirror gets which service. Services published by another machine or an older Cell may be missing. */
   readonly services: readonly MirroredService[];
 }
 
-/** This machine as a publisher. */
+/** This machine's author, with the keys that sign for it. */
 export interface OwnSigner extends OwnAuthor {
   readonly releaseKey: SigningKey;
   /** The authority's private key. Undefined after it was exported, and on the machines of additional signers. */
@@ -68,7 +68,10 @@ function mirroredServices(value: unknown): MirroredService[] {
   return value;
 }
 
-/** This machine's keys. The first call makes the authority's key and a release key, and stores the history's first line. */
+/**
+ * Loads this machine's signing keys. The first call creates the authority's key and a release key, and stores the
+ * history's first line.
+ */
 export function ownSigner(): Promise<OwnSigner> {
   return underRegistryLock(() => {
     const known = ownAuthor();
@@ -77,7 +80,7 @@ export function ownSigner(): Promise<OwnSigner> {
     const authorityKey = madeKey(AUTHORITY_FILE);
     const authority = authorityKey.publicKey;
     const body = { kind: "keys", authority, keys: [releaseKey.publicKey], threshold: 1 } as const;
-    // The keys may be old ones whose author's file was lost: a second first line would strike out their history.
+    // The keys may predate a lost author file. Writing a new first line would then overrule their existing history.
     if (storedHistoryBytes(authority) === undefined) {
       writeHistory(appendRecord(undefined, body, [authorityKey], Date.now()));
     }
@@ -98,7 +101,8 @@ export async function existingSigner(attempt: string): Promise<OwnSigner> {
 }
 
 /**
- * Notes that this machine signs for `authority`, and more mirrors of it. Throws FAILED_PRECONDITION if it signs for another.
+ * Records that this machine signs for `authority`, and adds its mirrors. Throws FAILED_PRECONDITION if it already signs
+ * for another author.
  */
 export function noteOwnAuthor({ authority, mirrors }: Omit<OwnAuthor, "services">): Promise<void> {
   return underRegistryLock(() => {
@@ -119,13 +123,16 @@ export function changeOwnAuthor(change: (author: OwnAuthor) => OwnAuthor): Promi
   return underRegistryLock(() => writeAuthor(change(ownAuthor()!)));
 }
 
-/** The history with one more line, signed by this machine now. Throws as `appendRecord`; UNAVAILABLE without a history. */
+/**
+ * Signs a record with this machine's keys, and returns the extended history. Throws like `appendRecord`, and
+ * UNAVAILABLE without a history.
+ */
 export function signRecord(history: History | undefined, body: RecordBody, signer: OwnSigner): History {
   const keys = [signer.releaseKey, ...signer.authorityKey ? [signer.authorityKey] : []];
   return appendRecord(requireHistory(history, signer), body, keys, Date.now());
 }
 
-/** Throws UNAVAILABLE unless there is a history. To begin a new one would fork the old. */
+/** Returns the history, or throws UNAVAILABLE if there is none. Starting a new history would fork the old one. */
 export function requireHistory(history: History | undefined, { authority }: OwnAuthor): History {
   if (history !== undefined) return history;
   throw new CellError(
@@ -134,7 +141,7 @@ export function requireHistory(history: History | undefined, { authority }: OwnA
   );
 }
 
-/** A fresh key. It is stored nowhere. */
+/** Generates a signing key, without storing it. */
 export function newSigningKey(): SigningKey {
   return signingKeyOf(crypto.getRandomValues(new Uint8Array(32)));
 }
@@ -144,17 +151,20 @@ export function signingKeyPem({ seed }: SigningKey): string {
   return privateKeyPem(keyPairOfSeed(seed));
 }
 
-/** Reads what `signingKeyPem` wrote. Throws INVALID_ARGUMENT. */
+/** Parses the output of `signingKeyPem`. Throws INVALID_ARGUMENT. */
 export function signingKeyIn(pem: string): SigningKey {
   return signingKeyOf(Buffer.from(readPrivateKey(pem).privateKey.export({ format: "jwk" }).d!, "base64url"));
 }
 
-/** The key that is to replace this machine's release key; the same one until `adoptNextReleaseKey`. */
+/**
+ * Returns the replacement for this machine's release key, creating it if needed. It stays the same until
+ * `adoptNextReleaseKey`.
+ */
 export function nextReleaseKey(): SigningKey {
   return madeKey(NEXT_RELEASE_FILE);
 }
 
-/** Puts `nextReleaseKey` in the place of the release key. */
+/** Replaces the release key with `nextReleaseKey`. */
 export function adoptNextReleaseKey(): void {
   renameSync(join(keysDirectory(), NEXT_RELEASE_FILE), join(keysDirectory(), RELEASE_FILE));
   syncPath(keysDirectory());

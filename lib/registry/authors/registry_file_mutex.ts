@@ -10,7 +10,9 @@ import { openLocked, registryDirectory } from "../../host/home/mod.ts";
 const WAIT_MS_MAX = 60 * SECOND;
 const RETRY_MS = 5 * MS;
 
-/** Runs `change` while no other process changes the registry's files. Throws ABORTED if the lock is not given up. */
+/**
+ * Runs `change` under the cross-process lock on the registry's files. Throws ABORTED if the lock is not free in time.
+ */
 export async function underRegistryLock<T>(change: () => T): Promise<T> {
   const path = join(registryDirectory(), ".lock");
   const endMs = performance.now() + WAIT_MS_MAX;

@@ -1,6 +1,9 @@
 import { nodeFile, readNodeFile, REGISTRY_DEFAULTS, type RegistrySettings } from "../../host/home/mod.ts";
 
-/** `[registry]` as `node.toml` has it now: a change needs no restart. Throws as `readNodeFile`. */
+/**
+ * Reads the current `[registry]` settings from `node.toml`, so that a change needs no restart. Throws like
+ * `readNodeFile`.
+ */
 export function registrySettings(): RegistrySettings {
   return readNodeFile(nodeFile())?.registry ?? REGISTRY_DEFAULTS;
 }

@@ -17,7 +17,7 @@ export function signedSources(release: PublishedRelease): SourceSeal[] {
   return all.filter((one) => one.package === release.package).flatMap(({ source }) => source ?? []);
 }
 
-/** Throws DATA_LOSS unless the result of `sourceBytes` has one of the seals. */
+/** Throws DATA_LOSS unless the hash of a source, encoded by `sourceBytes`, is among the signed `seals`. */
 export function assertSigned(source: Uint8Array, seals: readonly SourceSeal[]): void {
   const { hash } = sealOf(source);
   if (seals.some((seal) => seal.hash === hash)) return;

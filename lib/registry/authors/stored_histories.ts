@@ -30,8 +30,8 @@ export function storedHistoryBytes(authority: PublicKey): Uint8Array | undefined
 }
 
 /**
- * The best history of an author that this machine has seen. Its signatures were checked when it was stored. Throws DATA_LOSS for
- * a damaged file: to ignore it would allow a rollback.
+ * Returns the best history of an author that this machine has seen. Its signatures were verified when it was stored.
+ * Throws DATA_LOSS for a damaged file, since ignoring it would allow a rollback.
  */
 export function storedHistory(authority: PublicKey, known?: History): History | undefined {
   const bytes = storedHistoryBytes(authority);
@@ -45,8 +45,8 @@ export function storedHistory(authority: PublicKey, known?: History): History | 
 }
 
 /**
- * Stores a history whose signatures were all checked, durably, unless the stored one is at least as good. Resolves to the one that
- * counts. Throws DATA_LOSS if the two are forks of each other.
+ * Durably stores a fully verified history, unless the stored one is at least as good. Returns the better of the two.
+ * Throws DATA_LOSS if they are forks of each other.
  */
 export function storeHistory(history: History): Promise<History> {
   return underRegistryLock(() => {

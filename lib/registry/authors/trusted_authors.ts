@@ -45,8 +45,8 @@ export function trustedAuthorNamed(name: string): TrustedAuthor {
 }
 
 /**
- * Trusts an author, or gives a trusted key a new name; mirrors are added to the known ones. Throws ALREADY_EXISTS if the name
- * stands for another key: a pasted command must not replace an author.
+ * Trusts an author or renames a trusted key, and adds the mirrors to the known ones. Throws ALREADY_EXISTS if the name
+ * belongs to another key, so that a pasted command cannot replace an author.
  */
 export function trustAuthor({ name, authority, mirrors }: TrustedAuthor): Promise<TrustedAuthor> {
   return underRegistryLock(() => {
@@ -66,7 +66,10 @@ export function trustAuthor({ name, authority, mirrors }: TrustedAuthor): Promis
   });
 }
 
-/** Stops trusting an author, or only forgets `mirrors`. The stored history stays, against a later rollback. */
+/**
+ * Stops trusting an author, or only forgets `mirrors` if any are given. The stored history is kept, to detect a later
+ * rollback.
+ */
 export function distrustAuthor(name: string, mirrors: readonly string[]): Promise<void> {
   return underRegistryLock(() => {
     const authors = trustedAuthors();
@@ -92,7 +95,7 @@ export function authorityOf(text: unknown): PublicKey {
   return formatPublicKey(parsePublicKey(String(text)));
 }
 
-/** An author's name in lower case. Throws INVALID_ARGUMENT. */
+/** Validates an author's name and converts it to lower case. Throws INVALID_ARGUMENT. */
 export function authorNameOf(text: unknown): string {
   const name = typeof text === "string" ? text.trim().toLowerCase() : "";
   if (NAME.test(name)) return name;
@@ -103,7 +106,7 @@ export function authorNameOf(text: unknown): string {
   );
 }
 
-/** Mirrors without repeats. Throws INVALID_ARGUMENT for anything but a short list of texts. */
+/** Validates a list of mirrors and removes duplicates. Throws INVALID_ARGUMENT unless it is a short list of strings. */
 export function mirrorList(value: unknown): string[] {
   const mirrors = Array.isArray(value) && value.every((one) => typeof one === "string") && [...new Set(value)];
   if (mirrors && mirrors.length <= MIRRORS_MAX) return mirrors;

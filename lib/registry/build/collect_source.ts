@@ -31,7 +31,8 @@ export async function collectSource(working: WorkingSource): Promise<{ source: P
   const paths = reproducibleFiles(entry, inputs);
   assertFits(entry, paths);
   const files = new Map<string, Uint8Array>(paths.map((path) => [path, readFileSync(join(folder, path))]));
-  // A pattern of `files` may match the file under its own spelling, and that copy must lose its variables too.
+  // A pattern in `files` may match cell.toml under its actual letter case, and that copy must be stripped of its
+  // variables too.
   const configName = [basename(configFile(folder))].find((name) => files.has(name)) ?? CONFIG_FILE;
   if (Object.keys(config).length > 0) files.set(configName, publicConfig(entry));
   for (const service of inputs.services.filter((service) => service !== name)) {
@@ -49,7 +50,7 @@ export async function collectSource(working: WorkingSource): Promise<{ source: P
   return { source, species: inputs.species };
 }
 
-/** Links above the service's folder change nothing. */
+/** Resolves the links in the path of the service's folder, which do not affect the build. */
 function withoutLinksAbove(entry: SourceEntry): SourceEntry {
   const folder = realpathSync(entry.folder);
   return { ...entry, folder, file: join(folder, relative(entry.folder, entry.file)) };
@@ -68,7 +69,7 @@ function assertFits({ folder, name }: SourceEntry, paths: readonly string[]): vo
   );
 }
 
-/** The cell.toml without `[cell.env]`: no package holds its variables, and they may be passwords. */
+/** Returns the cell.toml without `[cell.env]`, whose variables are not part of a package and may be passwords. */
 function publicConfig({ folder, config }: SourceEntry): Uint8Array {
   const bytes = readFileSync(configFile(folder));
   if (config.env === undefined) return bytes;

@@ -12,9 +12,9 @@ import { reproducibleFiles } from "./reproducible_input_files.ts";
 import { layOut, type PackageSource } from "./source_archive_format.ts";
 
 /**
- * Builds a source below `parent`, and runs none of its code: it may be an untrusted author's. Throws like
- * `buildPackage`, and like `reproducibleFiles` for a source that reads beyond itself. Only its author passes
- * `trialCommand`, to learn whether the npm packages load from the package.
+ * Builds a source in a folder below `parent` without running its code, which may be untrusted. Throws like
+ * `buildPackage`, and like `reproducibleFiles` if the source reads files outside itself. Only the author passes
+ * `trialCommand`, to check that the npm packages load from the package.
  */
 export async function rebuildSource(
   source: PackageSource,

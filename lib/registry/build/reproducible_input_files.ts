@@ -26,7 +26,8 @@ export function reproducibleFiles({ folder, name, config }: SourceEntry, inputs:
     "leads over a symbolic link",
     "Put a copy in its place. For packages: npm install --install-links, or pnpm install --node-linker=hoisted",
   );
-  // The layout has no package.json above it. Where one mattered, the build there fails or reads other files.
+  // The isolated build has no package.json above its folder. If one mattered, that build fails or reads different
+  // files.
   const outside = inputs.files.filter((path) => !isInside(path) && basename(path) !== "package.json");
   refuse(
     outside.find((path) => path.includes("/node_modules/")),
@@ -47,7 +48,7 @@ export function reproducibleFiles({ folder, name, config }: SourceEntry, inputs:
 
 function unlistedImport(service: string, files: readonly string[]): Problem {
   const specifier = `cell:${service}`;
-  // A mention in a comment is the last choice.
+  // Prefer a line of code to a mention in a comment.
   const patterns = ["^(?!\\s*(?://|/?\\*)).*", "^.*"].map((before) =>
     new RegExp(`${before}["'\`](?=${RegExp.escape(specifier)}["'\`])`, "m")
   );

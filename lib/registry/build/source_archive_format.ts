@@ -4,10 +4,13 @@ import { CellError, MIB, toCellError } from "../../base/mod.ts";
 import { type GitFiles, isGitPath } from "../git/mod.ts";
 import { isServiceName } from "../../host/home/mod.ts";
 
-/** A source holds the declarations of npm packages too, so it may be larger than the largest package. */
+/**
+ * The maximum size of a release's source. It exceeds the package limit, because a source includes the declarations of
+ * npm packages.
+ */
 export const SOURCE_BYTES_MAX = 384 * MIB;
 const SOURCE_FORMAT = 1;
-/** In git, the recipe lies beside the folder with the files. */
+/** The name of the build recipe, which is stored beside the folder of source files in git. */
 const RECIPE_FILE = "source.json";
 const FILES_FOLDER = "files/";
 
@@ -62,7 +65,10 @@ export function sourceOfTree(tree: GitFiles): PackageSource {
   });
 }
 
-/** A source as one file, to send and to sign: a line with the sorted paths and sizes of `sourceTree` as JSON, then the contents. */
+/**
+ * Encodes a source as one file for sending and signing: a JSON line with the sorted paths and sizes of `sourceTree`,
+ * followed by the contents.
+ */
 export function sourceBytes(source: PackageSource): Uint8Array {
   const tree = new Map([...sourceTree(source)].sort(([a], [b]) => a < b ? -1 : 1));
   const index = JSON.stringify([...tree].map(([path, { length }]) => [path, length]));

@@ -6,7 +6,10 @@ import { type HistoryLine, lineText, parseLine, type Quorum, quorumOf, signersOf
 import { type SigningKey, signJson } from "./record_signature.ts";
 import { type RecordBody, recordText, shortKey } from "./registry_record.ts";
 
-/** A line has fewer signatures than its author demands. Other signers complete `proposal` with `appendProposal`. */
+/**
+ * Thrown if a line has fewer signatures than the author's threshold. Other signers complete `proposal` with
+ * `appendProposal`.
+ */
 export class SignaturesMissing extends CellError {
   constructor(readonly proposal: HistoryLine, readonly threshold: number) {
     super(
@@ -17,9 +20,9 @@ export class SignaturesMissing extends CellError {
 }
 
 /**
- * The history with one more line, signed with as many of `keys` as it needs. Without a history, `body` is the first `keys`.
- * Throws `SignaturesMissing`; PERMISSION_DENIED if none of the keys may sign; INVALID_ARGUMENT for a record that verifiers would
- * refuse, naming the limit.
+ * Signs a record with as many of `keys` as it needs, and returns the extended history. Without a history, `body` must
+ * be the first `keys` record. Throws `SignaturesMissing`; PERMISSION_DENIED if none of the keys may sign; and
+ * INVALID_ARGUMENT, naming the limit, for a record that verifiers would reject.
  */
 export function appendRecord(
   history: History | undefined,
@@ -27,7 +30,7 @@ export function appendRecord(
   keys: readonly SigningKey[],
   nowMs: number,
 ): History {
-  // Two branches are compared by the times of their keys, so those rise even when a clock falls back.
+  // Forks are decided by the times of their `keys` records, so those must increase even if the clock goes back.
   const timeMs = body.kind === "keys" && history ? Math.max(nowMs, lastKeysMs(history, 0) + 1) : nowMs;
   const json = jsonText({
     number: (history?.lines.length ?? 0) + 1,
@@ -38,7 +41,10 @@ export function appendRecord(
   return refusing(body, () => complete(history, parseLine(Buffer.from(json)), keys));
 }
 
-/** Adds the signatures of `keys` to a line that others began. Throws as `appendRecord`; ABORTED if the history has moved on. */
+/**
+ * Adds the signatures of `keys` to a partly signed line, and appends it. Throws like `appendRecord`, and ABORTED if the
+ * history has changed since the proposal.
+ */
 export function appendProposal(history: History, proposal: HistoryLine, keys: readonly SigningKey[]): History {
   const { record } = proposal;
   if (record.previous !== history.lines.at(-1)!.hash) {

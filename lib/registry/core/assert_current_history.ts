@@ -3,23 +3,26 @@ import type { History } from "./author_history.ts";
 import type { HistoryChoice, SourceReport } from "./choose_history.ts";
 import { type PublicKey, shortKey } from "./registry_record.ts";
 
-/** A line from further in the future than this would make a history look fresh for too long. */
+/** How far in the future a line may be dated. A later date would make a history look fresh for too long. */
 const CLOCK_SKEW_MS_MAX = 24 * 60 * MINUTE;
 
-/** The terms on which a history is good enough to install from. */
+/** The conditions that a history must meet to be installed from. */
 export interface FreshnessTerms {
   readonly nowMs: number;
   /** The maximum age of the history's last line. Infinity for no limit. */
   readonly maxAgeMs: number;
   /** The author's name in messages. @default the short key */
   readonly author?: string | undefined;
-  /** This machine signs for the author. A mirror then lags whenever it was left out of a push. @default false */
+  /**
+   * Whether this machine signs for the author. A mirror may then lag simply because a push skipped it. @default false
+   */
   readonly isOwn?: boolean;
 }
 
 /**
- * The chosen history, if it may be installed from. One source that has it makes up for all bad ones. If none answers, the
- * stored history serves. Throws DATA_LOSS for a fork, a rollback, damage or a freeze, UNAVAILABLE if there is no history at all.
+ * Returns the chosen history if it is safe to install from. One source that has it outweighs all bad sources. If no
+ * source answers, the stored history is used. Throws DATA_LOSS for a fork, a rollback, damage or a stale history, and
+ * UNAVAILABLE if there is no history at all.
  */
 export function assertCurrent(authority: PublicKey, choice: HistoryChoice, terms: FreshnessTerms): History {
   const { history, isSplit, reports } = choice;

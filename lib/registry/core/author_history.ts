@@ -26,9 +26,10 @@ export function readHistory(authority: PublicKey, bytes: Uint8Array, known?: His
 }
 
 /**
- * Like `readHistory`, but checks three signatures at most: of the last `keys` line, of the last `release` or `withdraw` after
- * it, and of the last line. Each vouches for the lines before it by their hashes, so no mirror can have changed a byte. Only the
- * author's own keys can have signed on top of a wrong signature. Good for a listing; not for storing or installing.
+ * Like `readHistory`, but verifies the signatures of at most three lines: the last `keys` line, the last `release` or
+ * `withdraw` after it, and the last line. Each covers the earlier lines through the hash chain, so no mirror can have
+ * changed a byte. Only the author's own keys can have signed on top of an invalid signature. Use it for listings, never
+ * for storing or installing.
  */
 export function skimHistory(authority: PublicKey, bytes: Uint8Array, known?: History): History {
   const history = parseHistory(authority, bytes, known);
@@ -42,7 +43,10 @@ export function skimHistory(authority: PublicKey, bytes: Uint8Array, known?: His
   return history;
 }
 
-/** Checks every rule but the signatures: for bytes that this machine has checked and stored. Throws `HistoryError`. */
+/**
+ * Like `readHistory`, but verifies no signatures. Use it for bytes that this machine has already verified and stored.
+ * Throws `HistoryError`.
+ */
 export function parseHistory(authority: PublicKey, bytes: Uint8Array, known?: History): History {
   if (bytes.length > HISTORY_BYTES_MAX) {
     throw new HistoryError(`the author's file is over the limit of ${HISTORY_BYTES_MAX / MIB} MiB`);
@@ -63,7 +67,7 @@ export function parseHistory(authority: PublicKey, bytes: Uint8Array, known?: Hi
   return { authority, bytes, lines: chain.lines };
 }
 
-/** How many lines two histories have in common, from the first on. */
+/** Returns the length, in lines, of the common prefix of two histories. */
 export function sharedLines(a: History, b: History): number {
   const divergesAt = a.lines.findIndex((line, index) => line.hash !== b.lines[index]?.hash);
   return divergesAt === -1 ? a.lines.length : divergesAt;
@@ -74,7 +78,9 @@ export function keysInForce(history: History): KeysRecord {
   return history.lines.findLast(({ record }) => record.kind === "keys")!.record as KeysRecord;
 }
 
-/** Throws `HistoryError` unless `record` may be the next one of `history`, or the first of a new one. Signatures aside. */
+/**
+ * Throws `HistoryError` unless `record` may follow `history`, or may begin a new history. Does not check signatures.
+ */
 export function assertFollows(authority: PublicKey, history: History | undefined, record: RegistryRecord): void {
   const chain = new Chain(authority);
   for (const line of history?.lines ?? []) chain.add(line);
@@ -100,7 +106,7 @@ class Chain {
   add(line: HistoryLine): void {
     const { record, signatures } = line;
     this.check(record);
-    // A spare signature could be dropped by a mirror, and the history would look forked.
+    // Require the exact number of signatures. A mirror could drop a spare one, and the history would look forked.
     const { threshold } = quorumOf(record, this.#inForce);
     if (signatures.length !== threshold) {
       throw new HistoryError(`wrong number of signatures: expected ${threshold}, found ${signatures.length}`);

@@ -1,7 +1,7 @@
 import type { History } from "./author_history.ts";
 import type { PublicKey, ReleaseRecord, WithdrawRecord } from "./registry_record.ts";
 
-/** A release with what its history says about it. */
+/** A release record, with its author and its withdrawal, if any. */
 export interface PublishedRelease extends ReleaseRecord {
   readonly authority: PublicKey;
   readonly withdrawal: WithdrawRecord | undefined;

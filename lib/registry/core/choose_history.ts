@@ -8,7 +8,7 @@ import type { PublicKey } from "./registry_record.ts";
  * possibly outdated.
  */
 export interface SourceName {
-  /** For messages: the mirror as it was written, or "node pi". */
+  /** The source's name in messages: the mirror's address as written, or a name such as "node pi". */
   readonly name: string;
   readonly kind: "mirror" | "peer";
 }
@@ -23,15 +23,15 @@ export interface SourceResponse {
 export interface SourceReport {
   readonly source: SourceName;
   readonly state: "current" | "lags" | "overruled" | "forked" | "damaged" | "lacks" | "unreachable";
-  /** The rest of a sentence that begins with the source's name. */
+  /** The description for messages, phrased to follow the source's name. */
   readonly text: string;
 }
 
 /** The outcome of asking all sources. */
 export interface HistoryChoice {
-  /** The history that counts from now on: the stored one or a better one. Undefined if there is neither. */
+  /** The chosen history: the stored one or a better one. Undefined if there is neither. */
   readonly history: History | undefined;
-  /** Whether the sources offer branches between which neither the authority nor the stored history decides. */
+  /** Whether the sources offer forks that neither the authority nor the stored history resolves. */
   readonly isSplit: boolean;
   readonly reports: readonly SourceReport[];
 }

@@ -1,6 +1,6 @@
 import { CellError } from "../../base/mod.ts";
 
-/** A history or one of its lines breaks a rule of the format: DATA_LOSS. */
+/** A DATA_LOSS error for a history or a line that violates the format. */
 export class HistoryError extends CellError {
   /** `line` counts from 1. */
   constructor(readonly fault: string, readonly line?: number) {

@@ -15,7 +15,7 @@ export interface HistoryLine {
   /** The exact text that was signed. */
   readonly json: string;
   readonly signatures: readonly string[];
-  /** The SHA-256 of the line without its line feed. It vouches for all lines before. */
+  /** The SHA-256 of the line without its line feed. Through the hash chain, it covers all earlier lines. */
   readonly hash: string;
 }
 
@@ -25,7 +25,7 @@ export interface Quorum {
   readonly threshold: number;
 }
 
-/** Reads a line without its line feed; checks its form and no signature. Throws `HistoryError`. */
+/** Parses a line without its line feed. Checks its syntax but not its signatures. Throws `HistoryError`. */
 export function parseLine(bytes: Uint8Array): HistoryLine {
   if (bytes.length > LINE_BYTES_MAX) {
     throw new HistoryError(`it has ${bytes.length} bytes, and the limit of a line is ${LINE_BYTES_MAX / KIB} KiB`);
@@ -46,19 +46,25 @@ function decoded(bytes: Uint8Array): string {
   }
 }
 
-/** A line as it stands in the file, with its line feed. */
+/** Formats a line for the author's file, with its line feed. */
 export function lineText({ json, signatures }: Pick<HistoryLine, "json" | "signatures">): string {
   return `${[json, ...signatures].join("\t")}\n`;
 }
 
-/** The quorum of a record. `inForce` is the last `keys` record before it, which only a `keys` record can do without. */
+/**
+ * Returns the keys that may sign a record, and how many must. `inForce` is the preceding `keys` record, and may be
+ * undefined only if `body` is itself a `keys` record.
+ */
 export function quorumOf(body: RecordBody, inForce: KeysRecord | undefined): Quorum {
   if (body.kind === "keys") return { keys: [body.authority], threshold: 1 };
   if (inForce === undefined) throw new HistoryError(`a history begins with keys, found ${body.kind}`);
   return { keys: inForce.keys, threshold: body.kind === "alive" ? 1 : inForce.threshold };
 }
 
-/** The key of each signature. They must follow the order of the quorum's keys, so none counts twice. Throws `HistoryError`. */
+/**
+ * Verifies a line's signatures, and returns the key of each. They must be in the order of the quorum's keys, so that
+ * none counts twice. Throws `HistoryError`.
+ */
 export function signersOf({ json, signatures }: HistoryLine, { keys }: Quorum): PublicKey[] {
   let next = 0;
   return signatures.map((signature) => {

@@ -4,7 +4,10 @@ import { type PublishedRelease, releasesByService } from "./author_releases.ts";
 /** How well a service matches. */
 export interface Claim {
   readonly service: string;
-  /** Lower is better. Each word adds 0 for the name itself, 1 for a part of it, 2 for a method, 3 for the rest. */
+  /**
+   * The match's rank; lower is better. Each query word adds 0 if it equals the name, 1 for a part of the name, 2 for a
+   * method, and otherwise 3.
+   */
   readonly rank: number;
 }
 
@@ -30,8 +33,8 @@ export function matchServices(history: History, author: string, words: readonly 
 }
 
 /**
- * The best match that an author's file claims, without any check: a bound for `matchServices` at a fifth of its cost. Earlier and
- * withdrawn releases count, too.
+ * Returns the best match in an author's file without verifying the file. That bounds the result of `matchServices` at a
+ * fifth of its cost. Earlier and withdrawn releases count too.
  */
 export function bestClaim(bytes: Uint8Array, author: string, words: readonly string[]): Claim | undefined {
   const text = new TextDecoder().decode(bytes);
@@ -59,7 +62,7 @@ function claimedRelease(line: string): Searched | undefined {
       ? { service, methods, description }
       : undefined;
   } catch {
-    // A damaged line claims nothing. The check of a file names its damage.
+    // Skip a damaged line. Verifying the file reports the damage.
     return undefined;
   }
 }

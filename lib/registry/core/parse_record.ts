@@ -151,7 +151,7 @@ function wrong(where: string, expected: string, found: unknown): HistoryError {
   return new HistoryError(`${where}: expected ${expected}, found ${shown(found)}`);
 }
 
-/** Lists and objects are not printed: they may be nested deeper than the stack. */
+/** Formats a value for an error. Lists and objects are not printed, since deep nesting could overflow the stack. */
 function shown(value: unknown): string {
   if (value === undefined) return "nothing";
   if (typeof value === "object" && value !== null) return Array.isArray(value) ? "a list" : "an object";

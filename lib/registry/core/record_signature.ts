@@ -1,7 +1,10 @@
 import { formatPublicKey, parsePublicKey } from "../../base/mod.ts";
 import type { PublicKey } from "./registry_record.ts";
 
-/** Precedes the JSON in every signed message, so that no signature is good for another purpose. */
+/**
+ * The domain separator that precedes the JSON in every signed message, so that a signature cannot be reused for another
+ * purpose.
+ */
 const LABEL = "cell registry record 1\n";
 
 /** A key that can sign records. */
@@ -13,17 +16,17 @@ export interface SigningKey {
 
 type Curves = typeof import("@noble/curves/ed25519.js");
 
-/** The library costs 7 MB, so the first signature loads it, not the import of this module. */
+/** Loads the Ed25519 library on first use, because it takes 7 MB of memory. */
 function curve(): Curves["ed25519"] {
   return (require("@noble/curves/ed25519.js") as Curves).ed25519;
 }
 
-/** The key of a seed of 32 bytes. */
+/** Derives a signing key from a 32-byte seed. */
 export function signingKeyOf(seed: Uint8Array): SigningKey {
   return { publicKey: formatPublicKey(curve().getPublicKey(seed)), seed };
 }
 
-/** The signature of a record's JSON, in base64url without padding. */
+/** Signs a record's JSON, and returns the signature in unpadded base64url. */
 export function signJson(json: string, { seed }: SigningKey): string {
   return Buffer.from(curve().sign(Buffer.from(LABEL + json), seed)).toString("base64url");
 }

@@ -10,7 +10,7 @@ export interface KeysBody {
   readonly authority: PublicKey;
   /** The release keys. Empty for an author who no longer publishes. */
   readonly keys: readonly PublicKey[];
-  /** How many of the keys sign a `release` or a `withdraw`. */
+  /** The number of keys that must sign a `release` or `withdraw` record. */
   readonly threshold: number;
 }
 
@@ -46,7 +46,7 @@ export interface ReleaseBody {
   readonly source?: SourceSeal;
   readonly species: string;
   readonly dependencies: readonly ReleaseDependency[];
-  /** The version of cell that built it. */
+  /** The version of Cell that built the package. */
   readonly cell: string;
   /** The service's description, for `search`. It is the author's text, and may contain any character. */
   readonly description?: string;
@@ -54,7 +54,7 @@ export interface ReleaseBody {
   readonly methods?: readonly string[];
 }
 
-/** Takes a release back: only a lock file that names it still gets it. */
+/** Withdraws a release. Afterwards it is installed only if a lock file names it. */
 export interface WithdrawBody {
   readonly kind: "withdraw";
   readonly service: string;
@@ -62,7 +62,7 @@ export interface WithdrawBody {
   readonly reason?: string;
 }
 
-/** Says that the history was complete at this time. One key signs it, whatever the threshold. */
+/** Attests that the history was complete at this time. One key's signature is enough, whatever the threshold. */
 export interface AliveBody {
   readonly kind: "alive";
 }
@@ -74,7 +74,7 @@ export type RecordBody = KeysBody | ReleaseBody | WithdrawBody | AliveBody;
 export interface RecordPlace {
   /** The line number, starting at 1. */
   readonly number: number;
-  /** The SHA-256 of the line before; null in the first. */
+  /** The SHA-256 of the previous line, or null for the first line. */
   readonly previous: string | null;
   /** The signing time by the signer's clock, in the format of `Date.toISOString`. */
   readonly time: string;

@@ -19,7 +19,7 @@ const FREE_ROUNDS_MAX = 8;
  * newest.
  */
 export interface Want extends Omit<ReleaseDependency, "name"> {
-  /** The schema that the caller was compiled against, where no release need have that species. */
+  /** The schema that the caller was compiled against. No release needs to have exactly that species. */
   readonly schema?: Schema | undefined;
 }
 
@@ -51,9 +51,12 @@ export interface ResolveOptions {
 
 /** The releases to install. */
 export interface Resolution {
-  /** The release for each of the wants, in their order. */
+  /** The release chosen for each requested `Want`, in order. */
   readonly roots: readonly PublishedRelease[];
-  /** The roots, then all that they need. A service appears more than once if its callers need different species. */
+  /**
+   * The requested releases, followed by all their dependencies. A service appears more than once if its callers need
+   * different species.
+   */
   readonly releases: readonly PublishedRelease[];
   /** The release for a want, or for one of the `dependencies` of a chosen release. */
   readonly chosen: ReadonlyMap<Want, PublishedRelease>;
@@ -62,9 +65,10 @@ export interface Resolution {
 }
 
 /**
- * Chooses a release for each want and for the dependencies of the chosen, cycles included. A service gets its locked release,
- * else the newest that accepts all its callers, else one release for each group of callers. Throws NOT_FOUND for an unknown
- * service, FAILED_PRECONDITION if no release fits a caller or the history denies the lock, and as the catalog does.
+ * Chooses a release for each `Want` and, recursively, for their dependencies, which may form cycles. A service gets its
+ * locked release, or else the newest that is compatible with all its callers, or else one release for each group of
+ * callers. Throws NOT_FOUND for an unknown service, FAILED_PRECONDITION if no release fits a caller or the lock file
+ * contradicts the history, and the errors of the catalog.
  */
 export async function resolveReleases(
   wants: readonly Want[],
@@ -89,7 +93,10 @@ export async function resolveReleases(
   }
 }
 
-/** A want that nothing fits has an error. It is thrown only if its caller is still among the chosen at the end. */
+/**
+ * The release chosen for each `Want`, or an error if none fits. The error is thrown only if its caller is still chosen
+ * at the end.
+ */
 type Choices = Map<Want, PublishedRelease | CellError>;
 
 type Services = Map<string, PublishedRelease[]>;
@@ -112,8 +119,9 @@ function follow(roots: readonly Want[], choices: Choices): { reached: Set<Want>;
 }
 
 /**
- * For each line, the latest time up to it: a thief could date a release back to pass `minAgeMs`. Times in the future come from a
- * wrong clock, and a revocation puts new keys before old releases, so neither counts.
+ * Returns, for each line, the latest time up to that line, so that a stolen key cannot backdate a release to pass
+ * `minAgeMs`. It ignores future times, which come from a wrong clock, and `keys` lines, which a revocation puts before
+ * old releases.
  */
 function timeFloors({ lines }: History, nowMs: number): number[] {
   let latestMs = 0;
@@ -230,7 +238,7 @@ class ReleaseResolver {
     }).sort((a, b) => b.release - a.release);
   }
 
-  /** Asks for an author's history. After a failure it asks again when a caller brings a new mirror. */
+  /** Fetches an author's history. After a failure, it retries when a caller names a new mirror. */
   #noteCallers(authority: PublicKey, callers: readonly Want[]): void {
     const before = this.#authors.get(authority);
     const mirrors = new Set([...before?.mirrors ?? [], ...callers.flatMap((want) => want.mirrors)]);

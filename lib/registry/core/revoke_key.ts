@@ -5,12 +5,12 @@ import { lineText } from "./history_line.ts";
 import { type SigningKey, signJson } from "./record_signature.ts";
 import { type KeysBody, type PublicKey, type RegistryRecord, shortKey } from "./registry_record.ts";
 
-/** The authority's decision about a stolen key. */
+/** The parameters for revoking a stolen key. */
 export interface Revocation {
   readonly stolen: PublicKey;
-  /** The number of the last line to keep. Releases and withdrawals after it are struck out. */
+  /** The number of the last line to keep. Later releases and withdrawals are cancelled. */
   readonly lastKept: number;
-  /** The keys from now on. */
+  /** The release keys after the revocation. */
   readonly next: KeysBody;
   readonly authorityKey: SigningKey;
   /** A temporary key that signs the kept lines again, so that the other signers need not take part. */
@@ -50,7 +50,7 @@ export function revokeKey(history: History, revocation: Revocation): History {
   const passing: KeysBody = { ...next, keys: [passingKey.publicKey], threshold: 1 };
   append({ time: new Date(timeMs).toISOString(), ...passing }, authorityKey);
   for (const { record, json } of history.lines.slice(shared.length, lastKept)) {
-    // From the JSON, which still has the fields of later versions.
+    // Copy the record from its JSON, which preserves fields that only later versions know.
     if (record.kind === "release" || record.kind === "withdraw") append(JSON.parse(json), passingKey);
   }
   append({ time: new Date(timeMs + 1).toISOString(), ...next }, authorityKey);

@@ -5,10 +5,15 @@ import { type GitObject, objectHead, type PackEntry, Unpacker } from "./pack_ent
 import { FLUSH, pktLine, PktLineReader } from "./pkt_lines.ts";
 
 const HEADER_BYTES = 12;
-/** The first byte of a line says whether it is a part of the pack, progress, or the server's fatal error. */
+/**
+ * The side-band channels. The first byte of a pkt-line marks it as pack data, progress, or the server's fatal error.
+ */
 const BAND = { pack: 1, progress: 2, error: 3 } as const;
 
-/** Takes the pack out of the answer to a fetch. Throws UNAVAILABLE with the message of a server that gave up. */
+/**
+ * Splits a fetch response into the pack and the rest. Throws UNAVAILABLE with the server's message if it reported a
+ * fatal error.
+ */
 export function withoutPack(answer: Uint8Array): { pack: Buffer; rest: Buffer } {
   const parts: Buffer[] = [];
   let rest = "";
@@ -23,7 +28,10 @@ export function withoutPack(answer: Uint8Array): { pack: Buffer; rest: Buffer } 
   return { pack: Buffer.concat(parts), rest: Buffer.from(rest + FLUSH) };
 }
 
-/** All objects of a pack by their hash. Throws RESOURCE_EXHAUSTED at the limits, and any error for damage. */
+/**
+ * Unpacks all objects of a pack, by hash. Throws RESOURCE_EXHAUSTED at the limits, and any kind of error for a damaged
+ * pack.
+ */
 export function objectsOfPack(pack: Buffer): Map<string, GitObject> {
   if (pack.toString("latin1", 0, 4) !== "PACK") throw new Error("the server sent no pack");
   const count = pack.readUInt32BE(HEADER_BYTES - 4);

@@ -8,7 +8,7 @@ const LOOPBACK = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/;
 export interface GitCredentials {
   readonly authorization: string;
   readonly source: string;
-  /** The spellings of the password that no message may repeat. */
+  /** The forms of the password to redact from messages. */
   readonly secrets: readonly string[];
 }
 
@@ -47,7 +47,7 @@ async function credentialFill(url: URL, user: string, signal: AbortSignal): Prom
   const git = Bun.which("git", { PATH: process.env["PATH"] ?? "" });
   if (git === null) return undefined;
   const child = Bun.spawn([git, "credential", "fill"], {
-    // Several mirrors are asked at once, and an agent has no terminal.
+    // Never prompt, since several mirrors are queried at once, and an agent has no terminal.
     env: { ...process.env, GIT_TERMINAL_PROMPT: "0" },
     stdin: Buffer.from(`url=${url.href}\n${user === "" ? "" : `username=${user}\n`}\n`),
     stderr: "ignore",

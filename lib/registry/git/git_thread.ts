@@ -1,7 +1,7 @@
 import { CellError, type Code, toCellError } from "../../base/mod.ts";
 import type { GitJob, JobHost, JobResults } from "./thread_job_types.ts";
 
-/** The messages of a job's thread. It has at most one question open. */
+/** A message from a job's thread: a request to its host, its result, or an error. At most one request is pending. */
 type Report =
   | { readonly question: keyof JobHost; readonly parameters: unknown[] }
   | { readonly result: unknown }
@@ -17,7 +17,8 @@ export async function runInThread<Job extends GitJob>(
 ): Promise<JobResults[Job["kind"]]> {
   signal.throwIfAborted();
   const { promise, resolve, reject } = Promise.withResolvers<unknown>();
-  // In the compiled binary a second entry point would run as the main program. So this module is its own thread.
+  // This module is also the thread's entry point, because in the compiled binary a second entry point would run as the
+  // main program.
   const worker = new Worker(import.meta.url, { env: { [THREAD_VARIABLE]: "1" } } as WorkerOptions);
   signal.addEventListener("abort", () => reject(signal.reason));
   worker.onerror = ({ message }) => reject(new CellError("DATA_LOSS", `its answer is damaged: ${message}`));
@@ -40,7 +41,7 @@ export async function runInThread<Job extends GitJob>(
   }
 }
 
-/** Tells a job's thread from any other thread that imports this module. */
+/** The environment variable that distinguishes a job's thread from other threads that import this module. */
 const THREAD_VARIABLE = "CELL_GIT_THREAD";
 
 async function serve({ data: job }: MessageEvent<GitJob>): Promise<void> {

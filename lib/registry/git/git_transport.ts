@@ -12,7 +12,7 @@ export interface GitTransport {
   exchange(service: GitService, request: Uint8Array): Promise<Uint8Array>;
 }
 
-/** Rejects with DEADLINE_EXCEEDED when a server takes longer than the limit for silence. */
+/** Awaits `step`, and rejects with DEADLINE_EXCEEDED after `SILENCE_MS_MAX`. */
 export async function unlessSilent<T>(step: Promise<T>): Promise<T> {
   return await answerWithin(step, SILENCE_MS_MAX, () => {
     throw new CellError("DEADLINE_EXCEEDED", `the server said nothing for ${SILENCE_MS_MAX / SECOND} s`);
@@ -44,7 +44,7 @@ export async function readAnswer(
   return Buffer.concat(chunks);
 }
 
-/** Bytes in the form in which isomorphic-git takes the body of a request or a response. */
+/** Wraps bytes as a request or response body for isomorphic-git. */
 export async function* asBody(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
   yield bytes;
 }

@@ -4,7 +4,7 @@ import type { GitFiles, Selection } from "./thread_job_types.ts";
 import { OBJECTS_MAX, UNPACKED_BYTES_MAX } from "./git_limits.ts";
 import { HASH_BYTES, type ObjectReader } from "./pack_entry.ts";
 
-/** A repository as isomorphic-git takes it, with the library itself. */
+/** The isomorphic-git library, and the arguments with which it accesses one repository. */
 export interface Store {
   /** The objects that the repository had before the job. */
   readonly objects: ObjectReader;
@@ -21,7 +21,7 @@ interface Entry {
 
 const FILE_MODE = "100644";
 const FOLDER_MODE = "40000";
-/** Spellings of ".git" that some file system takes for it; `git fsck` refuses them. */
+/** Matches names that some file system treats as ".git". `git fsck` rejects them. */
 const DOT_GIT = /^(?:\.git|git~1)[. ]*(?::|$)/i;
 const IGNORED_BY_HFS = /[\u200c-\u200f\u202a-\u202e\u206a-\u206f\ufeff]/g;
 
@@ -43,7 +43,7 @@ export function readFiles(objects: ObjectReader, root: string, selection: Select
     selection.flatMap((path) => [...path.matchAll(/\//g)].map(({ index }) => path.slice(0, index))),
   );
   const folders = [{ prefix: "", oid: root, isWhole: selected.has("") }];
-  // A small tree can name the same folder or file again and again.
+  // Count entries and bytes, since a small tree can refer to the same folder or file many times.
   let [entries, bytes] = [0, 0];
   for (const { prefix, oid, isWhole } of folders) {
     for (const entry of treeEntries(objects, oid)) {
@@ -93,7 +93,7 @@ function contentOf(objects: ObjectReader, oid: string, type: string): Buffer {
   return object.content;
 }
 
-/** Each entry is a mode, a space, a name, a zero and a hash. */
+/** Parses a tree object. Each entry is a mode, a space, a name, a zero byte and a hash. */
 function* treeEntries(objects: ObjectReader, oid: string): Generator<Entry> {
   const tree = contentOf(objects, oid, "tree");
   for (let at = 0; at < tree.length;) {
@@ -105,7 +105,9 @@ function* treeEntries(objects: ObjectReader, oid: string): Generator<Entry> {
   }
 }
 
-/** Git sorts names by their UTF-8. `writeTree` sorts by UTF-16, and `git fsck` refuses the difference. */
+/**
+ * Serializes a tree with its names in UTF-8 order, as git does. `writeTree` sorts by UTF-16, which `git fsck` rejects.
+ */
 function treeBytes(entries: readonly Entry[]): Uint8Array {
   const key = ({ name, mode }: Entry): Buffer => Buffer.concat([name, Buffer.from(mode === FOLDER_MODE ? "/" : "")]);
   const sorted = entries.toSorted((a, b) => Buffer.compare(key(a), key(b)));

@@ -5,7 +5,7 @@ import { COMPLAINT_LENGTH_MAX } from "./git_limits.ts";
 const BODY_BYTES_MAX = 16 * KIB;
 const HIDDEN = "(hidden)";
 const CONTROL = new RegExp(`[${CONTROLS}]`, "gu");
-/** Some hosts color their messages. */
+/** Matches the colour escapes that some hosts put in their messages. */
 const COLOR = new RegExp(`${String.fromCharCode(0x1b)}\\[[\\d;]*m`, "g");
 
 /** A git host's message as one short line, without control characters, `secrets` and the passwords of URLs. */
@@ -19,7 +19,7 @@ export function withoutSecrets(text: string, secrets: readonly string[]): string
   return secrets.reduce((rest, secret) => secret === "" ? rest : rest.replaceAll(secret, HIDDEN), text);
 }
 
-/** The start of a refusal's body. Like git, it takes plain text only: the result is empty for a web page. */
+/** Reads the start of an error response's body. Like git, it accepts only plain text, and returns "" for a web page. */
 export async function refusalText(type: string | undefined, body: AsyncIterable<Uint8Array>): Promise<string> {
   if (type !== undefined && !/^text\/plain\b/i.test(type)) return "";
   const decoder = new TextDecoder(/charset="?(?:iso-8859-1|latin1)\b/i.test(type ?? "") ? "latin1" : "utf-8");

@@ -2,15 +2,18 @@ import { closeSync, existsSync, openSync, readdirSync, readFileSync, readSync } 
 import { join } from "node:path";
 import { type GitObject, HASH_BYTES, type ObjectReader, type PackBytes, Unpacker } from "./pack_entry.ts";
 
-/** An index of version 2 has a header, then for each first byte the count of hashes up to it, then the sorted hashes. */
+/**
+ * The offsets in a version 2 pack index. It has a header, a fan-out table of cumulative counts by first byte, and then
+ * the sorted hashes.
+ */
 const COUNTS_AT = 8;
 const HASHES_AT = COUNTS_AT + 256 * 4;
-/** Marks an offset that stands in the table of large ones. */
+/** The bit that marks an offset as an index into the table of large offsets. */
 const IS_LARGE = 0x8000_0000;
 /** The maximum length of a delta chain, as in git. */
 const DELTAS_MAX = 4095;
 
-/** Reads the objects of a repository on this machine, and only those that are asked for. */
+/** Returns a reader that loads objects on demand from a repository on this machine. */
 export function localObjectReader(gitdir: string): ObjectReader {
   const folder = join(gitdir, "objects");
   const unpacker = new Unpacker();
@@ -41,7 +44,7 @@ export function localObjectReader(gitdir: string): ObjectReader {
     if (known !== undefined) return known;
     const loose = join(folder, oid.slice(0, 2), oid.slice(2));
     if (existsSync(loose)) return unpacker.loose(readFileSync(loose));
-    // `git gc` may have moved it into a new pack meanwhile.
+    // `git gc` may have moved the object into a new pack meanwhile.
     const packs = join(folder, "pack");
     for (const name of existsSync(packs) ? readdirSync(packs).filter((name) => name.endsWith(".idx")) : []) {
       indexes.set(join(packs, name.replace(/idx$/, "pack")), readFileSync(join(packs, name)));

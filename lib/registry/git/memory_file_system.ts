@@ -4,7 +4,9 @@ import { objectHead, type ObjectReader } from "./pack_entry.ts";
 
 const OBJECT_FILE = /\/objects\/([0-9a-f]{2})\/([0-9a-f]{38})$/;
 
-/** As much of a file system as isomorphic-git needs for a bare repository. It has a file for each of `objects`. */
+/**
+ * Returns a minimal in-memory file system for a bare repository of isomorphic-git. Each of `objects` appears as a file.
+ */
 export function memoryFileSystem(objects: ObjectReader): PromiseFsClient {
   const files = new Map<string, Buffer>();
   /** The names in each folder. */

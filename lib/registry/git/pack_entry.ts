@@ -8,7 +8,7 @@ export interface GitObject {
   readonly content: Buffer;
 }
 
-/** The objects of a repository by their hash; undefined for one that it lacks. */
+/** Returns a repository's object by hash, or undefined if it is missing. */
 export type ObjectReader = (oid: string) => GitObject | undefined;
 
 /** An object as a pack (gitformat-pack) has it. A delta has a `base`: the offset or the hash of the object that it changes. */
@@ -25,16 +25,19 @@ const TYPES = [undefined, "commit", "tree", "blob", "tag", undefined, "offset de
 export const HASH_BYTES = 20;
 /** The maximum size of an entry's header, with its type, size and base. */
 const HEAD_BYTES_MAX = 64;
-/** The high bit of a number's byte says that another byte follows. */
+/** The continuation bit of a variable-length number. */
 const MORE = 0x80;
-/** A delta writes this length as 0. */
+/** The copy length that a delta encodes as 0. */
 const LONGEST_COPY = 0x10000;
 
-/** Unpacks objects within one limit for all of them: a megabyte of a pack can hold a gigabyte of zeros. */
+/** Unpacks objects under a shared size limit, since a megabyte of a pack can expand to a gigabyte of zeros. */
 export class Unpacker {
   #roomBytes = UNPACKED_BYTES_MAX;
 
-  /** The entry at an offset. Throws RESOURCE_EXHAUSTED at the limit, and any error for damage. */
+  /**
+   * Reads the pack entry at an offset. Throws RESOURCE_EXHAUSTED at the size limit, and any kind of error for a damaged
+   * pack.
+   */
   entry(bytesAt: PackBytes, offset: number): PackEntry {
     const head = new Cursor(bytesAt(offset, HEAD_BYTES_MAX));
     const first = head.byte();
@@ -46,7 +49,8 @@ export class Unpacker {
       : type === "hash delta"
       ? head.slice(HASH_BYTES).toString("hex")
       : undefined;
-    // Only inflating an entry tells where it ends. No compressor makes it an eighth longer.
+    // An entry's end is known only after inflating it. Compression never makes the data an eighth longer, so read that
+    // much.
     const deflated = bytesAt(offset + head.at, size + (size >> 3) + KIB);
     const options = { info: true, maxOutputLength: size + 1, chunkSize: Math.max(64, size + 1) };
     const { buffer, engine } = inflateSync(deflated, options) as unknown as {
@@ -111,7 +115,7 @@ class Cursor {
     return this.bytes.subarray(this.at, this.at += length);
   }
 
-  /** Seven bits a byte, the lowest first. */
+  /** Reads a size: seven bits per byte, least significant first. */
   size(): number {
     for (let value = 0, factor = 1;; factor *= MORE) {
       const byte = this.byte();
@@ -120,7 +124,9 @@ class Cursor {
     }
   }
 
-  /** Seven bits a byte, the highest first, and one more for each further byte. */
+  /**
+   * Reads a delta's base offset: seven bits per byte, most significant first, adding one for each continuation byte.
+   */
   distance(): number {
     for (let value = 0;; value = (value + 1) * MORE) {
       const byte = this.byte();
@@ -129,7 +135,7 @@ class Cursor {
     }
   }
 
-  /** Whole bytes, the lowest first; those whose bit `present` lacks are zero and left out. */
+  /** Reads a little-endian number whose zero bytes are omitted. `present` has a bit for each byte that is stored. */
   sparse(present: number): number {
     let value = 0;
     for (let index = 0; index < 4; index++) if (present & (1 << index)) value += this.byte() * 256 ** index;

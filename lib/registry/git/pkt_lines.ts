@@ -4,7 +4,9 @@ import { CellError } from "../../base/mod.ts";
 export const FLUSH = "0000";
 const PREFIX_BYTES = 4;
 
-/** A text as a pkt-line (gitprotocol-common): its length in four hexadecimal digits, these included, then the text. */
+/**
+ * Encodes text as a pkt-line (gitprotocol-common): four hexadecimal digits with the total length, and then the text.
+ */
 export function pktLine(text: string): string {
   return (Buffer.byteLength(text) + PREFIX_BYTES).toString(16).padStart(PREFIX_BYTES, "0") + text;
 }
@@ -13,7 +15,10 @@ export function pktLine(text: string): string {
 export class PktLineReader {
   #rest: Buffer = Buffer.alloc(0);
 
-  /** The lines that a chunk completes; undefined stands for a flush. Throws DATA_LOSS for other bytes. */
+  /**
+   * Yields the pkt-lines that a chunk completes, and undefined for a flush packet. Throws DATA_LOSS for malformed
+   * input.
+   */
   *lines(chunk: Uint8Array): Generator<Buffer | undefined> {
     const bytes = Buffer.concat([this.#rest, chunk]);
     let at = 0;

@@ -4,7 +4,7 @@ import { asBody, type GitService, type GitTransport } from "./git_transport.ts";
 import { hostMessage } from "./host_message.ts";
 import { FLUSH, pktLine, PktLineReader } from "./pkt_lines.ts";
 
-/** An HTTP client for isomorphic-git that leads to a transport, and knows of one ref. */
+/** An HTTP client for isomorphic-git that forwards to a `GitTransport`, and advertises only one ref. */
 export interface RefClient {
   readonly ref: string;
   /** The commit of the ref; undefined when the server has no such ref. */

@@ -9,10 +9,10 @@ import { withoutSecrets } from "./host_message.ts";
 import { HttpTransport } from "./http_transport.ts";
 import { PipeTransport, sshCommand } from "./pipe_transport.ts";
 
-/** How a repository is reached. */
+/** The options of `RemoteGitRepository`. */
 export interface RepositoryOptions {
   /**
-   * For an address that an untrusted author has named: no token and no ssh key is used, and few such jobs run at once.
+   * Whether an untrusted author has named the address. No token or ssh key is then used, and few such jobs run at once.
    * @default false
    */
   readonly isAnonymous?: boolean;
@@ -21,7 +21,7 @@ export interface RepositoryOptions {
 /** Decides on the next content of a file, given the present one. Undefined leaves the file as it is. */
 export type Change = JobHost["change"];
 
-/** The anonymous jobs of this process. Other jobs never wait for them. */
+/** Counts the running jobs for untrusted addresses. Other jobs never wait for them. */
 const anonymousJobs = { running: 0, ends: new Notifier() };
 
 /**
@@ -47,7 +47,7 @@ export class RemoteGitRepository {
     return await this.#run({ kind: "read", refs, selection }, signal);
   }
 
-  /** The names of all refs. For a path, this takes the program `git`. */
+  /** Returns the names of all refs. For a local path, this needs the `git` program. */
   async refs(): Promise<ReadonlySet<string>> {
     return await this.#run({ kind: "list" });
   }
@@ -97,7 +97,8 @@ export class RemoteGitRepository {
       const { runInThread } = await import("./git_thread.ts");
       return await runInThread<Job>({ ...job, gitdir }, host, ended);
     } catch (error) {
-      // The job's thread quotes the server's hooks, and does not know the password.
+      // Redact the password here: the job's thread quotes the output of the server's hooks, and does not know the
+      // password.
       if (!(error instanceof CellError && transport instanceof HttpTransport)) throw error;
       const message = withoutSecrets(error.message, transport.secrets);
       throw message === error.message ? error : new CellError(error.code, message);

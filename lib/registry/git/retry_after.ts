@@ -2,10 +2,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { CellError, parseRetryAfterMs, SECOND } from "../../base/mod.ts";
 import { RETRIES_MAX, RETRY_WAIT_MS_MAX } from "./git_limits.ts";
 
-/** GitHub answers 403 at its rate limit. */
+/** The statuses with which a server may ask for a retry. GitHub answers 403 at its rate limit. */
 const BUSY_STATUSES: readonly number[] = [403, 429, 503];
 
-/** For each repository that was busy: its last refusal, and when it takes requests again. Later jobs of the process obey it, too. */
+/**
+ * For each busy repository, its last error and the time at which it accepts requests again. Later jobs in this process
+ * wait too.
+ */
 const pauses = new Map<string, { readonly endMs: number; readonly reason: string }>();
 
 /** The wait that a response asks for with `Retry-After` (RFC 9110, 10.2.3); undefined if it asks for none. */
@@ -15,7 +18,7 @@ export function retryAfterMs(status: number, headers: Readonly<Record<string, st
   return parseRetryAfterMs(headers["retry-after"], Date.parse(headers["date"] ?? "") || Date.now());
 }
 
-/** The waits of one job for a busy repository. */
+/** Tracks and limits one job's `Retry-After` waits for a busy repository. */
 export class RetryWaits {
   #retries = 0;
   #waitedMs = 0;

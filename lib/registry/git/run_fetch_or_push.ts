@@ -12,7 +12,7 @@ import { localObjectReader } from "./local_object_reader.ts";
 import type { GitObject, ObjectReader } from "./pack_entry.ts";
 import { listRefs, refClient } from "./ref_client.ts";
 
-/** Commits name no person: a signature says who published. */
+/** The fixed committer of all commits. The signatures in a history identify the publisher. */
 const COMMITTER = { name: "cell", email: "cell@localhost", timezoneOffset: 0 };
 /** The time of every snapshot, so that the same files make the same commit. */
 const SNAPSHOT_SECONDS = 946_684_800;
@@ -110,7 +110,10 @@ function writeCommit({ at }: Store, tree: string, parent: string | undefined, me
   return git.writeCommit({ ...at, commit });
 }
 
-/** Sets a ref, if `mayReplace` agrees with its commit. The server compares once more, under its lock. */
+/**
+ * Pushes a commit to a ref if `mayReplace` accepts the ref's current commit. The server checks that commit again under
+ * its lock.
+ */
 async function push(
   { at }: Store,
   host: JobHost,
@@ -124,7 +127,7 @@ async function push(
   let said = "";
   const onMessage = (line: string): void => {
     said = `${said} ${line.trim()}`;
-    // Only whole words stay, because a part of a password would not be recognized and hidden.
+    // Cut at a word boundary, because a partial password would not be recognized and redacted.
     if (said.length > COMPLAINT_LENGTH_MAX) said = said.slice(-COMPLAINT_LENGTH_MAX).replace(/^\S+/, "");
   };
   try {

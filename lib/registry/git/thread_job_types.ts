@@ -3,7 +3,7 @@ import type { GitTransport } from "./git_transport.ts";
 /** Files by their path in a commit. */
 export type GitFiles = ReadonlyMap<string, Uint8Array>;
 
-/** A part of a commit: files and whole folders by their path. The empty path is all of it. */
+/** The paths of the files and folders to read from a commit. The empty path selects everything. */
 export type Selection = readonly string[];
 
 /** One piece of work for a thread. `gitdir` names a repository that is read in place. */
@@ -16,7 +16,7 @@ export type GitJob =
     | { readonly kind: "snapshot"; readonly ref: string; readonly files: GitFiles; readonly message: string }
   );
 
-/** The answers that a job gets from the thread that started it. */
+/** The operations that a job's thread can request from the thread that started it. */
 export interface JobHost extends GitTransport {
   /** The next content of a file; undefined to leave it. */
   change(found: Uint8Array | undefined): Promise<{ content: Uint8Array; message: string } | undefined>;
@@ -27,7 +27,7 @@ export interface JobResults {
   list: ReadonlySet<string>;
   /** The files of the first ref that exists, or undefined if none does. */
   read: GitFiles | undefined;
-  /** "lost" when another push came between the fetch and the push. */
+  /** The outcome of a push. "lost" means that another push came between the fetch and the push. */
   change: "pushed" | "unchanged" | "lost";
   snapshot: "pushed" | "unchanged" | "lost";
 }

@@ -5,7 +5,10 @@ import type { InstallRequest } from "../../service/agent_api/mod.ts";
 import type { AgentClient } from "../../service/agent_client/mod.ts";
 import { incompatibilitiesOfReleases, type Party, readParties } from "../../service/mod.ts";
 
-/** Throws FAILED_PRECONDITION if a new release and another service disagree about an event. With `isForced` it only warns. */
+/**
+ * Throws FAILED_PRECONDITION if a new release and another service have incompatible types for an event. With `isForced`
+ * it only warns.
+ */
 export async function checkEventTypes(
   agent: AgentClient,
   requests: readonly InstallRequest[],

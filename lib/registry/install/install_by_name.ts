@@ -18,11 +18,11 @@ import { RegistryFetcher } from "./registry_fetcher.ts";
 /** The maximum number of untrusted authors to search when suggesting whom to trust. */
 const UNTRUSTED_AUTHORS_MAX = 100;
 
-/** How a service is installed. */
+/** The options of `installByName`. */
 export interface InstallOptions extends InstallTerms {
   /** The service's name on the node. @default its author's name for it */
   readonly name?: string | undefined;
-  /** Mirrors beside those of the trusted authors. */
+  /** Extra mirrors, in addition to those of the trusted authors. */
   readonly mirrors: readonly string[];
   readonly env?: Record<string, string> | undefined;
   /** See `Installation.hosts`. */
@@ -38,7 +38,7 @@ export async function installByName(text: string, options: InstallOptions): Prom
   await using agent = await connectToAgent({ node });
   const present = await releasesAt(agent);
   const renamed = renamedService(text, present);
-  // A lost mirror is named once, when the history is read, and not again for each package.
+  // Warn of a missing mirror once, when the history is read, and not again for each package.
   const named: string[] = [];
   const fetcher = new RegistryFetcher((line) => {
     if (!named.some((mirror) => line.includes(` from mirror ${mirror}: `))) warn(line);
@@ -71,14 +71,14 @@ export async function installByName(text: string, options: InstallOptions): Prom
   return installed;
 }
 
-/** The names on the node that have only earlier releases of a service. */
+/** Returns the names under which the node has only earlier releases of a service. */
 function namesBehind({ authority, service, release }: PublishedRelease, present: readonly NamedRelease[]): string[] {
   const same = present.filter(({ origin }) => origin?.authority === authority && origin.service === service);
   return [...Map.groupBy(same, ({ name }) => name)]
     .filter(([, releases]) => releases.every(({ origin }) => origin!.release < release)).map(([name]) => name);
 }
 
-/** The authors of whom a node of the cluster holds a service of this name. */
+/** Returns the authors who have a service of this name, according to the histories on the cluster's nodes. */
 async function untrustedAuthorsOf(service: string, warn: (line: string) => void): Promise<PublicKey[]> {
   const [authors, sources] = await Promise.all([clusterAuthors(warn), clusterHistorySources()]);
   const found: PublicKey[] = [];

@@ -9,22 +9,22 @@ export interface NamedRoot {
   readonly release: PublishedRelease;
 }
 
-/** Everything that decides what is installed. */
+/** The input of `planInstall`. */
 export interface PlanInput {
   readonly roots: readonly NamedRoot[];
-  /** The roots and all that they need. */
+  /** The requested releases and all their dependencies. */
   readonly releases: readonly PublishedRelease[];
   /** The releases that the node has. */
   readonly present: readonly NamedRelease[];
   /** Whether the caller provides a service itself: then nothing is installed under the name. */
   isProvided(name: string, authority: string): boolean;
-  /** Packages that take the place of a later release that accepts their callers. @default none */
+  /** The packages to install even if the node has a later, compatible release. @default none */
   readonly pinned?: ReadonlySet<string> | undefined;
   /** Whether an installed service outside of `releases` was built against a species that came after this release. */
   isTooOldForOthers(release: PublishedRelease): boolean;
   /** Whether an installed release is in its author's history, and not withdrawn. */
   isStanding(origin: Origin, sha256: string): boolean;
-  /** Undefined for a package that only the other node has. */
+  /** Returns a package's schema, or undefined if only the remote node has the package. */
   schemaOf(sha256: string): Schema | undefined;
 }
 
@@ -43,7 +43,7 @@ export interface PlanStep extends NamedRoot {
 
 type Identity = Pick<Origin, "authority" | "service">;
 
-/** A release that a name has, or will have. */
+/** A release that is, or will be, installed under a name. */
 interface PresentRelease extends Omit<NamedRelease, "name" | "origin"> {
   readonly origin: Origin;
 }
@@ -63,7 +63,7 @@ export function planInstall(input: PlanInput): PlanStep[] {
   ) => stepsOf(name, input.releases.filter((release) => isSame(release, identity)), input));
 }
 
-/** The service that each name will stand for. */
+/** Maps each local name to the author and service that will be installed under it. */
 function namesOf(input: PlanInput): Map<string, Identity> {
   const names = new Map<string, Identity>();
   const wanted = [
@@ -84,7 +84,9 @@ function namesOf(input: PlanInput): Map<string, Identity> {
   return names;
 }
 
-/** A dependency is reached under the name that it has on the node already, and else gets the name that the code imports. */
+/**
+ * Returns a dependency's name on the node: the name that it already has there, or else the name that the code imports.
+ */
 function localName(dependency: ReleaseDependency, { roots, present }: PlanInput): string {
   const { name: imported } = dependency;
   const names = [
@@ -108,7 +110,7 @@ function stepsOf(name: string, releases: readonly PublishedRelease[], input: Pla
     const { package: sha256, species } = release;
     const origin = originOf(name, release, input);
     const same = installed.find((one) => one.package === sha256);
-    // The agent keeps the operator's hosts.
+    // Ignore the hosts in the comparison, since the agent keeps those that the operator has set.
     if (same !== undefined && Bun.deepEquals({ ...same.origin, hosts: undefined }, origin)) return { name, release };
     const successors = installed.filter((one) =>
       same === undefined && one.origin.release > release.release && isStanding(one) &&

@@ -35,7 +35,10 @@ export interface InstallOutcome {
   readonly release: number;
   readonly package: string;
   readonly species: string;
-  /** "beside": other species of it stay. "superseded": the node keeps a later release, which answers its callers. */
+  /**
+   * What was done with the release. "beside": other species of the service stay installed. "superseded": the node keeps
+   * a later, compatible release.
+   */
   readonly action: "installed" | "beside" | "unchanged" | "superseded";
   /** For "superseded", the number of the later release. */
   readonly successor: number | null;
@@ -45,11 +48,17 @@ export interface InstallOutcome {
   readonly isRoot: boolean;
   /** The numbers of the releases that this one replaced. */
   readonly replaced: readonly number[];
-  /** Warnings that its sandbox on the node is incomplete or missing. Absent without any, and for an unchanged service. */
+  /**
+   * Warnings that the service's sandbox on the node is incomplete or missing. Absent if there are none, or if the
+   * service is unchanged.
+   */
   readonly sandboxWarnings?: readonly string[];
 }
 
-/** The steps that an installation would take now. Its packages are on this machine. Throws as `planInstall`. */
+/**
+ * Plans an installation against the node's current releases. The packages must already be on this machine. Throws like
+ * `planInstall`.
+ */
 export async function stepsFor({ agent, env, hosts, ...wanted }: Installation): Promise<PlanStep[]> {
   const present = await agent.origins().catch(explainOldAgent);
   const others = present.flatMap(({ origin }) =>
@@ -76,8 +85,8 @@ export async function stepsFor({ agent, env, hosts, ...wanted }: Installation): 
 }
 
 /**
- * Fetches the packages, compares their event types, and deploys them, dependencies first. No code of theirs runs, unless a
- * service is awake and is swapped. Throws as `fetchPackage`, `checkEventTypes` and `rollOut`.
+ * Fetches the packages, checks their event types, and deploys them, dependencies first. Their code runs only if they
+ * replace a running service. Throws like `fetchPackage`, `checkEventTypes` and `rollOut`.
  */
 export async function installReleases(
   installation: Installation,

@@ -2,8 +2,8 @@ import type { InstallRequest } from "../../service/agent_api/mod.ts";
 import { isSame, type PlanStep } from "./install_plan.ts";
 
 /**
- * Groups the requests of a plan into stages. A service comes in a later stage than all that it depends on, also through services
- * that do not change. The services of a cycle share a stage, and so do a release that breaks its callers and those callers.
+ * Groups a plan's requests into sequential stages. A service comes after all its dependencies, including indirect ones
+ * through unchanged services. The services of a cycle share a stage, and so do a breaking release and its callers.
  */
 export function stagesOf(steps: readonly PlanStep[]): InstallRequest[][] {
   const calls = steps.flatMap(({ name, release: { dependencies } }) =>
@@ -30,7 +30,7 @@ export function stagesOf(steps: readonly PlanStep[]): InstallRequest[][] {
 
 type Edge = readonly [from: string, to: string];
 
-/** For each name, itself and all names that its edges lead to. */
+/** Maps each name to the names reachable from it, including itself. */
 function reachable(steps: readonly PlanStep[], edges: readonly Edge[]): Map<string, Set<string>> {
   const outgoing = Map.groupBy(edges, ([from]) => from);
   return new Map(steps.map(({ name }) => {

@@ -9,14 +9,14 @@ export function renamedService(text: string, present: readonly NamedRelease[]): 
   return origin && origin.service !== text.trim().toLowerCase() ? `${origin.authority}/${origin.service}` : undefined;
 }
 
-/** The releases of this node. None if no agent runs, or one of a version without the registry. */
+/** Returns this node's releases, or none if no agent runs or the agent predates the registry. */
 export async function ownReleases(): Promise<readonly NamedRelease[]> {
   if (!hasAgent()) return [];
   await using agent = await connectToAgent();
   return await releasesAt(agent);
 }
 
-/** The releases of a node. None if its agent is of a version without the registry. */
+/** Returns a node's releases, or none if its agent predates the registry. */
 export function releasesAt(agent: AgentClient): Promise<readonly NamedRelease[]> {
   return agent.origins().catch((error: unknown) => {
     if (toCellError(error).code === "UNIMPLEMENTED") return [];

@@ -5,7 +5,7 @@ import { isServiceName } from "../../host/home/mod.ts";
 import { replaceFile } from "../../host/sys/mod.ts";
 import type { LockedRelease } from "../core/mod.ts";
 
-/** The file beside `cell.toml` that says which releases its dependencies mean. */
+/** The name of the file beside `cell.toml` that pins the releases of its dependencies. */
 export const LOCK_FILE = "cell.lock";
 
 const LOCK_BYTES_MAX = 1 * MIB;
@@ -34,7 +34,7 @@ function hasLines(folder: string, text: string): boolean {
   return tolerating(CellError, () => text === lockText(readLock(folder))) ?? false;
 }
 
-/** The releases that the text of a lock file names. `path` is for errors. */
+/** Parses the text of a lock file. `path` is used in errors. */
 export function parseLock(path: string, text: string): LockedRelease[] {
   return text.split(/\r\n?|\n/).map((line) => line.trim()).flatMap((line, index) => {
     if (line === "" || line.startsWith("#")) return [];
@@ -51,7 +51,7 @@ export function parseLock(path: string, text: string): LockedRelease[] {
   });
 }
 
-/** One line for each release, sorted by name, author and number. */
+/** Formats a lock file, with a line for each release, sorted by name, author and number. */
 export function lockText(releases: readonly LockedRelease[]): string {
   const nameOf = ({ service, authority }: LockedRelease) => `${service} ${authority}`;
   const sorted = releases.toSorted((a, b) =>

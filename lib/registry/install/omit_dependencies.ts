@@ -1,6 +1,6 @@
 import type { HistoryLine, ReleaseCatalog, ReleaseDependency } from "../core/mod.ts";
 
-/** A catalog whose releases lack some of their dependencies, so that a resolution does not follow them. */
+/** Wraps a catalog to hide the dependencies that `isCut` selects, so that a resolution does not follow them. */
 export function withoutDependencies(
   catalog: ReleaseCatalog,
   isCut: (dependency: ReleaseDependency) => boolean,

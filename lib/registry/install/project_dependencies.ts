@@ -37,7 +37,7 @@ export interface DependentProject {
   /** The service's name; undefined for a script. */
   readonly name: string | undefined;
   readonly dependencies: Readonly<Record<string, DependencyConfig>>;
-  /** The folder has more dependencies than these, so its lock file is only read. @default false */
+  /** Whether the folder has more dependencies than these, in which case its lock file is not written. @default false */
   readonly isPartial?: boolean;
 }
 
@@ -53,7 +53,10 @@ export interface DependencyOptions extends Omit<InstallTerms, "deploy"> {
   readonly isUpdate?: boolean | undefined;
   /** Installs the locked releases even where the node has later ones that accept their callers. @default false */
   readonly isPinned?: boolean | undefined;
-  /** Leaves out this author's own services that have no release yet: a cycle is published one by one. @default false */
+  /**
+   * Skips this author's own services that have no release yet, so that a dependency cycle can be published one service
+   * at a time. @default false
+   */
   readonly isPublishing?: boolean | undefined;
 }
 
@@ -72,9 +75,9 @@ interface Choice {
 }
 
 /**
- * Chooses, fetches and installs the dependencies of a project, and writes `cell.lock` and their types. If everything that is locked
- * is there, no other machine is asked. Throws as `resolveReleases` and `installReleases`; the lock file is then unchanged. An
- * update also throws if it cannot write.
+ * Resolves, fetches and installs a project's dependencies, and writes `cell.lock` and their types. If all locked
+ * releases are present, it contacts no other machine. Throws like `resolveReleases` and `installReleases`, leaving the
+ * lock file unchanged. An update also throws if it cannot write the files.
  */
 export async function provideDependencies(
   listing: DependentProject,
@@ -133,7 +136,7 @@ async function settledChoice(
   target: Omit<Installation, "roots" | "releases"> | undefined,
 ): Promise<Choice & { readonly isExact: boolean } | undefined> {
   if (locked.length === 0 || !locked.every((line) => isOffered(line.package))) return undefined;
-  // The attempt with all sources meets the same error again, unless a newer history cures it.
+  // Ignore the error: the later attempt with all sources reports it, unless a newer history fixes it.
   const choice = await choose(project, locked, STORED).catch((error: unknown) => {
     if (!(error instanceof CellError)) throw error;
   });
@@ -160,7 +163,10 @@ async function unpublishedOf({ dependencies }: DependentProject, fetcher: Regist
   return ({ authority, service }: Named): boolean => authority === own && !published.has(service);
 }
 
-/** Without `locked` the newest releases are chosen. A cycle that leads back to the project's own name ends there. */
+/**
+ * Resolves a project's dependencies, to the newest releases if `locked` is undefined. A dependency cycle is cut at the
+ * project's own service.
+ */
 async function choose(
   { file, name: ownName, dependencies }: DependentProject,
   locked: readonly LockedRelease[] | undefined,
@@ -189,7 +195,10 @@ async function choose(
   return { roots: listed.map(([name], at) => ({ name, release: roots[at]! })), releases, notes };
 }
 
-/** An author may run its own services from files while it works on them. They are not missing. */
+/**
+ * Returns a test for the author's own services that run from source files during development, and so need no
+ * installing.
+ */
 async function providerOf(
   agent: AgentClient | undefined,
   isRemote: boolean,

@@ -14,10 +14,13 @@ import { fetchPackage, peerHistorySources } from "../peers/mod.ts";
 
 /** The number of packages fetched concurrently. A peer sends at most 32 items to one address at a time. */
 const FETCHES_MAX = 4;
-/** The mirrors that records may add to one installation: one for each dependency of the largest release. */
+/**
+ * The maximum number of mirrors that release records may add to one installation: one for each dependency of the
+ * largest release.
+ */
 const HINTS_MAX = 256;
 
-/** The histories and packages of one installation, from mirrors and peers. Each is fetched once. */
+/** Fetches and caches the histories and packages of one installation, from mirrors and peers. */
 export class RegistryFetcher implements ReleaseCatalog {
   /** The mirrors that the user has named. They may use the user's credentials, and may hold the files of any author. */
   readonly #named = new Map<string, GitMirror>();
@@ -42,7 +45,7 @@ export class RegistryFetcher implements ReleaseCatalog {
     this.#mirrorsOf.set(authority, known);
   }
 
-  /** The author's mirrors so far, and the peers. */
+  /** Returns the sources of an author's history: the mirrors known so far, and the peers. */
   async sources(authority: PublicKey): Promise<HistorySource[]> {
     return [...this.#mirrorsOf.get(authority) ?? [], ...await peerHistorySources(authority)];
   }
@@ -57,7 +60,7 @@ export class RegistryFetcher implements ReleaseCatalog {
       authority,
       () =>
         this.#fetchHistory(authority, hints).catch((error: unknown) => {
-          // The next caller may bring a mirror that has it.
+          // Do not cache the failure, since the next caller may name a mirror that has the history.
           this.#histories.delete(authority);
           throw error;
         }),
@@ -83,7 +86,7 @@ export class RegistryFetcher implements ReleaseCatalog {
     return this.#packages.get(key)!;
   }
 
-  /** Fetches several packages. After a failure none is begun, and those under way are finished. */
+  /** Fetches several packages concurrently. After a failure it starts no more, and waits for those in progress. */
   async packages(releases: readonly PublishedRelease[]): Promise<void> {
     const waiting = [...releases];
     const outcomes = await Promise.allSettled(Array.from({ length: FETCHES_MAX }, async () => {
@@ -115,7 +118,9 @@ export class RegistryFetcher implements ReleaseCatalog {
     return history;
   }
 
-  /** A mirror that only an untrusted author's record names gets no credentials. */
+  /**
+   * Returns the mirrors at these addresses. A mirror that only an untrusted author's record names gets no credentials.
+   */
   #mirrorsCalled(texts: readonly string[]): GitMirror[] {
     return texts.flatMap((text) => {
       const known = this.#named.values().find(({ name }) => publicMirrorText(name) === text) ?? this.#hinted.get(text);

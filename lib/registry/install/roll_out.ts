@@ -18,8 +18,8 @@ export interface RollOutTerms {
 type Stages = readonly InstallRequest[][];
 
 /**
- * Deploys one stage after the other, and resolves to the answer for each request; a dry run has none. `before` are the releases
- * of the node. A failure ends the roll-out: it warns which services have changed, and throws as `deploy`.
+ * Deploys the stages in order, and returns the agent's answer to each request, or none in a dry run. `before` lists the
+ * node's releases. On a failure it stops, warns which services have changed, and rethrows the error of `deploy`.
  */
 export async function rollOut(
   agent: AgentClient,
@@ -36,7 +36,7 @@ export async function rollOut(
       const isRefusal = !(error instanceof CellError && error.code === "ABORTED");
       if (names.size === 1 || (isRefusal && answers.size === 0)) throw error;
       const earlier = [...answers].filter(([, { action }]) => action !== "unchanged").map(([request]) => request);
-      // The error of the roll-out matters more than that of an agent that no longer answers.
+      // Ignore a failure of this query, so that it does not hide the roll-out's error.
       const passed = await passedOf(agent, stage, before).catch(() => []);
       const changed = new Set([...earlier, ...passed].map(({ name }) => name));
       const listOf = (some: Set<string>) => [...some].join(", ") || "nothing";
@@ -49,7 +49,7 @@ export async function rollOut(
   return answers;
 }
 
-/** The stages to deploy, such that the agent refuses a taken name before it changes any service. */
+/** Returns the stages to deploy, checked or reordered so that a name conflict is refused before any service changes. */
 async function checkedStages(
   agent: AgentClient,
   stages: Stages,
@@ -60,7 +60,7 @@ async function checkedStages(
   const requests = stages.flat();
   const isUpdate = ({ name, origin }: InstallRequest): boolean =>
     before.some((one) => one.name === name && one.origin !== null && isSame(one.origin, origin));
-  // A new service sleeps, so it has no trial to wait for.
+  // A new service does not start until it is called, so there is no trial to wait for.
   if (!requests.some(isUpdate)) return [requests];
   for (const { package: sha256 } of node === undefined ? [] : requests) {
     await agent.storePackage(sha256, readArchive(sha256));
@@ -71,7 +71,7 @@ async function checkedStages(
     .filter((stage) => stage.length > 0);
 }
 
-/** Waits for the end of a failed stage's other trials, and returns the requests whose package the node has gained. */
+/** After a stage has failed, waits for its other releases to settle, and returns the requests that were installed. */
 async function passedOf(
   agent: AgentClient,
   stage: readonly InstallRequest[],

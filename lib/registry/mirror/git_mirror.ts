@@ -13,17 +13,20 @@ export function packageRef(part: "package" | "source", sha256: string): string {
   return `refs/cell/${part}/${sha256}`;
 }
 
-/** A mirror as it is stored: a path becomes absolute. Throws INVALID_ARGUMENT. */
+/** Normalizes a mirror's address for storage, making a path absolute. Throws INVALID_ARGUMENT. */
 export function mirrorText(given: string, folder?: string): string {
   return parseGitAddress(given, folder).text;
 }
 
-/** A stored mirror without the user of an https address, who means nothing to other people. */
+/** Removes the user name from a mirror's HTTP address, since it is of no use to other people. */
 export function publicMirrorText(text: string): string {
   return text.replace(/^(https?:\/\/)[^/]*@/, "$1");
 }
 
-/** A git repository with authors' files, packages and sources. One object serves one command: it fetches the histories once. */
+/**
+ * A git repository with authors' histories, packages and sources. An instance fetches the histories only once, so use
+ * it for a single command.
+ */
 export class GitMirror implements HistorySource {
   readonly kind = "mirror";
   readonly name: string;
@@ -31,7 +34,7 @@ export class GitMirror implements HistorySource {
   #authors: Promise<GitFiles | undefined> | undefined;
   #authorsOfMain: Promise<GitFiles | undefined> | undefined;
 
-  /** A hint is a mirror that an untrusted author's record names. It gets no token and no ssh key. */
+  /** `isHint` marks a mirror that an untrusted author's record names. Such a mirror gets no token and no ssh key. */
   constructor(name: string, { isHint = false }: { readonly isHint?: boolean } = {}) {
     this.name = name;
     this.#isHint = isHint;
@@ -69,7 +72,7 @@ export class GitMirror implements HistorySource {
 
   async #read(refs: readonly string[], folder: string, signal: AbortSignal | undefined): Promise<GitFiles | undefined> {
     const address = parseGitAddress(this.name);
-    // `publish` signs absolute paths. Any other would depend on the user's working folder or home.
+    // `publish` signs only absolute paths. Any other path would depend on the user's working folder or home.
     if (this.#isHint && address.kind === "path" && address.text !== this.name) {
       throw new CellError("PERMISSION_DENIED", "a record may name a folder only by its absolute path");
     }

@@ -31,7 +31,7 @@ export async function findHistoryRef(
     return isProject ? AUTHORS_REF : MAIN_REF;
   }
   const main = await repository.read(MAIN_REF, [""]).catch((error: unknown) => {
-    // Only a project's branch is too large to read.
+    // A branch that is too large to read must belong to a project.
     if (toCellError(error).code !== "RESOURCE_EXHAUSTED") throw error;
   });
   // A project may begin with an empty commit.
@@ -56,7 +56,7 @@ async function isWorkedIn(address: GitAddress, folder: string): Promise<boolean>
   });
 }
 
-/** The same text for the https and the ssh address of a repository. */
+/** Returns a name that is the same for a repository's https and ssh addresses. */
 function repositoryName(address: GitAddress): string {
   if (address.kind === "path") return address.path;
   const { hostname, pathname } = address.kind === "http"

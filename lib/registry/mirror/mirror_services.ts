@@ -9,9 +9,9 @@ import { adoptValidParts } from "./valid_history_prefix.ts";
 const ADVICE = "Name its mirrors with --mirror, or publish to peers only with --no-mirror";
 
 /**
- * The services of a mirror with these `refs`: those that this machine has noted, and those of which the mirror has a signed
- * source. A ref alone proves nothing: the hashes are public, and two services can have one package. Throws like
- * `RemoteGitRepository`.
+ * Returns the services that a mirror with these `refs` carries: those that this machine has recorded for it, and those
+ * whose signed source it has. A ref alone proves nothing, since the hashes are public and two services can share a
+ * package. Throws like `RemoteGitRepository`.
  */
 async function servicesOfMirror(
   author: OwnAuthor,
@@ -38,9 +38,9 @@ async function hasSignedSource(mirror: string, release: PublishedRelease): Promi
 }
 
 /**
- * The mirrors of a `publish` that names none: those that have the service, else those of its failed publish. A new service
- * goes to all mirrors if they have the same services. Otherwise throws FAILED_PRECONDITION, or the error of a mirror that
- * cannot be asked: a guess could expose a source.
+ * Chooses the mirrors for a `publish` that names none: those that have the service, or else those of its last failed
+ * publish. A new service goes to all mirrors if they all carry the same services. Otherwise it throws
+ * FAILED_PRECONDITION, or the error of an unreachable mirror, because a guess could expose private source code.
  */
 export async function defaultMirrors(author: OwnAuthor, service: string): Promise<string[]> {
   const [mirrors, pending] = [[...author.mirrors], pendingMirrors(author, service)];
@@ -61,7 +61,7 @@ export async function defaultMirrors(author: OwnAuthor, service: string): Promis
       "FAILED_PRECONDITION",
       `publishing ${service}: ${why}. ${ADVICE}. This machine knows ${mirrors.join(", ")}`,
     );
-  // Its releases may be on a private mirror that only another machine remembers.
+  // The service's releases may be on a private mirror that only another machine knows.
   if (history !== undefined && releasesByService(history).has(service)) {
     throw refusal("no mirror of this machine has its earlier releases");
   }
@@ -71,7 +71,7 @@ export async function defaultMirrors(author: OwnAuthor, service: string): Promis
   return mirrors;
 }
 
-/** The services of a mirror. If it cannot be asked, the noted ones and its error. */
+/** Returns a mirror's services. If it is unreachable, returns the locally recorded services and the error. */
 async function survey(
   author: OwnAuthor,
   mirror: string,

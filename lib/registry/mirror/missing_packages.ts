@@ -11,15 +11,15 @@ export function treeBytes(files: GitFiles): number {
   return files.values().reduce((sum, { length }) => sum + length, 0);
 }
 
-/** The releases whose package is not among a mirror's refs. A withdrawn release spreads no further. */
+/** Returns the releases whose package a mirror lacks, except withdrawn ones. */
 export function missingReleases(history: History, refs: ReadonlySet<string>): PublishedRelease[] {
   return [...releasesByService(history).values()].flat()
     .filter((release) => release.withdrawal === undefined && !refs.has(packageRef("package", release.package)));
 }
 
 /**
- * The source and the package of a release by their refs, from this machine or else from `mirrors`, where they are small enough for
- * git. Undefined if nobody has the package.
+ * Returns a release's source and package by ref, from this machine or else from `mirrors`. Parts too large for git are
+ * omitted. Undefined if the package is not found.
  */
 export async function findSnapshots(
   release: PublishedRelease,
@@ -28,7 +28,7 @@ export async function findSnapshots(
   const { package: sha256 } = release;
   if (!await storePackage(sha256, mirrors)) return undefined;
   const source = await findSource(release, mirrors);
-  // The package comes last: a mirror that has it is taken to have the source, too.
+  // The package is pushed last, because a mirror that has it is assumed to have the source too.
   const snapshots = new Map<string, GitFiles>(source && [[packageRef("source", sha256), sourceTree(source)]]);
   snapshots.set(packageRef("package", sha256), packageFiles(sha256));
   return new Map([...snapshots].filter(([, files]) => treeBytes(files) <= GIT_FILES_BYTES_MAX));

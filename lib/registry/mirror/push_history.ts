@@ -10,7 +10,9 @@ import { adoptValidParts, damageOf } from "./valid_history_prefix.ts";
 export interface PushOptions {
   /** The release being published. Only `mirrors` get its files before the line is signed. */
   readonly release?: NewRelease;
-  /** Mirrors that get the history once the new line counts. Their failures are warnings. */
+  /**
+   * Mirrors that get the history only after another mirror has accepted the new line. Their failures are only warnings.
+   */
   readonly followers?: readonly string[];
   /** Sources that are only read, since they may have a longer history. */
   readonly sources?: readonly HistorySource[];
@@ -30,10 +32,10 @@ export interface PushedHistory {
 }
 
 /**
- * Changes an author's history, and pushes it to all mirrors, after the missing packages of their services. A new line
- * counts, and is stored, once the first mirror has taken it. Until then it can be signed anew on top of another machine's
- * line, so a race makes no fork. Without mirrors the line is only stored. Throws the errors of `change` as they are, and the
- * mirrors' errors if all fail.
+ * Changes an author's history and pushes it to all mirrors, after any missing packages of their services. A new line is
+ * final, and is stored, once the first mirror has accepted it. Until then it can be signed again on top of another
+ * machine's line, so a race causes no fork. Without mirrors, the line is only stored. Rethrows the errors of `change`,
+ * and throws the mirrors' errors if all fail.
  */
 export async function pushHistory(
   authority: PublicKey,
@@ -42,10 +44,10 @@ export async function pushHistory(
   { release, followers = [], sources = [] }: PushOptions = {},
 ): Promise<PushedHistory> {
   using journal = await PushJournal.open();
-  // Two machines of one author must race at the same mirror.
+  // Sort the mirrors, so that two machines of one author contend for the same mirror first.
   const names = [...new Set(mirrors)].sort((a, b) => compareText(publicMirrorText(a), publicMirrorText(b)));
   const warnings = await journal.settle(authority);
-  // A single mirror shows its history when it is pushed to.
+  // A single mirror need not be asked in advance, since the push fetches its history.
   const asked = names.length === 1 && followers.length === 0 ? [] : [...names, ...followers];
   const responses = await askSources(authority, [...asked.map((name) => new GitMirror(name)), ...sources]);
   const known = await adoptValidParts(authority, responses);

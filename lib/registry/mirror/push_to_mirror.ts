@@ -21,7 +21,10 @@ import { adoptValidParts, damageOf, validPart } from "./valid_history_prefix.ts"
  * succeed.
  */
 const PUSHES_MAX = 5;
-/** The longest pause after the first lost push; it grows with each. The winner may still hold the server's lock. */
+/**
+ * The maximum back-off after the first lost race, which grows with each retry. The winner may still hold the server's
+ * lock.
+ */
 const PAUSE_MS_MAX = 100 * MS;
 const FORK_ADVICE = "The authority ends a fork by signing keys where the branches part: cell registry key --help";
 
@@ -31,20 +34,23 @@ export type HistoryChange = (current: History | undefined) => History;
 /** A release that is being published. */
 export interface NewRelease {
   readonly service: string;
-  /** The author's project. */
+  /** The folder of the author's project. */
   readonly folder: string;
-  /** Its package and source by their refs. A mirror gets them before the line is signed, which may take further signers. */
+  /**
+   * The release's package and source, by ref. A mirror gets them before the line is signed, which may need more
+   * signers.
+   */
   readonly snapshots: ReadonlyMap<string, GitFiles>;
 }
 
-/** The work for each mirror of one push. */
+/** The parameters of a push, shared by all its mirrors. */
 export interface Push {
   readonly authority: PublicKey;
   /** All mirrors of the push. Each may have a package that another one lacks. */
   readonly mirrors: readonly string[];
-  /** The author's project. */
+  /** The folder of the author's project. */
   readonly folder: string;
-  /** The service that is being published to the mirror. The mirror gets it beside the noted ones. */
+  /** The service being published, which the mirror gets in addition to its recorded services. */
   readonly service: string | undefined;
   /** See `NewRelease`. */
   readonly snapshots: ReadonlyMap<string, GitFiles>;
@@ -63,12 +69,12 @@ interface Target {
   readonly completed: Set<string>;
 }
 
-/** A mirror that has taken the history. */
+/** A mirror that has accepted the history. */
 export interface UpdatedMirror {
   readonly name: string;
   /** The services whose missing releases were pushed to the mirror. */
   readonly completed: ReadonlySet<string>;
-  /** The services of which it lacks a release that is not withdrawn, and which this machine does not send to it. */
+  /** The services for which the mirror lacks a non-withdrawn release, and which this machine does not push to it. */
   readonly lacking: readonly string[];
 }
 
@@ -118,7 +124,7 @@ export async function pushToMirror(name: string, push: Push): Promise<UpdatedMir
   } catch (error) {
     if (isOwnFault) throw error;
     const failure = mirrorError(name, error);
-    // After any other error the mirror may have taken the line.
+    // After any other error, the mirror may still have accepted the line.
     if (failure.code === "PERMISSION_DENIED" || failure.code === "UNAUTHENTICATED") journal.end(name);
     return failure;
   }
@@ -139,7 +145,7 @@ async function pushMissing(
   history: History,
   { mirrors, warnings }: Push,
 ): Promise<void> {
-  // The target is among them: another machine may have pushed to it since its refs were listed.
+  // The sources include the target mirror, since another machine may have pushed to it after its refs were listed.
   const sources = mirrors.map((name) => new GitMirror(name));
   for (const release of missingReleases(history, target.refs)) {
     const { service, release: number, package: sha256 } = release;

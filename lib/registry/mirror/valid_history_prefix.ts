@@ -10,10 +10,10 @@ import {
 } from "../core/mod.ts";
 
 const LINE_FEED = 10;
-/** Inside of a JSON text the quotes are escaped, so this finds only the numbers of records. */
+/** Matches the number of a record. Quotes inside JSON strings are escaped, so it cannot match there. */
 const RECORD_NUMBER = /"number":\s*(\d+)/g;
 
-/** A response with only the valid lines at the start of its file. An author must not sign other lines in their place. */
+/** Truncates a response's file to its valid leading lines. An author must not sign different lines in their place. */
 export function validPart(authority: PublicKey, response: SourceResponse, known: History | undefined): SourceResponse {
   if (!(response.answer instanceof Uint8Array)) return response;
   // The form of all lines is checked before any signature, so the first error need not be the earliest.
@@ -42,7 +42,7 @@ function assertNothingUnread(file: Uint8Array, damage: string, known: History | 
   );
 }
 
-/** Stores the best history among the responses, the valid starts of damaged files included, and resolves to it. */
+/** Stores and returns the best history among the responses, including the valid prefixes of damaged files. */
 export async function adoptValidParts(
   authority: PublicKey,
   responses: readonly SourceResponse[],

@@ -2,7 +2,7 @@ import { type AgentClient, connectToAgent } from "../../service/agent_client/mod
 import { NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import type { PeerSource } from "./peer_source.ts";
 
-/** The connection to this node's agent, while anything is fetched through it. */
+/** The shared connection to this node's agent, which stays open while any fetch uses it. */
 let shared: { readonly agent: Promise<AgentClient>; users: number } | undefined;
 
 /** The other nodes of the cluster that may answer. None without an agent. */

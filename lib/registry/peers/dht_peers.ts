@@ -14,20 +14,23 @@ const DHT_PEERS_MAX = 20;
 /** The timeout of a DHT call. It is long because rate limits slow down a small network. */
 const DHT_CALL_MS_MAX = 1 * MINUTE;
 
-/** The machines that have announced a key in the DHT: an author's key, or a package's hash. None without the role `dht`. */
+/**
+ * Returns the peers that have announced an author's key or a package's hash in the DHT. Empty if no `dht` role runs.
+ */
 export async function dhtPeers(key: string): Promise<PeerSource[]> {
   const addresses = await callDht("providers", { key }, "auto") ?? [];
-  // A flood of false announcements must not hide the same peers every time.
+  // Shuffle, so that a flood of false announcements cannot hide the same peers every time.
   const shuffled = addresses.map((address) => ({ address, place: Math.random() })).sort((a, b) => a.place - b.place);
   return shuffled.slice(0, DHT_PEERS_MAX).map(({ address }) => httpPeer(address));
 }
 
-/** The machine that runs `cell registry serve` at HOST:PORT. */
+/** Returns the client for a peer that runs `cell registry serve` at HOST:PORT. */
 export function httpPeer(address: string): PeerSource {
   return {
     name: `peer ${address}`,
     async *open(item, signal) {
-      // A redirect would let an unauthenticated peer aim this node at any address, and compression at any size.
+      // A redirect would let an unauthenticated peer send this node to any address, and compression would allow a
+      // response of any size.
       const options = { signal, redirect: "manual", decompress: false } as const;
       const response = await fetch(`http://${address}${ITEMS_PATH}${item}`, options).catch((error: unknown) => {
         throw toCellError(error, "UNAVAILABLE");

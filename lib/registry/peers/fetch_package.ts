@@ -21,7 +21,7 @@ import { fetchSourceFromPeer, packagePeers } from "./find_peers.ts";
 const EXTRA_MS_MAX = 1 * MINUTE;
 /** The maximum number of failed sources that an error names. */
 const NAMED_MAX = 8;
-/** Codes that mean wrong bytes, or too many. */
+/** The error codes that mean that a source sent corrupt or oversized data. */
 const DAMAGE = ["DATA_LOSS", "INVALID_ARGUMENT", "RESOURCE_EXHAUSTED"];
 
 /** A download source that may have the package's source files, too. */
@@ -50,7 +50,7 @@ export async function fetchPackage(
   }
   offerPackage(sha256);
   if (winner === undefined || release.source === undefined || existsSync(storedSourceFile(sha256))) return winner?.name;
-  // With the sources, `verify` works after the last mirror has gone.
+  // Fetch the source files too, so that `verify` works even if all mirrors disappear.
   try {
     const seals = signedSources(release);
     const source = await winner.source(seals, AbortSignal.timeout(EXTRA_MS_MAX));
@@ -100,7 +100,9 @@ function peerDownloadSource(peer: PeerSource, sha256: string): PackageDownloadSo
   };
 }
 
-/** Git sends a commit whole, so a mirror cannot be asked for the manifest alone. */
+/**
+ * Wraps a mirror as a download source. Git sends whole commits, so a mirror cannot be probed for the manifest alone.
+ */
 function mirrorDownloadSource(mirror: GitMirror, sha256: string): PackageDownloadSource {
   return {
     name: `mirror ${mirror.name}`,
@@ -129,7 +131,7 @@ function notDelivered(title: string, sha256: string, failures: readonly SourceFa
   );
 }
 
-/** The source's name and its failure. The archive's errors are worded for a sender. */
+/** Formats a source's name and error. It rewords the archive's errors, which are phrased for a sender. */
 function reasonOf({ source, error: { message } }: SourceFailure): string {
   const why = message.replace(/^storing a package that was sent: /, "").replace(/\. Send it again\.$/, "");
   return why.startsWith(`${source}: `) ? why : `${source}: ${why}`;

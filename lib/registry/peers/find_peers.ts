@@ -9,7 +9,9 @@ import { dhtPeers } from "./dht_peers.ts";
 /** The timeout for a peer's answer. A source archive also gets the time that its size needs at the minimum speed. */
 const ANSWER_MS_MAX = 30 * SECOND;
 const BYTES_PER_SECOND_MIN = 64 * KIB;
-/** As one file, a source also has the list of its paths, and the schemas of its dependencies. */
+/**
+ * The maximum size of a source encoded as one file, which also holds its list of paths and its dependencies' schemas.
+ */
 const SOURCE_FILE_BYTES_MAX = SOURCE_BYTES_MAX * 9 / 8;
 /** The maximum size of a peer's list of authors, about 14,000 keys. */
 const AUTHORS_BYTES_MAX = 1024 * KIB;
@@ -19,12 +21,14 @@ export async function peerHistorySources(authority: PublicKey): Promise<HistoryS
   return (await Promise.all([clusterHistorySources(), sourcesOf("the DHT", dhtPeers(authority))])).flat();
 }
 
-/** The nodes of the cluster alone: for questions about many authors. */
+/** Returns only the cluster's nodes as history sources, for queries about many authors. */
 export function clusterHistorySources(): Promise<HistorySource[]> {
   return sourcesOf("the cluster", clusterPeers());
 }
 
-/** The authors whose histories other nodes of the cluster hold. `warn` hears of nodes that do not answer. */
+/**
+ * Returns the authors whose histories other nodes of the cluster have. Nodes that do not answer are reported to `warn`.
+ */
 export async function clusterAuthors(warn: (line: string) => void): Promise<PublicKey[]> {
   const lists = await Promise.all((await clusterPeers()).map(async (peer) => {
     try {
@@ -47,8 +51,8 @@ export function packagePeers(authority: PublicKey, sha256: string): Promise<Peer
 }
 
 /**
- * The sources of a package as a peer has them; undefined if it has none. The seals bound size and time; the caller
- * checks the hash.
+ * Fetches a package's source from a peer, or returns undefined if the peer has none. The signed sizes in `seals` bound
+ * the download's size and time. The caller must verify the hash.
  */
 export async function fetchSourceFromPeer(
   peer: PeerSource,
@@ -82,7 +86,10 @@ export async function* peerSourceProviders(release: PublishedRelease): AsyncGene
   for (const group of groups.map((peers) => peers.then((all) => all.map(providerOf), failing))) yield* await group;
 }
 
-/** A failure to list the peers becomes a source that fails, and is reported like every other. */
+/**
+ * Converts peers to history sources. A failure to list the peers becomes one failing source, so that it is reported
+ * like any other.
+ */
 async function sourcesOf(name: string, peers: Promise<PeerSource[]>): Promise<HistorySource[]> {
   try {
     return (await peers).map((peer) => ({

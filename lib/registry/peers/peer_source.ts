@@ -7,11 +7,11 @@ const PEER_SILENCE_MS_MAX = 15 * SECOND;
 export interface PeerSource {
   /** The peer's name in messages, such as "node pi" or "peer 192.0.2.7:9046". */
   readonly name: string;
-  /** The bytes of an item. Throws NOT_FOUND if the peer has none. It ends soon after `signal` aborts. */
+  /** Streams an item. Throws NOT_FOUND if the peer does not have it. Ends soon after `signal` aborts. */
   open(item: string, signal: AbortSignal): AsyncIterable<Uint8Array>;
 }
 
-/** The bytes of an item as they arrive. Throws DEADLINE_EXCEEDED when the peer falls silent, and the signal's reason. */
+/** Streams an item from a peer. Throws DEADLINE_EXCEEDED if the peer stalls, and the signal's reason if it aborts. */
 export async function* fetchItem(
   peer: PeerSource,
   item: string,
@@ -35,7 +35,7 @@ export async function* fetchItem(
   }
 }
 
-/** A whole item; undefined if the peer has none. Throws as `fetchItemInto`. */
+/** Fetches a whole item, or returns undefined if the peer does not have it. Throws like `fetchItemInto`. */
 export async function fetchWholeItem(
   peer: PeerSource,
   item: string,

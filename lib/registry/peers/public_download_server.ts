@@ -5,13 +5,13 @@ import { ITEMS_PATH } from "./dht_peers.ts";
 /** The maximum number of concurrent downloads, in total and for one address. Each holds a file open. */
 export const DOWNLOADS_MAX = 256;
 export const ADDRESS_DOWNLOADS_MAX = 32;
-/** An unauthenticated peer that reads nothing for so long loses its connection. */
+/** The idle timeout after which a peer that reads nothing is disconnected. */
 const IDLE_SECONDS = 30;
 
 /** Where an item server listens. */
 export interface ItemServerOptions {
   readonly host: string;
-  /** 0 for any free port. */
+  /** The port to listen on, or 0 for any free port. */
   readonly port: number;
   log(line: string): void;
 }
@@ -22,8 +22,8 @@ export interface ItemServer extends AsyncDisposable {
 }
 
 /**
- * Offers the items of `serveItem` over HTTP, read-only. The list of authors is left out: an unauthenticated peer gets
- * only what it can name. Throws UNAVAILABLE if the address cannot be listened at.
+ * Serves the items of `serveItem` over HTTP, read-only. The list of authors is not served, so that an unauthenticated
+ * peer gets only items whose names it knows. Throws UNAVAILABLE if it cannot listen on the address.
  */
 export function startItemServer({ host, port, log }: ItemServerOptions): ItemServer {
   const quota = new ConnectionQuota({ max: DOWNLOADS_MAX, nodeMax: ADDRESS_DOWNLOADS_MAX });
@@ -38,7 +38,7 @@ export function startItemServer({ host, port, log }: ItemServerOptions): ItemSer
       const { code, message } = toCellError(thrown);
       if (code === "NOT_FOUND") return new Response("not found\n", { status: 404 });
       if (code === "RESOURCE_EXHAUSTED") return new Response("too many downloads at once\n", { status: 429 });
-      // The message has paths of this machine.
+      // Only log the message, since it contains paths of this machine.
       log(`warn: lending ${item}: ${message}`);
       return new Response("this copy is damaged\n", { status: 500 });
     }
@@ -59,7 +59,10 @@ export function startItemServer({ host, port, log }: ItemServerOptions): ItemSer
   }
 }
 
-/** The first chunk decides the status. The others are read as the unauthenticated peer takes them. */
+/**
+ * Streams an item as a response. Reading the first chunk determines the status, and the rest is read as the peer
+ * consumes it.
+ */
 async function itemResponse(item: string, slot: Disposable, signal: AbortSignal): Promise<Response> {
   const chunks = serveItem(item);
   const end = async (): Promise<void> => {

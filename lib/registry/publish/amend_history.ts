@@ -23,7 +23,10 @@ export interface Amendment {
   readonly mirrors: readonly string[];
 }
 
-/** Changes the own history on top of the best that the mirrors have, and pushes it. Throws as `pushHistory`. */
+/**
+ * Applies a change to this author's history, on top of the best version that the mirrors have, and pushes it. Throws
+ * like `pushHistory`.
+ */
 export async function amendHistory(
   { signer, mirrors }: Amendment,
   change: (current: History) => History,
@@ -35,7 +38,9 @@ export async function amendHistory(
   return outcome;
 }
 
-/** Withdraws a release. One that is withdrawn already is only pushed. Throws NOT_FOUND, and as `signRecord`. */
+/**
+ * Withdraws a release. If it is already withdrawn, only pushes the history. Throws NOT_FOUND, and like `signRecord`.
+ */
 export function withdrawRelease(
   amendment: Amendment,
   service: string,
@@ -63,7 +68,10 @@ export function isAliveDue({ lines }: History, nowMs: number): boolean {
   return Math.abs(ageMs) >= ALIVE_AFTER_MS;
 }
 
-/** Signs `alive`; with `onlyIfDue`, not if another machine of the author has signed something lately. */
+/**
+ * Signs an `alive` line. With `onlyIfDue`, it signs none if another of the author's machines has signed a line
+ * recently.
+ */
 export function signAlive(amendment: Amendment, onlyIfDue: boolean): Promise<PushedHistory> {
   return amendHistory(
     amendment,
@@ -74,7 +82,10 @@ export function signAlive(amendment: Amendment, onlyIfDue: boolean): Promise<Pus
   );
 }
 
-/** Reads a line that lacks signatures. Mail may have changed its line end and made spaces of its tabs. Throws INVALID_ARGUMENT. */
+/**
+ * Reads a partly signed line from a file. It tolerates changed line ends and tabs turned into spaces, as by email.
+ * Throws INVALID_ARGUMENT.
+ */
 export function readProposal(file: string): HistoryLine {
   const text = readCarriedFile(file).trim();
   const end = text.lastIndexOf("}") + 1;

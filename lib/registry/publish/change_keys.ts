@@ -17,11 +17,14 @@ import { adoptNextReleaseKey, newSigningKey, nextReleaseKey } from "../authors/m
 /** A change that the authority signs. */
 export interface KeyChange extends Amendment {
   readonly authorityKey: SigningKey;
-  /** @default the threshold in force */
+  /** The number of signatures that a release needs. @default the threshold in force */
   readonly threshold: number | undefined;
 }
 
-/** Admits a release key; for one that is admitted, only sets the threshold. Throws INVALID_ARGUMENT, and as `pushHistory`. */
+/**
+ * Adds a release key, or only sets the threshold if the key is already listed. Throws INVALID_ARGUMENT, and like
+ * `pushHistory`.
+ */
 export function addKey(change: KeyChange, key: PublicKey): Promise<PushedHistory> {
   if (key === change.signer.authority) {
     const why = "that is the authority's key, which signs no releases. cell registry key shows a machine's own.";
@@ -50,7 +53,7 @@ export async function revokeStolenKey(change: KeyChange, stolen: PublicKey, last
   const successors = stolen === change.signer.releaseKey.publicKey ? [nextReleaseKey().publicKey] : [];
   const outcome = await amendHistory(change, (history) => {
     const { keys } = keysInForce(history);
-    // The lines have other numbers after a revocation: `lastKept` would strike out the wrong ones.
+    // Do not revoke twice: a revocation renumbers the lines, so `lastKept` would then cancel the wrong ones.
     const isDone = !history.lines.some(({ record }) => record.kind === "keys" && record.keys.includes(stolen));
     if (isDone && successors.some((key) => keys.includes(key))) return history;
     if (!isDone && lastKept > history.lines.length) {

@@ -31,7 +31,7 @@ export class PythonMethods {
   readonly #types: PythonTypes;
   readonly #warn: (message: string) => void;
   readonly #names: ReadonlyMap<Operation, string>;
-  /** The builtins that methods shadow in the annotations of their class, as a method named `list` does. */
+  /** The methods' names, which shadow builtins such as `list` in the annotations of their class. */
   readonly #hidden: ReadonlySet<string>;
 
   constructor({ methods }: Model, types: PythonTypes, warn: (message: string) => void) {

@@ -10,10 +10,10 @@ import type { MacroReport, MacroRequest } from "./spawn_bundler.ts";
 import { CODE_NAME } from "../bundler/location_dependence.ts";
 import { runBundler } from "../bundler/run_bundler.ts";
 
-/** The child's part of `runWithMacros`. It never resolves: the parent ends this process. */
+/** The child process's side of `runWithMacros`. It never resolves, because the parent kills this process. */
 export async function serveMacroRun(): Promise<void> {
   let request: MacroRequest | undefined = undefined;
-  // Macros run on the bundler's threads, so this thread sees the parent go also during an endless loop.
+  // Macros run on the bundler's threads, so this thread notices the parent's exit even during an endless loop.
   process.on("disconnect", () => {
     if (request !== undefined) rmSync(request.folder, { recursive: true, force: true });
     killProcessGroup(process.pid);

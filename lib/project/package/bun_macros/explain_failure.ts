@@ -12,8 +12,8 @@ const TEST_FILE = /[._](?:test|spec)\.[cm]?[jt]sx?$/;
 const THROWN = /: the macro \S+ (?:threw|cannot be loaded): /;
 
 /**
- * For a file that has failed to run with `error`: if one of Bun's macros is the reason, runs them again as a build does, and
- * throws the error with the macro's message. Returns otherwise.
+ * If a Bun macro caused a file's `error`, reruns the macros as a build does, and throws an error with the macro's
+ * message. Otherwise returns.
  */
 export async function throwMacroFailure(
   file: string,
@@ -26,8 +26,8 @@ export async function throwMacroFailure(
 }
 
 /**
- * For tests that have failed or hang: runs the macros that they lead to again, and returns a line for each that throws. Throws
- * DEADLINE_EXCEEDED for one that does not end. `paths` are files of tests or folders with them.
+ * Reruns the macros that failed or hung tests import, and returns a line for each macro that throws. Throws
+ * DEADLINE_EXCEEDED if one hangs. `paths` are test files or folders.
  */
 export async function macroFailuresOfTests(
   paths: readonly string[],
@@ -56,7 +56,7 @@ function testFilesAt(path: string): string[] {
       .filter(({ name }) => name !== "node_modules" && !name.startsWith("."))
       .flatMap(({ name }) => testFilesAt(join(path, name)));
   } catch (error) {
-    // A folder may be closed to this user, or a test that still runs has removed it.
+    // A folder may be unreadable, or a running test may have removed it.
     if (errorCode(error) === undefined) throw error;
     return [];
   }

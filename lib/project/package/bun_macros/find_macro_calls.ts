@@ -52,7 +52,7 @@ function moduleOf(specifier: string, importer: string): string | undefined {
     const path = Bun.resolveSync(specifier, dirname(importer));
     return path.startsWith("/") ? path : undefined;
   } catch {
-    // The bundler reports it.
+    // The bundler reports the unresolved import.
     return undefined;
   }
 }

@@ -28,7 +28,7 @@ export async function withThrownMessages(
     onFile();
     const thrown = await thrownIn(path, file, run, mkdtempSync(join(folder, "file-")));
     told.push(...ofFile.map((error) => {
-      // A macro that fails only sometimes has left no message.
+      // If a macro fails only sometimes, the messages cannot be matched to the failures.
       const message = thrown.length === failures.length ? thrown[failures.indexOf(error)] : undefined;
       return message === undefined ? error : { ...error, message };
     }));
@@ -44,7 +44,7 @@ async function thrownIn(
   folder: string,
 ): Promise<string[]> {
   const log = join(folder, "thrown.jsonl");
-  // A namespace may be asked for any name that the file has.
+  // With a namespace import, any identifier in the file may be a macro's name.
   const names = [...new Set(["default", ...text.match(IDENTIFIER) ?? []])];
   let contents = text;
   for (const { start, end, module } of imports.toReversed()) {

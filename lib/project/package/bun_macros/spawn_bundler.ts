@@ -12,10 +12,10 @@ const MACRO_MS_MAX = 10 * SECOND;
 const PRINTED_LENGTH_MAX = 4 * KIB;
 /** The maximum wait for the output to close. A process that has left the child's group may keep it open. */
 const OUTPUT_MS_MAX = 1 * SECOND;
-/** An error names no more calls than these. */
+/** The maximum number of macro calls that an error lists. */
 const CALLS_LISTED_MAX = 5;
 
-/** The macros that a run of the bundler has met. */
+/** The macros that a bundler run has used. */
 export interface MacroUse {
   /** The positions of the macro calls, as FILE:LINE. */
   readonly calls: readonly string[];
@@ -35,8 +35,9 @@ export interface MacroRequest {
 export type MacroReport = { readonly loaded: Omit<MacroUse, "printed"> } | { readonly result: BundlerResult };
 
 /**
- * Runs the bundler with macros in a child process, which ends with everything that it has started. `command` calls
- * `serveMacroRun`. Throws DEADLINE_EXCEEDED if macros take too long, and INVALID_ARGUMENT if one ends the process.
+ * Runs the bundler with macros in a child process, and afterwards kills the child and its descendants. `command` must
+ * call `serveMacroRun`. Throws DEADLINE_EXCEEDED if macros take too long, and INVALID_ARGUMENT if one exits the
+ * process.
  */
 export async function runWithMacros(
   command: readonly string[],
@@ -47,7 +48,7 @@ export async function runWithMacros(
   const folder = makeTemporaryFolder("cell-macros-");
   const child = Bun.spawn([...command], {
     stdio: ["ignore", "pipe", "pipe"],
-    // A process group of its own holds the processes that a macro starts.
+    // Use a separate process group, so that processes started by a macro can be killed too.
     detached: true,
     ipc(report: MacroReport) {
       if ("result" in report) return outcome.resolve(report.result);

@@ -30,7 +30,7 @@ export async function bundle(
   const config: Bun.BuildConfig = {
     entrypoints: [file],
     sourcemap: "external",
-    // Comments hold paths, and white space is memory; names are not shortened, for stacks.
+    // Strip comments, which contain paths, and whitespace, which costs memory. Keep names for stack traces.
     minify: { whitespace: true },
     naming: { asset: "file-[hash].[ext]" },
     publicPath: FILE_PREFIX,
@@ -41,8 +41,8 @@ export async function bundle(
 }
 
 /**
- * The files of a bundle's package, by name: the code as `service.js`, and what it imports as files. The same sources give
- * the same bytes, wherever they lie and whoever builds them.
+ * Returns the files of a bundled package by name: the code as `service.js`, and its imported assets. The same sources
+ * give the same bytes at any path and on any machine.
  */
 export function bundledFiles(file: string, { outputs }: ImportGraph): Map<string, Uint8Array> {
   const files = new Map<string, Uint8Array>();
@@ -58,13 +58,13 @@ export function bundledFiles(file: string, { outputs }: ImportGraph): Map<string
   return files;
 }
 
-/** The bundle as it is stored: with the paths of its files, and with its source map. */
+/** Finishes a bundle for storage: fixes the paths of its assets, and appends its source map. */
 function finished(code: string, map: string): string {
   const text = code.replaceAll(FILE_REFERENCE, FILE_EXPRESSION).replace(HASHBANG, "").replace(DEBUG_ID, "\n");
   return text + inlineSourceMap(map, { workingFolder: process.cwd(), linesRemoved: HASHBANG.test(code) ? 1 : 0 });
 }
 
-/** Throws for a file that the bundle imports and does not hold. */
+/** Throws if the bundle imports a file that it does not contain. */
 function refuseOutside(file: string, code: string): void {
   const imports = new Bun.Transpiler({ loader: "js" }).scanImports(code.replace(HASHBANG, "")).map(({ path }) => path);
   const outside = imports.find((path) => path.startsWith(".") || path.startsWith("/"));

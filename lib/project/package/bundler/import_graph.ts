@@ -21,11 +21,11 @@ export interface Edge {
   readonly specifier: string;
   readonly file: string;
   readonly isRequired: boolean;
-  /** Whether the code may handle its failure, as that of an `import()`. */
+  /** Whether the code can catch a failure of this import, as with `import()`. */
   readonly isLazy: boolean;
 }
 
-/** The files that some entries lead to. */
+/** The files reachable from some entry files, and the imports between them. */
 export interface ImportGraph {
   readonly outputs: readonly BundlerOutput[];
   readonly files: readonly string[];
@@ -72,7 +72,7 @@ export async function importGraph(request: GraphRequest): Promise<ImportGraph> {
     }
     const fatal = result.errors.filter(({ message, position, lazyImport }) => {
       const file = position?.file ?? "";
-      // An `import()` fails when it is reached and not before, so the code may never notice or may handle it.
+      // A missing `import()` fails only when it runs, so the code may never reach it, or may catch the error.
       if (lazyImport !== undefined && !/^[./]/.test(lazyImport)) absent.set(lazyImport, file);
       else if (file !== "" && mayBeUnreadable(file)) unreadable.set(file, message);
       else return true;
@@ -83,7 +83,10 @@ export async function importGraph(request: GraphRequest): Promise<ImportGraph> {
   }
 }
 
-/** Runs the bundler here, and again in a child if it meets a macro. The runtime runs no macros of npm packages. */
+/**
+ * Runs the bundler in this process, and again in a child process if the source calls a macro. The runtime never runs
+ * the macros of npm packages.
+ */
 async function runAnywhere(
   run: BundlerRun,
   macroCommand: readonly string[] | undefined,
@@ -95,7 +98,10 @@ async function runAnywhere(
     : { result, macros: NO_MACROS };
 }
 
-/** For `export * from "cell:NAME"` in a second file, the bundler copies from a variable that it never declares. */
+/**
+ * Whether the bundle has a broken re-export. For `export * from "cell:NAME"` in an imported file, the bundler uses a
+ * variable that it never declares.
+ */
 function hasUnboundReExport({ outputs }: BundlerResult): boolean {
   return outputs.filter(({ kind }) => kind === "entry-point").some(({ bytes }) => {
     const code = new TextDecoder().decode(bytes);

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 
-/** The names of files that the runtime runs. */
+/** Matches the names of JavaScript and TypeScript files. */
 export const CODE_NAME = /\.[cm]?[jt]sx?$/;
 
 /** Patterns of code that depends on the files around it, each with the reason. */
@@ -20,8 +20,8 @@ const SIGNS: readonly (readonly [sign: RegExp, reason: string])[] = [
 const CODE_AS_FILE = /\.[cm]?[jt]sx?["']\s*with\s*\{\s*type\s*:\s*["']file["']/;
 
 /**
- * Why a file would not work inside of a bundle, such as "starts a worker"; undefined when nothing shows that. Only the text
- * is looked at. A false positive costs a larger package, and nothing else.
+ * Returns why a file would not work in a bundle, such as "starts a worker", or undefined. This is a text scan, and a
+ * false positive only makes the package larger.
  */
 export function locationDependence(file: string): string | undefined {
   if (file.endsWith(".node")) return "is native code";

@@ -2,21 +2,22 @@ import { readFileSync } from "node:fs";
 import { type ImportGraph, isInstalled } from "./import_graph.ts";
 import { CODE_NAME } from "./location_dependence.ts";
 
-/** In a source: every class, and the functions of the top level. */
+/** Patterns that match a source's classes and top-level functions. */
 const DECLARED = [
   /\bclass\s+([\w$]+)/g,
   /^(?:export\s+)?(?:default\s+)?(?:async\s+)?function[\s*]+([\w$]+)/gm,
   /^(?:export\s+)?(?:const|let|var)\s+([\w$]+)(?::[^\n]*?)?\s*=\s*(?:(?:class|function|async)\b|[(<]|[\w$]+\s*=>)/gm,
 ];
-/** In a bundle: the classes and functions whose name ends in a digit. */
+/** Patterns that match a bundle's classes and functions whose names end in a digit. */
 const NUMBERED = [
   /\b(?:class|function)[\s*]+([\w$]+\d)(?![\w$])/g,
   /(?<![\w$.])([\w$]+\d)=(?:(?:class|function|async)\b|\(|[\w$]+=>)/g,
 ];
 
 /**
- * Whether the bundler has renamed a class or a function of the user's. It makes `User2` of the second `User`, and tables
- * and errors are named after classes. Only the text is looked at. A false positive costs a larger package.
+ * Whether the bundler has renamed one of the user's classes or functions, such as a second `User` to `User2`. That
+ * matters because database tables and errors are named after classes. This is a text scan, and a false positive only
+ * makes the package larger.
  */
 export function renamesOwnCode({ files, outputs }: ImportGraph): boolean {
   const own = files.filter((file) => !isInstalled(file) && CODE_NAME.test(file));

@@ -7,15 +7,15 @@ import { foreignCodePlugins } from "../../../host/file_trust/mod.ts";
 /** The prefix of the import specifiers of other services. */
 export const SERVICE_PREFIX = "cell:";
 
-/** One run of the bundler. It is plain data, as its result is: a child process may do the run. */
+/** The input of one bundler run. Like the result, it is plain data, so that a child process can do the run. */
 export interface BundlerRun {
   /** The service's entry file, which determines which users' files are trusted. */
   readonly source: string;
   readonly options: BunTsconfigOptions;
   readonly config: Bun.BuildConfig;
-  /** The specifiers that stay imports. */
+  /** The specifiers to leave as imports instead of bundling them. */
   readonly external: readonly string[];
-  /** The files that are taken as empty modules. */
+  /** The files to replace with empty modules. */
   readonly emptied: readonly string[];
 }
 
@@ -51,7 +51,7 @@ export async function runBundler(
 ): Promise<BundlerResult> {
   const rewritten = new Set<string>();
   const refusesMacros = macroPlugin === undefined;
-  // Without a tsconfig.json of ours the bundler takes the nearest one of each file, even another user's.
+  // Always pass a tsconfig.json. Otherwise the bundler uses the one nearest to each file, even another user's.
   using tsconfig = rereadableFile("tsconfig.json", tsconfigText(options));
   const { success, logs, outputs, metafile } = await Bun.build({
     ...config,
@@ -88,7 +88,7 @@ export function isRefusedMacro({ message }: Pick<BundlerError, "message">): bool
   return message.startsWith("Macros are disabled");
 }
 
-/** Whether the runtime says that a macro has thrown or rejected, or that its module has. It drops the macro's message. */
+/** Whether a runtime error means that a macro or its module has thrown. Such an error lacks the macro's own message. */
 export function isMacroFailure(message: string): boolean {
   return /cannot coerce Exception|macro threw exception|"MacroLoadError" error in macro/.test(message);
 }

@@ -10,7 +10,7 @@ interface SourceMap {
 export interface MapOptions {
   /** The folder that the bundler ran in. The map's paths are relative to it. */
   workingFolder: string;
-  /** How many lines were taken from the front of the bundle since the map was made. */
+  /** The number of lines removed from the start of the bundle since the map was made. */
   linesRemoved: number;
 }
 
@@ -26,7 +26,7 @@ export function inlineSourceMap(text: string, { workingFolder, linesRemoved }: M
   const map = {
     version: 3,
     sources: paths.map((path) => relative(folder, path)),
-    // The runtime refuses a map without them.
+    // The runtime rejects a map without `sourcesContent`.
     sourcesContent: paths.map(() => null),
     names: [],
     mappings: mappings.slice(linesRemoved),

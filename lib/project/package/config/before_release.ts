@@ -4,7 +4,7 @@ import { releaseSettings, type WrittenSettings } from "./release_settings.ts";
 export interface BeforeRelease {
   /** The command and its arguments, with `{data}` not yet replaced. */
   readonly command: readonly string[];
-  /** The first word, if Cell runs it itself. It is relative to the folder of `cell.toml`. */
+  /** The command's first word if it is a script that Cell runs itself, relative to the folder of `cell.toml`. */
   readonly script: string | undefined;
   readonly timeoutMs: number;
 }

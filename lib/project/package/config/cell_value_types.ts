@@ -20,7 +20,7 @@ import { checkEnvironment } from "../environment/parse_environment.ts";
 
 const KEEP_MODES = ["every-node", "exactly-one"] as const;
 
-/** A name that a user's service may have. */
+/** The value type for the name of a user's service. */
 export const SERVICE_NAME: ValueType<string> = refined(
   text("a name in quotes"),
   (name) => (assertUserServiceName(name), name),
@@ -51,7 +51,7 @@ export const ACCESS_LIST: ValueType<string[]> = {
   },
 };
 
-/** Variables by name. */
+/** The value type for a table of environment variables. */
 export const ENVIRONMENT: ValueType<Record<string, string>> = {
   expected: 'a table such as { CURRENCY = "EUR" }',
   read(value) {
@@ -72,7 +72,7 @@ export const ENVIRONMENT: ValueType<Record<string, string>> = {
   },
 };
 
-/** A number of replicas, or a mode. */
+/** The value type of `keep`: a number of replicas, or one of `KEEP_MODES`. */
 export const KEEP: ValueType<number | (typeof KEEP_MODES)[number]> = {
   expected: `a number from 1 to ${INSTANCES_MAX}, ${KEEP_MODES.join(" or ")}`,
   names: KEEP_MODES,
@@ -85,7 +85,10 @@ export const KEEP: ValueType<number | (typeof KEEP_MODES)[number]> = {
   },
 };
 
-/** Milliseconds, Infinity for "never". Less than a second would replace a node that only restarts its agent. */
+/**
+ * The value type of `replace_after`: milliseconds, or Infinity for "never". Less than a second would replace a node
+ * that is only restarting its agent.
+ */
 export const REPLACE_AFTER: ValueType<number> = {
   expected: 'a duration from "1s" to "24d" such as "30s", or "never"',
   read: fromText((text) => {
@@ -96,12 +99,15 @@ export const REPLACE_AFTER: ValueType<number> = {
   }),
 };
 
-/** A duration as milliseconds. Only 0 needs no unit. */
+/** Parses a duration into milliseconds. Any value but 0 needs a unit. */
 export function durationOrZero(value: unknown): number | undefined {
   return isZero(value) ? 0 : parseDurationMs(String(value));
 }
 
-/** The type of a scaling rule: what `read` finds, within the bounds that the agent checks too. */
+/**
+ * Returns the value type of a scaling rule. `read` parses the value, which must be within the bounds that the agent
+ * checks too.
+ */
 export function scalingRule<Name extends keyof ScalingRules>(
   name: Name,
   read: (value: unknown) => ScalingRules[Name],
@@ -110,7 +116,10 @@ export function scalingRule<Name extends keyof ScalingRules>(
   return refined({ expected, read }, (value) => isValid(value as never) ? value! : undefined);
 }
 
-/** The type of a routing option: what `readText` makes of a text, or any other value, within the bounds of a caller's options. */
+/**
+ * Returns the value type of a routing option. `readText` parses strings, and the value must be within the same bounds
+ * as a caller's options.
+ */
 export function routingOption<Name extends keyof RoutingOptions>(
   name: Name,
   readText: (text: string) => unknown,

@@ -6,7 +6,7 @@ import type { WrittenSettings } from "./release_settings.ts";
 /** The settings of `[cell.data]`. */
 export type DataSettings = Values<typeof CELL_KEYS.data>;
 
-/** The settings of a manifest or a configuration; undefined without the table. */
+/** Returns the `[cell.data]` settings of a manifest or configuration, or undefined if it has no such table. */
 export function dataSettings({ settings }: { readonly settings?: WrittenSettings }): DataSettings | undefined {
   return settings?.[DATA_TABLE] === undefined ? undefined : valuesOrDefaults(CELL_KEYS.data, settings);
 }

@@ -16,19 +16,19 @@ export function programSettings({ settings }: { readonly settings?: WrittenSetti
   return { ...program, isTcp: tcp === true, ...hasHttp && { http: valuesOrDefaults(CELL_KEYS.http, settings) } };
 }
 
-/** Whether a node has to know these settings to run the service. */
+/** Whether the service uses program, HTTP or TCP settings, which a node must understand in order to run it. */
 export function needsProgramFormat(written: { readonly settings?: WrittenSettings }): boolean {
   const { command, uses, http, isTcp } = programSettings(written);
   return command !== undefined || uses.length > 0 || http !== undefined || isTcp;
 }
 
-/** Whether a service counts as a database, which shares its data folder with no second process. */
+/** Whether a service is treated as a database, so that only one process at a time may use its data folder. */
 export function ownsDataFolder(written: { readonly settings?: WrittenSettings }): boolean {
   const { command = [], isTcp } = programSettings(written);
   return isTcp || command.some((word) => word.includes("{data}"));
 }
 
-/** Warnings of a command whose program would get no requests, or no port. */
+/** Returns warnings if the program of `command` would get no requests or no port. */
 export function commandWarnings(written: { readonly settings?: WrittenSettings }): string[] {
   const { command = [], http, isTcp } = programSettings(written);
   const warnings: string[] = [];

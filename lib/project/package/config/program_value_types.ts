@@ -20,7 +20,10 @@ const STOP_SIGNALS: readonly NodeJS.Signals[] = [
   "SIGWINCH",
 ];
 
-/** A program and its arguments. One text with spaces is refused, because no shell would split it. */
+/**
+ * The value type of a command: a program and its arguments. A single string with spaces is refused, because no shell
+ * splits it.
+ */
 export const COMMAND: ValueType<string[]> = {
   expected: 'a list of words in quotes such as ["python3", "app.py"]',
   read(value) {
@@ -41,7 +44,10 @@ export const STOP_SIGNAL: ValueType<NodeJS.Signals> = refined(
   (name) => STOP_SIGNALS.find((signal) => signal === name.trim().toUpperCase().replace(/^(?:SIG)?/, "SIG")),
 );
 
-/** Host names as a client sends them: in lower case, and with Punycode for other letters than ASCII. */
+/**
+ * The value type of a list of host names, normalized as clients send them: in lower case, and with Punycode for
+ * non-ASCII letters.
+ */
 export const HOSTS: ValueType<string[]> = refined(
   listOf(
     refined(text(`a list of at most ${HOSTS_MAX} names such as ["shop.example.com", "*.example.com"]`), hostName),
@@ -50,14 +56,17 @@ export const HOSTS: ValueType<string[]> = refined(
   (hosts) => [...new Set(hosts)],
 );
 
-/** Reads host names that no `cell.toml` has. Throws INVALID_ARGUMENT, which begins with `what`. */
+/**
+ * Parses host names that do not come from a `cell.toml`. Throws INVALID_ARGUMENT with a message that begins with
+ * `what`.
+ */
 export function parseHosts(names: readonly string[], what: string): string[] {
   const hosts = tolerating(RangeError, () => HOSTS.read([...names]));
   if (hosts !== undefined) return hosts;
   throw new CellError("INVALID_ARGUMENT", `${what}: expected ${HOSTS.expected}, found ${JSON.stringify(names)}`);
 }
 
-/** A path as a client sends it, without a slash at its end. */
+/** The value type of a URL path prefix, normalized as clients send it, and without a trailing slash. */
 export const PATH_PREFIX: ValueType<string> = refined(
   text(
     `a path in quotes such as "/api", of at most ${PATH_BYTES_MAX} bytes, without "?", "#" and "*"`,

@@ -1,13 +1,16 @@
 import { type Values, valuesOrDefaults } from "../../../host/toml/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 
-/** The keys of `CELL_KEYS.settings` that a `cell.toml` has, by their paths, with the values as the file has them. */
+/** The settings that a `cell.toml` contains, by dotted key path, with their values as written. */
 export type WrittenSettings = { readonly [path: string]: unknown };
 
 /** The settings that belong to a release. */
 export type ReleaseSettings = Values<typeof CELL_KEYS.settings>;
 
-/** The settings of a manifest or a configuration. Keys and values of a later version count as not written. */
+/**
+ * Parses the release settings of a manifest or configuration. Keys and values that only a later version knows are
+ * ignored.
+ */
 export function releaseSettings({ settings }: { readonly settings?: WrittenSettings }): ReleaseSettings {
   return valuesOrDefaults(CELL_KEYS.settings, settings);
 }

@@ -20,18 +20,21 @@ const DEPENDENCIES_MAX = 256;
 /** The settings of `[cell.cluster]`: how the cluster keeps a service. */
 export type ClusterConfig = Values<typeof CELL_KEYS.cluster>;
 
-/** A service of the registry that another one calls. */
+/** The configuration of a dependency: a registry service that this service calls. */
 export type DependencyConfig = Required<Values<typeof CELL_KEYS.dependency>>;
 
 /** The parsed `cell.toml` of a service. The command line overrides it. `CELL_KEYS` describes the fields. */
 export interface ServiceConfig extends Omit<Values<typeof CELL_KEYS.service>, "isPublic"> {
   isPublic?: true;
   cpuTarget?: number;
-  /** The other rules that scale by load. */
+  /** The autoscaling rules, apart from the replica bounds. */
   scaling?: ScalingRules;
   /** The services that may call this one. If absent, all may. */
   allow?: string[];
-  /** The tables with an `authority` below `[cell]`, and `[cell.dependencies]`, by the name that the code imports. */
+  /**
+   * The registry dependencies, by the name that the code imports. They come from `[cell.dependencies]`, and from tables
+   * below `[cell]` that have an `authority`.
+   */
   dependencies?: Record<string, DependencyConfig>;
   routing?: ServiceRouting;
   cluster?: ClusterConfig;
@@ -52,7 +55,7 @@ const ADVICE: readonly (readonly [path: RegExp, advice: string])[] = [
     "It belongs to a machine: write it below [node] in its node.toml.",
   ],
   [/^cell\.routing\..+\.shed$/, "It belongs to the service that is called."],
-  // The role `autoscaler` says target_cpu for cpu_target.
+  // The `autoscaler` role's name for cpu_target is target_cpu.
   [/^cell\.biology\.target_(cpu|in_flight|rps|p99|memory|metric).*/, "Write $1_target."],
   [/^cell\.(?!(?:biology|access|routing|capsid|cluster)\.).+\.version$/, "cell.lock holds the release."],
 ];
@@ -72,7 +75,10 @@ export function readServiceConfig(folder: string, stage?: BuildStage): ServiceCo
   return text === undefined ? NO_CONFIG : parseServiceConfig(path, text, stage);
 }
 
-/** Throws like `readServiceConfig` when a path of `[cell.capsid]` is missing on this machine, or would open its cell home. */
+/**
+ * Throws like `readServiceConfig` if a path in `[cell.capsid]` is missing on this machine, or would expose the Cell
+ * home.
+ */
 export function assertCapsidPaths(folder: string, capsid: CapsidSettings): void {
   const problem = localPathProblem(capsid);
   if (problem === undefined) return;
@@ -150,8 +156,9 @@ function takeDependencies(reader: KeyReader): Record<string, DependencyConfig> {
 }
 
 /**
- * A table with an `authority` is a dependency even under the name of a key, so that a new key breaks no file. A variable may be
- * called authority. Under any other name, a table with a misspelt `authority` is refused as a dependency.
+ * Whether an entry of `[cell]` is a dependency. A table with an `authority` is one even if it is named like a key, so
+ * that adding keys breaks no file. `env` is exempt, since a variable may be called authority. Under other names, a
+ * table with a misspelt `authority` is reported as an invalid dependency.
  */
 function isDependency(name: string, value: unknown): boolean {
   if (!isTable(value) || name === "env") return false;
@@ -170,7 +177,7 @@ function takeRoutingOfOthers(reader: KeyReader): ServiceRouting["of"] {
   }));
 }
 
-/** Refuses rules that contradict each other or the maximum. */
+/** Reads the scaling rules, and throws if they contradict each other or the maximum replica count. */
 function readScaling(reader: KeyReader, { minReplicas = 0, maxReplicas = Infinity }): ScalingRules {
   if (minReplicas > maxReplicas) {
     throw reader.refused(
@@ -192,7 +199,10 @@ function readScaling(reader: KeyReader, { minReplicas = 0, maxReplicas = Infinit
   );
 }
 
-/** A near replica helps only callers that choose an instance by its distance or its latency. */
+/**
+ * Throws unless the routing strategy chooses instances by distance or latency, since a nearby replica is useless
+ * otherwise.
+ */
 function assertPrefersNear(reader: KeyReader): void {
   const { strategy = "adaptive" } = reader.read(CELL_KEYS.routing);
   if (["adaptive", "geographic", "fastest"].includes(strategy)) return;

@@ -2,12 +2,12 @@ import { HOUR, MIB, MINUTE, SECOND } from "../../../base/mod.ts";
 import type { KeyGroup } from "../../../host/toml/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 
-/** Values of keys, in the groups and under the fields of `CELL_KEYS`. */
+/** The values of settings, grouped and named as in `CELL_KEYS`. */
 export type SettingValues = { readonly [Group in keyof typeof CELL_KEYS]?: object | undefined };
 
 const TIME_UNITS = [["h", HOUR], ["m", MINUTE], ["s", SECOND]] as const;
 
-/** The values as cell.toml would have them, by their paths below `[cell]`. Those that are unset or the default are left out. */
+/** Formats values in cell.toml syntax, by key path below `[cell]`. Unset and default values are omitted. */
 export function settingTexts(values: SettingValues): Map<string, string> {
   const texts = new Map<string, string>();
   for (const [group, rows] of Object.entries<KeyGroup>(CELL_KEYS)) {

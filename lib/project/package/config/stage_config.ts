@@ -30,8 +30,8 @@ export function stagedServiceName(service: string, stage: Stage): string {
 }
 
 /**
- * Turns a service's `cell.toml` into that of its stage. The stage inherits neither the hosts, nor the place of the backup, nor
- * `public`. Throws INVALID_ARGUMENT if the overrides name production's host or place.
+ * Applies a stage's overrides to a service's `cell.toml`. The stage does not inherit the hosts, the backup destination
+ * or `public`. Throws INVALID_ARGUMENT if the overrides name one of production's hosts or its backup destination.
  */
 export function applyStage(reader: KeyReader, { name, overrides = {} }: BuildStage): void {
   const claims = (): string[] =>

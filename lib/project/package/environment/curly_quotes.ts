@@ -7,8 +7,8 @@ const CLOSING: { readonly [opening: string]: string } = {
 };
 
 /**
- * The value that stands in curly quotes at the beginning of a text, and what follows them; undefined without such quotes.
- * A closing quote inside of the value is taken for the end, as it is with other quotes.
+ * Splits a text into a leading value in curly quotes and the rest. Returns undefined without such quotes. The first
+ * closing quote ends the value, as with other quotes.
  */
 export function inCurlyQuotes(text: string): { value: string; rest: string } | undefined {
   const closing = CLOSING[text[0] ?? ""];
@@ -16,7 +16,7 @@ export function inCurlyQuotes(text: string): { value: string; rest: string } | u
   return end < 1 ? undefined : { value: text.slice(1, end), rest: text.slice(end + 1) };
 }
 
-/** The warning for a variable whose curly quotes were taken for quotes. */
+/** Returns the warning that a variable's curly quotes were treated as quotes. */
 export function curlyQuotesTaken(place: string, name: string): string {
   return `${place}: the curly quotes around ${name} are taken for quotes. To keep them, write '...' around them in a file`;
 }

@@ -4,7 +4,7 @@ import { curlyQuotesTaken, inCurlyQuotes } from "./curly_quotes.ts";
 /** The maximum length of an environment file. */
 const FILE_LENGTH_MAX = 4 * MIB;
 
-/** What may follow the closing quote of a value: a comment. */
+/** Matches the text allowed after a value's closing quote: whitespace and a comment. */
 const NOTHING_MORE = /^\s*(?:#.*)?$/;
 
 const ESCAPES: { readonly [letter: string]: string } = {
@@ -17,10 +17,12 @@ const ESCAPES: { readonly [letter: string]: string } = {
 };
 
 /**
- * The variables of an environment file, in their order: `NAME=VALUE` lines, `export NAME=VALUE` too; empty lines and
- * lines that begin with # are skipped. An unquoted value ends at ` #` or at the end of the line. One in single quotes is
- * taken as it is, one in double quotes knows \n \r \t \" \\ \$; both may have several lines. Curly quotes are quotes on one
- * line, with a warning. Nothing is expanded. Throws INVALID_ARGUMENT with the line.
+ * Parses an environment file, and returns its variables in order. Lines are `NAME=VALUE` or `export NAME=VALUE`; empty
+ * lines and lines that begin with # are skipped.
+ *
+ * An unquoted value ends at ` #` or at the end of the line. A single-quoted value is literal, and a double-quoted value
+ * supports \n \r \t \" \\ \$. Both may span lines. Curly quotes work within one line, with a warning. Nothing is
+ * expanded. Throws INVALID_ARGUMENT with the line number.
  */
 export function parseEnvFile(
   text: string,

@@ -57,7 +57,10 @@ export function assertHasProgram(manifest: PackageManifest, env: Variables): voi
   );
 }
 
-/** The command's first word, unless that is a file of the package or of the data folder. */
+/**
+ * Returns the program that the machine must have: the command's first word, unless that is a file in the package or the
+ * data folder.
+ */
 function machineProgramOf(manifest: PackageManifest): string | undefined {
   const word = programSettings(manifest).command?.[0];
   if (word === undefined || word.includes("{")) return undefined;

@@ -7,7 +7,7 @@ import { type ServiceRouting, usableServiceRouting } from "../../../service/mod.
 import { PACKAGE_FILES_MAX } from "./package_limits.ts";
 import { isTreeName, parseTree, type TreeManifest } from "./tree_manifest.ts";
 
-/** The version of the layout of a package with a bundle. */
+/** The format number of a package with a bundle. */
 export const PACKAGE_FORMAT = 1;
 /** The format number of a package with a tree of files. A Cell that reads only bundles refuses this number. */
 export const TREE_FORMAT = 2;
@@ -27,7 +27,7 @@ const SCHEDULE_FORMAT = 5;
 const STAGE_FORMAT = 6;
 /** Like DATA_FORMAT, for a package with `before_release`. An older Cell would start it without that command. */
 const BEFORE_RELEASE_FORMAT = 7;
-/** Among the written settings, this entry says that the file has `[cell.data]`, which may be empty. */
+/** The key among the written settings which records that `[cell.data]` is present, even if it is empty. */
 export const DATA_TABLE = "cell.data";
 /** The name of the file with a package's bundled code. */
 export const CODE_FILE = "service.js";
@@ -46,7 +46,9 @@ export interface PackageManifest {
    * staged names.
    */
   stage?: Stage;
-  /** The name of the source file, without folders. Of a foreign program it is the command's first word; of a site it is empty. */
+  /**
+   * The base name of the source file. For a foreign program it is the command's first word, and for a site it is empty.
+   */
   entry: string;
   /** The fingerprint of the schema. */
   species: string;
@@ -54,11 +56,14 @@ export interface PackageManifest {
   defaultClass: boolean;
   /** Where the runtime finds the function of each method. */
   origins: { [method: string]: MethodOrigin };
-  /** The names that the code uses of other services. A list with `*` also has the methods that the service had at the build. */
+  /**
+   * The names that the code imports from each other service. A list with `*` also has the methods that the service had
+   * at build time.
+   */
   remoteImports: RemoteImports;
   /** The recorded schemas of other services that the code was compiled against. */
   imports: { [service: string]: Schema };
-  /** Which services may call; without it all may. */
+  /** The services that may call this one. If absent, all may. */
   allow?: string[];
   /** Whether other clusters can discover the service. */
   isPublic?: true;
@@ -70,9 +75,9 @@ export interface PackageManifest {
   events?: ServiceEvents;
   /** Whether a release starts beside the previous one, or after it has stopped. If absent, the agent decides. */
   swap?: "beside" | "after";
-  /** A node runs at most one instance, because the service keeps its data in its folder. */
+  /** Set if a node may run at most one instance, because the service stores its data in its folder. */
   isSingle?: true;
-  /** The other keys of its `cell.toml`, for `releaseSettings`; absent if there are none. */
+  /** The remaining keys of the `cell.toml`, which `releaseSettings` reads. Absent if there are none. */
   settings?: { readonly [path: string]: unknown };
   /** The layout of an unbundled package, which holds the original files. */
   tree?: TreeManifest;
@@ -111,7 +116,10 @@ export function manifestText(manifest: PackageManifest): string {
   return `${JSON.stringify({ ...ordered, ...guard }, null, 2)}\n`;
 }
 
-/** Reads a manifest whose hash was checked. Throws FAILED_PRECONDITION for one of another version or of another shape. */
+/**
+ * Parses a manifest whose hash was verified. Throws FAILED_PRECONDITION if its format is unsupported or its shape is
+ * invalid.
+ */
 export function parseManifest(text: string, path: string): PackageManifest {
   try {
     return checked(JSON.parse(text), path);
@@ -133,7 +141,10 @@ export function hasSchedule({ events }: PackageManifest): boolean {
   return Object.values(events?.handles ?? {}).some(({ cron }) => cron !== undefined);
 }
 
-/** The number that keeps a package off the versions of cell that would run it wrongly. */
+/**
+ * Returns the format number that makes older Cell versions refuse a package that they would run wrongly, if it needs
+ * one.
+ */
 function guardFormat(manifest: PackageManifest): number | undefined {
   if (manifest.settings?.["cell.before_release"] !== undefined) return BEFORE_RELEASE_FORMAT;
   if (manifest.stage !== undefined) return STAGE_FORMAT;

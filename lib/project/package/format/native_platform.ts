@@ -18,7 +18,9 @@ const UNIVERSAL_PART_BYTES = 20;
 /** The minimum size of a native binary, which also covers every header that is read. */
 const PROGRAM_BYTES_MIN = 256;
 
-/** The platforms that a program or a library runs on, such as "linux-x64-glibc"; none for any other file. */
+/**
+ * Returns the platforms that a native program or library runs on, such as "linux-x64-glibc". Empty for any other file.
+ */
 export function platformsOf(content: Uint8Array): string[] {
   if (content.length < PROGRAM_BYTES_MIN) return [];
   const bytes = Buffer.from(content.buffer, content.byteOffset, content.length);
@@ -47,7 +49,10 @@ export function ownPlatform(): string {
   return `linux-${process.arch}-${readFileSync("/proc/self/maps", "latin1").includes("/ld-musl-") ? "musl" : "glibc"}`;
 }
 
-/** Whether a file for one of these platforms runs on `platform`. A file that needs no C library runs with either. */
+/**
+ * Whether a binary for one of `platforms` runs on `platform`. A binary that needs no C library runs with both glibc and
+ * musl.
+ */
 export function runsOn(platform: string, platforms: readonly string[]): boolean {
   return platforms.some((other) => `${platform}-`.startsWith(`${other}-`));
 }

@@ -4,7 +4,7 @@ import type { BunTsconfigOptions } from "../../../schema/typescript/mod.ts";
 
 /** The folder of a package that holds the project. */
 export const PROJECT_FOLDER = "app";
-/** The folder of a package that holds each `node_modules` that lay outside of the project. */
+/** The folder in a package that holds the `node_modules` folders from outside the project. */
 export const LINKED_FOLDER = "linked";
 /** The maximum length of a path in a package, so that it still fits after the home's path. */
 const NAME_LENGTH_MAX = 1024;

@@ -20,7 +20,7 @@ export async function* readArchive(sha256: string): AsyncGenerator<Uint8Array, v
   const path = packagePath(sha256);
   const { files } = await inTurns(verification(path, sha256));
   const step = turnTaker();
-  // The content is read again, a chunk at a time: it need not stay in memory for as long as it is sent.
+  // Read the files again in chunks, so that they need not stay in memory during the transfer.
   for (const name of [MANIFEST_FILE, ...Object.keys(files)]) {
     for (const chunk of part(path, name)) {
       yield chunk;

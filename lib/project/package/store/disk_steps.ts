@@ -1,7 +1,10 @@
 import { closeSync, fsync, fsyncSync, openSync, rm, rmSync } from "node:fs";
 import { flushDriveCache } from "../../../host/sys/mod.ts";
 
-/** The steps between two turns of the event loop. They take a few milliseconds, and a fraction of a second on a slow card. */
+/**
+ * The number of steps between two yields to the event loop. They take a few milliseconds, or a fraction of a second on
+ * a slow SD card.
+ */
 export const STEPS_PER_TURN = 16;
 
 /** A disk operation that may take seconds, in a blocking and a non-blocking form. */
@@ -44,7 +47,7 @@ export function flush(path: string, { isLast }: { readonly isLast: boolean }): D
   };
 }
 
-/** Removes a folder with all that is in it, if it is there. */
+/** Returns the operation that removes a folder recursively, if it exists. */
 export function removal(path: string): DiskWait {
   const options = { recursive: true, force: true };
   return {
@@ -53,7 +56,7 @@ export function removal(path: string): DiskWait {
   };
 }
 
-/** Runs the steps without a pause. */
+/** Runs all steps synchronously. */
 export function atOnce<T>(steps: DiskSteps<T>): T {
   for (let next = steps.next();;) {
     if (next.done) return next.value;
@@ -88,7 +91,7 @@ export function turnTaker(): () => Promise<void> | undefined {
   return () => ++steps % STEPS_PER_TURN === 0 ? new Promise<void>((resolve) => setImmediate(resolve)) : undefined;
 }
 
-/** Stands in for node:fs/promises, which every worker would then keep in memory. */
+/** Promisifies a callback. It avoids importing node:fs/promises, which every worker would then keep in memory. */
 function untilCalledBack(begin: (done: (error: Error | null) => void) => void): Promise<void> {
   return new Promise((resolve, reject) => begin((error) => error ? reject(error) : resolve()));
 }

@@ -31,17 +31,17 @@ export interface Package {
   readonly schema: Schema;
 }
 
-/** Files are hashed in parts of this size: a library of 20 MB does not stay in the memory of an instance. */
+/** The chunk size for hashing files, so that a 20 MB library does not stay in an instance's memory. */
 const CHUNK_BYTES = 64 * KIB;
 const EXECUTABLE_MODE = 0o500;
 const ADVICE = "Deploy the service again: cell deploy FILE";
 
-/** The start of one worker asks for the manifest several times in a row, and parsing a large one takes 30 ms. */
+/** The last parsed manifest. A starting worker needs it several times, and parsing a large one takes 30 ms. */
 let lastParsed: { readonly sha256: string; readonly manifest: WeakRef<PackageManifest> } | undefined;
 
 /**
- * Opens the package of this name and checks every byte of it. Throws NOT_FOUND when there is none, and DATA_LOSS, which
- * names the file, when one is not as it was built.
+ * Opens a package and verifies all its files. Throws NOT_FOUND if it is missing, and DATA_LOSS with the name of a
+ * damaged file.
  */
 export async function openPackage(sha256: string): Promise<Package> {
   const path = packagePath(sha256);
@@ -52,15 +52,15 @@ export async function openPackage(sha256: string): Promise<Package> {
 }
 
 /**
- * The absolute folder in a package that stands for the folder of the service's `cell.toml`, and whether the package has a
- * TypeScript entry. A foreign program and a site have none.
+ * Returns the absolute path in a package that corresponds to the folder of the service's `cell.toml`, and whether the
+ * package has a TypeScript entry. Foreign programs and sites have none.
  */
 export function serviceFiles({ path, manifest: { tree } }: Package): { folder: string; hasEntry: boolean } {
   if (tree === undefined) return { folder: path, hasEntry: true };
   return { folder: join(path, tree.folder ?? PROJECT_FOLDER), hasEntry: tree.entry !== undefined };
 }
 
-/** Makes the links of a restored package, for a worker that may not write there. Throws like `packageManifest`. */
+/** Recreates the links of a restored package, for a worker that may not write to it. Throws like `packageManifest`. */
 export function completePackage(sha256: string): void {
   atOnce(completion(packagePath(sha256), packageManifest(sha256)));
 }
@@ -89,7 +89,7 @@ export function packagePath(sha256: string): string {
   return join(home(), "packages", sha256);
 }
 
-/** Reads all files of a package and compares their hashes with its name. */
+/** Verifies all files of a package against its hash, and returns its manifest. */
 export function verifiedPackage(path: string, sha256: string): PackageManifest {
   return atOnce(verification(path, sha256));
 }

@@ -23,7 +23,7 @@ export async function isStoredWhole(sha256: string): Promise<boolean> {
   return await inTurns(storedState(sha256)) === "whole";
 }
 
-/** `isStoredWhole` in steps. It also tells a missing package from a damaged one. */
+/** Like `isStoredWhole`, but in steps, and it distinguishes a missing package from a damaged one. */
 export function* storedState(sha256: string): DiskSteps<"missing" | "whole" | "damaged"> {
   const path = packagePath(sha256);
   const now = new Date();
@@ -51,7 +51,7 @@ export class PackageDraft implements Disposable, AsyncDisposable {
     this.#attempt(() => mkdirSync(this.#folder, { mode: FOLDER_MODE }));
   }
 
-  /** Begins a file of the package. */
+  /** Creates a file in the draft, and opens it for writing. */
   create(name: string): DraftFile {
     const path = join(this.#folder, name);
     this.#attempt(() => this.#makeFolder(dirname(path)));
@@ -106,7 +106,7 @@ export class PackageDraft implements Disposable, AsyncDisposable {
     try {
       renameSync(this.#folder, path);
     } catch (error) {
-      // A folder that has something in it is not replaced.
+      // The rename fails if a non-empty folder already has the name.
       if ((yield* storedState(sha256)) !== "whole") throw error;
       return false;
     }

@@ -10,8 +10,9 @@ const FOLDER_MODE = 0o700;
 const PINNED = "pinned\n";
 
 /**
- * Offers a stored package of the registry to peers, and spares it from `prunePackages` within `[registry] keep`. A pinned package
- * stays beyond that limit: it is for the author's copy of a package that no git mirror has. Throws as `replaceFile`.
+ * Offers a stored registry package to peers, and protects it from `prunePackages` within the limit `[registry] keep`. A
+ * pinned package is exempt from that limit, which is meant for an author's package that no git mirror has. Throws like
+ * `replaceFile`.
  */
 export function offerPackage(sha256: string, { isPinned = false }: { isPinned?: boolean } = {}): void {
   write(markOf(sha256), isPinned || isPinnedPackage(sha256) ? PINNED : "");
@@ -22,7 +23,7 @@ export function isOffered(sha256: string): boolean {
   return existsSync(markOf(sha256)) && existsSync(packagePath(sha256));
 }
 
-/** The hashes of the offered packages, the one that was installed or published last at the front. */
+/** Returns the hashes of the offered packages, most recently installed or published first. */
 export function offeredPackages(): string[] {
   const folder = join(home(), "registry", "offered");
   const names = existsSync(folder) ? readdirSync(folder) : [];
@@ -43,8 +44,8 @@ export function storeSource(sha256: string, bytes: Uint8Array): void {
 }
 
 /**
- * Ends the offer of the oldest packages until the rest fits into `[registry] keep`, and returns the rest. Packages in `needed` and pinned
- * ones stay in any case, and do not count.
+ * Stops offering the oldest packages until the rest fit into `[registry] keep`, and returns the rest. Pinned packages
+ * and those in `needed` always stay, and do not count towards the limit.
  */
 export async function trimOffered(needed: ReadonlySet<string>): Promise<string[]> {
   const offered = offeredPackages();

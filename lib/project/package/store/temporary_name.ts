@@ -1,11 +1,11 @@
 const PREFIX = ".building-";
 
-/** The name of a folder in `packages/` that is not a package yet, or no longer. */
+/** Returns a unique name for a folder in `packages/` that is being written or deleted. */
 export function temporaryName(): string {
   return `${PREFIX}${process.pid}-${crypto.randomUUID().slice(0, 8)}`;
 }
 
-/** Whether a folder is one that a build which was interrupted may have left behind. */
+/** Whether a folder's name is from `temporaryName`. An interrupted build may leave such a folder behind. */
 export function isTemporaryName(name: string): boolean {
   return name.startsWith(PREFIX);
 }

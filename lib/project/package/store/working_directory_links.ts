@@ -32,16 +32,20 @@ const POLL_MS = 1 * SECOND;
 const HAND_OVER_MS = 10 * SECOND;
 /** Matches the target of a link that Cell made from a service's working directory into a package. */
 const INTO_PACKAGE = /^(?:\.\.\/)+packages\/[0-9a-f]{64}\//;
-/** Holds the hash of the package that is shown, then the paths of the links. The folder may be too large to search. */
+/**
+ * The file that records the linked package's hash, and then the paths of the links. The folder may be too large to
+ * search for them.
+ */
 const RECORD_FILE = `.shown${HERE_SUFFIX}`;
 const SEPARATOR = "\0";
 
 /**
- * Makes the files that `[cell] files` names appear in the service's working directory, as links into the package. Their
- * folders are real, so what the service writes there outlasts the package. Releases share the working directory, so the
- * links belong to the newest release that runs. A file that the service has put there stays.
+ * Links the files of `[cell] files` from the package into the service's working directory. Their parent folders are
+ * real, so files that the service writes there outlive the package. Releases share the working directory, so the links
+ * point into the newest running release. A file that the service has created is never replaced.
  *
- * A foreign program gets its whole folder so. Its `writable` paths are made where they are missing, and are its own data.
+ * A foreign program's whole folder is linked in this way. Its `writable` paths are created if missing, and hold its own
+ * data.
  */
 export function linkFiles(opened: Package, release: number, warn: (line: string) => void): void {
   const { service } = opened.manifest;
@@ -56,14 +60,14 @@ export function linkFiles(opened: Package, release: number, warn: (line: string)
   }, POLL_MS).unref();
 }
 
-/** Whether the working directory has links into a package. */
+/** Whether a package has files to link into the working directory. */
 export function showsFiles({ tree }: Package["manifest"]): boolean {
   return Object.keys(tree?.shown ?? {}).length > 0;
 }
 
 /**
- * Shows the files of a release that has no instance yet. Running instances leave the links alone until this process ends. The
- * result prolongs that until the first instance has had time to start.
+ * Links the files of a release that has no instance yet, and keeps running instances from changing the links until this
+ * process exits. Calling the returned function extends that hold until the first instance has had time to start.
  */
 export function holdFiles(opened: Package): (() => void) | undefined {
   if (!showsFiles(opened.manifest)) return undefined;
@@ -72,7 +76,7 @@ export function holdFiles(opened: Package): (() => void) | undefined {
   return () => futimesSync(fd, new Date(), new Date(Date.now() + HAND_OVER_MS));
 }
 
-/** Makes the links of `linkFiles` once, unless `holdFiles` has made others. */
+/** Creates the links of `linkFiles` once, unless `holdFiles` is holding other links. */
 export function showFilesUnlessHeld(opened: Package): void {
   const fd = orElse(() => openSync(join(dataDirectory(opened.manifest.service), RECORD_FILE), "r"), undefined);
   try {
@@ -121,7 +125,10 @@ function point(folder: string, name: string, file: string): boolean {
   return true;
 }
 
-/** Instances may start together, so the copy gets its name by a hard link, which replaces nothing. */
+/**
+ * Copies a file unless the name exists. Instances may start together, so the copy is put in place by a hard link, which
+ * never overwrites.
+ */
 function copyOnce(folder: string, name: string, file: string): void {
   const path = join(folder, name);
   if (!makeFolder(folder, dirname(name)) || lstatSync(path, { throwIfNoEntry: false }) !== undefined) return;
@@ -141,7 +148,7 @@ function makeFolder(folder: string, name: string): boolean {
   return lstatSync(path).isDirectory();
 }
 
-/** Removes a link of ours, and the folders that are empty without it. */
+/** Removes a link that Cell made, and the parent folders that become empty. */
 function remove(folder: string, name: string): void {
   if (!isLinkIntoPackage(join(folder, name))) return;
   rmSync(join(folder, name), { force: true });

@@ -1,4 +1,4 @@
-/** Chooses the paths of a program's folder that lead to its data folder. */
+/** Chooses which paths in a program's folder become links into its data folder. */
 import { lstatSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { orElse } from "../../../base/mod.ts";
@@ -28,7 +28,10 @@ export interface DataPaths {
   readonly unseeded: string[];
 }
 
-/** The data paths of the program in `root`. `ignored` is what `.gitignore` has kept out of `own`, and `served` the static files. */
+/**
+ * Finds the data paths of the program in `root`. `ignored` lists the paths that `.gitignore` excluded from `own`, and
+ * `served` lists the static files.
+ */
 export function dataPaths(
   root: string,
   content: TreeContent,

@@ -5,7 +5,10 @@ import { CellError } from "../../../base/mod.ts";
 
 const DATABASE_NAME = /\.(?:db|sqlite3?)$/i;
 const JOURNAL_SUFFIX = /-(?:wal|shm|journal)$/;
-/** A relative path in quotes, or in the URL of a database. After a plus sign, as in `__dirname + "/app.db"`, it begins with a slash. */
+/**
+ * Matches a database's relative path in a string or a database URL. After `+`, as in `__dirname + "/app.db"`, the path
+ * begins with a slash.
+ */
 const QUOTED_DATABASE =
   /(?:\+\s{0,20}["'`]\/|["'`](?:sqlite:\/\/\/|file:)?(?:\.\/)?)((?:[\w-]{1,50}\/){0,4}[\w-]{1,50}\.(?:db|sqlite3?))["'`]/g;
 
@@ -24,7 +27,10 @@ export function databasesNamedIn(source: string): string[] {
   return [...source.matchAll(QUOTED_DATABASE)].map(([, name]) => name!);
 }
 
-/** A database with all that is committed, also if a program has it open. Throws FAILED_PRECONDITION if SQLite cannot read it. */
+/**
+ * Returns a consistent copy of a database with all its commits, even if a program has it open. Throws
+ * FAILED_PRECONDITION if SQLite cannot read it.
+ */
 export function consistentCopy(path: string): Buffer {
   const hasJournal = ["wal", "journal"].some((suffix) =>
     statSync(`${path}-${suffix}`, { throwIfNoEntry: false })?.size

@@ -15,8 +15,8 @@ export function baseOf(pattern: string): string {
 }
 
 /**
- * The files that an absolute pattern means, sorted; a folder means all that is in it. Wildcards match no `node_modules` and
- * no name that begins with a dot. Throws RESOURCE_EXHAUSTED when there are more than a package holds.
+ * Returns the sorted files that match an absolute pattern; a folder matches all its contents. Wildcards skip
+ * `node_modules` and dotfiles. Throws RESOURCE_EXHAUSTED if there are too many files for a package.
  */
 export function filesMatching(pattern: string): string[] {
   const base = baseOf(pattern);
@@ -24,7 +24,7 @@ export function filesMatching(pattern: string): string[] {
   const rest = pattern.slice(base.length + 1);
   if (kind !== "folder") return kind === "file" && rest === "" ? [base] : [];
   const glob = new Bun.Glob(rest === "" ? "**" : rest);
-  // Without `**` a pattern says how deep its matches lie.
+  // Without `**`, the pattern determines the depth of its matches.
   const levels = rest === "" || rest.includes("**") ? DEPTH_MAX : rest.split("/").length;
   const files: string[] = [];
   const walk = (folder: string, depth: number, isMatched: boolean): void => {
@@ -67,12 +67,12 @@ export function matcherOf(folder: string, patterns: readonly string[]): (path: s
     });
 }
 
-/** Whether a path is a folder itself or lies in it. */
+/** Whether `path` is `folder` or is inside it. */
 export function isInside(path: string, folder: string): boolean {
   return `${path}/`.startsWith(join(folder, "/"));
 }
 
-/** Whether a name on the way from a folder to a path begins with a dot. */
+/** Whether any component of `path` below `folder` begins with a dot. */
 export function hasDotName(folder: string, path: string): boolean {
   return relative(folder, path).split("/").some((name) => name.startsWith("."));
 }

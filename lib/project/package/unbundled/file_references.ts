@@ -12,7 +12,10 @@ export interface Reference {
   readonly place: string;
   /** The absolute path, with `*` for computed parts. Undefined if no part is known. */
   readonly pattern: string | undefined;
-  /** "worker" is a thread that is started from a path in the working directory; "write" is a path that is written. */
+  /**
+   * How the path is used. "worker" starts a thread from a path in the working directory, and "write" writes to the
+   * path.
+   */
   readonly kind: "import" | "path" | "worker" | "write";
 }
 
@@ -38,7 +41,10 @@ const WRITER = /\b(?:(?:writeFile|appendFile|truncate)(?:Sync)?|createWriteStrea
 const MADE_REQUIRE = /^[\w.]*\bcreateRequire\([^()]*\)$/;
 const NAMED_REQUIRE = /([\w$]+)\s*(?::[\w.\s]+)?=\s*[\w.]*\bcreateRequire\(/g;
 
-/** Gives the references of each of the user's files. Constants are followed along the imports `edges`. */
+/**
+ * Returns a function that finds the references in one of the user's files. It follows constants across the imports in
+ * `edges`.
+ */
 export function referenceReader(compiler: typeof ts, edges: readonly Edge[]): (file: string) => OwnReferences {
   const imports = Map.groupBy(edges, ({ importer }) => importer);
   const parsed = new Map<string, PathEvaluator>();
@@ -119,7 +125,7 @@ function isWritten(compiler: typeof ts, node: ts.Node): boolean {
   return WRITER.test(callee) || (/\bopen(?:Sync)?$/.test(callee) && /^["'`](?:[wa]|r\+)/.test(second));
 }
 
-/** Whether an identifier is the name of what is declared, or of a property. */
+/** Whether an identifier is the name of a declaration or a property. */
 function isName(compiler: typeof ts, node: ts.Node): boolean {
   return (node.parent as { name?: ts.Node }).name === node && !compiler.isShorthandPropertyAssignment(node.parent);
 }

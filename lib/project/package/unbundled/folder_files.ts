@@ -51,8 +51,8 @@ export function listFolder(root: string, staysOut: PathFilter): FolderListing {
 }
 
 /**
- * The filter of the `.gitignore` files in and below a folder, and of those above it in its repository. The latter do not
- * count if they name the folder itself, because nothing would be left.
+ * Returns a filter that applies the `.gitignore` files in and below a folder, and those above it in its repository. The
+ * ones above are skipped if they ignore the folder itself, because nothing would be left.
  */
 export function gitignoreFilter(root: string): PathFilter {
   const rules = new Map<string, Ignore | undefined>();
@@ -64,7 +64,7 @@ export function gitignoreFilter(root: string): PathFilter {
     return rules.get(folder);
   };
   const isIgnored = (path: string, isFolder: boolean, top: string): boolean => {
-    // The nearest file that names the path decides.
+    // The nearest .gitignore with a matching rule decides.
     for (let folder = path; folder !== top;) {
       folder = dirname(folder);
       const result = rulesOf(folder)?.test(relative(folder, path) + (isFolder ? "/" : ""));
@@ -78,9 +78,9 @@ export function gitignoreFilter(root: string): PathFilter {
 }
 
 /**
- * Lists `[cell.http] static` of the service in `folder`, without the names that no request gets, and with the databases
- * apart. `.gitignore` counts only if the static folder is the service's own. Throws INVALID_ARGUMENT if it is missing or lies
- * elsewhere.
+ * Lists the `[cell.http] static` folder of the service in `folder`. Names that are never served are omitted, and
+ * databases are listed separately. `.gitignore` applies only if the static folder is the service's folder itself.
+ * Throws INVALID_ARGUMENT if it is missing or outside `folder`.
  */
 export function listStaticFolder(folder: string, name: string): FolderListing & { readonly databases: string[] } {
   const path = join(folder, name);

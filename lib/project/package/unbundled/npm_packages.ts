@@ -17,9 +17,12 @@ export interface NpmManifest {
   readonly peerDependenciesMeta?: { readonly [name: string]: { readonly optional?: boolean } | undefined };
 }
 
-/** The folder of the innermost package of a path, and its name. */
+/** Captures the folder and the name of the innermost npm package in a path. */
 const PACKAGE_FOLDER = /^(.*\/node_modules\/((?:@[^/]+\/)?[^/]+))(?:\/|$)/;
-/** Declarations, source maps, manuals and the remains of compiling: no package needs them to run. TypeScript reads its `lib.*.d.ts`. */
+/**
+ * Matches files that npm packages do not need at run time: declarations, source maps, docs and build leftovers.
+ * TypeScript's own `lib.*.d.ts` files are needed.
+ */
 const NOT_NEEDED =
   /(?<!\/lib(?:\.[\w.]+)?)\.d\.[cm]?ts$|\.(?:[cm]?[jt]s|css)\.map$|\.(?:o|tsbuildinfo)$|\/(?:readme|changelog|history)[^/]*\.md$/i;
 
@@ -38,7 +41,10 @@ export function packageInSpecifier(specifier: string): string | undefined {
   return /^(?:@[^/]+\/)?[^./@#][^/]*/.exec(specifier)?.[0];
 }
 
-/** Where the runtime finds a package from a file or folder, with the links on the way; undefined when it is not installed. */
+/**
+ * Returns the path at which the runtime finds an npm package from a file or folder, without resolving links. Undefined
+ * if it is not installed.
+ */
 export function findPackage(name: string, from: string, hidden: UntrustedPackageFilter): string | undefined {
   // An instance gets this module from the binary.
   if (name === "cell") return undefined;
@@ -46,12 +52,15 @@ export function findPackage(name: string, from: string, hidden: UntrustedPackage
     .find((path) => kindOf(path) === "folder" && !hidden.has(path));
 }
 
-/** The package.json of a folder; empty when there is none that can be read. */
+/** Reads a folder's package.json. Returns an empty manifest if it is missing or unreadable. */
 export function npmManifestOf(folder: string): NpmManifest {
   return orElse(() => Object(Bun.JSONC.parse(readFileSync(join(folder, "package.json"), "utf8"))), {});
 }
 
-/** The names of the packages that a package may load. An optional peer that the project only develops with is left out. */
+/**
+ * Returns the names of the packages that an npm package may load. An optional peer dependency is omitted if the project
+ * has it only as a dev dependency.
+ */
 export function dependenciesOf(folder: string, project: NpmManifest): string[] {
   const { dependencies, optionalDependencies, peerDependencies, peerDependenciesMeta } = npmManifestOf(folder);
   const isTool = (name: string): boolean =>
@@ -91,7 +100,7 @@ function publishedOf(folder: string, files: readonly string[]): string[] {
   );
 }
 
-/** The folder in which a generator keeps its part of a package, as Prisma does in `node_modules/.prisma`; else undefined. */
+/** Returns the folder with a package's generated code, such as Prisma's `node_modules/.prisma`, or undefined. */
 export function generatedFolderOf(folder: string): string | undefined {
   const scope = /^@([^/]+)\//.exec(packageNameOf(folder))?.[1];
   const generated = join(dirname(dirname(folder)), `.${scope}`);

@@ -26,7 +26,7 @@ const TRIAL_MS = 1 * MINUTE;
  * what is packed.
  */
 const INHERITED = ["PATH", "HOME", "LD_LIBRARY_PATH", "DYLD_LIBRARY_PATH"];
-/** A process that ends by one of these has run native code that does not work with this runtime. */
+/** The signals that indicate native code that is incompatible with this runtime. */
 const CRASHES = new Set(["SIGSEGV", "SIGABRT", "SIGILL", "SIGBUS", "SIGTRAP"]);
 const LINKER_FAILURE = /symbol lookup error.*|undefined symbol.*/;
 /** bubblewrap exits with this plus the number of the signal that has ended its child. */
@@ -83,7 +83,7 @@ export class TrialStarts {
         stdio: ["ignore", "ignore", Bun.file(complaints), ...files],
         timeout: Math.max(TRIAL_MS, releaseSettings(this.code.config).startTimeoutMs),
         killSignal: "SIGKILL",
-        // A process group of its own holds the processes that a package starts.
+        // Use a separate process group, so that processes started by a package can be killed too.
         detached: true,
       });
     } finally {

@@ -16,7 +16,9 @@ import { addProductionPackages } from "./production_packages.ts";
 import { TreeContent, TreeLayout } from "./tree_layout.ts";
 import { assertSize, sizeText } from "./tree_size.ts";
 
-/** The part of a path that the working directory links to: a whole npm package, and any other file by itself. */
+/**
+ * Matches the part of a path that gets a link in the working directory: a whole npm package, or else the file itself.
+ */
 const SHOWN_PART = /^node_modules\/(?:@[^/]+\/)?[^/]+|^.*/s;
 /** The folder with the initial contents of files whose paths in the package link to the data folder. */
 const SEEDS_FOLDER = `${LINKED_FOLDER}/seeds`;
@@ -110,7 +112,10 @@ async function beforeReleaseContent(folder: string, config: ServiceConfig): Prom
   return content;
 }
 
-/** Adds the paths that `.gitignore` keeps out to `ignored`. A package.json decides about `node_modules`. */
+/**
+ * Lists the program's own files, and appends the paths that `.gitignore` excludes to `ignored`. If there is a
+ * package.json, it determines what is packed of `node_modules`.
+ */
 function listOwnFiles(folder: string, isExcluded: (path: string) => boolean, ignored: string[]): FolderListing {
   const isIgnored = gitignoreFilter(folder);
   const modules = existsSync(join(folder, "package.json")) ? join(folder, "node_modules") : undefined;
@@ -133,8 +138,8 @@ function configuredFiles(folder: string, patterns: readonly string[]): string[] 
 }
 
 /**
- * Adds the file that the command's first word names, and returns its real path; undefined for a program of the machine.
- * `.gitignore` names nearly every compiled program, so it does not count here.
+ * Adds the file that the command's first word names, and returns its real path. Returns undefined for a program
+ * installed on the machine. `.gitignore` does not apply, since it lists nearly every compiled program.
  */
 function addProgram(content: TreeContent, folder: string, word: string): string | undefined {
   if (word.startsWith("/") || word.includes("{")) return undefined;
@@ -149,7 +154,7 @@ function addProgram(content: TreeContent, folder: string, word: string): string 
   throw refused(`${word} is ${file}, which lies outside of ${folder}. Name a program of the machine by its name`);
 }
 
-/** A warning for each argument that names a file which stays out. */
+/** Returns a warning for each command argument that names a file that is not packed. */
 function unpackedArguments(content: TreeContent, folder: string, words: readonly string[]): string[] {
   return words.map((word) => resolve(folder, word))
     .filter((path) => isInside(path, folder) && kindOf(path) === "file" && !content.holds(path))

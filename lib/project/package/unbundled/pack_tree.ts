@@ -25,8 +25,9 @@ const READ_ONLY = /\b(?:EROFS|EACCES)\b/;
 const USUAL_LIBRARY = /^(?:lib(?:c|m|dl|rt|pthread|resolv|util|stdc\+\+|gcc_s)[.-]|ld-)/;
 
 /**
- * Packs a service as its files. Throws INVALID_ARGUMENT for mistakes in the source, FAILED_PRECONDITION with the name of an
- * npm package that does not load, and RESOURCE_EXHAUSTED with the largest ones when all is too large.
+ * Packs a service as a tree of files. Throws INVALID_ARGUMENT for errors in the source, FAILED_PRECONDITION with the
+ * name of an npm package that does not load, and RESOURCE_EXHAUSTED with the largest npm packages if the tree is too
+ * large.
  */
 export async function packTree(request: CodeRequest): Promise<PackedCode> {
   const needed = new NeededFiles(request);
@@ -108,7 +109,10 @@ function trialsOf({ request, packageImports }: NeededFiles): TrialStarts | undef
   return trialCommand === undefined || packageImports.length === 0 ? undefined : new TrialStarts(trialCommand, request);
 }
 
-/** Loads the npm packages where they are installed, and takes what they open. Returns the imports that worked. */
+/**
+ * Test-loads the npm packages where they are installed, and includes the files that they open. Returns the imports that
+ * succeeded.
+ */
 async function tryInPlace(needed: NeededFiles, trials: TrialStarts): Promise<TrialImport[]> {
   const edges = [...Map.groupBy(needed.packageImports, ({ file }) => file).values()]
     .map((same) => same.find(({ isLazy }) => !isLazy) ?? same[0]!);
@@ -141,7 +145,10 @@ async function tryInPlace(needed: NeededFiles, trials: TrialStarts): Promise<Tri
   return imports.filter((_, index) => failures[index] === null);
 }
 
-/** Throws for a package that has written into its stored files, as root can without a sandbox. Puts the files back first. */
+/**
+ * Throws if an npm package has modified its stored files, which root can do without a sandbox. Restores the files
+ * first.
+ */
 function assertUnchanged(contents: ReadonlyMap<string, Buffer>, there: (file: string) => string): void {
   const changed = [...contents].filter(([file, bytes]) =>
     !existsSync(there(file)) || !bytes.equals(readFileSync(there(file)))
@@ -159,7 +166,10 @@ function changesItself(file: string): CellError {
   );
 }
 
-/** The addons of a package that are made for this machine. Throws for better-sqlite3 without one, which it opens late. */
+/**
+ * Returns an npm package's native addons for this machine. Throws if better-sqlite3 has none, since it loads its addon
+ * lazily.
+ */
 function addonsOf(folder: string, { content }: NeededFiles): string[] {
   const all = [...content.files].filter((file) => file.endsWith(".node") && packageFolderOf(file) === folder);
   if (all.length === 0 && packageNameOf(folder) === SQLITE) throw unloadable(SQLITE, "it has no native addon");
@@ -179,7 +189,7 @@ function nativePlatforms(
   { wholePackages }: NeededFiles,
   root: string,
 ): TreeManifest["native"] {
-  // A package for one platform counts as a part of the package that has brought it.
+  // Attribute a platform-specific package to the package that depends on it.
   const ownerOf = (folder: string): string => {
     const { os, cpu } = npmManifestOf(folder);
     const dependent = wholePackages.get(folder);

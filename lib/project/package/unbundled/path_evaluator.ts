@@ -10,10 +10,10 @@ const DEPTH_MAX = 16;
 /** Functions that give the same path in another form. */
 const CONVERSIONS = new Set(["fileURLToPath", "pathToFileURL", "normalize", "String"]);
 
-/** Gives the values of the user's file that a specifier means; undefined for any other module. */
+/** Returns the evaluator for the user's file that a specifier resolves to, or undefined for any other module. */
 export type Imported = (specifier: string) => PathEvaluator | undefined;
 
-/** Works out as much of the paths in one source file as can be known without running it. */
+/** Statically evaluates the path expressions in one source file, as far as possible. */
 export class PathEvaluator {
   /** The initializer of each constant. Null for a name that is declared more than once. */
   readonly #constants = new Map<string, ts.Expression | null>();
@@ -45,7 +45,7 @@ export class PathEvaluator {
     visit(source);
   }
 
-  /** The text that an expression has, with UNKNOWN for the parts that cannot be known. */
+  /** Evaluates an expression to a string, with UNKNOWN for the parts that are known only at run time. */
   of(node: ts.Node | undefined, depth = 0): string {
     const { compiler } = this;
     if (node === undefined || depth > DEPTH_MAX) return UNKNOWN;
@@ -88,7 +88,7 @@ export class PathEvaluator {
     return CONVERSIONS.has(name) ? args()[0] ?? UNKNOWN : UNKNOWN;
   }
 
-  /** The path that a specifier means in this module; the name of a package stays as it is. */
+  /** Resolves a relative specifier against this module's folder. A package name is returned unchanged. */
   beside(specifier = UNKNOWN): string {
     return specifier.startsWith(".") ? joined([this.#place("__dirname")!, specifier]) : specifier;
   }
@@ -117,7 +117,7 @@ export class PathEvaluator {
   }
 }
 
-/** Keeps a slash at the end, which says of a URL that it is a folder. */
+/** Joins path parts. It keeps a trailing slash, which marks a URL as a folder. */
 function joined(parts: readonly string[]): string {
   const from = Math.max(0, parts.findLastIndex((part) => part.startsWith(OWN)));
   const [first = UNKNOWN, ...others] = parts.slice(from);

@@ -52,7 +52,10 @@ export function addProductionPackages(content: TreeContent, project: string): st
     .filter((name) => name !== "cell" && findPackage(name, project, hidden) === undefined);
 }
 
-/** An installed package keeps its declarations and manuals: a program may serve them, as Node-RED's editor does. */
+/**
+ * Lists an npm package's files. An installed package keeps its declarations and docs, because a program may serve them,
+ * as Node-RED's editor does.
+ */
 function filesOf(folder: string): string[] {
   if (packageFolderOf(folder) === undefined) return filesOfPackage(folder);
   const { files, links } = listFolder(folder, (path) => path === join(folder, "node_modules"));

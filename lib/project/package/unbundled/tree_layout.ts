@@ -10,7 +10,7 @@ import { isInside, kindOf } from "./file_patterns.ts";
 export class TreeContent {
   /** The real paths of the files. */
   readonly files = new Set<string>();
-  /** Where each link leads. */
+  /** The target of each symbolic link. */
   readonly links = new Map<string, string>();
   readonly #realPaths = new Map<string, string>([["/", "/"]]);
 
@@ -21,21 +21,26 @@ export class TreeContent {
     return real;
   }
 
-  /** Whether a path leads to one of the files, or to a folder with one. */
+  /** Whether a path resolves to one of the tree's files, or to a folder that contains one. */
   holds(path: string): boolean {
     const real = orElse(() => realpathSync(path), undefined);
     if (real === undefined || this.files.has(real)) return real !== undefined;
     return kindOf(real) === "folder" && this.files.values().some((file) => isInside(file, real));
   }
 
-  /** Adds a link if it leads to what the tree holds, and not to a folder around itself. Returns whether it does. */
+  /**
+   * Adds a link if its target is in the tree and is not one of the link's own ancestors. Returns whether it was added.
+   */
   addLinkToContent(link: string): boolean {
     if (!this.holds(link) || isInside(link, realpathSync(link))) return false;
     this.follow(link);
     return true;
   }
 
-  /** Adds the links on the way to a path; returns its real path. A path that leads nowhere stays as it is. */
+  /**
+   * Resolves a path, adds the links that it passes through, and returns the real path. A dangling path is returned
+   * unchanged.
+   */
   follow(path: string): string {
     let real = this.#realPaths.get(path);
     if (real !== undefined) return real;
@@ -52,8 +57,9 @@ export class TreeContent {
 }
 
 /**
- * Gives each path of a tree its name in the package. The innermost folder around the user's files becomes `app`. A
- * `node_modules` elsewhere, which a link leads to, gets a number below `linked`: so no name holds a path of this machine.
+ * Maps each path of a tree to its name in the package. The innermost folder that contains the user's files becomes
+ * `app`. A linked `node_modules` outside it gets a numbered folder below `linked`, so that no name contains a path of
+ * this machine.
  */
 export class TreeLayout {
   readonly root: string;
@@ -81,7 +87,7 @@ export class TreeLayout {
   }
 }
 
-/** The folder of the outermost `node_modules` of a path. */
+/** Returns the folder that contains the outermost `node_modules` of a path. */
 function parentOfModules(path: string): string {
   return path.slice(0, `${path}/`.indexOf("/node_modules/"));
 }

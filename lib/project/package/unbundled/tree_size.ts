@@ -7,7 +7,7 @@ import type { TreeContent } from "./tree_layout.ts";
 /** The maximum number of names that a message lists. */
 const NAMES_LISTED_MAX = 6;
 
-/** Throws RESOURCE_EXHAUSTED, which names the largest parts, when no package can hold the files. */
+/** Throws RESOURCE_EXHAUSTED, naming the largest parts, if the files exceed the limits of a package. */
 export function assertSize({ files }: TreeContent, source: string): void {
   const sizes = new Map<string, number>();
   for (const file of files) sizes.set(packageNameOf(file), (sizes.get(packageNameOf(file)) ?? 0) + statSync(file).size);

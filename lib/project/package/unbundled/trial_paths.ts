@@ -6,13 +6,16 @@ import { namesIfReadable } from "../../../host/sys/mod.ts";
 import { isInside } from "./file_patterns.ts";
 import type { NeededFiles } from "./needed_files.ts";
 
-/** Each path is a mount. A folder with more entries, such as /tmp, is no project: only its needed files are shown. */
+/**
+ * The maximum number of entries in a project folder, each of which costs a mount. A larger folder, such as /tmp, is not
+ * a project, and the trial sees only its needed files.
+ */
 const PROJECT_ENTRIES_MAX = 256;
 
 /**
- * The paths that a trial in place may read if it sees only its own files: all that could become part of the package. These are
- * the npm packages in reach, the needed files, and the entries of the project's folder whose names begin with no dot. A home
- * that lies in the project is left out.
+ * Returns the paths that a sandboxed trial in the source folder may read: everything that could become part of the
+ * package. These are the resolvable npm packages, the needed files, and the project folder's entries except dotfiles. A
+ * home inside the project is excluded.
  */
 export function trialPaths({ content, projectFolder }: NeededFiles): string[] {
   const folders = new Set([...new Set([...content.files].map(dirname))].flatMap(foldersAbove));
