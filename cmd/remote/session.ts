@@ -3,6 +3,7 @@ import { createClient, type RpcClient } from "../../lib/rpc/mod.ts";
 import { EXIT } from "../cli/exit_code.ts";
 import { clientLink, GREETING, HEARTBEAT_MS, SERVER_COMMAND, SESSION_SCHEMA } from "./protocol.ts";
 import { Ssh } from "./ssh.ts";
+import { lossReason } from "../../lib/net/mod.ts";
 
 /** The usual places of `cell` that the PATH of a command over ssh may lack. */
 const PLACES = ["$HOME/.local/bin", "$HOME/bin", "/usr/local/bin", "/opt/homebrew/bin"];
@@ -26,7 +27,12 @@ export async function openSession(host: string, onLost: (error: CellError) => vo
     send(outgoing, ssh.process.stdin).catch(() => ssh.process.kill());
     yield* incoming;
     const { message } = await ssh.failure();
-    onLost(new CellError("UNAVAILABLE", `the connection was lost, and the command may be unfinished: ${message}`));
+    onLost(
+      new CellError(
+        "UNAVAILABLE",
+        `the connection was lost, and the command may be unfinished: ${lossReason(message)}`,
+      ),
+    );
   });
   const session = createClient(link, { schema: SESSION_SCHEMA, service: host });
   // Only the request matters: ssh notices a server that has vanished.

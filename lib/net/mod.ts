@@ -29,6 +29,7 @@ export {
   type LinkReceiver,
   type LinkTransport,
   type LocalPeer,
+  lossReason,
   lost,
   type Peer,
   QUEUE_HIGH_BYTES,

@@ -4,7 +4,16 @@ import { CellError, MIB } from "../../base/mod.ts";
 import { type Link, QUEUE_HIGH_BYTES } from "../../net/mod.ts";
 import { DEFAULT_LIMITS } from "../../rpc/mod.ts";
 import { RawPeer } from "../../rpc/testing/raw_peer.ts";
-import { collect, connect, NUMBER, numbers, streaming, streamOf, until } from "../../rpc/testing/test_service.ts";
+import {
+  collect,
+  connect,
+  NUMBER,
+  numbers,
+  streaming,
+  streamOf,
+  unary,
+  until,
+} from "../../rpc/testing/test_service.ts";
 import { Kind } from "../../net/wire/mod.ts";
 import { BridgedConnection } from "./bridged_connection.ts";
 
@@ -121,4 +130,16 @@ test("bytes that are no frames end both connections", async () => {
   client.send(99);
   expect(await client.goaway()).toMatchObject({ reason: "protocol" });
   await until(() => client.closed && instance.closed);
+});
+
+test("a client learns which node the bridge has lost", async () => {
+  const [clientEnd, toClient] = memoryLinks();
+  const [toInstance, instanceEnd] = memoryLinks();
+  new BridgedConnection(toClient, Object.assign(toInstance, { peer: { kind: "instance", nodeName: "attic" } }));
+  const cut = unary([], NUMBER, () => {
+    toInstance.destroy(new CellError("UNAVAILABLE", "the connection is lost: the peer ended it"));
+    return 0;
+  });
+  const { client } = connect({ cut }, { links: [instanceEnd, clientEnd] });
+  await expect(client.call("cut", [])).rejects.toThrow("the connection to node attic was lost: the peer ended it");
 });

@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import type { Link } from "../../net/mod.ts";
+import { type Link, lossReason } from "../../net/mod.ts";
 import { DeadPeerDetector, DEFAULT_LIMITS, isNewerCall, writeError } from "../../rpc/mod.ts";
 import { beginFrame, endFrame, type Frame, type GoawayReason, Kind, writeGoaway } from "../../net/wire/mod.ts";
 
@@ -164,7 +164,10 @@ export class BridgedConnection {
   #onInstanceGone(error: CellError | undefined): void {
     clearTimeout(this.#doubt);
     this.#deadPeerDetector?.stop();
-    this.#goaway("draining", `the connection to its node was lost${error === undefined ? "" : `: ${error.message}`}`);
+    const { peer } = this.instance;
+    const target = peer.kind === "instance" ? `node ${peer.nodeName}` : "the instance";
+    const reason = error === undefined ? "" : `: ${lossReason(error.message)}`;
+    this.#goaway("draining", `the connection to ${target} was lost${reason}`);
     this.client.close();
   }
 

@@ -54,3 +54,4 @@ export {
 } from "./stream_link.ts";
 export { countStreamGarbage } from "./stream_garbage.ts";
 export { tunnelLink } from "./tunnel_link.ts";
+export { lossReason } from "./loss_reason.ts";

@@ -559,7 +559,9 @@ testOverTransports("a server that is alive but silent is pinged during a call an
   timers.fire(KEEP_ALIVE.timeoutMs);
   expect(await call).toMatchObject({
     code: "UNAVAILABLE",
-    message: expect.stringMatching(/^the connection to demo was lost: no sign of life from demo for \d+ ms$/),
+    message: expect.stringMatching(
+      /^the connection to demo was lost: no sign of life from demo for \d+ ms( \(node one\))?$/,
+    ),
   });
 });
 

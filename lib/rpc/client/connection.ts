@@ -1,5 +1,5 @@
 import { CellError, type Code } from "../../base/mod.ts";
-import { countStreamGarbage, type Link, type LinkReceiver } from "../../net/mod.ts";
+import { countStreamGarbage, type Link, type LinkReceiver, lossReason } from "../../net/mod.ts";
 import {
   Cursor,
   Flag,
@@ -331,7 +331,7 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     this.deadPeerDetector?.stop();
     const { goaway } = this;
     const code = goaway === undefined ? error?.code ?? "UNAVAILABLE" : GOAWAY_CODES[goaway.reason];
-    const why = goaway?.message || error?.message;
+    const why = goaway?.message || this.describeLoss(error);
     const { service } = this.owner;
     const what = goaway === undefined ? `the connection to ${service} was lost` : `${service} ended the connection`;
     const lost = new CellError(code, `${what}${why === undefined ? "" : `: ${why}`}`, { cause: error });
@@ -339,6 +339,13 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     this.drain(lost);
     for (const call of this.calls.values()) this.failLost(call, lost);
     this.resolveClosed(error ?? (goaway === undefined || goaway.reason === "draining" ? undefined : lost));
+  }
+
+  /** The reason why the link has closed, with the peer's node. A gateway hides this part from a site's visitors. */
+  private describeLoss(error: CellError | undefined): string | undefined {
+    const { peer } = this.link;
+    const reason = error && lossReason(error.message);
+    return peer.kind === "instance" ? `${reason ?? "it was closed"} (node ${peer.nodeName})` : reason;
   }
 
   private failLost(call: PendingCall, lost: CellError): void {

@@ -41,3 +41,14 @@ test("a call whose link breaks while its answer is committed is counted once", a
   expect(server.stats()).toMatchObject({ inFlight: 0, calls: 2 });
   expect(server.totals().callers).toMatchObject([{ calls: 2 }]);
 });
+
+test("the error of a lost connection states the loss once, and names the peer's node", async () => {
+  const { client, here } = await acquainted();
+  Object.assign(here, { peer: { kind: "instance", nodeName: "attic" } });
+  const answer = client.call("add", [1, 2]);
+  const nested = "the connection to nucleus was lost: the caller is gone: the connection is lost: the peer ended it";
+  here.destroy(new CellError("UNAVAILABLE", nested));
+  await expect(answer).rejects.toMatchObject({
+    message: "the connection to demo was lost: the peer ended it (node attic)",
+  });
+});

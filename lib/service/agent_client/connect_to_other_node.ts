@@ -6,7 +6,7 @@ import {
   schemaOption,
   type Signatures,
 } from "../agent_api/mod.ts";
-import { tunnelLink } from "../../net/mod.ts";
+import { lossReason, tunnelLink } from "../../net/mod.ts";
 import { answerWithin, CellError, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { createClient, type RpcClient } from "../../rpc/mod.ts";
@@ -106,7 +106,7 @@ class RemoteAgent implements AgentConnection {
   #named(error: unknown): unknown {
     if (!this.client.draining || !(error instanceof CellError) || error.code !== "UNAVAILABLE") return error;
     const { message, retryable, data } = error;
-    const why = message.replaceAll(`the connection to ${NUCLEUS} was lost: `, "");
+    const why = lossReason(message).replaceAll(` (node ${this.node})`, "");
     const what = `the connection to the nucleus of node ${this.node} was lost: ${why}`;
     return new CellError(error.code, what, { retryable, data, cause: error });
   }
