@@ -1,4 +1,4 @@
-import { answerWithin, CellError } from "../../lib/base/mod.ts";
+import { answerWithin, CellError, formatExactDuration } from "../../lib/base/mod.ts";
 
 /** A point in time that several steps share: `--timeout` bounds a command, not each of its parts. */
 export class Deadline {
@@ -20,7 +20,7 @@ export class Deadline {
     const { timeoutMs } = this;
     if (timeoutMs === undefined) return await step;
     return await answerWithin(step, this.#remainingMs(timeoutMs), () => {
-      throw new CellError("DEADLINE_EXCEEDED", `${what} took longer than ${timeoutMs} ms`);
+      throw new CellError("DEADLINE_EXCEEDED", `${what} took longer than ${formatExactDuration(timeoutMs)}`);
     });
   }
 

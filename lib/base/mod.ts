@@ -69,6 +69,7 @@ export { type Bounds, optionError, validateOptions } from "./validate_options.ts
 export { seededRandom } from "./seeded_random.ts";
 export { formatPublicKey, parsePublicKey, publicKeyIn } from "./public_key_text.ts";
 export { setBounded } from "./bounded_map_insert.ts";
+export { formatExactDuration } from "./format_exact_duration.ts";
 export { formatPercentage, parsePercentage } from "./parse_percentage.ts";
 export { parseSizeBytes } from "./parse_size.ts";
 export { SpareBuffer } from "./spare_buffer.ts";

@@ -9,6 +9,7 @@ import {
   tokenIdOf,
   type TokenOptions,
 } from "./join_token_record.ts";
+import { DAY } from "../../base/mod.ts";
 
 const options: TokenOptions = { fingerprint: new Uint8Array(32), addresses: ["a:1"], lifetimeMs: 60_000, uses: 2 };
 const NOW_MS = 1_000_000;
@@ -59,6 +60,7 @@ test("a token without bounds is refused", () => {
   for (const lifetimeMs of [0, 999, TOKEN_LIFETIME_MS_MAX + 1, NaN, Infinity]) {
     expect(() => createToken({ ...options, lifetimeMs }, NOW_MS)).toThrow("expected it to last from 1 s to 30 days");
   }
+  expect(() => createToken({ ...options, lifetimeMs: 365 * DAY }, NOW_MS)).toThrow("30 days, found 365 d");
   for (const uses of [0, -1, 1.5, TOKEN_USES_MAX + 1, NaN]) {
     expect(() => createToken({ ...options, uses }, NOW_MS)).toThrow("expected 1 to 10000 uses");
   }

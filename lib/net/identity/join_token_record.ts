@@ -1,5 +1,5 @@
 import { createHash, timingSafeEqual } from "node:crypto";
-import { CellError, MINUTE } from "../../base/mod.ts";
+import { CellError, formatExactDuration, MINUTE } from "../../base/mod.ts";
 import { formatToken, SECRET_BYTES } from "./join_token.ts";
 
 const ID_LABEL = "cell token id\0";
@@ -42,7 +42,7 @@ export function createToken(
   if (!(lifetimeMs >= 1000 && lifetimeMs <= TOKEN_LIFETIME_MS_MAX)) {
     throw new CellError(
       "INVALID_ARGUMENT",
-      `making a token: expected it to last from 1 s to 30 days, found ${lifetimeMs} ms`,
+      `making a token: expected it to last from 1 s to 30 days, found ${formatExactDuration(lifetimeMs)}`,
     );
   }
   if (!(Number.isInteger(uses) && uses >= 1 && uses <= TOKEN_USES_MAX)) {

@@ -1,4 +1,4 @@
-import { CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, formatExactDuration, MS, SECOND, toCellError } from "../../base/mod.ts";
 import type * as Api from "../role_api.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { NO_MAJORITY } from "../../service/agent_api/mod.ts";
@@ -117,7 +117,10 @@ export class StoreClient implements AsyncDisposable {
     const answer = Promise.withResolvers<unknown>();
     let isAnswered = false;
     let refusals = 0;
-    let silence = new CellError("DEADLINE_EXCEEDED", `the store has not answered within ${Math.round(timeoutMs)} ms`);
+    let silence = new CellError(
+      "DEADLINE_EXCEEDED",
+      `the store has not answered within ${formatExactDuration(timeoutMs)}`,
+    );
     const attempt = async (member: MemberCalls, leftMs: number): Promise<void> => {
       try {
         answer.resolve(await member.call(method, args, { timeoutMs: leftMs }));

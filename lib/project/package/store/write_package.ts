@@ -1,4 +1,4 @@
-import { CellError } from "../../../base/mod.ts";
+import { CellError, MIB } from "../../../base/mod.ts";
 import { sha256Of } from "../format/sha256.ts";
 import { PACKAGE_BYTES_MAX, PACKAGE_FILES_MAX } from "../format/package_limits.ts";
 import { MANIFEST_FILE, manifestText, type PackageManifest } from "../format/manifest.ts";
@@ -32,7 +32,9 @@ function assertSize(service: string, files: ReadonlyMap<string, Uint8Array>): vo
   if (bytes <= PACKAGE_BYTES_MAX && files.size <= PACKAGE_FILES_MAX) return;
   throw new CellError(
     "RESOURCE_EXHAUSTED",
-    `packing ${service}: it has ${files.size} files with ${bytes} bytes, and a package holds at most ` +
-      `${PACKAGE_FILES_MAX} files with ${PACKAGE_BYTES_MAX} bytes. Keep large data outside and open it by its path.`,
+    `packing ${service}: it has ${files.size} files with ${Math.ceil(bytes / MIB)} MiB, and a package holds at most ` +
+      `${PACKAGE_FILES_MAX} files with ${
+        PACKAGE_BYTES_MAX / MIB
+      } MiB. Keep large data outside and open it by its path.`,
   );
 }

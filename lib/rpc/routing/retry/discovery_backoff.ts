@@ -1,4 +1,4 @@
-import { backoffMs, CellError, MS, SECOND } from "../../../base/mod.ts";
+import { backoffMs, CellError, formatExactDuration, MS, SECOND } from "../../../base/mod.ts";
 import { isBrokenFile } from "../errors/broken_service_source.ts";
 import { isServiceNotFound } from "../errors/service_not_found.ts";
 
@@ -51,7 +51,7 @@ export class DiscoveryBackoff {
     if (remainingMs === 0) {
       throw new CellError(
         "DEADLINE_EXCEEDED",
-        `${what}: no answer within ${Math.round(timeoutMs)} ms. ${error.message}`,
+        `${what}: no answer within ${formatExactDuration(timeoutMs)}. ${error.message}`,
         {
           cause: error,
           data: { started: false },

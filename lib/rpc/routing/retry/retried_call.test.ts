@@ -1,5 +1,5 @@
 import { afterEach, expect, jest, test } from "bun:test";
-import { CellError } from "../../../base/mod.ts";
+import { CellError, formatExactDuration } from "../../../base/mod.ts";
 import { rejection, settled } from "../../../base/testing/mod.ts";
 import { currentCall } from "../../mod.ts";
 import { until } from "../../../../test/harness/until.ts";
@@ -200,7 +200,7 @@ test.each([
     await settled();
     expect(error).toMatchObject({
       code: "DEADLINE_EXCEEDED",
-      message: `calling s.${method}: no instance within ${limitMs} ms`,
+      message: `calling s.${method}: no instance within ${formatExactDuration(limitMs)}`,
       data: { started: false },
     });
   },

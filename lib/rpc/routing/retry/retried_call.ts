@@ -1,4 +1,4 @@
-import { CellError, MS, toCellError } from "../../../base/mod.ts";
+import { CellError, formatExactDuration, MS, toCellError } from "../../../base/mod.ts";
 import {
   isTransient,
   markNested,
@@ -227,9 +227,9 @@ export class RetriedCall<T> {
     const leftMs = this.#time.remainingMs(this.#elapsedMs());
     if (delayMs > 0) await this.#pause(Math.min(delayMs, leftMs));
     if (delayMs > 0 && delayMs >= leftMs) {
-      const message = `${what}: no answer within ${
-        Math.round(this.#time.limitMs)
-      } ms: a delay of ${delayMs} ms is injected`;
+      const message = `${what}: no answer within ${formatExactDuration(this.#time.limitMs)}: a delay of ${
+        formatExactDuration(delayMs)
+      } is injected`;
       throw new CellError("DEADLINE_EXCEEDED", message, { data: { started: false, injected: true } });
     }
     if (error !== undefined) throw error;
@@ -273,7 +273,7 @@ export class RetriedCall<T> {
 
   #late(): never {
     const why = this.#lastError === undefined ? "" : `. ${this.#lastError.message}`;
-    const message = `${this.request.what}: no instance within ${Math.round(this.#time.limitMs)} ms${why}`;
+    const message = `${this.request.what}: no instance within ${formatExactDuration(this.#time.limitMs)}${why}`;
     throw new CellError("DEADLINE_EXCEEDED", message, { data: { started: false }, cause: this.#lastError });
   }
 
@@ -318,7 +318,7 @@ export class RetriedCall<T> {
     const [limitMs, leftMs] = [Math.round(this.#time.limitMs), Math.round(attemptMs)];
     const isLate = error.code === "DEADLINE_EXCEEDED" && error.message.endsWith(` did not answer within ${leftMs} ms`);
     if (!isLate || leftMs >= limitMs) return error;
-    const message = `${error.message}, which were left of ${limitMs} ms when an instance was reached`;
+    const message = `${error.message}, which were left of ${formatExactDuration(limitMs)} when an instance was reached`;
     return new CellError(error.code, message, { retryable: error.retryable, data: error.data, cause: error });
   }
 
