@@ -9,7 +9,15 @@ import { say } from "../../terminal/stderr.ts";
 import { printJson } from "../../terminal/stdout.ts";
 import { warn } from "../../terminal/warn.ts";
 import { withFailureLogs } from "./failure_logs.ts";
-import { nodeReasonText, nodesIn, resizedText, stepText, survivorText, upText } from "./status_text.ts";
+import {
+  nodeReasonText,
+  nodesIn,
+  progressCountText,
+  resizedText,
+  stepText,
+  survivorText,
+  upText,
+} from "./status_text.ts";
 
 /** Shows on stderr the steps of a kept service until it has settled, and returns it as it is then; null once it is removed. */
 export async function followRollout(agent: AgentClient, service: string): Promise<KeptService | null> {
@@ -18,7 +26,10 @@ export async function followRollout(agent: AgentClient, service: string): Promis
   try {
     for await (const step of agent.followKept(service)) {
       last = step.service;
-      if (!step.isSettled && last !== null) line.update(`${service}: ${upText(last)}${stepText(last)}`, stepText(last));
+      if (!step.isSettled && last !== null) {
+        const text = `${service}: ${progressCountText(last)}${stepText(last)}`;
+        line.update(text, last.isRollingOut ? text : stepText(last));
+      }
     }
   } finally {
     line.clear();

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, beforeEach, expect, test } from "bun:test";
 import type { FleetNode, FleetStatus, KeptHolder, KeptService } from "../../../lib/service/agent_api/mod.ts";
 import { SPECIES } from "../../testing/fake_agent.ts";
 import { FakeCluster } from "../../testing/fake_cluster.ts";
+import { progressCountText } from "./status_text.ts";
 
 const NAMES = ["ann", "bob", "cid"];
 
@@ -92,6 +93,13 @@ test("the command line wins over [cell.cluster], and settings that neither gives
   const request = cluster.askedOf("keep")[0]!.args[0];
   expect(request).toMatchObject({ keep: 2, where: ["disk=ssd", "node!=bob"], replaceAfterMs: null });
   expect(request).not.toHaveProperty("spread");
+});
+
+test("the progress of a roll-out does not count the old release as up", () => {
+  expect(progressCountText(hello)).toBe("3 of 3 up");
+  hello.isRollingOut = true;
+  for (const node of hello.holders.slice(1)) Object.assign(node, { state: "starting", release: 6 });
+  expect(progressCountText(hello)).toBe("rolling out release 7, 1 of 3 nodes done");
 });
 
 test("a skipped node is named, also in JSON, and is no success", async () => {

@@ -26,9 +26,18 @@ export function answeringNodes({ holders }: KeptService): string[] {
   return holders.filter(({ up }) => up > 0).map(({ node }) => node);
 }
 
-/** The end of a line of progress: `, 1 of 3 nodes done, starting on bob and cid`. */
-export function stepText(kept: KeptService): string {
+/**
+ * The start of a line of progress. During a roll-out it counts the nodes that are done, because `up` includes the
+ * instances of the old release.
+ */
+export function progressCountText(kept: KeptService): string {
+  if (!kept.isRollingOut || kept.isStopped) return upText(kept);
   const chosen = kept.holders.filter(({ wanted }) => wanted > 0);
+  return `rolling out release ${kept.release}, ${nodesIn(kept, "up").length} of ${chosen.length} nodes done`;
+}
+
+/** The end of a line of progress: `, starting on bob and cid`. */
+export function stepText(kept: KeptService): string {
   const where = (state: HolderState): string[] => {
     const nodes = nodesIn(kept, state).map(({ node }) => node);
     return nodes.length === 0 ? [] : [`${state} on ${nameList(nodes)}`];
@@ -36,7 +45,6 @@ export function stepText(kept: KeptService): string {
   if (kept.isStopped) return ", stopping";
   const parts = [
     ...(kept.canary === undefined ? [] : [`a canary has ${formatPercentage(kept.canary)} of the calls`]),
-    ...(kept.isRollingOut ? [`${nodesIn(kept, "up").length} of ${chosen.length} nodes done`] : []),
     ...kept.problems.filter((problem) => problem.startsWith("its data is being copied")),
     ...where("starting"),
     ...nodesIn(kept, "starting").flatMap(({ reason }) => reason === "before_release runs" ? [reason] : []),
