@@ -34,6 +34,7 @@ export {
   type Peer,
   QUEUE_HIGH_BYTES,
   QUEUE_LOW_BYTES,
+  refusalLogLine,
   type RemotePeer,
   STAGGER_MS,
   staggeredDial,

@@ -1,7 +1,7 @@
 import { type CellError, KIB, SECOND } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import type { Trust } from "../../net/identity/mod.ts";
-import type { Link } from "../../net/mod.ts";
+import { type Link, refusalLogLine } from "../../net/mod.ts";
 import type { CredentialsSource } from "../../net/tls/mod.ts";
 import { createServer, type Handler, type RpcServer } from "../../rpc/mod.ts";
 import { callerHost, JOIN_SCHEMA, type JoinAnswer, type JoinRequest, PEER_SCHEMA } from "../peer_api/mod.ts";
@@ -51,7 +51,7 @@ export class AgentListener {
     const members = memberServer(options);
     const joiners = joinServer(options);
     const onLink = (link: Link) => members.accept(link);
-    const onRefused = (error: CellError) => log(`warn: ${error.message}`);
+    const onRefused = (error: CellError) => log(refusalLogLine(error));
     const common = { host, credentials, trust, onLink, onRefused };
     const onAnonymous = (link: Link) => joiners.accept(link);
     return new AgentListener(await listenAtOnePort(ports, { ...common, onAnonymous }, common), members, joiners);

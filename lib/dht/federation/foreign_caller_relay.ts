@@ -1,7 +1,7 @@
 import { CellError, ConnectionQuota, SECOND } from "../../base/mod.ts";
 import { parseInstanceId } from "../../host/home/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
-import { staggeredDial } from "../../net/mod.ts";
+import { refusalLogLine, staggeredDial } from "../../net/mod.ts";
 import { listenTls, type TlsListener } from "../../net/tls/mod.ts";
 import { createClient, createServer, currentCall, type Handler, type RpcServer } from "../../rpc/mod.ts";
 import { loadRelay, loadTransports, localAgent, type ProcessCredentials } from "../../service/network/mod.ts";
@@ -46,7 +46,7 @@ export class ForeignCallerRelay {
         credentials: () => own.certificate!.credentials,
         admitsCluster: (clusterKey) => admits(clusterKey),
         onLink: (link) => server.accept(link),
-        onRefused: (error) => log(`warn: ${error.message}`),
+        onRefused: (error) => log(refusalLogLine(error)),
       });
     return new ForeignCallerRelay(await listen(options.port).catch(() => listen(0)), server);
   }

@@ -55,3 +55,4 @@ export {
 export { countStreamGarbage } from "./stream_garbage.ts";
 export { tunnelLink } from "./tunnel_link.ts";
 export { lossReason } from "./loss_reason.ts";
+export { abandonedHandshake, refusalLogLine } from "./abandoned_handshake.ts";

@@ -1,13 +1,14 @@
 import { CellError, toCellError } from "../../base/mod.ts";
 import { PROOF_BYTES_MAX, verifyProof } from "../identity/mod.ts";
 import { describeAddress } from "./address.ts";
-import { CloseCode, errorCodeOf } from "./close_codes.ts";
+import { CloseCode, errorCodeOf, isApplicationError } from "./close_codes.ts";
 import { endorse } from "./renewed_certificate_endorsement.ts";
 import { encodeIntroduction, IntroductionKind, IntroductionReader } from "./identity_introduction.ts";
 import type { ListenerContext } from "./listen_quic.ts";
 import { peerOf, QuicLink } from "./quic_link.ts";
 import { QuicByteStream, type QuicStreamOwner } from "./quic_stream.ts";
 import type { QuicHandshake, QuicSession, QuicStream } from "./runtime_bindings.ts";
+import { abandonedHandshake } from "../link/mod.ts";
 
 /** The maximum size of the reason sent to a refused client. */
 const REFUSAL_BYTES_MAX = 1024;
@@ -20,6 +21,9 @@ const OWN_ALERTS: { [alert: number]: string } = {
   0x174: "it showed no certificate: it has joined no cluster",
   0x178: "it does not speak cell/1; is another version of cell there, or another program?",
 };
+
+/** The transport error that replaces an application's close code during the handshake (RFC 9000, section 10.2.3). */
+const APPLICATION_ERROR = 0x0c;
 
 /** The streams that a client opens (RFC 9000, section 2.1). */
 const FRAMES_ID = 0n;
@@ -71,7 +75,8 @@ export class InboundHandshake implements QuicStreamOwner {
   onDrain(): void {}
 
   onClosed(error: CellError | undefined): void {
-    this.decide(this.refusal(error === undefined ? "it went away before it said who it is" : error.message));
+    if (error === undefined || error.code === "UNAVAILABLE") this.onGone();
+    else this.decide(this.refusal(error.message));
   }
 
   private onOpened({ remote, validationErrorCode }: QuicHandshake): void {
@@ -120,11 +125,12 @@ export class InboundHandshake implements QuicStreamOwner {
 
   private onFailed(error: Error): void {
     const code = errorCodeOf(error) ?? 0;
+    if (code === (isApplicationError(error) ? CloseCode.destroyed : APPLICATION_ERROR)) return this.onGone();
     this.decide(this.refusal(OWN_ALERTS[code] ?? `the handshake failed: ${error.message}`, error));
   }
 
   private onGone(): void {
-    this.decide(this.refusal("it went away before it said who it is"));
+    this.decide(abandonedHandshake(this.address));
   }
 
   private decide(error: CellError | undefined): void {

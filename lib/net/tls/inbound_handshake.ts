@@ -1,6 +1,6 @@
 import { CellError, KIB, toCellError } from "../../base/mod.ts";
 import { alertError, alertOfErrorCode, type Trust, type VerifiedIdentity } from "../identity/mod.ts";
-import { type AnonymousPeer, CLOSE_LINGER_MS, type RemotePeer, StreamLink } from "../link/mod.ts";
+import { abandonedHandshake, type AnonymousPeer, CLOSE_LINGER_MS, type RemotePeer, StreamLink } from "../link/mod.ts";
 import { ADMITTED, refusalFrame } from "./admission_frame.ts";
 import { type AdmitsCluster, foreignIdentity } from "./foreign_cluster_identity.ts";
 import type { TlsLimits } from "./unauthenticated_client_limits.ts";
@@ -41,6 +41,8 @@ export const ANONYMOUS_QUEUE_BYTES = 32 * KIB;
 export const ANONYMOUS_BYTES_MAX = 16 * KIB;
 /** The runtime's error code for a client that presented no certificate. */
 const NO_CERTIFICATE = "UNABLE_TO_GET_ISSUER_CERT";
+/** The start of the runtime's error message for a client that has closed its socket during the handshake. */
+const DISCONNECTED = "Client network socket disconnected";
 
 /**
  * The server side of a new connection. The client has a limited time to authenticate, and then the connection becomes a
@@ -119,7 +121,7 @@ export class InboundHandshake {
     if (this.isGone) return;
     this.isGone = true;
     clearTimeout(this.timer);
-    if (!this.isDecided) this.decide(refusal(this.address, "it went away during its handshake"));
+    if (!this.isDecided) this.decide(abandonedHandshake(this.address));
     this.link?.onClosed(error);
     this.owner.onGone(this);
   }
@@ -193,6 +195,10 @@ export class InboundHandshake {
 
   /** Handles a failed handshake. The client gets only the alert that the TLS stack has sent. */
   private fail(socket: InboundSocket, error: Error): void {
+    if (error.message.startsWith(DISCONNECTED)) {
+      this.decide(abandonedHandshake(this.address));
+      return socket.terminate();
+    }
     const alert = alertOfErrorCode(error.message);
     this.decide(
       (alert === undefined ? undefined : alertError(alert, this.address)) ??

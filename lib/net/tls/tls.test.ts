@@ -9,6 +9,7 @@ import { pollUntil as until } from "../testing/poll_until.ts";
 import { DIAL_MS, LinkRegistry } from "./mod.ts";
 import { Asker } from "./testing/echo.ts";
 import { TlsWorld } from "./testing/tls_world.ts";
+import { refusalLogLine } from "../link/mod.ts";
 
 /** A port of this machine at which nobody listens: it is nobody's to be given, as one that was free a moment ago is. */
 const NOBODYS_PORT = 1;
@@ -74,7 +75,7 @@ test("a client without a certificate is refused, and both sides say what is miss
   expect(error).toMatchObject({ code: "UNAUTHENTICATED", retryable: false, data: { started: false } });
   expect(error.message).toMatch(/refused this side: .* it has no certificate; expected .* cell join/);
   await until(() => world.refused.length === 1);
-  expect(world.refused[0]!.message).toContain("it has no certificate");
+  expect(refusalLogLine(world.refused[0]!)).toMatch(/^warn: .*it has no certificate/);
   expect(world.accepted).toEqual([]);
 });
 
@@ -97,7 +98,7 @@ test("a server of another cluster is refused by its client, which shows nothing 
   expect(error.message).toContain("the authority of another cluster");
   await until(() => world.refused.length === 1);
   // Had it seen the client's certificate it would have said whose it is.
-  expect(world.refused[0]!.message).toContain("it went away during its handshake");
+  expect(refusalLogLine(world.refused[0]!)).toMatch(/^accepting .*: the client disconnected during the handshake$/);
 });
 
 test("an expired certificate is refused on either side, within what clocks may differ it is taken", async () => {

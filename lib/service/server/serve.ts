@@ -1,6 +1,6 @@
 import { type CellError, SECOND } from "../../base/mod.ts";
 import { type Claim, ClaimMonitor, markProcess, NUCLEUS } from "../../host/home/mod.ts";
-import type { Listener } from "../../net/mod.ts";
+import { type Listener, refusalLogLine } from "../../net/mod.ts";
 import { createServer, type Handler, type RpcServer, type ServerStats } from "../../rpc/mod.ts";
 import { TRACES_VARIABLE, TraceSampler } from "../../rpc/recording/mod.ts";
 import type { Canary } from "../../rpc/routing/mod.ts";
@@ -179,7 +179,7 @@ function presenceOf(
     advertisement: { service, instance, species, release: origin?.release ?? null, isRestricted: allow !== undefined },
     admitsCluster: clusters && ((clusterKey) => clusters.has(clusterKey)),
     onLink: (link) => server.accept(link),
-    onRefused: (error) => log(`warn: ${error.message}`),
+    onRefused: (error) => log(refusalLogLine(error)),
   });
 }
 
