@@ -3,16 +3,16 @@
  * "ed25519:" and 64 hexadecimal digits; hashes are 40 hexadecimal digits.
  */
 
-/** Text or bytes; it comes back as what it was. */
+/** Text or bytes. A read returns the type that was stored. */
 export type Value = string | Uint8Array;
 
-/** What to store, and how. */
+/** A value to store, with its options. */
 export interface StoreRequest {
   /** Without a key the value is immutable, and found by its hash. */
   key?: string;
   /** Up to 256 KiB. Above 996 bytes it is stored in chunks. */
   value: Value;
-  /** The value is removed after so long. @default it is republished for as long as this node lives */
+  /** The time until the value is removed. @default this node republishes the value for as long as it runs */
   ttl_secs?: number;
   /** Writes only if this is the current sequence number; 0 if there must be no value. */
   cas?: number;
@@ -26,30 +26,30 @@ export interface StoreRequest {
   private_key?: string;
 }
 
-/** What was stored. */
+/** The result of `store`. */
 export interface Stored {
-  /** Where it lies. Of an immutable value: the hash to get it by. */
+  /** The value's address in the DHT. Pass it to `get` to read an immutable value. */
   hash: string;
   author?: string;
   seq?: number;
-  /** Nodes that hold it, this one included: 20 where there are enough. */
+  /** The number of nodes that store the value, including this node: 20 if the network has enough nodes. */
   copies: number;
   chunks: number;
 }
 
-/** Which value: that of a `key`, or the immutable one with a `hash`. */
+/** Selects a mutable value by `key`, or an immutable value by `hash`. */
 export interface Wanted {
   key?: string;
-  /** @default this node; if it has no such key, the one listed author who has */
+  /** @default this node, or if it has no such key, the only author listed for the key */
   author?: string;
   hash?: string;
-  /** The salt is the key itself and not its SHA-1: for items of other programs. */
+  /** Uses the key itself as the salt, instead of its SHA-1. Items of other programs need this. */
   plain_salt?: boolean;
 }
 
 /** A value whose signature or hash was checked. */
 export interface Found {
-  /** Of a list, dictionary or integer of another program: its bencoding. */
+  /** A list, dictionary or integer that another program stored is returned bencoded. */
   value: Value;
   hash: string;
   author?: string;
@@ -77,21 +77,21 @@ export interface SocketStats {
   id: string;
   /** HOST:PORT */
   listen: string;
-  /** Where others see it. */
+  /** The socket's address as other nodes see it. */
   address?: string;
   /** "runtime" or "uring" */
   udp: string;
-  /** Nodes in each bucket, the farthest first. */
+  /** The number of nodes in each bucket, farthest bucket first. */
   buckets: number[];
 }
 
-/** A bar of a histogram. The last one has no upper end. */
+/** A bucket of a histogram. The last bucket has no upper bound. */
 export interface Bar {
   up_to?: number;
   count: number;
 }
 
-/** How the node is, and what it has done since it started. */
+/** The node's state, and its counters since it started. */
 export interface Stats {
   /** The node's DHT key. */
   key: string;
@@ -99,14 +99,14 @@ export interface Stats {
   sockets: SocketStats[];
   /** The port that the router forwards, such as "203.0.113.7:9045 by PCP". */
   mapping?: string;
-  /** "relay:HOST:PORT" where other clusters are relayed to public services. */
+  /** The addresses, as "relay:HOST:PORT", through which other clusters reach public services. */
   relays: string[];
-  /** In the routing tables. */
+  /** The number of nodes in the routing tables. */
   nodes: number;
-  /** Held for the network. */
+  /** The number of items that this node stores for the network. */
   items: number;
   peers: number;
-  /** Values and announcements that this node republishes. */
+  /** The number of values and announcements that this node republishes. */
   published: number;
   traffic: {
     packets_in: number;
@@ -123,48 +123,51 @@ export interface Stats {
   lookups: { count: number; hops: Bar[]; times_ms: Bar[] };
 }
 
-/** Stores a value at the 20 nearest nodes. FAILED_PRECONDITION: `cas` did not hold. */
+/** Stores a value at the 20 nearest nodes. Throws FAILED_PRECONDITION if `cas` does not match. */
 export declare function store(request: StoreRequest): Promise<Stored>;
 
 /**
- * The newest value; null if there is none. FAILED_PRECONDITION: several authors have the key, and none was named. UNAVAILABLE:
- * this node has no copy, and no other answers.
+ * Returns the newest value, or null if there is none. Throws FAILED_PRECONDITION if several authors have the key and
+ * the request names none, and UNAVAILABLE if this node has no copy and no other node answers.
  */
 export declare function get(request: Wanted): Promise<Found | null>;
 
-/** The value now and whenever it changes; null while there is none. The network is asked every `interval_secs` (5). */
+/**
+ * Streams the current value and each change, with null for no value. Polls the network every `interval_secs` (default
+ * 5).
+ */
 export declare function watch(request: Wanted & { interval_secs?: number }): AsyncGenerator<Found | null, void, void>;
 
-/** Removes the value of a key, or stops republishing an immutable one. False if there was none. */
+/** Removes the value of a key, or stops republishing an immutable value. Returns false if there was no value. */
 export declare function remove(
   request: { key?: string; hash?: string; plain_salt?: boolean; private_key?: string },
 ): Promise<boolean>;
 
 /**
- * Says that this machine provides something at `port` (without one: the DHT's), and says so again every 15 minutes. `key` is an
- * info-hash, or any other text, which stands for its SHA-1.
+ * Announces this machine as a provider of `key` at `port` (default: the DHT's port), and repeats that every 15 minutes.
+ * `key` is an info-hash; any other text is hashed with SHA-1.
  */
 export declare function announce(
   request: { key: string; port?: number; ttl_secs?: number },
 ): Promise<{ info_hash: string; copies: number }>;
 
-/** Stops announcing a key. Others forget it within 35 minutes. False if it was not announced. */
+/** Stops announcing a key. Other nodes forget it within 35 minutes. Returns false if it was not announced. */
 export declare function withdraw(request: { key: string }): Promise<boolean>;
 
-/** HOST:PORT of those who have announced a key. Nothing vouches for them. */
+/** Returns the HOST:PORT of each provider that has announced a key. Announcements are not authenticated. */
 export declare function providers(request: { key: string }): Promise<string[]>;
 
-/** Looks for the place of a value, step by step. */
+/** Looks up the nodes nearest to a value's hash, and streams each step. */
 export declare function lookup(request: Wanted): AsyncGenerator<Step, void, void>;
 
-/** Enters the network of these nodes, each HOST:PORT. UNAVAILABLE: none answers. */
+/** Joins a network through these nodes, each given as HOST:PORT. Throws UNAVAILABLE if none answers. */
 export declare function join(request: { addresses: string[] }): Promise<{ nodes: number }>;
 
 /**
- * The calling service is public until this call ends, and the clusters with these keys are relayed to it. `public = true` in
- * cell.toml makes this call.
+ * Makes the calling service public until this call ends, and relays connections to it from the clusters with these
+ * keys. A service with `public = true` in cell.toml makes this call automatically.
  */
 export declare function expose(request: { clusters: string[] }): AsyncGenerator<boolean, void, void>;
 
-/** How the node is. */
+/** Returns the node's state and counters. */
 export declare function stats(): Promise<Stats>;

@@ -1,39 +1,43 @@
-/**
- * Keys and values that several machines agree on, with leases, watches and transactions. Every member answers every call.
- */
+/** A replicated key-value store with leases, watches and transactions. Any member can answer any call. */
 
-/** Text or bytes; it comes back as what it was. */
+/** Text or bytes. A read returns the type that was written. */
 export type Value = string | Uint8Array;
 
-/** "linearizable": sees every write that was acknowledged before. "stale": what this member has, at once. */
+/**
+ * A "linearizable" read sees every acknowledged write. A "stale" read returns this member's local state without
+ * waiting.
+ */
 export type Consistency = "linearizable" | "stale";
 
 /**
- * Makes a write happen once, however often it is sent: with the same numbers it gets the same answer. A client counts
- * the requests of its session from 1.
+ * Deduplicates a write: a request that repeats these numbers gets the first answer, and is not applied again. A client
+ * numbers the requests of its session from 1.
  */
 export interface RequestNumber {
   session: number;
   number: number;
-  /** The client has the answers of all requests before this one. */
+  /** The client has received the answers to all requests with a lower number. */
   first_open: number;
 }
 
-/** A key with its value and its past. */
+/** A key with its value and revisions. */
 export interface Item {
   key: string;
   value: Value;
-  /** The store's revision since which the key has been there without a break. */
+  /** The revision at which the key was last created. */
   create_revision: number;
-  /** The revision of this value. */
+  /** The revision at which this value was written. */
   mod_revision: number;
-  /** Counts the values since `create_revision`, from 1. */
+  /** The number of writes to the key since it was created, starting at 1. */
   version: number;
-  /** The key goes when this lease ends. */
+  /** The store deletes the key when this lease ends. */
   lease?: number;
 }
 
-/** Some keys: one, all that begin with `prefix`, or all from `from` on and before `to`. Only one of the three. */
+/**
+ * Selects keys in one of three ways: a single `key`, a `prefix`, or the range from `from` (inclusive) to `to`
+ * (exclusive).
+ */
 export interface Keys {
   key?: string;
   prefix?: string;
@@ -41,27 +45,27 @@ export interface Keys {
   to?: string;
 }
 
-/** Which keys a range has, and how. */
+/** The keys to read, with their order and paging. */
 export interface RangeRequest extends Keys {
-  /** So many items at most; 0 only counts. */
+  /** The maximum number of items. With 0, only the count is returned. */
   limit?: number;
-  /** The last key first. */
+  /** Returns the keys in descending order. */
   reverse?: boolean;
-  /** Without values: they are empty. */
+  /** Returns empty values. */
   keys_only?: boolean;
-  /** Goes on behind this key: the last one of the page before. */
+  /** Continues after this key. Pass the last key of the previous page. */
   after?: string;
 }
 
 export interface Range {
   items: Item[];
-  /** All selected keys, on this page or not. */
+  /** The number of selected keys on all pages. */
   count: number;
-  /** Whether there are more behind the last item. */
+  /** Whether more keys follow the last item. */
   has_more: boolean;
 }
 
-/** Every field that is there is compared with the key's. Of a key that does not exist, all numbers are 0. */
+/** Compares each given field with the same field of the key. For a key that does not exist, all numbers are 0. */
 export interface Condition {
   key: string;
   /** How the fields below are compared. @default "equal" */
@@ -91,7 +95,7 @@ export interface RangeOperation extends RangeRequest {
 
 export type Operation = WriteOperation | DeleteOperation | RangeOperation;
 
-/** What an operation gave: `count` of deleted or selected keys, and the items of a range. */
+/** The result of an operation: the `count` of deleted or selected keys, and the items of a range. */
 export interface OperationResult {
   op: "write" | "delete" | "range";
   count?: number;
@@ -103,9 +107,9 @@ export interface Change {
   kind: "write" | "delete";
   revision: number;
   key: string;
-  /** What the key has now; absent if it was deleted. */
+  /** The item after the change; absent if the key was deleted. */
   item?: Item;
-  /** What it had before, if that was asked for and it was there. */
+  /** The item before the change, if the watch asked for `previous` and the key existed. */
   previous?: Item;
 }
 
@@ -115,15 +119,15 @@ export interface Lease {
 }
 
 export interface LeaseStatus extends Lease {
-  /** For so long it lives if nobody keeps it alive; only the leader knows. */
+  /** The time until the lease expires unless it is renewed. Only the leader knows it. */
   remaining_secs?: number;
   keys: string[];
 }
 
-/** What a caller may do with the keys that begin with a prefix; each may do what those before it may. */
+/** A caller's access to the keys with a prefix. "admin" includes "write", and "write" includes "read". */
 export interface Rule {
   prefix: string;
-  /** The name of a service, "cell" for commands at a shell, "*" for everybody. */
+  /** The name of a service, "cell" for shell commands, or "*" for all callers. */
   caller: string;
   access: "none" | "read" | "write" | "admin";
 }
@@ -131,47 +135,49 @@ export interface Rule {
 /** One member of the store. */
 export interface MemberStatus {
   member: string;
-  /** "learner": it has no vote, or none yet. */
+  /** A "learner" receives the log, but does not vote. */
   role: "leader" | "voter" | "learner";
-  /** The name of its node; absent for one that is not known to run. */
+  /** The name of the member's node; absent if the member is not known to be running. */
   node?: string;
-  /** Its instance there, such as "consensus@2". */
+  /** The member's instance on that node, such as "consensus@2". */
   instance?: string;
-  /** Whether it answers this member. */
+  /** Whether the answering member can reach this member. */
   is_reachable: boolean;
-  /** So many entries of the log it has; the leader knows it of all, others of themselves. */
+  /**
+   * The index of the member's last log entry. The leader knows it for all members; other members know only their own.
+   */
   log_index?: number;
 }
 
-/** The store as the member sees it that answers. */
+/** The state of the store, as the answering member sees it. */
 export interface StoreStatus {
-  /** Absent while it is none. */
+  /** The id of the answering member; absent until it belongs to a store. */
   member?: string;
-  /** "waiting": it has not found a store to belong to. */
+  /** A "waiting" member has not found a store to join. */
   state: "leader" | "follower" | "candidate" | "learner" | "waiting";
-  /** Absent while there is none, or none is known. */
+  /** The id of the leader; absent while no leader is known. */
   leader?: string;
   term: number;
   revision: number;
-  /** Of keys and values, as the limit counts them. */
+  /** The size of all keys and values, as counted against `bytes_max`. */
   bytes: number;
   bytes_max: number;
   leases: number;
-  /** The last entry that is decided, and how far this member has applied the log. */
+  /** The index of the last committed entry. `applied_index` is that of the last entry that this member has applied. */
   commit_index: number;
   applied_index: number;
-  /** What is wrong, and what to do. */
+  /** The store's problems, each with advice. */
   warnings: string[];
 }
 
-/** Limits of the store; what is left out stays as it is. */
+/** The limits of the store. An omitted limit keeps its value. */
 export interface Limits {
   bytes_max?: number;
   history_changes_max?: number;
   history_bytes_max?: number;
 }
 
-/** Gives a key a value. With `lease`, the key goes when the lease ends. */
+/** Sets the value of a key. With `lease`, the store deletes the key when the lease ends. */
 export declare function write(
   request: { key: string; value: Value; lease?: number; request?: RequestNumber },
 ): Promise<{ revision: number }>;
@@ -181,36 +187,42 @@ export declare function read(
   request: { key: string; consistency?: Consistency; revision?: number },
 ): Promise<Item | null>;
 
-/** Deletes one key or many, 1,000 at most; tells how many were there. */
+/** Deletes up to 1,000 keys, and returns how many were deleted. */
 declare function delete_(request: Keys & { request?: RequestNumber }): Promise<{ count: number; revision: number }>;
 export { delete_ as delete };
 
-/** Reads keys in order, some megabytes at a time. The next page names `revision`, so that the pages fit together. */
+/**
+ * Reads keys in order, in pages of a few megabytes. For consistent pages, pass the first page's `revision` with each
+ * later request.
+ */
 export declare function range(
   request: RangeRequest & { revision?: number; consistency?: Consistency },
 ): Promise<Range & { revision: number }>;
 
-/** If all conditions hold, does the operations of `then`, else those of `else`: all in one revision. */
+/**
+ * Runs the operations of `then` if all conditions hold, and otherwise those of `else`. All changes get one revision.
+ */
 export declare function txn(
   request: { if?: Condition[]; then?: Operation[]; else?: Operation[]; request?: RequestNumber },
 ): Promise<{ succeeded: boolean; revision: number; results: OperationResult[] }>;
 
 /**
- * The changes of some keys, each once and without gaps: from a revision on, else from now on. Ends with OUT_OF_RANGE if
- * the changes are no longer kept: read the keys again, and watch from the revision after that of the answer.
+ * Streams each change of the selected keys once and without gaps, starting at `from_revision` or now. Throws
+ * OUT_OF_RANGE if the history no longer has the changes: read the keys again, and watch from the revision after that
+ * read.
  */
 export declare function watch(
   request: Keys & { from_revision?: number; previous?: boolean },
 ): AsyncGenerator<Change, void, void>;
 
 /**
- * Gets a lease. Keys that are written with it go when it ends, 1,000 at most. While there are rules, only the caller that
- * got it and admins of all keys can use it.
+ * Creates a lease for up to 1,000 keys, which the store deletes when the lease ends. If the store has rules, only the
+ * lease's creator and admins of all keys can use it.
  */
 export declare function lease(request: { ttl_secs: number; request?: RequestNumber }): Promise<Lease>;
 
 /**
- * Gives a lease its full time again. The holder may rely on four fifths of it, counted from when it sent the request.
+ * Renews a lease for its full TTL. The owner may rely on four fifths of the TTL, counted from when it sent the request.
  * Throws NOT_FOUND if the lease has ended.
  */
 export declare function keep_alive(request: { lease: number }): Promise<Lease>;
@@ -224,26 +236,27 @@ export declare function revoke(
 export declare function leases(): Promise<LeaseStatus[]>;
 
 /**
- * Wants a lock: puts the lease into the queue of all that want the prefix, if it is not there. The one that waits for
- * nobody has the lock; the others wait until the key `waits_for` is gone and ask again. `fence` grows with each holder.
+ * Requests the lock for a prefix by adding the lease to its queue, unless it is already queued. Without `waits_for` in
+ * the answer, the caller has the lock. Otherwise it waits until that key is deleted, and calls again. `fence` increases
+ * with each owner.
  */
 export declare function queue(
   request: { prefix: string; lease: number; value?: string },
 ): Promise<{ key: string; fence: number; waits_for?: string }>;
 
 /**
- * Opens a session for numbered requests. It ends with its lease, if it has one, when 10,000 others are in use, or when it has
- * the largest answers of all and there is no room for more.
+ * Opens a session for numbered requests. The session ends when its lease ends, when 10,000 other sessions are in use,
+ * or when the space for stored answers is full and this session uses the most.
  */
 export declare function session(request: { lease?: number }): Promise<{ session: number }>;
 
-/** Who may do what. Everybody may do everything while there is no rule. */
+/** Lists the access rules. Without any rule, all callers have full access. */
 export declare function rules(): Promise<Rule[]>;
-/** Adds a rule, or changes it. Refused if the caller would no longer be an admin of all keys: the answer says what to do. */
+/** Adds or changes a rule. Fails, with advice, if the caller would no longer be an admin of all keys. */
 export declare function set_rule(rule: Rule): Promise<void>;
 export declare function remove_rule(request: { prefix: string; caller: string }): Promise<void>;
 
-/** Changes the limits of the store; gives those that hold now. */
+/** Changes the limits of the store, and returns all current limits. */
 export declare function configure(limits: Limits): Promise<Required<Limits>>;
 
 export declare function status(): Promise<StoreStatus>;
@@ -252,36 +265,37 @@ export declare function members(): Promise<MemberStatus[]>;
 /** Hands leadership to another voter. */
 export declare function transfer(request: { to: string }): Promise<void>;
 
-/** Removes a member that is gone for good. One that runs is removed by `cell rm` or `cell scale` on its node. */
+/** Removes a member that is permanently lost. To remove a running member, use `cell rm` or `cell scale` on its node. */
 export declare function remove_member(request: { member: string }): Promise<void>;
 
-/** Says whether the store can do without these members: throws what would keep them. Removes nothing. */
+/** Checks whether these members can be removed, and throws the reason if not. Removes nothing. */
 export declare function test_removal(request: { members: string[] }): Promise<void>;
 
-/** The whole store as it is now, for `restore`. */
+/** Streams a snapshot of the whole store, for `restore`. */
 export declare function snapshot(request: { consistency?: Consistency }): AsyncGenerator<Uint8Array, void, void>;
 
-/** Fills a new store that nobody has written to, and that has one member. Gives its revision. */
+/** Loads a snapshot into a new store that has one member and no writes. Returns the store's revision. */
 export declare function restore(snapshot: AsyncIterable<Uint8Array>): Promise<{ revision: number }>;
 
-/**
- * Founds the store of a cluster, if there is none. Machines without others do that by themselves.
- */
+/** Creates the cluster's store if it has none. A node without a cluster does this automatically. */
 export declare function found(): Promise<void>;
 
-/** For members: who this one is, which store it belongs to, whom it follows, and whether its disk is nearly full. */
+/** For members: returns this member's id, its store, its leader, and whether its disk is nearly full. */
 export declare function identify(): Promise<{ member?: string; group?: string; leader?: string; is_full?: boolean }>;
 
-/** For members: messages of the consensus protocol. */
+/** For members: delivers Raft messages. */
 export declare function deliver(batches: AsyncIterable<Uint8Array[]>): Promise<void>;
 
-/** For members: takes commands into the log, if this member leads in this term. Answers when they are applied. */
+/** For members: appends commands to the log, if this member is the leader of `term`. Returns when they are applied. */
 export declare function submit(
   request: { term: number; first_open: number; commands: Uint8Array[] },
 ): Promise<(Uint8Array | null)[]>;
 
-/** For members: keeps leases alive, if this member leads. Gives the milliseconds of each; 0 if it has ended. */
+/**
+ * For members: renews leases, if this member is the leader. Returns the TTL of each in milliseconds, or 0 if it has
+ * ended.
+ */
 export declare function keep_leases(leases: number[]): Promise<number[]>;
 
-/** For members: a new one wants to belong to the group. */
+/** For members: asks to add a new member to the store. */
 export declare function join(request: { member: string }): Promise<void>;

@@ -1,10 +1,10 @@
 /** Round trips between the nodes of a cluster, estimated from their network coordinates. Nodes are given by name or id. */
 
-/** A place in a space whose distances are round trips. */
+/** A network coordinate. The distance between two coordinates estimates the round-trip time. */
 export interface Coordinate {
   /** 8 numbers, in milliseconds. */
   vector: number[];
-  /** The node's access link, which is part of every round trip. */
+  /** The delay of the node's access link, which is part of every round trip. */
   height_ms: number;
   /** The usual relative error of the node's estimates: 0.1 is 10 %. */
   error: number;
@@ -17,11 +17,11 @@ export interface Position {
   coordinate: Coordinate;
 }
 
-/** Which instances are wanted. */
+/** A query for the nearest instances of a service. */
 export interface RoutingQuery {
-  /** The service. */
+  /** The name of the service. */
   target_cell: string;
-  /** Where the caller is. @default `source_node` */
+  /** The caller's coordinate. @default the coordinate of `source_node` */
   source_coordinate?: Coordinate;
   /** @default the node of this role */
   source_node?: string;
@@ -29,14 +29,14 @@ export interface RoutingQuery {
   max_results?: number;
 }
 
-/** An instance and the way to it. */
+/** An instance with its endpoints and its estimated round trip. */
 export interface NearInstance {
   instance: string;
   node: string;
   node_id: string;
-  /** In the order in which they are tried: "quic:HOST:PORT", "tls:HOST:PORT", "relay:HOST:PORT". */
+  /** The endpoints in the order in which callers try them: "quic:HOST:PORT", "tls:HOST:PORT", "relay:HOST:PORT". */
   endpoints: string[];
-  /** Null if its node or the source has no coordinate. */
+  /** The estimated round trip; null if the instance's node or the source has no coordinate. */
   estimated_ms: number | null;
   /** The relative error to expect of the estimate. */
   error: number | null;
@@ -44,7 +44,7 @@ export interface NearInstance {
 
 /** The answer to a `RoutingQuery`. */
 export interface Route {
-  /** The nearest first; those without an estimate last. */
+  /** Sorted nearest first. Instances without an estimate come last. */
   instances: NearInstance[];
 }
 
@@ -59,7 +59,7 @@ export interface Distance {
 export interface Stats {
   /** The usual relative error of the node's estimates; null without samples. */
   error: number | null;
-  /** Nodes whose coordinate is known. */
+  /** The number of nodes whose coordinate is known. */
   nodes: number;
   samples: number;
   broadcasts: number;
@@ -76,14 +76,20 @@ export interface Stats {
   };
 }
 
-/** A node's coordinate; without `node`, that of this role's node. Throws NOT_FOUND, and UNAVAILABLE while it has none. */
+/**
+ * Returns the coordinate of `node` (default: this role's node). Throws NOT_FOUND for an unknown node, and UNAVAILABLE
+ * while the node has no coordinate.
+ */
 export declare function get(node?: string): Promise<Position>;
 
-/** The nearest instances of a service, without those that are down; none if none runs. Throws INVALID_ARGUMENT for an invalid coordinate. */
+/**
+ * Returns the nearest instances of a service, except those that are down. The list is empty if no instance runs. Throws
+ * INVALID_ARGUMENT for an invalid coordinate.
+ */
 export declare function route(query: RoutingQuery): Promise<Route>;
 
-/** The round trip between two nodes; without `from`, from this role's node. Throws like `get`. */
+/** Estimates the round trip between two nodes. `from` defaults to this role's node. Throws the same errors as `get`. */
 export declare function distance(to: string, from?: string): Promise<Distance>;
 
-/** The error of this role's node, and its counters. */
+/** Returns the estimation error and the counters of this role's node. */
 export declare function stats(): Promise<Stats>;
