@@ -55,6 +55,10 @@ export class BenchTable {
     await printLines(table(COLUMNS, [cells]).slice(1));
     const { answeredMs, firstError } = result;
     if (answeredMs === undefined) return;
-    say(`nothing was answered after ${formatDuration(answeredMs)}: ${firstError}. CALLS/S is of the time before.`);
+    say(
+      `nothing was answered after ${
+        formatDuration(answeredMs)
+      }: ${firstError}. CALLS/S covers only the time before that.`,
+    );
   }
 }

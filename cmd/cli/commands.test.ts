@@ -228,7 +228,9 @@ export function add(): void {
   await bench.until(() => bench.stderr.includes("for each line"), "the warm-up to be over");
   machine.write("end", "");
   await bench.exited();
-  expect(bench.stderr).toMatch(/^nothing was answered after \d+ m?s: .*\. CALLS\/S is of the time before\.$/m);
+  expect(bench.stderr).toMatch(
+    /^nothing was answered after \d+ m?s: .*\. CALLS\/S covers only the time before that\.$/m,
+  );
 });
 
 test("new makes a service that checks and runs, and overwrites nothing", async () => {

@@ -26,7 +26,7 @@ export async function parse(command: AnyCommand, args: readonly string[]): Promi
     if (error instanceof UsageError && action !== undefined) throw new UsageError(error.message, action);
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === EXIT.ok) return await printLines(help);
-    if (error.code === "commander.help") throw new UsageError(`what shall it do? ${names.join(", ")}`);
+    if (error.code === "commander.help") throw new UsageError(`missing subcommand. ${names.join(", ")}`);
     const about = command.commands.find((one) => one.name() === action) ?? command;
     throw new UsageError(rephrase(error, about), action);
   }

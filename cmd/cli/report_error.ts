@@ -37,7 +37,7 @@ export function describeError(error: unknown, command?: string): string[] {
   }
   if (error instanceof Error && "syscall" in error) {
     if (error.syscall === "uv_cwd" && errorCode(error) === "ENOENT") {
-      return ['error: the working folder was removed. Change to another one, or to its successor: cd "$PWD"'];
+      return ['error: the working folder was removed. Change to another one, or to its replacement: cd "$PWD"'];
     }
     const user = errorCode(error) === "EACCES" ? `; this command runs as ${describeUser(effectiveUserId())}` : "";
     return [`error: ${error.message}${user}`];

@@ -20,6 +20,6 @@ export async function onlyAuthorityWarnings(agent: AgentClient, nodeId: string):
   const [[first, ...others], members] = await answerWithin(asking, ASK_MS_MAX) ?? [[], []];
   if (first?.nodeId !== nodeId || others.length > 0 || members.length < 2) return [];
   return [
-    `${first.name} is the only holder: without it no node joins, is removed or is renewed. See cell members promote`,
+    `${first.name} is the only authority: without it no node joins, is removed or is renewed. See cell members promote`,
   ];
 }

@@ -389,7 +389,7 @@ test("ps --all asks every node that is there, and says by its exit code that one
   expect(listed.stdout).toMatch(/^vps +mute +mute +- +no answer/m);
   expect(listed.stderr).toContain("node mute does not answer: reaching the nucleus of node mute (192.0.2.4:9043): ");
   expect(listed.stderr).toContain("nobody answers there");
-  expect(listed.stderr).toContain("failed, nobody knows what runs there: dead\n");
+  expect(listed.stderr).toContain("failed nodes, whose instances are unknown: dead\n");
   expect(listed.stderr).toContain("without instances: vps/idle (idle, a call starts it)\n");
   cluster.agent("mute").member.state = "left";
   try {
@@ -544,7 +544,9 @@ test("deploy --spread gives every node that is alive its share, and says what we
     ["vps", { replicas: 2, minReplicas: 1 }],
   ]);
   expect(spread.stderr).toContain("\nwithout a share: mute (suspect), dead (failed)\n");
-  expect(spread.stderr).toContain("hello also runs on mute, which has no share of this: cell rm hello --on NODE");
+  expect(spread.stderr).toContain(
+    "hello also runs on mute, which this deploy does not include: cell rm hello --on NODE",
+  );
 });
 
 test("when a node fails, the error says which and why, and what was done on the others", async () => {
@@ -562,7 +564,7 @@ test("when a node fails, the error says which and why, and what was done on the 
     ],
   });
   expect(spread.stderr).toContain(
-    "deploying hello: 1 of 3 nodes failed (board). It is deployed on pi, vps. Deploy it again when that is mended: ",
+    "deploying hello: 1 of 3 nodes failed (board). It is deployed on pi, vps. Deploy it again when that is fixed: ",
   );
   expect(spread.stderr).toEndWith("\nboard: the disk is full\n");
   cluster.agent("board").answers = {

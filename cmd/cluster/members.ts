@@ -38,7 +38,7 @@ const WHICH_NODE = "which node? `cell members` lists them";
 const MISSING = {
   remove: WHICH_NODE,
   promote: WHICH_NODE,
-  demote: "which holder? `cell members holders` lists them",
+  demote: "which authority? `cell members holders` lists them",
   recovery: "which file is the key to be written to? - prints it",
 };
 
@@ -148,10 +148,12 @@ async function remove(program: Program, node: string, recovery: string | undefin
   const { name, id, isAuthority } =
     await (key === undefined ? agent.removeMember(node) : agent.removeWithKey(node, key));
   say(
-    `node ${name} (${shortNodeId(id)}) is removed: the others end its connections and take none again`,
+    `node ${name} (${shortNodeId(id)}) is removed: the other nodes disconnect it and refuse it from now on`,
   );
-  say("what runs on it goes on there; it can join again with a new token");
-  if (isAuthority) say("its key is no holder any more. The holders that it promoted stay: check cell members holders");
+  say("its services keep running there; it can join again with a new token");
+  if (isAuthority) {
+    say("its key is no longer an authority. The authorities that it promoted stay: check cell members holders");
+  }
   warn([...warningsFor({ id }), ...lostFilesWarnings(kept, id), ...events ?? await stayingEvents(agent, name, id)]);
 }
 

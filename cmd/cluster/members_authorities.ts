@@ -54,9 +54,9 @@ export async function promote(node: string, { recovery, waitMs }: AuthorityOptio
   const signer = await readRecoveryFile(recovery);
   await using agent = await connectToAgent();
   const { holder, isNew } = await whenUnderstood(() => agent.promote(node, signer), waitMs);
-  if (!isNew) return say(`${holder.name} is a holder already`);
+  if (!isNew) return say(`${holder.name} is an authority already`);
   say(
-    `${holder.name} is a holder, promoted by ${holder.promotedBy}: it admits, removes and renews nodes with its own key`,
+    `${holder.name} is an authority, promoted by ${holder.promotedBy}: it admits, removes and renews nodes with its own key`,
   );
   adviseOn(await agent.holders());
 }
@@ -66,8 +66,8 @@ export async function demote(name: string, { recovery }: AuthorityOptions): Prom
   const signer = await readRecoveryFile(recovery);
   await using agent = await connectToAgent();
   const { holder, promoted } = await agent.demote(name, signer);
-  say(`${holder.name} is no holder any more; members that it admitted stay, and are certified anew`);
-  if (promoted.length > 0) say(`the holders that it promoted stay, too: ${promoted.join(", ")}`);
+  say(`${holder.name} is no longer an authority; members that it admitted stay, and get new certificates`);
+  if (promoted.length > 0) say(`the authorities that it promoted stay, too: ${promoted.join(", ")}`);
   if (holder.nodeId !== null) say(`it is still a member. If it was stolen: cell members remove ${holder.name}`);
 }
 
@@ -84,13 +84,13 @@ export async function makeRecoveryKey(file: string, { recovery, waitMs }: Author
     if (!isRefusal(error)) {
       if (file === "-") await print(text);
       say(
-        `the key ${where} may have become a holder. Keep it if cell members holders lists the name in its first line`,
+        `the key ${where} may have become an authority. Keep it if cell members holders lists the name in its first line`,
       );
     } else if (file !== "-") rmSync(file, { force: true });
     throw error;
   });
   if (file === "-") await print(text);
-  say(`${holder.name} is a holder; its key is ${where}, and nowhere else`);
+  say(`${holder.name} is an authority; its key is ${where}, and nowhere else`);
   say("print it or move it to a safe place, and leave no copy on a node");
 }
 
@@ -121,10 +121,10 @@ async function whenUnderstood(ask: () => Promise<Promotion>, waitMs: number): Pr
 function adviseOn(authorities: readonly KeyHolder[]): void {
   const [first] = authorities;
   if (authorities.length === 1) {
-    say(`without ${first!.name} no node joins, is removed or is renewed. Add a holder: cell members promote NODE`);
+    say(`without ${first!.name} no node joins, is removed or is renewed. Add an authority: cell members promote NODE`);
   } else if (authorities.length === 2) {
     const how = authorities.some(({ nodeId }) => nodeId === null) ? "promote NODE" : "recovery FILE";
-    say(`demoting a stolen ${first!.name} would take the votes of two other holders. Add one: cell members ${how}`);
+    say(`demoting a stolen ${first!.name} would take the votes of two other authorities. Add one: cell members ${how}`);
   }
 }
 

@@ -20,8 +20,8 @@ export function newRecoveryKey(cluster: string): { readonly text: string; readon
   const lines = [
     `# recovery-${shortId(nodeIdOf(publicKey))}: a recovery key of the Cell cluster ${shortId(cluster)}.`,
     "# It admits and removes nodes. Keep it as you would keep a root password.",
-    "# All holders are gone:  cell members promote NODE --recovery FILE",
-    "# A holder was stolen:   cell members remove NODE --recovery FILE",
+    "# All authorities are gone: cell members promote NODE --recovery FILE",
+    "# An authority was stolen:  cell members remove NODE --recovery FILE",
     formatRecoveryKey(seed),
   ];
   return { text: `${lines.join("\n")}\n`, publicKey };

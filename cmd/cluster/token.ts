@@ -58,7 +58,7 @@ export function command(): AnyCommand {
       if (action === "ls") return await list(options.json);
       await using agent = await connectToAgent();
       await agent.revokeToken(id!);
-      say(`token ${id} is worthless from now on; who has joined with it stays`);
+      say(`token ${id} is revoked; nodes that joined with it stay members`);
     });
 }
 
@@ -103,7 +103,9 @@ function hint(
     ? "it has no address: machines on the same LAN find this node, others need `cell join TOKEN HOST:PORT`"
     : `it has to be on the same LAN or to reach ${addresses.join(" or ")} (TCP and UDP)` +
       (addresses.every(isLoopback) ? ". That is this machine itself: it has no other address" : "");
-  const maker = holder === undefined ? [] : [`node ${holder} has made it, and has to run until it is used`];
+  const maker = holder === undefined
+    ? []
+    : [`node ${holder} created the token, and must keep running until it is used`];
   return [`run on ${who} within ${within}: cell join ${isShown ? token : "TOKEN"}`, reach, ...maker];
 }
 

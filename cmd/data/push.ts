@@ -25,7 +25,7 @@ export function pushCommand(): AnyCommand {
       }
       const names = orElse(() => readdirSync(folder).sort(), undefined);
       if (names === undefined) {
-        throw new CellError("NOT_FOUND", `${folder} is no folder that can be read. Name the folder that has the files`);
+        throw new CellError("NOT_FOUND", `${folder} is not a readable folder. Name the folder that has the files`);
       }
       await using agent = await connectToOwner(service);
       const content = names.length === 0 ? "which is EMPTY" : `which has ${nameList(names)}`;

@@ -30,7 +30,7 @@ export function takeoverCommand(): AnyCommand {
       const now = await chosenFirst(service, from);
       const { node, nodeId } = now.nodes[0]!;
       if (nodeId !== survey.nodes[0]!.nodeId) {
-        throw new CellError("ABORTED", `${node} has the furthest copy by now. Nothing was changed`);
+        throw new CellError("ABORTED", `${node} has the most recent copy by now. Nothing was changed`);
       }
       await using agent = await connectToAgent({ node: nodeId });
       await agent.takeOverData(
@@ -74,7 +74,7 @@ function assertNeeded(service: string, { nodes: [furthest], silent }: DataSurvey
     );
   }
   if (furthest === undefined) {
-    throw new CellError("UNAVAILABLE", `no node tells of its copy: ${silent[0]?.reason ?? "all are too old"}`);
+    throw new CellError("UNAVAILABLE", `no node reports on its copy: ${silent[0]?.reason ?? "all are too old"}`);
   }
 }
 
@@ -84,7 +84,7 @@ function consequencesOf(service: string, { nodes, silent }: DataSurvey): string 
   const source = role === "none"
     ? `${node} has no copy, so ${service} will start there WITHOUT ITS DATA. cell data restore can then bring a backup back.`
     : role === "files"
-    ? `${node} has no whole copy. ${service} will start with the files there, which may be old or damaged.`
+    ? `${node} has no complete copy. ${service} will start with the files there, which may be old or damaged.`
     : `${service} will go on with the copy on ${node}.`;
   return [
     source,

@@ -74,8 +74,8 @@ function sayChangesOf(
     preview?.sandboxWarnings?.map((line) => `${service}${onNode(node)}: ${line}`) ?? []
   );
   const why = role === undefined
-    ? "--env, --env-file and [cell.env] together replace all that it had"
-    : "The options and variables of a deploy replace all that it had";
+    ? "--env, --env-file and [cell.env] together replace all earlier variables"
+    : "The options and variables of a deploy replace all earlier ones";
   warn([...warningsOf(service, named, why), ...new Set(ofAgents), ...isDryRun ? ofSandboxes : []]);
 }
 

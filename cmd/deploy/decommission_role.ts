@@ -26,7 +26,7 @@ export async function decommissionRole(
     await role.dismiss(nodeId, remaining);
   } catch (error) {
     const { code, message, data, retryable } = toCellError(error);
-    const advice = `${service} still runs${onNode(on)}. To end it all the same, first: ` +
+    const advice = `${service} still runs${onNode(on)}. To end it anyway, first: ` +
       `cell stop ${service}${onOption(on)}`;
     throw new CellError(code, `${message}\n${advice}`, { data, retryable, cause: error });
   }

@@ -62,7 +62,7 @@ export class InheritedGuards {
       } catch (cause) {
         const { code, message } = toCellError(cause);
         const why =
-          `${service} has no cell.toml, and ${node} does not tell its [cell.access] and [cell.capsid]: ${message}`;
+          `${service} has no cell.toml, and ${node} does not report its [cell.access] and [cell.capsid]: ${message}`;
         // A node that takes no commands from this one does not take the deploy either.
         if (code === "PERMISSION_DENIED") warn([why]);
         else throw new CellError(code, why, { cause });

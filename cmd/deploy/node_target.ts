@@ -129,7 +129,7 @@ async function whatIsLeft(
   if (latest === undefined) return undefined;
   if (active.some(({ number }) => number === release)) {
     if (found?.state === "up") return `${service}: release ${release} is up`;
-    return `${service} stays deployed: deploy it again when that is mended, or forget it with cell rm ${service}${
+    return `${service} stays deployed: deploy it again when that is fixed, or forget it with cell rm ${service}${
       onOption(on)
     }`;
   }
@@ -174,7 +174,7 @@ function announce(
     say(`${service} has this code already: release ${release} gets its new settings${later}`);
   }
   if (action === "unchanged") say(`${service} has this code and these settings already: release ${release}${later}`);
-  if (action === "created" && canary !== undefined) say(`${service} has no release yet, so this one is no canary`);
+  if (action === "created" && canary !== undefined) say(`${service} has no release yet, so this one is not a canary`);
   if (action === "created" && detach) say(`${service} is being started: release ${release}${later}`);
 }
 

@@ -65,7 +65,7 @@ export async function warnOfTakeoverLosses(
   const silent = deployedOn.filter((name) => !all.some(({ node }) => node === name));
   if (silent.length > 0) {
     const what = "variables, secrets, [cell.access] and [cell.capsid]";
-    warn([`${service} loses any ${what} that it has only on ${nameList(silent)}, which did not tell them`]);
+    warn([`${service} loses any ${what} that it has only on ${nameList(silent)}, which did not report them`]);
   }
   const lost = namesBeyond(all, [...own.variables, ...own.secrets, ...Object.keys(env ?? {})]);
   if (lost !== undefined) warn([`${service} loses ${lost}. The cluster gets the variables and secrets of ${own.node}`]);

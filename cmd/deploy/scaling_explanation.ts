@@ -48,7 +48,7 @@ function headline(report: ScalingReport, style: Style): string {
     auto: hasLoadRule(report.rules)
       ? `by its load${near && ` and ${near}`}: ${boundsText(report)}, cooldown ${formatDuration(cooldownMs)}`
       : `${near}: ${boundsText(report)}`,
-    fixed: `fixed by cell scale. To free it: cell scale ${service} --auto`,
+    fixed: `fixed by cell scale. To scale by load again: cell scale ${service} --auto`,
     manual: isScaling(report.rules)
       ? "as kept: every-node and exactly-one ignore targets"
       : 'as deployed or scaled. To scale by load: cpu_target = "70%" below [cell.biology] in cell.toml',

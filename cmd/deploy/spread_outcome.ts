@@ -64,7 +64,7 @@ export function assertAll(service: string, outcomes: readonly Outcome[]): void {
     old.length > 0 && `Calls go on: the old release answers on ${nodesText(old, outcomes.length)}.`,
     broken.length > 0 && `It stays deployed on ${broken.join(", ")}${removal}.`,
     done.length + old.length === 0 && "The new release runs on none.",
-    "Deploy it again when that is mended: what is as it should be stays so.",
+    "Deploy it again when that is fixed: nodes that are up to date do not change.",
   ];
   throw new CellError(
     "ABORTED",
@@ -82,7 +82,7 @@ export function assertNoneSkipped(service: string, outcomes: readonly Outcome[],
     `${service} has its new release on ${done}, but the roll-out skipped ${
       nameList(skipped)
     }. A node that comes back ` +
-      "runs the release that it had: deploy again then. With --keep it catches up by itself.",
+      "runs the release that it had: deploy again then. With --keep it catches up by itself. See cell help guide kept-services.",
     EXIT.failed,
   );
 }

@@ -94,7 +94,7 @@ export class SpreadTarget implements SourceTarget {
     assertAll(service, outcomes);
     const others = await nodesWithout(agent, service, this.#shares);
     if (others.length > 0) {
-      const fact = `${service} also runs on ${others.join(", ")}, which has no share of this: `;
+      const fact = `${service} also runs on ${others.join(", ")}, which this deploy does not include: `;
       say(`${stderrStyle().yellow(fact)}cell rm ${service} --on NODE`);
     }
     if (!this.options.detach) await settleRole(source, service, this.spreading.replicas);

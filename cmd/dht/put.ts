@@ -64,7 +64,9 @@ export function putCommand(program: Program): AnyCommand {
       const whose = stored.author === undefined ? "" : `, number ${stored.seq} of ${stored.author}`;
       const end = bootstrap === undefined ? "" : "; nobody republishes it, so it ends in 2 hours";
       say(`stored at ${counted(stored.copies, "node")}${whose}${end}`);
-      if (isOnlyHere) say("only this node has it: no other is known, or none has taken it. It spreads when they come.");
+      if (isOnlyHere) {
+        say("only this node has it: no other node is known, or none accepted it. Nodes that join later get a copy.");
+      }
     });
 }
 

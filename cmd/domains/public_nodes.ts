@@ -41,7 +41,7 @@ export class PublicNodes implements AsyncDisposable {
         const status = await unlessTooOld(agent.publicNode());
         if (status) found.nodes.push({ id, agent, status });
       } catch (error) {
-        found.silent.push(`${name} runs a gateway, and does not tell its domains: ${toCellError(error).message}`);
+        found.silent.push(`${name} runs a gateway, and does not report its domains: ${toCellError(error).message}`);
       }
     });
     found.nodes.sort((one, other) => one.status.node.localeCompare(other.status.node));

@@ -38,7 +38,7 @@ export async function retryAll(agent: AgentClient, named: readonly string[], jso
   const problems = rows.filter((row) =>
     row.dead > 0 && handlers.includes(row.handler) && waitReason(row, parties, new Map()) === "removed"
   )
-    .map(({ handler, event }) => `${handler}: it was removed, or handles ${event} no more`);
+    .map(({ handler, event }) => `${handler}: it was removed, or no longer handles ${event}`);
   const counts = new Map<string, number>();
   try {
     for await (const { retried, problem } of agent.retryDeadLetters(handlers)) {

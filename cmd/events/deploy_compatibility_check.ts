@@ -61,7 +61,9 @@ async function needsProblems(agent: AgentClient, { events, eventPlaces }: Declar
     hint: "",
   }));
   if (!answers.includes(undefined)) return problems;
-  warn(problemLines(problems.map((problem) => ({ ...problem, hint: "some nodes did not tell their size" }))));
+  warn(
+    problemLines(problems.map((problem) => ({ ...problem, hint: "some nodes did not report their CPU and memory" }))),
+  );
   return [];
 }
 

@@ -75,8 +75,8 @@ async function shutDown(agent: AgentClient): Promise<void> {
 
 /** Instances whose agent has died end as they would with one: they drain on SIGTERM. */
 async function endOrphans(instances: readonly NameOwner[], limitMs: number): Promise<void> {
-  if (instances.length === 0) return say("nucleus is not running, and nothing that it deployed");
-  say(`nucleus is not running; draining what it left: ${listed(instances)}`);
+  if (instances.length === 0) return say("nucleus is not running, nor is any deployed service");
+  say(`nucleus is not running; draining its remaining instances: ${listed(instances)}`);
   const ending = processesOf(instances);
   for (const { pid } of instances) if (pid !== undefined) signalEnd(pid);
   await untilGone(ending, deployedOwners, limitMs);

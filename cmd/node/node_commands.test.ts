@@ -336,9 +336,9 @@ test("down says what it drains and leaves nothing; without the agent it ends wha
   await until(async () => (await machine.cell(["status"])).exit === 3, "the agent to be gone");
   const listed = await machine.cell(["ps"]);
   expect(listed.stdout).toMatch(/^hello +hello@1 +\d+ +up/m);
-  expect(listed.stderr).toContain("nobody looks after these: cell up");
+  expect(listed.stderr).toContain("so these instances are not supervised: cell up");
   const orphans = await machine.cell(["down"]);
   expect(orphans.exit).toBe(0);
-  expect(orphans.stderr).toContain("draining what it left: hello (2 instances)");
+  expect(orphans.stderr).toContain("draining its remaining instances: hello (2 instances)");
   expect(processesOf(machine.home)).toEqual([]);
 });

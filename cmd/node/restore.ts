@@ -41,7 +41,7 @@ export function command(): AnyCommand {
       const when = createdAt.toISOString().slice(0, 16).replace("T", " ");
       say(`${home} is node ${node} as of ${when} UTC, with ${counted(services.length, "service")}`);
       if (replaced !== undefined) {
-        say(`The files from before are in ${replaced}: remove them when nothing is missed.`);
+        say(`The files from before are in ${replaced}: remove them when you no longer need them.`);
       }
       say("Start it: cell up");
     });

@@ -97,7 +97,7 @@ async function listCluster(
     const named = idle.map(({ node, name, state }) => `${node}/${name} (${state}${idleAdvice(state)})`);
     say(`without instances: ${named.join(", ")}`);
   } else if (shown.length === 0) say("nothing is running on any node that answers");
-  if (failed.length > 0) say(`failed, nobody knows what runs there: ${failed.join(", ")}`);
+  if (failed.length > 0) say(`failed nodes, whose instances are unknown: ${failed.join(", ")}`);
 }
 
 async function listNode(
@@ -170,9 +170,9 @@ function notes(
   const silence = refusal === undefined ? "the nucleus does not answer" : `the nucleus refuses (${refusal})`;
   return [
     ...(withoutInstances.length === 0 ? [] : [`without instances: ${withoutInstances.join(", ")}`]),
-    ...(agent === "silent" ? [`${silence}: states are what the instances say themselves`] : []),
+    ...(agent === "silent" ? [`${silence}: the instances report their own states`] : []),
     ...(agent === "absent" && shown.some(({ number }) => number !== null)
-      ? ["the nucleus is not running, nobody looks after these: cell up"]
+      ? ["the nucleus is not running, so these instances are not supervised: cell up"]
       : []),
     ...(shown.length === 0 && withoutInstances.length === 0
       ? ["nothing is running; `cell run FILE` starts a service, `cell deploy FILE` keeps it running"]

@@ -73,7 +73,7 @@ test("without a terminal that moves its cursor there is one frame with --once, a
   expect(once.stdout).toMatch(/^SERVICE .*SPECIES.*CPU$/m);
   expect(once.stdout).toMatch(/^hello +hello +\d+ +up /m);
   expect(once.stdout).not.toContain("\x1b");
-  expect((await machine.cell(["top"])).stderr).toContain("stdout is no terminal");
+  expect((await machine.cell(["top"])).stderr).toContain("stdout is not a terminal");
   await using dumb = new PtyCommand(machine, ["top"], { term: "dumb" });
   expect(await dumb.exited()).toBe(2);
   await dumb.shows("`--once` prints one frame");

@@ -46,7 +46,7 @@ export function command(): AnyCommand {
         return await printLines(topFrame(state, stdoutWidth(), undefined, stdoutStyle()));
       }
       if (!isTerminal(STDOUT) || !process.stdout.isTTY) {
-        throw new UsageError("stdout is no terminal: `--once` prints one frame, `cell ps --json` is for programs");
+        throw new UsageError("stdout is not a terminal: `--once` prints one frame, `cell ps --json` is for programs");
       }
       if (!hasCursor()) throw new UsageError("TERM says that this terminal has no cursor: `--once` prints one frame");
       await watch(service);

@@ -45,7 +45,7 @@ export function isHandlerListed({ handler }: { readonly handler: string }): bool
 export function parseDeployedName(name: string): string {
   if (name !== NUCLEUS) return parseServiceName(stagedName(parseServiceName(name), currentStage()));
   throw new UsageError(
-    `${NUCLEUS} is the agent, no deployed service: \`cell down\` ends it, \`cell restart ${NUCLEUS}\` executes it anew`,
+    `${NUCLEUS} is the agent, not a deployed service: \`cell down\` ends it, \`cell restart ${NUCLEUS}\` restarts it`,
   );
 }
 
@@ -57,7 +57,7 @@ export function parseCalledName(name: string): string {
     throw new UsageError((error as Error).message);
   }
   const [, first, mark, second] = /^([a-z][a-z0-9-]*)([./])([\w$-]+)$/.exec(name) ?? [];
-  if (mark === ".") throw new UsageError(`"${name}": the method is a word of its own. Write ${first} ${second}`);
+  if (mark === ".") throw new UsageError(`"${name}": the method is a separate argument. Write ${first} ${second}`);
   if (mark === "/") {
     throw new UsageError(`"${name}": write the service's name alone. A call finds it on whichever node it runs`);
   }

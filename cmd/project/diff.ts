@@ -46,5 +46,5 @@ function summary(changes: number, breaking: number): string {
   const count = counted(changes, "change");
   return breaking === 0
     ? `${count}, all compatible`
-    : `${count}, ${breaking} breaking: callers of the old need a new build`;
+    : `${count}, ${breaking} breaking: callers of the old version need a new build`;
 }

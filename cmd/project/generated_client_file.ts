@@ -17,7 +17,7 @@ export class ClientFile {
     const bytes = this.#attempt("reading", () => {
       const found = statSync(path, { throwIfNoEntry: false });
       if (path.endsWith("/") || found?.isDirectory()) throw new Error("it is a folder; name a file in it");
-      if (found?.isFile() === false) throw new Error("it is no ordinary file; without --output the code is printed");
+      if (found?.isFile() === false) throw new Error("it is not a regular file; without --output the code is printed");
       return found && readFileSync(path);
     });
     const encoding = bytes === undefined ? "utf-8" : textEncodingOf(bytes);

@@ -47,7 +47,7 @@ export async function exportKey(file: string): Promise<void> {
 export async function joinAuthor(text: string, given: readonly string[]): Promise<void> {
   const authority = parsePublicKey(text);
   const mirrors = given.map((mirror) => registry.mirrorText(mirror));
-  if (mirrors.length === 0) throw new UsageError("name a --mirror: the signers of one author meet there");
+  if (mirrors.length === 0) throw new UsageError("name a --mirror: the signers of one author share its history there");
   const { warnings } = await registry.currentHistory(authority, mirrors.map((one) => new registry.GitMirror(one)));
   warn(warnings);
   await registry.noteOwnAuthor({ authority, mirrors });

@@ -80,7 +80,7 @@ export function publishCommand(): AnyCommand {
         say(`mirror ${name} got the source of ${service} too, because you have published ${service} there before`);
       }
       sayLacking(updated);
-      if (isFirst) say("your keys are new. Take the authority's off this machine: cell registry key export FILE");
+      if (isFirst) say("your keys are new. Move the authority's key off this machine: cell registry key export FILE");
       if (!json && !isUnpushed) ["others install it with:", `  ${install}`].forEach((line) => say(line));
       if (failures.length === 0) return;
       const lines = [

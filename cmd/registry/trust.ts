@@ -45,7 +45,7 @@ export function trustCommand(): AnyCommand {
           : registry.distrustAuthor(name, mirrors));
         return say(
           mirrors.length > 0
-            ? `${name} is no longer asked for at ${mirrors.join(", ")}`
+            ? `${name} is no longer fetched from ${mirrors.join(", ")}`
             : `${name} is no longer trusted`,
         );
       }

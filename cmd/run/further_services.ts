@@ -11,6 +11,6 @@ export function warnOfFurtherServices(path: string, args: readonly string[]): vo
   if (others.length === 0) return;
   warn([
     `cell run serves one file: ${path} gets ${others.join(", ")} as arguments. ` +
-    "cell dev runs several services. Put -- before arguments that are meant",
+    "cell dev runs several services. Put -- before them if they are meant as arguments",
   ]);
 }

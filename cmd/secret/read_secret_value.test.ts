@@ -27,6 +27,6 @@ test("a file gives several secrets, and none of them is empty", () => {
 
 test("bytes that are no text are refused, and not shown", () => {
   expect(() => valueIn(Uint8Array.of(0x41, 0xe9, 0x42))).toThrow(
-    /^the value is no text in UTF-8 or UTF-16\. \D*base64$/,
+    /^the value is not text in UTF-8 or UTF-16\. \D*base64$/,
   );
 });

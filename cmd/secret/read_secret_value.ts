@@ -39,7 +39,7 @@ export function valueIn(bytes: Uint8Array): string {
   } catch {
     throw new CellError(
       "INVALID_ARGUMENT",
-      "the value is no text in UTF-8 or UTF-16. Encode it first, such as with base64",
+      "the value is not text in UTF-8 or UTF-16. Encode it first, such as with base64",
     );
   }
   const line = text.replace(/[\r\n]\s*$/, "");

@@ -58,7 +58,7 @@ async function waitForLock(
 ): Promise<HeldLock> {
   const given = new AbortController();
   const giveUp = (why: string, exitCode: number) => given.abort(new OutcomeError(`lock ${name}: ${why}`, exitCode));
-  signals.onSignal = (signal) => giveUp(`${signal} has ended the waiting`, signalExitCode(signal));
+  signals.onSignal = (signal) => giveUp(`${signal} interrupted the wait`, signalExitCode(signal));
   let timer: Timer | undefined;
   let first = "";
   try {

@@ -67,7 +67,7 @@ class OpenValue {
   /** Throws the parse error of the lines read so far. */
   refuse(): never {
     this.#parse();
-    throw new Error("a value was refused that is whole");
+    throw new Error("a complete JSON value could not be parsed");
   }
 
   #parse(): unknown {

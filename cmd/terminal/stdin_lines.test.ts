@@ -40,7 +40,7 @@ test("UTF-16 that is cut off or damaged is refused", async () => {
   const damaged = Buffer.from(bytes);
   damaged.writeUInt16LE(0xdc00, 6);
   for (const wrong of [bytes.subarray(0, -1), damaged]) {
-    await expect(lines(wrong)).rejects.toThrow("stdin: it begins as UTF-16 and does not go on so");
+    await expect(lines(wrong)).rejects.toThrow("stdin: it begins as UTF-16, but the rest is not valid UTF-16");
   }
 });
 

@@ -84,7 +84,7 @@ function converterFrom(beginning: Uint8Array): Convert {
     try {
       return encoder.encode(decoder.decode(chunk, { stream: chunk !== undefined }));
     } catch {
-      throw new CellError("INVALID_ARGUMENT", "stdin: it begins as UTF-16 and does not go on so");
+      throw new CellError("INVALID_ARGUMENT", "stdin: it begins as UTF-16, but the rest is not valid UTF-16");
     }
   };
 }

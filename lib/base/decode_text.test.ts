@@ -31,5 +31,7 @@ test("another encoding is refused with the line, the byte and what to do", () =>
   expect(() => decodeText(Buffer.of(97, 0xe9), "a")).toThrow(
     'a:1: the byte 0xE9 is not UTF-8. In Windows-1252 (ANSI) it is "é"',
   );
-  expect(() => decodeText(Buffer.of(0xff, 0xfe, 97), "a")).toThrow("a: it begins as UTF-16 and does not go on so");
+  expect(() => decodeText(Buffer.of(0xff, 0xfe, 97), "a")).toThrow(
+    "a: it begins as UTF-16, but the rest is not valid UTF-16",
+  );
 });

@@ -21,7 +21,7 @@ export function decodeText(bytes: Uint8Array, name: string): string {
   try {
     return new TextDecoder(encoding, { fatal: true }).decode(bytes);
   } catch {
-    const why = encoding === "utf-8" ? firstProblem(bytes) : ": it begins as UTF-16 and does not go on so";
+    const why = encoding === "utf-8" ? firstProblem(bytes) : ": it begins as UTF-16, but the rest is not valid UTF-16";
     throw new CellError("INVALID_ARGUMENT", `${name}${why}`);
   }
 }

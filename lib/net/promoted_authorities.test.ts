@@ -68,8 +68,8 @@ describe.each(TRANSPORTS)("%s", (_, listen, dial) => {
     await using thief = await serve(uncited, outdated);
     demote(trust.roots, founder, first, [kept], nowMs);
     await server.meet(member, trust);
-    await expect(server.meet(uncited, outdated)).rejects.toThrow("signed by a holder that was demoted");
-    await expect(thief.meet(member, trust)).rejects.toThrow("signed by a holder that was demoted");
+    await expect(server.meet(uncited, outdated)).rejects.toThrow("signed by an authority that was demoted");
+    await expect(thief.meet(member, trust)).rejects.toThrow("signed by an authority that was demoted");
   });
 
   test("a root that a demoted authority has promoted afterwards is refused, although its chain is whole", async () => {

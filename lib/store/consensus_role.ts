@@ -108,7 +108,7 @@ export class ConsensusRole implements Role {
       log("this member has left the store");
       return "left";
     } catch (error) {
-      log(`this member stays one of the store, and its data here: ${toCellError(error).message}`);
+      log(`this member stays in the store, and keeps its data here: ${toCellError(error).message}`);
       return "stays";
     }
   }

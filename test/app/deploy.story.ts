@@ -79,7 +79,7 @@ test("a failure takes back code, settings and new services, and leaves their sec
   for (const name of ["files", "late"]) await node.ok(["secret", "set", name, "KEY", "--new"], { stdin: "hush" });
   const said = await failure(...DEPLOY);
   expect(said).toContain("no database");
-  expect(said).toContain("late and web failed, so the deploy was taken back");
+  expect(said).toContain("late and web failed, so the deploy was rolled back");
   expect(Object.keys(await releasesOf(node))).toEqual(["legacy", "mailer", "orders", "web"]);
   expect(await node.call<string>("web", "ask")).toBe("two");
   expect(await node.call<string>("legacy", "word")).toBe("old");
@@ -138,7 +138,7 @@ test("a failure leaves the services of an interrupted first deploy", async () =>
   await node.ok(["call", "nucleus", "beginAppStep", "app=shop", "step:=0", 'services:=["early"]']);
   await node.ok(["deploy", writeService(node, "early", wordSource("one")), "--keep", "1"]);
   writeService(node, "late", `${callerSource("early")}throw new Error("no database");\n`);
-  expect(await failure(...DEPLOY)).toContain("late failed, so the deploy was taken back");
+  expect(await failure(...DEPLOY)).toContain("late failed, so the deploy was rolled back");
   expect(await node.call<string>("early", "word")).toBe("one");
 });
 

@@ -216,7 +216,7 @@ test("a node that dies is missing from ps --all, then failed, and what is meant 
   const after = await pi.cell(["ps", "--all"]);
   expect(after).toMatchObject({
     exit: 1,
-    stderr: expect.stringContaining("failed, nobody knows what runs there: vps"),
+    stderr: expect.stringContaining("failed nodes, whose instances are unknown: vps"),
   });
   const meant = await pi.cell(["scale", "hello", "2", "--on", "vps"]);
   expect(meant).toMatchObject({ exit: 3, stderr: expect.stringContaining("cell up there brings it back") });

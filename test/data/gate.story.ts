@@ -159,7 +159,7 @@ describe.skipIf(process.platform !== "linux")("the output gate", () => {
       await owner.ok(["publish", "asked", "what=handled"]);
       await until(() => has(owner, "handled"), "the handler to run");
       const outcomes = Object.entries(await causeOutputs("frozen"));
-      expect(outcomes.filter(([, outcome]) => !/^UNAVAILABLE: .*may or may not last/.test(outcome))).toEqual([]);
+      expect(outcomes.filter(([, outcome]) => !/^UNAVAILABLE: .*may not have been copied/.test(outcome))).toEqual([]);
       expect((await heard(owner)).filter((what) => what.endsWith("frozen"))).toEqual([]);
       expect([has(owner, "wait-frozen"), has(owner, "wait-frozen-over")]).toEqual([true, false]);
       const asked = (await owner.ask<EventsStatus>("eventsStatus")).handlers.find(({ event }) => event === "asked")!;

@@ -92,7 +92,7 @@ onBothStages((startCluster) => {
     const refusal = (promise: Promise<unknown>) =>
       promise.then(() => "none", ({ code, message }) => `${code} ${message}`);
     expect(await refusal(publish(home, { key: "k", filler, more: filler }))).toMatch(
-      /^INVALID_ARGUMENT .* may have 1 MiB/,
+      /^INVALID_ARGUMENT .* the limit is 1 MiB/,
     );
     expect(await refusal(publishBytes(home, [Uint8Array.of(0xc1)]))).toStartWith("INVALID_ARGUMENT publishing found");
     expect(await refusal(publishBytes(home, [Uint8Array.of(0x80)], "a b"))).toMatch(/^INVALID_ARGUMENT .* its id/);

@@ -52,7 +52,7 @@ test("all dead letters of another node are listed, and each is retried once", as
 }, TEST_MS);
 
 test("a drain fails and counts the events while no node can take them", async () => {
-  expect((await home.ok(["drain", "home"])).stderr).toContain("home is the only holder");
+  expect((await home.ok(["drain", "home"])).stderr).toContain("home is the only authority");
   await until(
     async () => (await far.ask<{ nodes: { isDrained: boolean }[] }>("fleet")).nodes.some((node) => node.isDrained),
     "far to hear of the drain",

@@ -34,7 +34,7 @@ test.concurrent("a command that needs its removed working folder says so, and ma
     expect({ args, exit, stderr }).toEqual({
       args,
       exit: 1,
-      stderr: 'error: the working folder was removed. Change to another one, or to its successor: cd "$PWD"\n',
+      stderr: 'error: the working folder was removed. Change to another one, or to its replacement: cd "$PWD"\n',
     });
   }
   expect(existsSync(shop)).toBe(false);

@@ -37,7 +37,7 @@ onBothStages((startCluster) => {
     const kept = await one.cell(["rm", "consensus", "--on", "node-2"]);
     expect(kept).toMatchObject({ exit: 1, stdout: "" });
     expect(kept.stderr).toContain("remove what is gone for good first: cell consensus remove ");
-    expect(kept.stderr).toContain("consensus still runs on node-2. To end it all the same, first: cell stop consensus");
+    expect(kept.stderr).toContain("consensus still runs on node-2. To end it anyway, first: cell stop consensus");
     expect(await one.call("consensus", "write", "key=a", "value=c")).toEqual({ revision: 2 });
     await one.ok(["consensus", "remove", "node-4"]);
     await untilVoters(one, "node-1", "node-2");

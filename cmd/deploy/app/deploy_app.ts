@@ -134,14 +134,14 @@ async function takeBack(
     say(await agent.kept(service) === null ? message.replace(/\nIts log: .*/, "") : message);
   }
   await lock.confirm();
-  say(`${app}: taking the deploy back`);
+  say(`${app}: rolling the deploy back`);
   const pending = (await membersOf(agent, app)).filter(({ isPending }) => isPending);
   const begun = steps.slice(0, steps.findIndex((step) => step.some((service) => failures.has(service))) + 1).flat();
   const stuck = await restoreSteps(agent, lock, pending.filter(({ service }) => begun.includes(service)));
   await agent.cancelAppDeploy(app, pending.map(({ service }) => service).filter((service) => !stuck.has(service)));
   for (const message of stuck.values()) say(message);
   const outcome = stuck.size === 0
-    ? "so the deploy was taken back"
+    ? "so the deploy was rolled back"
     : `and ${nameList([...stuck.keys()].sort())} did not come back. Deploy again, or try: ${rollback}`;
   return new OutcomeError(`deploying ${app}: ${failed} failed, ${outcome}`, EXIT.failed);
 }

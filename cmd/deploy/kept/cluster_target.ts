@@ -37,7 +37,7 @@ import { checkStage } from "../stage/stage_checks.ts";
 
 const FIRST_DATA_ADVICE =
   "\nIf it needs other data to start: deploy with --instances 0, then cell data push or cell data restore";
-const ADVICE = "--parallel keeps the old species beside it, --force replaces it all the same";
+const ADVICE = "--parallel keeps the old species beside it, --force replaces it anyway";
 
 type ClusterOptions = KeepOptions & ReleaseOptions & { leaveData?: true; takesHostsFrom?: string[] };
 
@@ -161,7 +161,7 @@ async function keep(
   const { action, release } = answer;
   if (action === "swapping") say(`${service}: release ${release} ${arrivalText(request)}`);
   if (action === "created" && request.canary !== undefined) {
-    say(`${service} has no release yet, so this one is no canary`);
+    say(`${service} has no release yet, so this one is not a canary`);
   }
   if (action === "configured") say(`${service} has this code already: release ${release} gets its new settings`);
   if (action === "unchanged") say(`${service} has this code and these settings already`);

@@ -126,7 +126,7 @@ function assertCurrent({ release, id }: KeepAnswer, kept: KeptService, before: K
   if (kept.releases[0]?.id === id) return;
   const other = kept.release === release ? "another release of this number" : `release ${kept.release}`;
   const found = `${kept.release === null ? "no release" : other} runs`;
-  throw new OutcomeError(`${name}: another change has overtaken release ${release}; ${found}`, EXIT.failed);
+  throw new OutcomeError(`${name}: another change has superseded release ${release}; ${found}`, EXIT.failed);
 }
 
 /**

@@ -116,7 +116,7 @@ test("a release that another one has overtaken is no success", async () => {
   expect(beaten).toMatchObject({ exit: 1, stderr: expect.stringContaining("another release of this number runs") });
   hello.release = 8;
   const overtaken = await cluster.cell(["swap", "hello", "hello.ts"]);
-  expect(overtaken).toMatchObject({ exit: 1, stderr: expect.stringContaining("overtaken release 7; release 8 runs") });
+  expect(overtaken).toMatchObject({ exit: 1, stderr: expect.stringContaining("superseded release 7; release 8 runs") });
 });
 
 test("an undone release names the size and place that are not as before", async () => {

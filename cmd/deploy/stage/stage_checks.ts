@@ -22,7 +22,7 @@ export async function checkStage(agent: AgentClient, sha256: string, before: Kep
   if (hasFilesHere || filesOn.length > 0) {
     warn([
       `${service} finds the files of an earlier stage ${stage.name} in data/${service}. ` +
-      "To start the whole stage empty, remove it with --delete-data first: that deletes the data of all its services",
+      "To start the whole stage empty, remove it with --delete-data first: that deletes the data of all its services. See cell help guide stages",
     ]);
   }
   if (capsid?.write.length) {

@@ -48,7 +48,9 @@ export function readTxnText(text: string): WrittenTxn {
     }
   }
   if (txn.else.length > 0 && txn.then.some(({ op }) => op === "add")) {
-    throw new UsageError("a transaction has add or else, not both: it may have to begin anew until nobody interferes");
+    throw new UsageError(
+      "a transaction has add or else, not both: add retries the transaction when another client changes the key",
+    );
   }
   assertWrittenOnce(txn.then);
   return txn;

@@ -238,7 +238,7 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
       throw new CellError(
         "FAILED_PRECONDITION",
         `stopping: the disk of ${home()} is read-only, and what is stopped cannot be started again there. ` +
-          `To end the agent with its services all the same: kill ${process.pid}`,
+          `To end the agent with its services anyway: kill ${process.pid}`,
       );
     }
     await this.agent.shutdown();
@@ -253,7 +253,7 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
   }
 
   gap(service: string): Promise<number | null> {
-    this.#find(`asking for the gap of ${service}`, service);
+    this.#find(`asking for the downtime of ${service}`, service);
     return Promise.resolve(this.#supervisor.core.service(service)?.downtimeMs ?? null);
   }
 

@@ -333,7 +333,7 @@ test("links are left out and named: where they lead may be anywhere", async () =
   fillHome("hello");
   symlinkSync("/etc/passwd", join(home(), "data/hello/link"));
   const { warnings } = await writeBackup(join(place.folder, "backup"));
-  expect(warnings).toEqual(["data/hello/link is no file and no folder: left out"]);
+  expect(warnings).toEqual(["data/hello/link is neither a file nor a folder: left out"]);
 });
 
 test("a link that poses as the log of a database is left out, too", async () => {
@@ -348,7 +348,7 @@ test("a link that poses as the log of a database is left out, too", async () => 
   const { file, warnings } = await writeBackup(join(place.folder, "backup"));
   expect(readFileSync(file, "latin1")).not.toContain("not for hello");
   expect(readFileSync(file, "latin1")).toContain("SQLite format 3");
-  expect(warnings).toContain("data/hello/shop.db-wal is no file and no folder: left out");
+  expect(warnings).toContain("data/hello/shop.db-wal is neither a file nor a folder: left out");
 });
 
 test.skipIf(process.platform !== "linux")("a folder that turns into a link during a backup is left out", async () => {

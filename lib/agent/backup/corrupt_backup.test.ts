@@ -53,7 +53,7 @@ test("a backup that was cut off or changed anywhere is refused, and so is what n
     expect(await refusal(place, bytes.subarray(0, at)), `cut at ${at}`).toMatchObject({ code: "DATA_LOSS" });
   }
   expect((await refusal(place, Buffer.concat([bytes, bytes]))).message).toContain("cut off, or changed since");
-  expect((await refusal(place, readFileSync(join(home(), "state.db")))).message).toContain("it is no backup of cell");
+  expect((await refusal(place, readFileSync(join(home(), "state.db")))).message).toContain("it is not a Cell backup");
 });
 
 test("a backup of a newer version is refused, and which one it takes is said", async () => {
@@ -82,7 +82,7 @@ test("files that belong into no home, or not there, are refused", async () => {
   for (const path of paths) {
     for (const kind of [FILE, FOLDER]) {
       const error = await refusal(place, forged([HEAD, { ...kind, path }, END, END]));
-      expect(error.message, path).toContain("belongs into no home");
+      expect(error.message, path).toContain("does not belong in a home");
     }
   }
   for (

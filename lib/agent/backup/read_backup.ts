@@ -24,7 +24,7 @@ export async function checkBackup(path: string): Promise<void> {
   const file = Bun.file(path);
   const beginning = await file.slice(0, 2 * FIRST_LINE.length).text();
   const [line, version] = FIRST_LINE_PATTERN.exec(beginning) ?? [];
-  if (line === undefined) throw unusableBackup("it is no backup of cell");
+  if (line === undefined) throw unusableBackup("it is not a Cell backup");
   if (line !== FIRST_LINE) {
     throw new CellError(
       "FAILED_PRECONDITION",
@@ -82,7 +82,7 @@ async function writeFile(reader: ArchiveReader, { path, mode, modifiedAt }: Entr
 function headOf(bytes: Uint8Array): BackupHead {
   const { node, createdAt } = parse(bytes);
   if (typeof node === "string" && isTime(createdAt)) return { node, createdAt };
-  throw unusableBackup("its head is none");
+  throw unusableBackup("its header is not valid");
 }
 
 function entryOf(bytes: Uint8Array): EntryHead {
@@ -94,7 +94,7 @@ function entryOf(bytes: Uint8Array): EntryHead {
   if (typeof place === "string" && isPlace(place) && isEncoded && isKnown) {
     return { path: place, ...(encoding && { encoding }), kind, mode: mode & OWNER_BITS, modifiedAt };
   }
-  throw unusableBackup(`it has what belongs into no home: ${JSON.stringify(head).slice(0, 200)}`);
+  throw unusableBackup(`it has a path that does not belong in a home: ${JSON.stringify(head).slice(0, 200)}`);
 }
 
 /** Whether a path belongs to one of the stores and cannot escape it. */
@@ -115,5 +115,5 @@ function parse(bytes: Uint8Array): { readonly [key: string]: unknown } {
   } catch {
     // Fall through to the error below.
   }
-  throw unusableBackup("a part of it is no JSON");
+  throw unusableBackup("a part of it is not JSON");
 }

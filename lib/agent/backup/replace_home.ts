@@ -65,7 +65,7 @@ export function assertNoPendingRestore(): void {
   if (!isThere(join(home(), PENDING))) return;
   throw new CellError(
     "FAILED_PRECONDITION",
-    "a restore was interrupted, or goes on. cell up ends one that was interrupted",
+    "a restore was interrupted, or is still running. cell up cleans up after an interrupted restore",
   );
 }
 

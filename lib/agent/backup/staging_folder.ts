@@ -32,7 +32,7 @@ export class StagingFolder implements AsyncDisposable {
       if (lock === "unknown" && existsSync(folder.path)) return new StagingFolder(folder, undefined);
       await folder[Symbol.asyncDispose]();
     }
-    throw new CellError("UNAVAILABLE", "other backups to this file begin all the time");
+    throw new CellError("UNAVAILABLE", "other backups to this file keep interrupting this one");
   }
 
   get path(): string {

@@ -8,7 +8,7 @@ export function exitReason({ code, signal, conflict, isOutOfMemory, overLimit }:
   if (isOutOfMemory) return "killed by the kernel, since memory was short";
   if (signal !== null) return `killed by ${signal}`;
   if (code !== null) return `exited with code ${code}`;
-  return "ended, and nobody saw how";
+  return "ended with an unknown exit status";
 }
 
 /** Describes why a slot's process ended. If the agent killed it, the reason for the kill replaces the exit status. */

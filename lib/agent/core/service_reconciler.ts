@@ -305,7 +305,7 @@ export class ServiceReconciler {
       case "retry":
         return slot.retry(context.now);
       case "ping":
-        context.tell("warn", slot.id, `${slot.reason}: asking whether it lives`);
+        context.tell("warn", slot.id, `${slot.reason}: sending a ping`);
         return context.emit({ kind: "ping", id: slot.id });
     }
   }
@@ -349,7 +349,11 @@ export class ServiceReconciler {
     const { spec } = this.desired;
     if (spec === undefined || spec.swap === "beside" || slot.isLeaving || slot.wasHeld) return false;
     if (!hasPredecessor(slot, this.slots, this.trial)) return false;
-    context.tell("info", slot.id, "needs what the one before it has: it is started again, after the end of that one");
+    context.tell(
+      "info",
+      slot.id,
+      "needs a port or lock of the old instance: it is started again, after the old instance has ended",
+    );
     if (spec.swap !== "after") this.#replaceAfter(context);
     return true;
   }

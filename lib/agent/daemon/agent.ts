@@ -265,7 +265,7 @@ export class Agent implements Role {
         await this.#events!.flushed();
         executeAgain(this.options, this.#host!.claim);
       } catch (error) {
-        this.options.log(`error: ${toCellError(error).message}; this program goes on`);
+        this.options.log(`error: ${toCellError(error).message}; the running agent continues`);
         this.#cluster!.network?.resumeRelays();
         await this.#cluster!.resume();
         this.services.supervisor.processes.inProcessRoles.resume();

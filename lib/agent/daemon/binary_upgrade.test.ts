@@ -52,7 +52,7 @@ for (const [what, [text, mode, complaint]] of Object.entries(unfit)) {
     const refused = await checkBinary(binary(text, mode)).catch((error: unknown) => error as Error);
     expect(refused).toMatchObject({ code: "FAILED_PRECONDITION" });
     expect(String(refused)).toContain(complaint);
-    expect(String(refused)).toContain("The agent that runs goes on.");
+    expect(String(refused)).toContain("The running agent continues.");
   });
 }
 

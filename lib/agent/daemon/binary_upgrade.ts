@@ -37,7 +37,10 @@ export function assertAtHome(what: string, claim: Claim): void {
   const standing = claim.state();
   if (standing === "removed") claim.retake();
   if (standing === "held" || standing === "removed" || standing === "taken") return;
-  throw new CellError("FAILED_PRECONDITION", `${what}: ${home()} was removed or moved. The agent that runs ends soon.`);
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `${what}: ${home()} was removed or moved. The running agent will exit soon.`,
+  );
 }
 
 /**
@@ -77,7 +80,7 @@ export function isResumed({ lockFd }: Claim): boolean {
 function refused(path: string, why: string, cause?: unknown): CellError {
   return new CellError(
     "FAILED_PRECONDITION",
-    `executing ${path} anew: asked for its version, ${why}. The agent that runs goes on.`,
+    `executing ${path} anew: asked for its version, ${why}. The running agent continues.`,
     { cause },
   );
 }

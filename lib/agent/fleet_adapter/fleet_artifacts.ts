@@ -142,7 +142,7 @@ export class FleetArtifacts implements ArtifactsPort {
       if (release === undefined) this.manager.settings.dropWaiting(service);
       else this.manager.settings.takeWaiting(service, release);
     } catch (error) {
-      this.options.log(`warn: ${service}: its secrets go on waiting: ${toCellError(error).message}`);
+      this.options.log(`warn: ${service}: its pending secrets are not applied yet: ${toCellError(error).message}`);
     }
   }
 

@@ -146,7 +146,7 @@ export class OrderExecutor implements SupervisorPort {
   #report(what: string, work: Promise<void>, done: (trouble: string | undefined) => void): void {
     work.then(() => done(undefined), (error) => {
       const { message } = toCellError(error);
-      if (!this.options.local.isEnding) this.options.log(`warn: ${what} is put off on this node: ${message}`);
+      if (!this.options.local.isEnding) this.options.log(`warn: ${what} is postponed on this node: ${message}`);
       done(message);
     });
   }

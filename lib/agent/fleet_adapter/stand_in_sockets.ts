@@ -45,7 +45,9 @@ export class StandInSockets {
   /** Updates the stand-ins of a service whose releases or instances may have changed. */
   review(service: string): void {
     this.#queue = this.#queue.then(() => this.#place(service))
-      .catch((error: unknown) => this.log(`warn: the stand-ins of ${service}: ${toCellError(error).message}`));
+      .catch((error: unknown) =>
+        this.log(`warn: opening the placeholder sockets of ${service}: ${toCellError(error).message}`)
+      );
   }
 
   /** Removes all stand-ins. To be called once the agent is ending. */

@@ -62,7 +62,7 @@ export class TakeoverSettings {
     }))).flat();
     const lost = failures.sort().map((line) => `\n  ${line}`).join("");
     if (lost !== "" && !hasVariables) {
-      throw refused(service, `its variables and secrets cannot be had from every node that has it:${lost}\n`, true);
+      throw refused(service, `its variables and secrets cannot be fetched from every node that has it:${lost}\n`, true);
     }
     const differ = (part: "env" | "secrets") =>
       found.some(({ settings }) => !Bun.deepEquals(settings[part], found[0]!.settings[part]));
@@ -137,7 +137,7 @@ export class TakeoverSettings {
 }
 
 function refused(service: string, why: string, isCuredByVariables: boolean): CellError {
-  const advice = "Nothing was replaced. Run this command on the node whose settings shall count" +
+  const advice = "Nothing was replaced. Run this command on the node whose settings you want to keep" +
     (isCuredByVariables ? ", or give the variables with --env or --env-file (/dev/null for none)" : "");
   return new CellError("FAILED_PRECONDITION", `taking ${service} over: ${why}${advice}`, { data: { started: false } });
 }

@@ -35,7 +35,7 @@ function lackOf(path: string): string | undefined {
     const [free, size] = [bavail * bsize, blocks * bsize];
     if (free < FREE_BYTES_MIN) return `${(free / MIB).toFixed(1)} of ${Math.round(size / MIB)} MiB free`;
     // Some file systems do not count files.
-    return files > 0 && ffree === 0 ? `it takes no further file, of ${files}` : undefined;
+    return files > 0 && ffree === 0 ? `it has used all of its ${files} inodes` : undefined;
   } catch {
     // A folder that is missing fills no disk.
     return undefined;

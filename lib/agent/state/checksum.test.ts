@@ -16,11 +16,11 @@ test.each([
   ["one column more", { more: null }],
 ])("a row with %s does not", (_, change) => {
   const stored = { ...withChecksum("services", ROW), ...change };
-  expect(() => verified("services", stored)).toThrow("a row of services is not as it was written");
+  expect(() => verified("services", stored)).toThrow("a row of services does not match its checksum");
 });
 
 test("a row of one table is none of another", () => {
   expect(() => verified("releases", withChecksum("services", ROW))).toThrow(
-    "a row of releases is not as it was written",
+    "a row of releases does not match its checksum",
   );
 });

@@ -15,7 +15,7 @@ export function withChecksum<Row extends object>(table: string, row: Row): Check
 export function verified<Row extends object>(table: string, stored: Checked<Row>): Row {
   const { checksum, ...row } = stored;
   if (checksumOf(table, row) === checksum) return row as unknown as Row;
-  throw new DamagedRow(`a row of ${table} is not as it was written`);
+  throw new DamagedRow(`a row of ${table} does not match its checksum`);
 }
 
 function checksumOf(table: string, row: object): string {

@@ -32,7 +32,7 @@ export function checkFile(path: string): "present" | "missing" {
   assertWritable(path, found, OWNER_WRITES, `chmod u+w ${path}`);
   // Cell creates the file atomically, so a valid one is never empty.
   if (found.size === 0) throw notAState(path, "it is empty");
-  if (beginningOf(path) !== MAGIC) throw notAState(path, "it is no SQLite database");
+  if (beginningOf(path) !== MAGIC) throw notAState(path, "it is not a SQLite database");
   return "present";
 }
 

@@ -138,7 +138,7 @@ function checkTables(path: string, database: Database, tables: typeof TABLES): v
   const found = database.query<{ name: string; sql: string | null }, []>("SELECT name, sql FROM sqlite_schema").all();
   const texts = new Map(found.filter(({ sql }) => sql !== null).map(({ name, sql }) => [name, sql]));
   const wrong = Object.keys(tables).find((name) => texts.get(name) !== tables[name]);
-  if (wrong !== undefined) throw damaged(path, `its table ${wrong} is not as it was made`);
+  if (wrong !== undefined) throw damaged(path, `its table ${wrong} has an unexpected schema`);
   if (texts.size > Object.keys(tables).length) throw damaged(path, "it has tables that cell does not make");
 }
 

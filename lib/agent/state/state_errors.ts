@@ -28,7 +28,7 @@ export function stateError(path: string, attempt: string, error: unknown): CellE
   const because = { cause: error };
   switch (kind) {
     case "NOTADB":
-      return notAState(path, "it is no SQLite database", error);
+      return notAState(path, "it is not a SQLite database", error);
     case "CORRUPT":
     case "ERROR":
     case "SCHEMA":
@@ -79,9 +79,13 @@ export function damaged(path: string, why: string, cause?: unknown): CellError {
 
 /** The error for a file that is not a state of Cell. */
 export function notAState(path: string, why: string, cause?: unknown): CellError {
-  return new CellError("DATA_LOSS", `reading ${path}: it is not a state of cell: ${why}. ${restoreAdvice(path)}`, {
-    cause,
-  });
+  return new CellError(
+    "DATA_LOSS",
+    `reading ${path}: it is not a state database of Cell: ${why}. ${restoreAdvice(path)}`,
+    {
+      cause,
+    },
+  );
 }
 
 /** The error for a database whose write-ahead log belongs to another state. */
@@ -89,7 +93,7 @@ export function strayLog(path: string): CellError {
   const name = basename(path);
   return new CellError(
     "DATA_LOSS",
-    `reading ${path}: the log beside it, ${name}-wal, does not continue it: one of them was put there by itself. Nothing was ` +
+    `reading ${path}: the log beside it, ${name}-wal, does not match it: one of the two files was replaced without the other. Nothing was ` +
       `changed. To go on with ${name} as it is, move ${name}-wal and ${name}-shm away. cell restore FILE brings back all ` +
       "that belongs together.",
   );

@@ -21,14 +21,14 @@ const LOCKED =
 const REFUSES_ROOT = /(?:not|n't|how to) (?:be )?run (?:\w+ )?as root\b|"root" execution/i;
 const ROOT_ADVICE =
   "A service runs as the user of its agent, and this agent runs as root. Run the agent as a normal user, " +
-  "who then owns the data folder as well.";
+  "who then owns the data folder as well. See cell help guide setup.";
 /** Matches the "address in use" messages of common runtimes and libraries. */
 export const ADDRESS_IN_USE =
   /EADDRINUSE|address (?:is )?already in use|\bport \S+ (?:is )?(?:already )?in use|bind: address in use/i;
 /** The advice for a conflict over an exclusive resource. */
 export const SWAP_ADVICE =
-  'If the instance before has what this one needs, write swap = "after" below [cell] in cell.toml: ' +
-  "then that one ends first.";
+  'If the old instance has a port or lock that the new one needs, write swap = "after" below [cell] in cell.toml: ' +
+  "then the old instance ends first.";
 
 /** Returns the error for clients that wait for a failed instance: the reason, and the instance's last log lines. */
 export function failureError(

@@ -79,7 +79,7 @@ export class Supervisor {
   readonly #queue: Effect[] = [];
   #isApplying = false;
   #isEnding = false;
-  readonly #timer = new TickTimer(() => this.#attempt("looking after the services", () => this.tick()));
+  readonly #timer = new TickTimer(() => this.#attempt("supervising the services", () => this.tick()));
   readonly #memory = new OomGuard();
   #onAllEnded: (() => void) | undefined;
 

@@ -180,7 +180,7 @@ test("SIGTERM ends a worker whose code is still being loaded, and frees its name
   worker.signal("SIGINT");
   worker.signal("SIGTERM");
   expect(await worker.exited()).toBe(0);
-  expect(machine.log("stuck@1")).toContain(" s told to end before it served\n");
+  expect(machine.log("stuck@1")).toContain(" s stopped before it was ready\n");
   expect(existsSync(join(machine.home, "run", "stuck@1.lock"))).toBe(false);
 });
 

@@ -29,7 +29,7 @@ export function handleSignals(note: (line: string) => void, mayGoOn: () => Promi
   process.on("SIGINT", () => {});
   process.on("SIGTERM", () => {
     if (serving === undefined) {
-      note("told to end before it served");
+      note("stopped before it was ready");
       if (stopEarly === undefined || isDraining) process.exit(0);
       isDraining = true;
       return void stopEarly().finally(() => process.exit(0));
@@ -46,7 +46,7 @@ export function handleSignals(note: (line: string) => void, mayGoOn: () => Promi
     let isTold = false;
     const asking = async (): Promise<boolean> => {
       if (!await mayGoOn()) return false;
-      if (!isTold) note("it is only one too many, so its calls get more time");
+      if (!isTold) note("the service is scaling in, so the calls of this instance get more time");
       return isTold = true;
     };
     serving.drain(drainTimeoutMs, asking).catch((error: unknown) => {

@@ -82,7 +82,7 @@ export class AuthorityManager implements Disposable {
    */
   get trouble(): string | undefined {
     if (this.signedRoots.vouchesFor(this.#identity.certificate, Date.now())) return undefined;
-    return "the holder that admitted this node was demoted by a node that did not know this one, so the others refuse it. " +
+    return "the authority that admitted this node was demoted by a node that did not know this one, so the others refuse it. " +
       "Join again: cell leave, then cell join TOKEN";
   }
 
@@ -178,7 +178,7 @@ export class AuthorityManager implements Disposable {
       if (own !== undefined) this.tidy(own);
       this.sync.tellSome();
     } catch (error) {
-      log(`error: following a change of the holders: ${toCellError(error).message}`);
+      log(`error: following a change of the authorities: ${toCellError(error).message}`);
     }
   }
 
@@ -192,7 +192,7 @@ export class AuthorityManager implements Disposable {
     try {
       tokens.revokeAll();
     } catch (error) {
-      log(`error: revoking the tokens of a demoted holder: ${toCellError(error).message}`);
+      log(`error: revoking the tokens of a demoted authority: ${toCellError(error).message}`);
     }
   }
 
@@ -204,7 +204,7 @@ export class AuthorityManager implements Disposable {
       const node = list.nodeOf(root);
       return `key ${shortId(root)}${node === undefined ? "" : ` of node ${shortId(node)}`}`;
     };
-    for (const root of now.filter((root) => !before.includes(root))) log(`${about(root)} is a holder`);
-    for (const root of before.filter((root) => !now.includes(root))) log(`${about(root)} is no holder any more`);
+    for (const root of now.filter((root) => !before.includes(root))) log(`${about(root)} is an authority`);
+    for (const root of before.filter((root) => !now.includes(root))) log(`${about(root)} is no longer an authority`);
   }
 }

@@ -48,12 +48,14 @@ export class AuthorityNames {
     });
     if (found.length > 0) return found;
     const names = authorities.map((root) => this.nameOf(root));
-    const all = `The holders are ${names.join(", ")}.`;
-    if (member !== undefined) throw new CellError("FAILED_PRECONDITION", `node ${member.name} is no holder. ${all}`);
+    const all = `The authorities are ${names.join(", ")}.`;
+    if (member !== undefined) {
+      throw new CellError("FAILED_PRECONDITION", `node ${member.name} is not an authority. ${all}`);
+    }
     const near = didYouMean(nameOrId, new Set(names));
     throw new CellError(
       "NOT_FOUND",
-      `there is no holder "${nameOrId.slice(0, 64)}" in the cluster.${near || ` ${all}`}`,
+      `there is no authority "${nameOrId.slice(0, 64)}" in the cluster.${near || ` ${all}`}`,
     );
   }
 

@@ -161,7 +161,7 @@ test("a demoted authority loses its key and its tokens, and its members stay wit
   expect([existsSync(join(bob.keys, "holder.pem")), await bob.tokens()]).toEqual([false, []]);
   await expect(agent("eve").cluster.join(token, undefined)).rejects.toThrow("does not hold the authority's key");
   await met(ann, bob, cid, dan);
-  await expect(ann.demote("ann")).rejects.toThrow("it is the only holder");
+  await expect(ann.demote("ann")).rejects.toThrow("it is the only authority");
   expect(await ann.promote("bob")).toMatchObject({ isNew: true, holder: { name: "bob", promotedBy: "ann" } });
 });
 
@@ -208,7 +208,7 @@ test("a stolen founder that goes on signing changes nothing, and the nodes that 
   await agreeOn("ann,bob,recovery", bob, cid);
   await ann.cluster.pause();
   cpSync(ann.keys, join(folder, "loot"), { recursive: true });
-  await expect(bob.removeWithKey("ann", new Uint8Array(32))).rejects.toThrow("is no holder of cluster");
+  await expect(bob.removeWithKey("ann", new Uint8Array(32))).rejects.toThrow("is not an authority of cluster");
   await bob.removeWithKey("ann", SEED);
   await agreeOn("bob,recovery", cid);
 
@@ -267,14 +267,14 @@ test("a call is passed on to the authority whose managers allow it, and a node n
   await met(ann, bob, cid);
   await expect(cid.createToken({})).rejects.toThrow("Node ann does not have cid among the managers");
   await expect(ann.promote("cid")).rejects.toMatchObject({ code: "PERMISSION_DENIED" });
-  await expect(cid.removeMember("ann")).rejects.toThrow("it is the only holder");
+  await expect(cid.removeMember("ann")).rejects.toThrow("it is the only authority");
   await ann.promote("bob");
   await agreeOn("ann,bob", cid);
   const { id, holder: authority } = await cid.createToken({});
   expect([authority, (await cid.tokens()).map((token) => token.id)]).toEqual(["bob", [id]]);
   await expect(cid.createToken({ uses: 0 })).rejects.toThrow("expected 1 to");
   await expect(cid.revokeToken("0123")).rejects.toThrow("ann could not be asked");
-  await expect(cid.removeMember("ann")).rejects.toThrow("it takes 2 votes of the 2 holders, and has 0");
+  await expect(cid.removeMember("ann")).rejects.toThrow("it takes 2 votes of the 2 authorities, and has 0");
   expect((await bob.holders())[0]!.votes).toEqual([]);
   expect(await rejection(cid.demote("bbo"))).toMatchObject({
     code: "NOT_FOUND",
@@ -299,7 +299,7 @@ test("a promotion that cannot be stored is no refusal: the key is an authority",
   await ann.createToken({});
   mkdirSync(join(folder, "ann", `roots-${ann.cluster.network!.identity.clusterId}.bin`));
   const { code, message } = await rejection(ann.addRecoveryKey(keyPairOfSeed(SEED).publicKey));
-  expect([code, message]).toEqual(["ABORTED", expect.stringContaining("the holders have changed")]);
+  expect([code, message]).toEqual(["ABORTED", expect.stringContaining("the authorities have changed")]);
   expect(message).not.toContain("Nothing was changed");
   expect(await ann.holders()).toHaveLength(2);
 });

@@ -196,7 +196,7 @@ export class AuthorityService implements AuthorityApi, MembershipApi {
     authorities = context.network.authorities.others(),
   ): Promise<T> {
     const { what, network, isForwarded } = context;
-    if (isForwarded) throw new CellError("FAILED_PRECONDITION", `${what}: this node is no holder`);
+    if (isForwarded) throw new CellError("FAILED_PRECONDITION", `${what}: this node is not an authority`);
     return forwardCall(what, network, authorities, async (agent, authority) => {
       const answer = await call(agent, authority);
       // Fetch the new list, so that the next local command sees the change. If this fails, the list arrives by normal
@@ -233,6 +233,6 @@ function recoverySigner(what: string, { authorities, identity }: AuthorityNetwor
   if (authorities.signedRoots.list.isAuthority(root)) return authorities.rootStore.signerOf(key);
   const why = authorities.signedRoots.list.isRoot(root)
     ? "was demoted"
-    : `is no holder of cluster ${shortId(identity.clusterId)}`;
+    : `is not an authority of cluster ${shortId(identity.clusterId)}`;
   throw new CellError("PERMISSION_DENIED", `${what}: recovery-${shortId(root)} ${why}. See cell members holders.`);
 }

@@ -36,8 +36,8 @@ export function demoteIn(signedRoots: SignedRootList, names: AuthorityNames, req
   const { list } = signedRoots;
   if (list.authorities().length === 1) {
     const advice = "While it runs, promote another node first: cell members promote NODE. If it is gone for good, " +
-      "found a new cluster: cell leave on all nodes, cell token create on one, and cell join TOKEN on the others.";
-    throw new CellError("FAILED_PRECONDITION", `${what}: it is the only holder. ${advice}`);
+      "found a new cluster: cell leave on all nodes, cell token create on one, and cell join TOKEN on the others. See cell help guide membership.";
+    throw new CellError("FAILED_PRECONDITION", `${what}: it is the only authority. ${advice}`);
   }
   const signers = request.signers.filter(({ id }) => !isForwarded || list.isAbove(id, target));
   const atMs = Date.now();
@@ -53,12 +53,12 @@ export function demoteIn(signedRoots: SignedRootList, names: AuthorityNames, req
 export function assertTaken(what: string, refusal: Refusal | undefined): void {
   if (refusal === undefined || refusal === "known") return;
   if (refusal === "full") {
-    const limit = `A cluster has ${ROOTS_MAX} holders in its whole life`;
+    const limit = `A cluster can have at most ${ROOTS_MAX} authorities, including demoted ones`;
     throw new CellError("RESOURCE_EXHAUSTED", `${what}: the list of roots is full. ${limit}; found a new one.`);
   }
   const why = refusal === "too deep"
-    ? `this holder is ${LINEAGE_MAX} promotions below the founder. Use one that is nearer to it`
-    : "the holders have changed meanwhile. See cell members holders";
+    ? `this authority is ${LINEAGE_MAX} promotions below the founder. Use one that is nearer to it`
+    : "the authorities have changed meanwhile. See cell members holders";
   throw new CellError("FAILED_PRECONDITION", `${what}: ${why}.`);
 }
 
@@ -71,7 +71,8 @@ export function assertStored(what: string, rootStore: RootStore): void {
     rootStore.flush();
   } catch (cause) {
     const why = toCellError(cause).message.replace(" Nothing was changed.", "");
-    const state = "the holders have changed (see cell members holders), but the signing node could not store the list";
+    const state =
+      "the authorities have changed (see cell members holders), but the signing node could not store the list";
     throw new CellError("ABORTED", `${what}: ${state}: ${why}`, { cause });
   }
 }
@@ -82,7 +83,7 @@ function missingVotes({ list }: SignedRootList, names: AuthorityNames, { target,
   const ways = (roots: readonly RootId[]) =>
     roots.map((root) => `${names.nodeOf(root) === undefined ? "with --recovery FILE of" : "on"} ${names.nameOf(root)}`);
   const agreed = voters.length === 0 ? "" : ` (${voters.map((root) => names.nameOf(root)).join(", ")})`;
-  const count = `it takes ${needed} votes of the ${authorities} holders, and has ${voters.length}${agreed}.`;
+  const count = `it takes ${needed} votes of the ${authorities} authorities, and has ${voters.length}${agreed}.`;
   const above = others.filter((root) => list.isAbove(root, target));
   const alone = above.length === 0 ? "" : ` No votes are needed ${ways(above).join(" or ")}.`;
   if (voters.length + others.length >= needed) {

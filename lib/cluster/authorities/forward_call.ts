@@ -54,7 +54,7 @@ export async function forwardCall<T>(
   }
   throw new CellError(
     "FAILED_PRECONDITION",
-    `${what}: this node is no holder, and ${withoutAuthority(reasons, silent)}`,
+    `${what}: this node is not an authority, and ${withoutAuthority(reasons, silent)}`,
   );
 }
 
@@ -106,9 +106,9 @@ function reasonOf(network: AuthorityNetwork, { name }: Member, { code, message }
 
 function withoutAuthority(reasons: readonly string[], silent: readonly string[]): string {
   const each = [...reasons, ...silent.map((name) => `${name} does not answer`)].map((reason) => ` Node ${reason}.`);
-  if (reasons.length > 0) return `no holder does it for this one.${each.join("")}`;
-  return `no holder answers.${
+  if (reasons.length > 0) return `no authority accepts its request.${each.join("")}`;
+  return `no authority answers.${
     each.join("")
   } See cell members holders. If all are gone for good, make this node one with ` +
-    "cell members promote NODE --recovery FILE, or found a new cluster with cell leave and cell token create.";
+    "cell members promote NODE --recovery FILE, or found a new cluster with cell leave and cell token create. See cell help guide membership.";
 }

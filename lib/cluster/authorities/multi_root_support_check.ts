@@ -48,7 +48,9 @@ export async function assertReady(what: string, cluster: Readiness): Promise<voi
   const reasons = await Promise.all(cluster.members.map((member) => reasonOf(member, cluster)));
   const waitsFor = abridged(reasons.filter((reason) => reason !== undefined), REASONS_MAX);
   if (waitsFor.length === 0) return;
-  const message = `${what}: all agents and workers have to understand several holders first. ${waitsFor.join(". ")}.`;
+  const message = `${what}: all agents and workers have to understand several authorities first. ${
+    waitsFor.join(". ")
+  }.`;
   throw new CellError("FAILED_PRECONDITION", message, { data: { waitsFor } });
 }
 

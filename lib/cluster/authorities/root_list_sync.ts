@@ -76,7 +76,9 @@ export class RootListSync {
     for (const root of defiant.filter((root) => !this.#defiant.has(root))) {
       this.#defiant.add(root);
       log(
-        `warn: another node has changes of the holders that were signed by key ${shortId(root)}, which is demoted. ` +
+        `warn: another node has changes of the authorities that were signed by key ${
+          shortId(root)
+        }, which is demoted. ` +
           "They are ignored. Compare cell members holders on all nodes",
       );
     }

@@ -216,7 +216,7 @@ function clientOver(link: Link, key: string, onDraining: () => void = () => {}):
 }
 
 function moved(node: string): CellError {
-  const message = `node ${shortId(node)} has changed its addresses, or its agent has begun anew`;
+  const message = `node ${shortId(node)} has changed its addresses, or its agent has restarted`;
   return new CellError("UNAVAILABLE", message, { retryable: true });
 }
 

@@ -167,7 +167,7 @@ export class ReverseTunnels implements Disposable {
     this.options.onBehindRouter(isBehindRouter);
     this.options.log(
       isBehindRouter
-        ? "this node is behind a router: other members carry connections to it"
+        ? "this node is behind a router: other members relay connections to it"
         : "this node is no longer behind a router",
     );
   }

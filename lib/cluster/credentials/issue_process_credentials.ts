@@ -69,7 +69,7 @@ export async function* issueCredentials(
 }
 
 function tooOld(instance: string): CellError {
-  const why = "it runs a version of cell that knows one holder only, and another one has certified this node";
+  const why = "it runs a version of cell that supports only one authority, and another one has certified this node";
   const message = `certifying ${instance.slice(0, 128)}: ${why}. Start it with this version.`;
   return new CellError("FAILED_PRECONDITION", message, { data: { started: false } });
 }

@@ -97,7 +97,7 @@ test("a node whose certificate has expired says what to do", async () => {
   using _renewal = renewal;
   clock.nowMs = START_MS + NODE_LIFETIME_MS - 3_600_000 * 5;
   await renewal.check();
-  expect(state.lines.at(-1)).toContain("which is good for 5 hours: no node that holds the authority's key is there");
+  expect(state.lines.at(-1)).toContain("which is good for 5 hours: no authority is reachable");
   clock.nowMs = START_MS + NODE_LIFETIME_MS + 1;
   await renewal.check();
   expect(state.lines.at(-1)).toContain("cell leave, then join again with a new token: cell join TOKEN");

@@ -99,14 +99,14 @@ export class CertificateRenewer implements Disposable {
       try {
         const certificatePem = await agent.renew(request);
         const renewed = new NodeIdentity(key, certificatePem, authorityPem);
-        if (this.#isOrphan(renewed)) failures.push("a certificate came from a holder that is demoted");
+        if (this.#isOrphan(renewed)) failures.push("a certificate came from an authority that is demoted");
         else if (renewed.notAfterMs > notAfterMs || this.#isOrphan(node)) return certificatePem;
-        else failures.push("a certificate came that is good for no longer than this one");
+        else failures.push("the new certificate expires no later than the current one");
       } catch (error) {
         failures.push(toCellError(error).message);
       }
     }
-    const why = failures.length === 0 ? "no node that holds the authority's key is there" : failures.join("; ");
+    const why = failures.length === 0 ? "no authority is reachable" : failures.join("; ");
     throw new CellError("UNAVAILABLE", why);
   }
 }
@@ -114,7 +114,7 @@ export class CertificateRenewer implements Disposable {
 function failure(leftMs: number, why: string): string {
   const what = "renewing this node's certificate";
   if (leftMs <= 0) {
-    return `${what}, which has expired: ${why}. The other nodes talk to this one no more: ` +
+    return `${what}, which has expired: ${why}. The other nodes now refuse this node: ` +
       "cell leave, then join again with a new token: cell join TOKEN";
   }
   const hours = Math.floor(leftMs / (60 * MINUTE));

@@ -119,7 +119,7 @@ export class FleetSession {
     if (file === undefined || file.cluster === node.clusterId) return { stored: file?.entries ?? [], former: [] };
     if (authority === undefined) {
       this.options.onDropped();
-      log("the records of the cluster before are dropped: its kept services go on here as if deployed by hand");
+      log("the records of the previous cluster are dropped: its kept services go on here as if deployed by hand");
       return { stored: [], former: [] };
     }
     const stored: StoredEntry[] = [];
@@ -146,7 +146,7 @@ export class FleetSession {
       for (const stop of this.changes.resize(service, { ...size, isStopped: true })) {
         this.core.records.write(service, stop);
       }
-      log(`${service} is stopped: its files are on another node of the cluster before`);
+      log(`${service} is stopped: its files are on another node of the previous cluster`);
     }
   }
 
@@ -169,7 +169,7 @@ export class FleetSession {
       this.core.tick();
       this.options.onTick();
     } catch (error) {
-      this.options.log(`error: looking after the kept services: ${toCellError(error).message}`);
+      this.options.log(`error: reconciling the kept services: ${toCellError(error).message}`);
     }
     this.#timer.setFor(this.core.nextAtMs);
   }

@@ -277,7 +277,7 @@ export class DesiredStateEditor {
       if (count === 1) return { isStopped: false };
       const other = hasCopies(before.where)
         ? "[cell.data] allows one instance"
-        : "cell deploy FILE --keep COUNT gives the promise up";
+        : "cell deploy FILE --keep COUNT ends the exactly-one guarantee";
       const advice = `cell stop ${service} ends it; ${other}`;
       throw new CellError("FAILED_PRECONDITION", `scaling ${service}: it is kept as exactly-one. ${advice}`);
     });

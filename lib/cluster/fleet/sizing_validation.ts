@@ -54,7 +54,7 @@ function keepOf({ service, keep, replicas }: KeepRequest, keptAs: Keep | undefin
   if (replicas === 1 || (replicas === 0 && keep !== undefined)) return "exactly-one";
   throw invalid(
     service,
-    `it is kept as exactly-one, and cannot have ${replicas} instances. --keep ${replicas} gives the promise up`,
+    `it is kept as exactly-one, and cannot have ${replicas} instances. --keep ${replicas} ends the exactly-one guarantee`,
   );
 }
 

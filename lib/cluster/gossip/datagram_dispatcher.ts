@@ -138,7 +138,7 @@ export class DatagramDispatcher {
       this.#tellSkewed(header, from);
     } else if (refused === "flood") {
       const name = shortId(sender);
-      const line = `node ${name} at ${from} sends more datagrams than a node does; some are dropped`;
+      const line = `node ${name} at ${from} exceeds the rate limit for datagrams; some are dropped`;
       this.state.limitedLog.say(`flood ${name}`, steadyMs, () => line);
     }
   }
@@ -177,5 +177,5 @@ function skewLine(name: string, from: string, { clockMs }: DatagramHeader, wallM
   const minutes = Math.round(Math.abs(clockMs - wallMs) / MINUTE);
   const direction = clockMs > wallMs ? "ahead of" : "behind";
   return `clock skew: the clock of node ${name} at ${from} is ${minutes} min ${direction} this one's, and 10 min are tolerated; ` +
-    "what it says is ignored. Set the clocks of both machines, for example with timedatectl set-ntp true.";
+    "its gossip is ignored. Set the clocks of both machines, for example with timedatectl set-ntp true.";
 }

@@ -283,7 +283,7 @@ export class GossipNode {
    * RESOURCE_EXHAUSTED, and UNAVAILABLE after `stop`.
    */
   answerExchange(request: Uint8Array, caller: NodeId): Uint8Array {
-    if (this.#isStopped) throw new CellError("UNAVAILABLE", "exchanging what is known: this node has left the cluster");
+    if (this.#isStopped) throw new CellError("UNAVAILABLE", "exchanging gossip state: this node has left the cluster");
     const answer = this.#exchanger.answer(request, caller, this.#options.clocks.steadyMs());
     this.#schedule();
     return answer;
@@ -331,7 +331,9 @@ export class GossipNode {
         return isOurs;
       },
       onProblem: (problem) =>
-        events.log(`nodes on the local network are not found by themselves: ${problem}. Give seeds; all else works.`),
+        events.log(
+          `nodes on the local network are not discovered automatically: ${problem}. Give seeds; all else works.`,
+        ),
       random,
       nowMs: clocks.steadyMs,
     });

@@ -180,7 +180,7 @@ test("a member that floods is cut to its rate, which is said once, and the other
   expect(refusals.flood).toBeGreaterThan(0);
   expect(membership.refused.malformed).toBeLessThanOrEqual(SENDER_BURST_MAX + SENDER_RATE_MAX * passedSeconds);
   expect(membership.refused.malformed).toBeGreaterThanOrEqual(SENDER_BURST_MAX);
-  expect(target.lines.filter((line) => line.includes("sends more datagrams than a node does"))).toHaveLength(1);
+  expect(target.lines.filter((line) => line.includes("exceeds the rate limit for datagrams"))).toHaveLength(1);
   expect(declaredFailed()).toEqual([]);
 });
 

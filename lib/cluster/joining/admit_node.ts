@@ -59,7 +59,7 @@ export async function admit(
   const id = nodeIdOf(publicKey);
   if (!knowsRoots && context.hasSeveralRoots?.()) {
     const why =
-      "this cluster has several holders, and this machine's cell knows one only. Install the version of the others.";
+      "this cluster has several authorities, and this machine's cell knows one only. Install the version of the others.";
     throw new CellError("FAILED_PRECONDITION", `joining as ${name}: ${why}`, { data: { needsRoots: true } });
   }
   assertAdmissible(id, name, context);

@@ -113,7 +113,7 @@ test("a node of another cluster is not believed, and nobody else is asked", asyn
   const [mine, other] = [await createAuthority(Date.now()), await createAuthority(Date.now())];
   const { own, dialed } = dialer(other, ADDRESSES);
   const joining = askToJoin({ token: tokenOf(mine), address: undefined, name: "two", signal }, own);
-  await expect(joining).rejects.toThrow("another cluster's than the token's");
+  await expect(joining).rejects.toThrow("the token belong to different clusters");
   expect(dialed).toHaveLength(1);
 });
 

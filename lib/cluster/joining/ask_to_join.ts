@@ -129,7 +129,7 @@ async function ask(link: Link, attempt: JoinAttempt): Promise<Joined> {
     if (Buffer.compare(fingerprintOf(trust.caCertificate.publicKey), fingerprint) !== 0) {
       throw new CellError(
         "UNAUTHENTICATED",
-        "joining: the certificate is another cluster's than the token's. Do not join.",
+        "joining: the certificate and the token belong to different clusters. Do not join.",
       );
     }
     // The certificate was just issued, backdated by the clock tolerance, so it reveals the cluster's time.
@@ -166,6 +166,6 @@ function assertSameTime(nowMs: number, theirMs: number): void {
       `${
         CLOCK_TOLERANCE_MS / MINUTE
       } min are tolerated. Set it, for example with timedatectl set-ntp true, and join again; ` +
-      "this took a use of the token.",
+      "this attempt counted as one use of the token.",
   );
 }

@@ -15,7 +15,7 @@ export function joinDialerOf({ isMulticast, multicastPort }: NetworkSettings): J
     async dial(address, authorityFingerprint, signal, node) {
       const at = parseHostPort(address);
       if (at === undefined) {
-        throw new CellError("INVALID_ARGUMENT", `${address.slice(0, 64)} is no HOST:PORT, such as 192.0.2.7:9043`);
+        throw new CellError("INVALID_ARGUMENT", `${address.slice(0, 64)} is not HOST:PORT, such as 192.0.2.7:9043`);
       }
       const trust = { authorityFingerprint };
       // Require an agent, so that the token is never sent to an ordinary service that listens at this address.

@@ -225,8 +225,8 @@ export class Cluster {
       await this.#foundIfOut();
       const { authority, node } = await this.#identity.standing();
       if (authority === undefined) {
-        const why = this.condition.problem ?? "cell members shows the holders with a +.";
-        const what = `making a token: this node is no holder of cluster ${shortId(node.clusterId)}`;
+        const why = this.condition.problem ?? "cell members shows the authorities with a +.";
+        const what = `making a token: this node is not an authority of cluster ${shortId(node.clusterId)}`;
         throw new CellError("FAILED_PRECONDITION", `${what}; ${why}`);
       }
       const network = await this.#turnOn();

@@ -100,9 +100,13 @@ export class ClusterOverview {
     const network = this.options.network();
     const schema = await (network === undefined ? this.options.node.schemaOf(species) : network.schemas.find(species));
     if (schema !== undefined) return schema;
-    throw new CellError("NOT_FOUND", `looking for the schema of species ${species.slice(0, 16)}: nobody here has it`, {
-      data: { started: false },
-    });
+    throw new CellError(
+      "NOT_FOUND",
+      `looking for the schema of species ${species.slice(0, 16)}: no instance on this node has it`,
+      {
+        data: { started: false },
+      },
+    );
   }
 
   async #instances(facts: LocalFacts, service: string | undefined): Promise<CatalogInstance[]> {

@@ -26,7 +26,7 @@ export function makeAuthorityManager(context: NetworkContext): AuthorityManager 
     handlers: context.handlers,
     stored: () => context.stored,
     gossip: () => context.gossip,
-    onOusted: (node) => shutOut(context, node, "has its certificate from a holder that was demoted"),
+    onOusted: (node) => shutOut(context, node, "has its certificate from an authority that was demoted"),
     onChange: () => {
       context.renewed.notify();
       changes.notify();

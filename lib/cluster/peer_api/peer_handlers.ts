@@ -60,7 +60,9 @@ function admit(method: string, from: PeerMethod["from"], managers: Managers): Pe
   const { service, node } = currentCall()!.caller;
   const agentNode = (): string => {
     if (service === NUCLEUS && node !== undefined) return node;
-    const message = `calling ${method} of a node's agent: only agents may, ${service ?? "a command"} is none`;
+    const message = `calling ${method} of a node's agent: only agents may, and ${
+      service ?? "a command"
+    } is not an agent`;
     throw new CellError("PERMISSION_DENIED", message, { data: { started: false } });
   };
   const assertManager = (): void => {
@@ -82,7 +84,7 @@ function notManager(node: string, name: string | undefined): CellError {
   const who = name === undefined ? id : `${name} (${id})`;
   return new CellError(
     "PERMISSION_DENIED",
-    `looking into this node and managing it from node ${who}: it is not among the managers in the [network] of this ` +
+    `inspecting or managing this node from node ${who}: it is not among the managers in the [network] of this ` +
       "node's node.toml. If that is wrong, add its name there, then cell restart nucleus.",
   );
 }

@@ -205,7 +205,7 @@ function checked(document: unknown): ClusterMemory {
 
 function listOf<T>(key: string, value: unknown, isElement: (element: unknown) => element is T): T[] {
   if (Array.isArray(value) && value.every(isElement)) return value;
-  throw new Error(`${key}: found something else than what belongs there`);
+  throw new Error(`${key}: the value is not valid`);
 }
 
 function portOf(key: string, value: unknown): number {
@@ -230,6 +230,6 @@ function isToken(value: unknown): value is StoredToken {
 
 function unusable(path: string, why: string, cause?: unknown): CellError {
   const advice =
-    "Remove it: the node forgets its tokens and whom it knows, and joins its cluster again with cell join.";
+    "Remove it: the node forgets its tokens and the other members, and joins its cluster again with cell join.";
   return new CellError("FAILED_PRECONDITION", `reading ${path}: ${why}. ${advice}`, { cause });
 }

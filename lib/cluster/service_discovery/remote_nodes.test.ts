@@ -17,7 +17,7 @@ test("a member that was off since the agent began is not said to be none", () =>
   const gossip = { id: "a".repeat(32), members: () => [], member: () => undefined, catalog: { all: () => [] } };
   const remoteNodes = new RemoteNodes(() => gossip as never, { of: () => expect.unreachable() }, () => [bob]);
   expect(remoteNodes.members()).toEqual([bob]);
-  expect(() => remoteNodes.agentOf(bob.id)).toThrow("reaching node bob: it was not heard of since this agent began");
+  expect(() => remoteNodes.agentOf(bob.id)).toThrow("reaching node bob: it has not been seen since this agent started");
   expect(() => remoteNodes.agentOf("c".repeat(32))).toThrow("it is no member of the cluster");
 });
 

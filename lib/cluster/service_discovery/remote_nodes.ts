@@ -112,7 +112,7 @@ export class RemoteNodes {
     const missing = this.missing(new Set()).find(({ id }) => id === node);
     const why = missing === undefined
       ? `${shortId(node)}: it is no member of the cluster`
-      : `${missing.name}: it was not heard of since this agent began`;
+      : `${missing.name}: it has not been seen since this agent started`;
     throw new CellError("UNAVAILABLE", `reaching node ${why}`, { data: { started: false } });
   }
 

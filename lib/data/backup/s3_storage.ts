@@ -103,7 +103,7 @@ export class S3Storage implements Storage {
     const answer = await this.#client.list(query);
     // A proxy's error page must not be mistaken for an empty bucket.
     if (answer.isTruncated === false || answer.nextContinuationToken) return answer;
-    throw new Error("its answer is no listing of a bucket");
+    throw new Error("its answer is not a bucket listing");
   }
 }
 

@@ -53,7 +53,7 @@ async function fold(folder: ConfinedFolder, path: string): Promise<void> {
   if (lockOn(main, DATABASE_LOCK) !== undefined) {
     throw new CellError(
       "UNAVAILABLE",
-      `folding the log of ${path} in ${folder.path}: a process still uses the database`,
+      `checkpointing the log of ${path} in ${folder.path}: a process still uses the database`,
     );
   }
   const [journalFd, walFd] = [open("-journal"), open("-wal")];

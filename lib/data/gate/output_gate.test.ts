@@ -133,7 +133,7 @@ testOverTransports("a failed sync ends a stream on both sides, and the gate stay
   });
   const failed = failure(pair.client.stream("count", [1e9]).next());
   await stage.endSync("too few copies");
-  const message = "the latest writes of demo may or may not last: too few copies";
+  const message = "the latest writes of demo may not have been copied: too few copies";
   expect(await failed).toMatchObject({ code: "UNAVAILABLE", message, data: undefined });
   await until(() => isReturned);
   const items = collect(pair.client.stream("count", [3]));

@@ -112,7 +112,7 @@ export class OutputGate implements OutputHold {
 
   #onFailure(cause: unknown): CellError {
     this.#isDirty = true;
-    const message = `the latest writes of ${this.service} may or may not last: ${toCellError(cause).message}`;
+    const message = `the latest writes of ${this.service} may not have been copied: ${toCellError(cause).message}`;
     return new CellError("UNAVAILABLE", message, { cause });
   }
 }

@@ -110,7 +110,7 @@ export function whyNoOwner(
   if (state === undefined || !record.inSync.some(({ id }) => id === state.id)) return "its copy is not in sync";
   if (state.epoch > record.epoch) return "another node has taken the data over by hand";
   const isLastOwner = record.owner === state.id;
-  if (!isLastOwner && state.role === "detached") return "its files have changed apart from the other copies";
+  if (!isLastOwner && state.role === "detached") return "its files have diverged from the other copies";
   if (record.hasUnprotected && record.phase === "owned") {
     return isLastOwner ? undefined : "the last owner has files that are not copied while the service runs";
   }

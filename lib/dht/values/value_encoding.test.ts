@@ -39,6 +39,8 @@ test("a missing chunk and an index that lies are errors, and a foreign structure
   await expect(decodeValue(root.replace("6:levelsi1e", "6:levelsi9e"), from(chunks))).rejects.toMatchObject({
     code: "DATA_LOSS",
   });
-  await expect(decodeValue(root.replace("6:levelsi1e", "6:levelsi0e"), from(chunks))).rejects.toThrow("do not make up");
+  await expect(decodeValue(root.replace("6:levelsi1e", "6:levelsi0e"), from(chunks))).rejects.toThrow(
+    "do not match its index",
+  );
   expect(await decodeValue("li1ee", from([]))).toEqual(new TextEncoder().encode("li1ee"));
 });

@@ -79,7 +79,7 @@ export async function decodeValue(root: Binary, fetch: FetchChunks): Promise<Val
   let joined = hashes;
   for (let level = 0; level < Math.min(levels, LEVELS_MAX); level++) joined = await fetchLevel(joined, fetch);
   // Verify with SHA-256 too: with a SHA-1 collision, an author could show different readers different values.
-  if (sha256(joined) !== digest) throw damaged("its chunks do not make up what its index says");
+  if (sha256(joined) !== digest) throw damaged("its chunks do not match its index");
   return text === 1 ? textOrBytes(toBytes(joined)) : toBytes(joined);
 }
 

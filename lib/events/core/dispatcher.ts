@@ -75,7 +75,7 @@ export class Dispatcher {
     const { event, handler } = handlerParts(id);
     for (const job of jobs) {
       if (job.state === "sent" || job.state === "over") continue;
-      this.tracker.giveUp(job, "NOT_FOUND", `${handler} was removed, or handles ${event} no more`);
+      this.tracker.giveUp(job, "NOT_FOUND", `${handler} was removed, or no longer handles ${event}`);
     }
   }
 

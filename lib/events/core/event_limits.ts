@@ -50,6 +50,6 @@ export function assertPublishable(event: string, id: string, payload: Uint8Array
     throw new CellError("INVALID_ARGUMENT", `its id must be 8 to 64 letters, digits, "-" or "_"`);
   }
   if (payload.length > PAYLOAD_BYTES_MAX) {
-    throw new CellError("INVALID_ARGUMENT", `it has ${payload.length} bytes, and may have 1 MiB`);
+    throw new CellError("INVALID_ARGUMENT", `it has ${payload.length} bytes, and the limit is 1 MiB`);
   }
 }

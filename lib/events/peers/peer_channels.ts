@@ -121,7 +121,9 @@ export class PeerChannels {
     } catch (thrown) {
       // A lost channel needs no warning: the cluster module logs lost nodes, and the core resends the events.
       const { code, message } = toCellError(thrown);
-      if (code !== "UNAVAILABLE" && code !== "CANCELLED") this.options.log(`warn: a line of events ended: ${message}`);
+      if (code !== "UNAVAILABLE" && code !== "CANCELLED") {
+        this.options.log(`warn: an event channel to another node closed: ${message}`);
+      }
     }
     ending.abort();
   }

@@ -177,7 +177,7 @@ export class EventsService implements EventsApi {
       const { event, handler } = handlerParts(handlers[0]!);
       throw new CellError(
         "FAILED_PRECONDITION",
-        `retrying ${id}: ${handler} was removed, or handles ${event} no more. Deploy a handler of that name first, ` +
+        `retrying ${id}: ${handler} was removed, or no longer handles ${event}. Deploy a handler of that name first, ` +
           `or publish the value again: cell events dead ${id} shows it`,
       );
     }

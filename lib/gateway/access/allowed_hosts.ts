@@ -103,6 +103,6 @@ function unknownHost(header: string, needsToken: boolean): Error {
     "PERMISSION_DENIED",
     `the Host ${quoted(header)} is neither a service nor a name of this gateway. ` +
       "A web application lists its names in [cell.http] hosts of its cell.toml. " +
-      `To publish one service, have the proxy send the service's name as Host. ${whole}`,
+      `To publish one service, have the proxy send the service's name as Host. ${whole} See cell help guide gateway.`,
   );
 }

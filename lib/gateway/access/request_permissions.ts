@@ -32,6 +32,6 @@ export function assertObserves(grant: Grant): void {
   const who = grant.caller === undefined ? "this request" : `the service ${grant.caller}`;
   throw new CellError(
     "PERMISSION_DENIED",
-    `${who} may only call. The dashboard, logs, metrics and the catalogue need a token from: cell gateway token create --observe`,
+    `${who} may only call. The dashboard, logs, metrics and the catalog need a token from: cell gateway token create --observe`,
   );
 }

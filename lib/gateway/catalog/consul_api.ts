@@ -120,7 +120,7 @@ function indexedResponse({ body, index }: Indexed): Response {
 }
 
 function readOnly(): Response {
-  return plainText(405, "This catalogue is read-only. Services enter it by cell run and cell deploy.", {
+  return plainText(405, "This catalog is read-only. Services enter it by cell run and cell deploy.", {
     Allow: "GET, HEAD",
   });
 }

@@ -92,7 +92,7 @@ export class RecordStore {
       this.#take(record);
     } catch (error) {
       // The message of a SyntaxError may quote a private key.
-      const why = error instanceof SyntaxError ? "it is no JSON" : toCellError(error).message;
+      const why = error instanceof SyntaxError ? "it is not JSON" : toCellError(error).message;
       this.log(`warn: the certificate record ${JSON.stringify(record.key)} is ignored: ${why}`);
     }
   }

@@ -179,7 +179,7 @@ function textOf(bytes: Uint8Array, { headers }: Request, what: string): string {
 }
 
 function tooLong(what: string): CellError {
-  const message = `${what} is longer than ${BODY_BYTES_MAX / MIB} MiB. Data without a bound belongs into a stream.`;
+  const message = `${what} is longer than ${BODY_BYTES_MAX / MIB} MiB. Send larger data as a stream.`;
   return new HttpError(413, "RESOURCE_EXHAUSTED", message);
 }
 

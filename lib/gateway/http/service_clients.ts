@@ -94,7 +94,7 @@ export class ServiceClients {
   #connect(service: string): Promise<Schema> {
     const running = this.#connecting.get(service);
     if (running !== undefined) return running;
-    if (!isServiceName(service)) throw refusal("NOT_FOUND", "it is no name");
+    if (!isServiceName(service)) throw refusal("NOT_FOUND", "the name is not valid");
     const { names } = this.gateway.services;
     const searches = [...this.#connecting.keys()].filter((name) => !names.has(name)).length;
     if (searches >= SEARCHES_MAX && !names.has(service)) throw refusal("NOT_FOUND", "the view does not have it");

@@ -105,7 +105,7 @@ export class ClusterPoller {
     const { service, last, since } = query;
     if (isSelf) return followLogs(service, { last, signal, ...(since !== undefined && { sinceMs: since.getTime() }) });
     const other = this.#others.get(id);
-    if (other === undefined) throw new CellError("UNAVAILABLE", `node ${name} is not surveyed`);
+    if (other === undefined) throw new CellError("UNAVAILABLE", `node ${name} is not polled by this gateway`);
     return other.remote.logs(query, signal);
   }
 

@@ -54,6 +54,6 @@ function checked(settings: GatewaySettings): GatewaySettings {
   throw new CellError(
     "INVALID_ARGUMENT",
     "starting the gateway: with trusted_proxies, the proxy's clients could call all services and read their logs. " +
-      "Add --tokens, or tokens = true in [gateway] of node.toml. Published hosts need no token.",
+      "Add --tokens, or tokens = true in [gateway] of node.toml. Published hosts need no token. See cell help guide gateway.",
   );
 }

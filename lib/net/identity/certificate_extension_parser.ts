@@ -104,7 +104,7 @@ function readBasicConstraints(value: DerReader, found: Found): void {
   found.isIssuer = fields.hasNext(Tag.BOOLEAN) && readTrue(fields);
   if (fields.hasNext(Tag.INTEGER)) {
     const [length, ...more] = fields.take(Tag.INTEGER, "a path length");
-    if (length === undefined || more.length > 0 || length > 0x7f) throw malformed("its path length cannot be right");
+    if (length === undefined || more.length > 0 || length > 0x7f) throw malformed("its path length is not valid");
     found.pathLength = length;
   }
   fields.finish("the basic constraints");
@@ -114,7 +114,7 @@ function readKeyUsage(value: DerReader, found: Found): void {
   const [unusedBits, bits, ...more] = value.take(Tag.BIT_STRING, "key usage");
   value.finish("the key usage");
   if (unusedBits === undefined || unusedBits > 7 || bits === undefined || more.length > 0) {
-    throw malformed("its key usage cannot be right");
+    throw malformed("its key usage is not valid");
   }
   found.keyUse = bits;
 }
@@ -158,6 +158,6 @@ function readNodeCertificate(value: DerReader, found: Found): void {
 /** DER writes a true as 0xff, and leaves a false that is the default out. */
 function readTrue(reader: DerReader): true {
   const [value, ...more] = reader.take(Tag.BOOLEAN, "a truth value");
-  if (value !== 0xff || more.length > 0) throw malformed("a truth value cannot be right");
+  if (value !== 0xff || more.length > 0) throw malformed("a boolean is not valid");
   return true;
 }

@@ -208,7 +208,7 @@ test("a truth value has one encoding", () => {
   expect(at).toBeGreaterThan(2);
   for (const value of [0x00, 0x01, 0xfe]) {
     bytes[at] = value;
-    expect(() => readCertificate(bytes)).toThrow("a truth value cannot be right");
+    expect(() => readCertificate(bytes)).toThrow("a boolean is not valid");
   }
 });
 

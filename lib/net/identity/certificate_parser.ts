@@ -122,7 +122,7 @@ function readTime(reader: DerReader): number {
   const timeMs = Date.UTC(year, month - 1, day, hour, minute, second);
   // Reject dates such as 31 April, which `Date.UTC` would turn into 1 May.
   if (new Date(timeMs).toISOString().replace(/\D/g, "").slice(0, 14) !== digits(year, fields)) {
-    throw malformed("a time is none of the calendar");
+    throw malformed("a time is not a valid date");
   }
   return timeMs;
 }

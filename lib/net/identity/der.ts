@@ -81,7 +81,7 @@ export class DerReader {
     let length = this.bytes[this.offset + 1] ?? Number.POSITIVE_INFINITY;
     if (length > 0x7f && length !== Number.POSITIVE_INFINITY) {
       const lengthBytes = length & 0x7f;
-      if (lengthBytes === 0 || lengthBytes > LENGTH_BYTES_MAX) throw malformed(`the length of ${what} cannot be right`);
+      if (lengthBytes === 0 || lengthBytes > LENGTH_BYTES_MAX) throw malformed(`the length of ${what} is not valid`);
       length = 0;
       for (let index = 0; index < lengthBytes; index++) {
         length = length * 256 + (this.bytes[contentStart++] ?? Number.POSITIVE_INFINITY);

@@ -62,7 +62,7 @@ export async function initIdentity(folder: string, name: string, nowMs: number):
   if (createFile(path, format(made))) return made;
   const winner = loadIdentity(folder);
   if (winner !== undefined) return winner;
-  throw new CellError("ABORTED", `making ${path}: somebody made it and removed it again. Try again.`);
+  throw new CellError("ABORTED", `making ${path}: another process created and removed it. Try again.`);
 }
 
 /**

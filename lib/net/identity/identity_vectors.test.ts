@@ -70,7 +70,7 @@ const WORDS: { readonly [reason: string]: RegExp } = {
   "no node": /is no node/,
   URI: /has the URI/,
   use: /is not for connections/,
-  form: /is none of a cell/,
+  form: /is not a Cell certificate/,
   signature: /not signed with|not proved on this connection/,
   length: /expected (a proof of )?\d+ (to|and) \d+ bytes/,
   "no token": /a token begins with/,

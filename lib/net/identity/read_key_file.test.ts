@@ -22,7 +22,9 @@ for (const mode of [0o640, 0o604, 0o644, 0o660, 0o666, 0o610]) {
   test(`a file with mode 0${mode.toString(8)} is refused, with what to do about it`, () => {
     chmodSync(path, mode);
     expect(read).toThrow(
-      `its mode 0${mode.toString(8)} lets other users at this node's key. Expected 0600: run chmod 600 ${path}. If ` +
+      `its mode 0${
+        mode.toString(8)
+      } lets other users access this node's key. Expected 0600: run chmod 600 ${path}. If ` +
         "somebody may have read it, let this node be revoked and join again.",
     );
   });

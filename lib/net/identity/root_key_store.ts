@@ -46,7 +46,7 @@ export class RootStore {
     readFile(
       join(keys, KEY_FILE),
       KEY_BYTES_MAX,
-      "another holder can demote this node and promote it anew",
+      "another authority can demote this node and promote it anew",
       (bytes) => {
         this.#key = readPrivateKey(Buffer.from(bytes).toString("latin1"));
       },
@@ -91,10 +91,11 @@ export class RootStore {
    */
   makeKey(): Uint8Array {
     if (this.#key !== undefined && this.signedRoots.list.isAuthority(nodeIdOf(this.#key.publicKey))) {
-      throw new CellError("FAILED_PRECONDITION", "it is a holder already");
+      throw new CellError("FAILED_PRECONDITION", "it is an authority already");
     }
     const key = createKeyPair();
-    const about = "This node's key as a holder. It admits and removes nodes until cell members demote takes it back.\n";
+    const about =
+      "This node's key as an authority. It admits and removes nodes until cell members demote takes it back.\n";
     replaceFile(join(this.keys, KEY_FILE), about + privateKeyPem(key));
     [this.#key, this.#promoted] = [key, undefined];
     return key.publicKey;

@@ -13,7 +13,7 @@ const RENEW =
 const ALERTS: ReadonlyMap<number, readonly [name: string, meaning: string]> = new Map([
   [40, [
     "handshake_failure",
-    "both sides have no way of encryption in common. Is another version of cell there, or another program?",
+    "the two sides have no cipher in common. Is another version of cell there, or another program?",
   ]],
   [42, ["bad_certificate", `${OWN_CERTIFICATE}: it is damaged, or a signature in it is not right. ${JOIN_AGAIN_HERE}`]],
   [43, [
@@ -34,7 +34,7 @@ const ALERTS: ReadonlyMap<number, readonly [name: string, meaning: string]> = ne
     "a signature of this side is not right: its certificate and its key do not belong together. Start this instance again.",
   ]],
   [70, ["protocol_version", "the other side has no TLS 1.3. Is another program there?"]],
-  [80, ["internal_error", "the other side has failed within. Its log says why."]],
+  [80, ["internal_error", "the other side had an internal error. Its log says why."]],
   [112, ["unrecognized_name", "the other side does not answer under this name. Is another program there?"]],
   [116, [
     "certificate_required",

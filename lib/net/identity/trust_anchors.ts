@@ -50,7 +50,7 @@ export function createPinnedTrust(authorityDer: Uint8Array, fingerprint: Uint8Ar
       `checking the cluster's authority: the token is for another one than cluster ${
         shortId(nodeIdOf(authority.publicKey))
       }, which ` +
-        "answered. Take a token of the cluster to join; if it is the right one, somebody stands in between: do not join.",
+        "answered. Take a token of the cluster to join; if it is the right one, the connection may be intercepted: do not join.",
     );
   }
   return trustIn(authority, () => false);

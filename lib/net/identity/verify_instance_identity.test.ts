@@ -232,7 +232,7 @@ describe("nodes", () => {
 
   test("a node cannot have another one's id", async () => {
     const node = await forgeNode({ uri: formatNodeUri(authority.clusterId, other.nodeId) });
-    expect(refusal(await forgeBelow(node))).toContain(`names node ${shortId(other.nodeId)}, whose key it has not`);
+    expect(refusal(await forgeBelow(node))).toContain(`names node ${shortId(other.nodeId)}, but has a different key`);
   });
 
   test("a node cannot make nodes", async () => {
@@ -400,7 +400,7 @@ describe("hostile bytes", () => {
     for (let depth = 0; depth < 3; depth++) {
       der = await forgeNode({ signer: key, issuer: "forged", nodeCertificate: der });
     }
-    expect(refusal(await forgeBelow(der))).toMatch(/another cluster|is none of a cell/);
+    expect(refusal(await forgeBelow(der))).toMatch(/another cluster|is not a Cell certificate/);
   });
 });
 

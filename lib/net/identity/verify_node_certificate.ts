@@ -34,7 +34,7 @@ export function verifyNode(der: Uint8Array, trust: Trust, nowMs: number, peer: s
   const id = nodeIdOf(publicKey);
   const what = `the certificate of node ${shortId(id)} (${certificate.name})`;
   if (uri.node !== id) {
-    throw refused(peer, `${what} names node ${shortId(uri.node)}, whose key it has not. ${JOIN_AGAIN}`);
+    throw refused(peer, `${what} names node ${shortId(uri.node)}, but has a different key. ${JOIN_AGAIN}`);
   }
   checkAuthority(certificate, uri.cluster, what, trust, peer);
   checkTime(
@@ -48,11 +48,11 @@ export function verifyNode(der: Uint8Array, trust: Trust, nowMs: number, peer: s
   if (trust.isRevoked(id)) {
     throw refused(
       peer,
-      `node ${shortId(id)} (${certificate.name}) was revoked: nobody in the cluster talks to it. ${JOIN_AGAIN}`,
+      `node ${shortId(id)} (${certificate.name}) was revoked: all nodes of the cluster refuse it. ${JOIN_AGAIN}`,
     );
   }
   if (!trust.roots.vouchesFor(certificate, nowMs)) {
-    const why = `${what} is signed by a holder that was demoted, and the node was not known as a member then.`;
+    const why = `${what} is signed by an authority that was demoted, and the node was not known as a member then.`;
     throw refused(peer, `${why} ${JOIN_AGAIN}`);
   }
   trust.roots.noteAccepted(id, certificate);
@@ -64,7 +64,7 @@ export function readOf(der: Uint8Array, what: string, peer: string): Certificate
   try {
     return readCertificate(der);
   } catch (error) {
-    throw refused(peer, `${what} is none of a cell: ${(error as Error).message}`, error);
+    throw refused(peer, `${what} is not a Cell certificate: ${(error as Error).message}`, error);
   }
 }
 
@@ -77,7 +77,7 @@ function checkAuthority(certificate: Certificate, cluster: NodeId, what: string,
   const authority = roots.certificateOf(root);
   if (authority === undefined && !roots.list.isEmpty) {
     const why = `${what} is signed by key ${issuer}, which is not in this node's list of roots.`;
-    throw refused(peer, `${why} If its holder was promoted a moment ago, try again. Otherwise: ${JOIN_AGAIN}`);
+    throw refused(peer, `${why} If its authority was promoted a moment ago, try again. Otherwise: ${JOIN_AGAIN}`);
   }
   if (authority === undefined || Buffer.compare(issuerKeyId!, keyIdOf(authority.publicKey)) !== 0) {
     throw foreign(what, issuer, trust, peer);

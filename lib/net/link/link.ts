@@ -44,7 +44,7 @@ export type Peer = LocalPeer | RemotePeer | AnonymousPeer;
 /** Describes a peer for a log line or an error. */
 export function describePeer(peer: Peer): string {
   if (peer.kind === "process") return `process ${peer.pid} of user ${peer.uid}`;
-  if (peer.kind === "anonymous") return `somebody without a certificate at ${peer.address}`;
+  if (peer.kind === "anonymous") return `a client without a certificate at ${peer.address}`;
   return `${peer.instance} of node ${peer.nodeName} (${peer.node.slice(0, 8)}) at ${peer.address}`;
 }
 

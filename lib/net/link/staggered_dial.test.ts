@@ -125,13 +125,13 @@ test("the losers are told to give up, the winner is not, and what comes through 
 test("when all have failed, one error says of each why, in their order", async () => {
   const { winner, attempt, elapse } = setUp(candidatesOf("a", "::1"));
   elapse();
-  attempt("::1").reject(unreachable("no way leads there"));
+  attempt("::1").reject(unreachable("every address failed"));
   await settled();
   attempt("a").reject(new Error("something else"));
   const error = await rejection(winner);
   expect(error).toMatchObject({ code: "UNAVAILABLE", retryable: true, data: { started: false } });
   expect(error.message).toMatch(
-    /^connecting to hello: .*By quic: something else\. By quic: no way leads there\.$/,
+    /^connecting to hello: .*By quic: something else\. By quic: every address failed\.$/,
   );
 });
 
@@ -159,7 +159,7 @@ test("who knows that no way leads there ends the attempts that are under way, an
   elapse();
   attempt("b").reject(new CellError("NOT_FOUND", "it has ended."));
   const error = await rejection(winner);
-  expect(error.message).toBe("connecting to hello: no way leads there. By quic: it has ended.");
+  expect(error.message).toBe("connecting to hello: every address failed. By quic: it has ended.");
   expect(error.code).toBe("UNAVAILABLE");
   expect([attempt("a").signal.aborted, begun(), timers]).toEqual([true, ["a", "b"], []]);
 });

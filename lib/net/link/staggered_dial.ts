@@ -210,10 +210,14 @@ class Race<Candidate extends DialCandidate, Dialed extends Pick<Link, "destroy">
       const error = this.failures[index];
       return error === undefined ? [] : [`By ${transport}: ${error.message.replace(/\.$/, "")}.`];
     });
-    return new CellError(refusal?.code ?? "UNAVAILABLE", `${this.attempted()}: no way leads there. ${each.join(" ")}`, {
-      retryable: refusal === undefined || failures.some(({ retryable }) => retryable),
-      cause: first,
-      data: { started: false },
-    });
+    return new CellError(
+      refusal?.code ?? "UNAVAILABLE",
+      `${this.attempted()}: every address failed. ${each.join(" ")}`,
+      {
+        retryable: refusal === undefined || failures.some(({ retryable }) => retryable),
+        cause: first,
+        data: { started: false },
+      },
+    );
   }
 }

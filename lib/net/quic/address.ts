@@ -22,7 +22,7 @@ export async function resolveHost(host: string): Promise<string> {
   } catch (error) {
     throw new CellError(
       "UNAVAILABLE",
-      `connecting to ${host}: no machine has that name (${(error as Error).message})`,
+      `connecting to ${host}: the host name does not resolve (${(error as Error).message})`,
       {
         cause: error,
         data: { started: false },

@@ -179,7 +179,7 @@ test("a listener whose first certificate has expired is believed by its current 
   world.client = await instanceOn(world.clientNode, "caller", Date.now());
   expect((await failure(world.dial(port))).message).toContain("expired");
   world.server = await instanceOn(world.serverNode, "bank", Date.now());
-  expect((await failure(world.dial(port))).message).toContain("somebody else");
+  expect((await failure(world.dial(port))).message).toContain("another identity");
   world.server = await instanceOn(world.serverNode, "hello@2", Date.now());
   const link = await world.dial(port);
   expect(link.peer).toMatchObject(old.identity);

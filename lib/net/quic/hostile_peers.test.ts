@@ -144,7 +144,7 @@ test("a client that finishes its handshake and says nothing is sent away in time
   await rawClient.session.opened;
   jest.advanceTimersByTime(handshakeMs);
   await pollUntil(() => rawClient.end !== undefined && world.refused.length === 1);
-  expect(world.refused[0]!.message).toContain(`did not say who it is within ${handshakeMs} ms`);
+  expect(world.refused[0]!.message).toContain(`did not authenticate within ${handshakeMs} ms`);
   expect(listener.unauthenticated).toBe(0);
   rawClient.leave();
 });

@@ -44,7 +44,7 @@ export class InboundHandshake implements QuicStreamOwner {
 
   constructor(private readonly session: QuicSession, private readonly listener: ListenerContext) {
     const { handshakeMs } = listener.options;
-    this.timer = setTimeout(() => this.abandon(`it did not say who it is within ${handshakeMs} ms`), handshakeMs);
+    this.timer = setTimeout(() => this.abandon(`it did not authenticate within ${handshakeMs} ms`), handshakeMs);
     // The promises below report errors. Without this handler, the runtime would also report them as unhandled
     // rejections.
     session.onerror = () => {};

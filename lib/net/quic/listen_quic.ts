@@ -157,7 +157,7 @@ class PortListener implements QuicListener, ListenerContext {
     void this.seconds.refresh();
     if (this.handshakes.size >= this.options.unauthenticatedMax) {
       const [oldest] = this.handshakes;
-      oldest?.abandon("others came after it, and no more strangers are let in at once");
+      oldest?.abandon("too many unauthenticated connections are open, and this one was the oldest");
     }
     this.handshakes.add(new InboundHandshake(session, this));
   }

@@ -89,7 +89,9 @@ export class OutboundHandshake implements QuicStreamOwner {
 
   cancel(): void {
     this.fail(
-      new CellError("CANCELLED", `connecting to ${this.address}: given up by the caller`, { data: { started: false } }),
+      new CellError("CANCELLED", `connecting to ${this.address}: cancelled by the caller`, {
+        data: { started: false },
+      }),
     );
   }
 
@@ -148,7 +150,7 @@ export class OutboundHandshake implements QuicStreamOwner {
     const isSame = endorser?.node === identity.node && endorser.service === identity.service &&
       endorser.instance === identity.instance;
     if (isSame) return identity;
-    throw this.unauthenticated("it endorses the certificate that it showed by one of somebody else. Do not connect.");
+    throw this.unauthenticated("its renewed certificate belongs to another identity. Do not connect.");
   }
 
   private checkExpected(found: VerifiedIdentity): void {
@@ -188,11 +190,11 @@ export class OutboundHandshake implements QuicStreamOwner {
   /** Describes how far the handshake got, for errors. */
   private get stage(): string {
     if (this.session === undefined) {
-      return isIP(this.given.host) === 0 ? "its name was not found" : "this process did not come to send anything";
+      return isIP(this.given.host) === 0 ? "its name was not found" : "this process was too busy to send anything";
     }
     return this.bytes === undefined
       ? "nothing answered there (UDP may be blocked on the way)"
-      : "the other side did not say whether it lets this one in";
+      : "the other side neither accepted nor refused the connection";
   }
 
   private unavailable(why: string): CellError {

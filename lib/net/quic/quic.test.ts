@@ -33,7 +33,7 @@ test("time that was over before anything could be sent is not said to be the net
     attempt.status === "rejected" ? attempt.reason.message : "connected"
   );
   expect(messages).toEqual([
-    "connecting to 127.0.0.1:9 by QUIC: this process did not come to send anything within 50 ms",
+    "connecting to 127.0.0.1:9 by QUIC: this process was too busy to send anything within 50 ms",
     "connecting to no-such-host.invalid:9 by QUIC: its name was not found within 50 ms",
   ]);
 });

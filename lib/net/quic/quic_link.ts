@@ -120,7 +120,7 @@ export function closeQuicLinks(fits: (peer: RemotePeer) => boolean, error: CellE
 export function closeQuicLinksOf(node: NodeId): number {
   const error = new CellError(
     "UNAUTHENTICATED",
-    `node ${shortId(node)} was revoked: its instances are no longer talked to`,
+    `node ${shortId(node)} was revoked: connections to its instances are refused`,
   );
   return closeQuicLinks((peer) => peer.node === node, error);
 }

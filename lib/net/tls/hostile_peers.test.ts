@@ -311,7 +311,7 @@ test("a certificate of any other kind lets nobody in, not even as an unauthentic
     ALPNProtocols: ["cell/1"],
   });
   await until(() => odd.isClosed);
-  expect(odd.received).toContain("its certificate is none of a cell");
+  expect(odd.received).toContain("its certificate is not a Cell certificate");
   expect([world.accepted, world.anonymous]).toEqual([[], []]);
 });
 
@@ -344,7 +344,7 @@ test("a server that lets nobody in and says so in pieces, or never, is given up 
     jest.advanceTimersByTime(DIAL_MS);
     const error = await failed;
     expect(error).toMatchObject({ code: "UNAVAILABLE", data: { started: false } });
-    expect(error.message).toContain(`did not say whether it lets this one in within ${DIAL_MS} ms`);
+    expect(error.message).toContain(`neither accepted nor refused the connection within ${DIAL_MS} ms`);
   } finally {
     silent.stop(true);
   }

@@ -134,7 +134,7 @@ export class InboundHandshake {
 
   /** Evicts this client, the oldest unauthenticated one, to make room for a new client. */
   giveWay(): void {
-    const error = refusal(this.address, "others came after it, and no more strangers are let in at once");
+    const error = refusal(this.address, "too many unauthenticated connections are open, and this one was the oldest");
     if (!this.isDecided) this.decide(error);
     this.link?.destroy(error);
     this.socket?.terminate();
@@ -159,7 +159,7 @@ export class InboundHandshake {
       const { anonymousMs } = owner.limits;
       this.bytesLeft = ANONYMOUS_BYTES_MAX;
       this.timer = setTimeout(() => {
-        link.destroy(refusal(this.address, `without a certificate it may stay ${anonymousMs} ms, and that is over`));
+        link.destroy(refusal(this.address, `without a certificate it may stay ${anonymousMs} ms at most`));
         // Also terminate the socket, because a link that was closed earlier may still be waiting for its client.
         socket.terminate();
       }, anonymousMs);

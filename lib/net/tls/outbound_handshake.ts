@@ -52,7 +52,7 @@ export class OutboundHandshake {
     if (this.stream === undefined) return "nothing answered there";
     return this.peer === undefined
       ? "the other side did not finish the handshake"
-      : "the other side did not say whether it lets this one in";
+      : "the other side neither accepted nor refused the connection";
   }
 
   /** The link, once the server has let this side in. */
@@ -161,7 +161,7 @@ function checkExpected(found: Identity, expected: Expected, address: string): vo
       `connecting to ${address}: expected ${field} ${wanted} there, found ${found.instance} of node ${
         found.node.slice(0, 8)
       }. ` +
-        "What was known of this address is out of date.",
+        "The known address is out of date.",
       { data: { started: false } },
     );
   }

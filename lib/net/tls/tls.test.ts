@@ -194,7 +194,7 @@ test("connecting says why nobody is reached, and that nothing was started", asyn
   const signal = AbortSignal.abort("enough");
   const cases = [
     [{}, "UNAVAILABLE", /^connecting to 127\.0\.0\.1:\d+: nobody listens there \(ECONNREFUSED\)$/],
-    [{ host: "no-such-host.invalid", timeoutMs: MINUTE }, "UNAVAILABLE", /no machine has that name/],
+    [{ host: "no-such-host.invalid", timeoutMs: MINUTE }, "UNAVAILABLE", /the host name does not resolve/],
     [{ signal }, "CANCELLED", /it was cancelled/],
   ] as const;
   for (const [options, code, message] of cases) {

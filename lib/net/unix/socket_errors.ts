@@ -27,8 +27,8 @@ const MEANINGS: { [errno: string]: [Code, string] } = {
   ECONNRESET: ["UNAVAILABLE", "the process that listened is going away"],
   EACCES: ["PERMISSION_DENIED", "this user may not use it"],
   EPERM: ["PERMISSION_DENIED", "this user may not use it"],
-  EADDRINUSE: ["ALREADY_EXISTS", "something lies there already"],
-  EISDIR: ["ALREADY_EXISTS", "a folder lies there already"],
+  EADDRINUSE: ["ALREADY_EXISTS", "a file exists at that path"],
+  EISDIR: ["ALREADY_EXISTS", "a folder exists at that path"],
   EMFILE: ["RESOURCE_EXHAUSTED", "this process has too many open files"],
   ENFILE: ["RESOURCE_EXHAUSTED", "this machine has too many open files"],
 };

@@ -27,7 +27,9 @@ test("a service that does not run is to be started", () => {
 
 test("one that runs and lets no command in is not", () => {
   const { hint } = explained(new CellError("PERMISSION_DENIED", "its access list does not have them"));
-  expect(hint).toBe("let commands in, or check where it runs, or check with --offline against what .cell/types has");
+  expect(hint).toBe(
+    "admit commands in its [cell.access], or check where it runs, or check with --offline against what .cell/types has",
+  );
 });
 
 test("other problems stay as they are", () => {

@@ -24,6 +24,6 @@ export function explainMissing(
 }
 
 function remedy(name: string, { code }: CellError): string {
-  if (code === "PERMISSION_DENIED") return "let commands in, or check where it runs";
+  if (code === "PERMISSION_DENIED") return "admit commands in its [cell.access], or check where it runs";
   return name.includes("@") ? "check again when its cluster answers this one" : `start ${name} and check again`;
 }

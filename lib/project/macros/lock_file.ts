@@ -60,7 +60,9 @@ export function readLock(project: string, force: boolean): ExpandLock {
     } else if (isPin(entry)) lock.pins.push(entry);
     else if (isSourcePath(entry["file"]) && typeof entry["declaration"] === "string") {
       lock.declarations.push({ file: entry["file"], declaration: entry["declaration"] });
-    } else if (!force) throw refuse("this line is no pin. Restore the file, or make it anew: cell expand --force");
+    } else if (!force) {
+      throw refuse("this line is not a valid pin. Restore the file, or make it anew: cell expand --force");
+    }
   }
   return lock;
 }

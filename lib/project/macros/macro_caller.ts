@@ -62,7 +62,7 @@ export class MacroCaller implements AsyncDisposable {
     if (method === undefined) throw noSuchMacro(tag, Object.keys(methods).filter((name) => methods[name]!.macro));
     if (!method.macro) {
       const advice = `Declare it with macro() of "cell": export const ${tag.method} = macro(...)`;
-      throw tagError(tag, `${tag.macro} is a method, but no macro. ${advice}`, "NOT_FOUND");
+      throw tagError(tag, `${tag.macro} is a method, but not a macro. ${advice}`, "NOT_FOUND");
     }
     return { gene: method.gene, call: (input) => service.call(tag.method, [input]) };
   }

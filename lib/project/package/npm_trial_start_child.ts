@@ -71,7 +71,7 @@ export async function runTrial(folder: string, sdk: object): Promise<void> {
     setup(build) {
       build.module("cell", () => ({ exports: { ...sdk }, loader: "object" }));
       build.onLoad({ filter: /./, namespace: "cell" }, () => {
-        throw new Error("a trial reaches no service");
+        throw new Error("services cannot be called while npm packages are test-loaded");
       });
     },
   });

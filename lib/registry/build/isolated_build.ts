@@ -107,6 +107,6 @@ function bareFolder(): string {
     : `${foundAbove(folders[0])} would be read`;
   throw new CellError(
     "FAILED_PRECONDITION",
-    `building apart: ${why}. Set TMPDIR to an empty folder outside of all projects.`,
+    `building in isolation: ${why}. Set TMPDIR to an empty folder outside of all projects.`,
   );
 }

@@ -43,7 +43,7 @@ test.each([
   ["a\nb", "on one line"],
   ["git://example.org/a", "expected https, http, ssh or file, found git"],
   ["https://example.org/a?x", "expected no ?"],
-  ["https://", "it is no URL"],
+  ["https://", "it is not a URL"],
   ["https://me%0Ahost=other@example.org/a", "no control character in the user"],
   ["-oProxyCommand=x:a", "expected a host"],
   ["ssh://-x/a", "expected a host"],

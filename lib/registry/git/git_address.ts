@@ -56,7 +56,7 @@ function isWebFormWithUser(text: string): boolean {
 
 function fromUrl(text: string): GitAddress {
   const url = URL.parse(text);
-  if (url === null) throw wrong(text, "it is no URL");
+  if (url === null) throw wrong(text, "it is not a URL");
   const isWeb = url.protocol === "https:" || url.protocol === "http:";
   if (url.password !== "") {
     throw wrong(text, "it holds a password, and addresses are stored and shown. Set CELL_GIT_TOKEN instead");

@@ -84,7 +84,7 @@ const LIST = { headers: { "content-type": "application/x-git-upload-pack-adverti
 
 test.each<[string, (request: Request) => Response, string]>([
   ["no repository", () => new Response("", { status: 404 }), "no such repository"],
-  ["a web page", () => new Response("<html>", { headers: { "content-type": "text/html" } }), "it is no git server"],
+  ["a web page", () => new Response("<html>", { headers: { "content-type": "text/html" } }), "it is not a git server"],
   ["a redirect to a login page", () => Response.redirect(`${url}/login`), "which is not followed"],
   ["redirects without end", (request) => Response.redirect(request.url), "HTTP 302"],
   ["too large an answer", () => new Response(Buffer.alloc(65 * MIB), LIST), "over the limit of 64 MiB"],

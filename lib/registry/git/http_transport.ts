@@ -144,7 +144,7 @@ function failureOf(status: number): CellError {
 async function bodyOf({ headers, body }: GitHttpResponse, type: string): Promise<Uint8Array> {
   const found = headers?.["content-type"] ?? "no type";
   if (!found.startsWith(type)) {
-    throw new CellError("FAILED_PRECONDITION", `it is no git server: expected ${type}, found ${hostMessage(found)}`);
+    throw new CellError("FAILED_PRECONDITION", `it is not a git server: expected ${type}, found ${hostMessage(found)}`);
   }
   const chunks = body![Symbol.asyncIterator]();
   return await readAnswer(() => unlessSilent(chunks.next()));

@@ -81,7 +81,7 @@ export class PipeTransport implements GitTransport {
 
   #start(command: string[]): Conversation {
     if (Bun.which(command[0]!, { PATH: process.env["PATH"] ?? "" }) === null) {
-      throw new CellError("FAILED_PRECONDITION", `it takes the program ${command[0]}, which is not installed`);
+      throw new CellError("FAILED_PRECONDITION", `it needs the program ${command[0]}, which is not installed`);
     }
     const child = Bun.spawn(command, {
       env: { ...withoutRepository(process.env), GIT_PROTOCOL: "version=0", LC_ALL: "C" },

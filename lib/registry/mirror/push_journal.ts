@@ -52,7 +52,9 @@ export class PushJournal implements Disposable {
     if (counts) await storeHistory(open.history);
     this.end();
     const line = recordText(open.history.lines.at(-1)!.record);
-    return counts ? [`the push of ${line} was interrupted, and ${open.mirror} cannot be asked: the line counts`] : [];
+    return counts
+      ? [`the push of ${line} was interrupted, and ${open.mirror} cannot be asked: the record is treated as published`]
+      : [];
   }
 
   /** Notes a history, durably, before it is sent. */

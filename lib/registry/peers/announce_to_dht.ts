@@ -37,7 +37,7 @@ export async function announceToDht(port: number, signal: AbortSignal, log: (lin
       if (signal.aborted) return;
       if (performance.now() - (announcedAtMs.get(key) ?? -Infinity) < RENEW_MS) continue;
       if (await callDht("announce", { key, port, ttl_secs: TTL_MS / SECOND }, "uds") === undefined) {
-        return tell("no DHT runs on this machine, so strangers cannot find it yet: cell deploy dht");
+        return tell("no DHT runs on this machine, so machines outside the cluster cannot find it yet: cell deploy dht");
       }
       announcedAtMs.set(key, performance.now());
     }

@@ -81,7 +81,7 @@ class DownloadRace<Kind extends DownloadSource> {
 
   async run(groups: readonly Promise<readonly Kind[]>[]): Promise<RaceResult<Kind>> {
     for (const group of groups) {
-      void this.#ask("the list of holders", async () => {
+      void this.#ask("the list of peers", async () => {
         for (const source of await group) void this.#ask(source.name, () => this.#admit(source));
       });
     }

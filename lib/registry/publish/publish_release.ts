@@ -173,7 +173,7 @@ function snapshotsOf({ sha256, files, source }: IsolatedBuild, warn: (line: stri
         `the ${part} has ${(bytes / MIB).toFixed(1)} MiB, and git takes ${
           GIT_FILES_BYTES_MAX / MIB
         } MiB: it comes from ` +
-          "peers only. Keep this node up, and offer it to strangers with cell registry serve",
+          "peers only. Keep this node up, and offer it outside the cluster with cell registry serve",
       );
     }
   }

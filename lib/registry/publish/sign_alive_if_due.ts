@@ -18,8 +18,8 @@ export async function signAliveIfDue(command: readonly string[], log: (line: str
     if (history === undefined || keysInForce(history).keys.length === 0 || !isAliveDue(history, Date.now())) return;
     const { stderr, exitCode } = await runChild(command, { timeout: SIGNING_MS_MAX });
     const said = stderr.trim().replaceAll("\n", "; ");
-    log(exitCode === 0 ? `registry: ${said}` : `warn: signing alive for the registry: ${said || "it was ended"}`);
+    log(exitCode === 0 ? `registry: ${said}` : `warn: running cell registry alive: ${said || "it was ended"}`);
   } catch (error) {
-    log(`warn: signing alive for the registry: ${toCellError(error).message}`);
+    log(`warn: running cell registry alive: ${toCellError(error).message}`);
   }
 }

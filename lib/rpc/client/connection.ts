@@ -416,7 +416,11 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
   /** Lets the calls in flight finish, and closes. */
   private onRelayStopping(why: CellError): void {
     if (this.isClosed) return;
-    this.drain(new CellError("UNAVAILABLE", `the way to ${this.owner.service} ends: ${why.message}`, { cause: why }));
+    this.drain(
+      new CellError("UNAVAILABLE", `the connection to ${this.owner.service} is closing: ${why.message}`, {
+        cause: why,
+      }),
+    );
     if (!this.isBusy) this.link.close();
   }
 

@@ -468,7 +468,7 @@ export function handlerError(thrown: unknown): CellError {
     );
     return markTransient(told, isTransient(thrown));
   } catch {
-    return new CellError("UNKNOWN", "an error was thrown that throws when it is looked at");
+    return new CellError("UNKNOWN", "an error was thrown whose properties cannot be read");
   }
 }
 

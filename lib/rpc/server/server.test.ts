@@ -872,7 +872,10 @@ testOverTransports(
     });
     const client = peer();
     for (const callId of [1, 2, 3, 4]) client.request(callId, 0, gene("shift"), []);
-    expect(await client.error(1)).toMatchObject({ code: "UNKNOWN", message: expect.stringContaining("looked at") });
+    expect(await client.error(1)).toMatchObject({
+      code: "UNKNOWN",
+      message: expect.stringContaining("properties cannot be read"),
+    });
     expect(await client.error(2)).toMatchObject({ code: "UNKNOWN", message: "a strange code" });
     expect(await client.error(3)).toMatchObject({ code: "UNKNOWN", message: "strange" });
     expect(await client.error(4)).toMatchObject({ code: "ABORTED", message: "fine" });

@@ -272,7 +272,7 @@ describe("a document that refers very often to what is large", () => {
       );
     expect(problemIn(chain(NAMES_IN_A_ROW_MAX), ["N0"])).toBe("no problem");
     expect(problemIn({ ...objects(20, () => ref("N0")), ...chain(10_000) }, ["Object0"])).toContain(
-      "is a name for a name",
+      "is a chain of more than",
     );
     expect(problemIn({ ...chain(1000), N999: ref("N0") }, ["N0"])).toContain("is only defined by itself");
   });

@@ -16,7 +16,7 @@ export function resolve(type: Type, definitions: Definitions): ResolvedType {
     if (steps === NAMES_IN_A_ROW_MAX) {
       const problem = leadsToItself(current, definitions)
         ? "is only defined by itself"
-        : `is a name for a name for a name, more than ${NAMES_IN_A_ROW_MAX} times`;
+        : `is a chain of more than ${NAMES_IN_A_ROW_MAX} aliases`;
       throw new CellError("INVALID_ARGUMENT", `the type ${JSON.stringify((type as typeof current).name)} ${problem}`);
     }
     current = definitions[name]!.type;

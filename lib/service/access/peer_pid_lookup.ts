@@ -44,7 +44,7 @@ export class PeerLookupServer {
         const answer: Answer = { pid: origin.pid, isSandboxed: origin.isSandboxed, service: origin.service() };
         sendNow(reply, Buffer.from(JSON.stringify(answer)));
       } catch (error) {
-        this.log(`warn: telling a worker who calls it: ${toCellError(error).message}`);
+        this.log(`warn: identifying a caller for a worker: ${toCellError(error).message}`);
       }
     });
   }

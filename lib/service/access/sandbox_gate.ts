@@ -16,7 +16,7 @@ function sandboxRefusal(attempted: string, peer: Peer): CellError {
   return new CellError(
     "PERMISSION_DENIED",
     `${attempted}: ${service ?? "the caller"} runs in a sandbox, which may not. If it is meant to manage this node, ` +
-      `write sandbox = "off" below [cell.capsid] in its cell.toml, and deploy it again.`,
+      `write sandbox = "off" below [cell.capsid] in its cell.toml, and deploy it again. See cell help guide sandbox.`,
     { data: { started: false } },
   );
 }

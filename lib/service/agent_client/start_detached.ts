@@ -12,7 +12,7 @@ const POLL_MS = 10 * MS;
 /** This much of what an agent wrote before it died is shown. */
 const COMPLAINT_BYTES_MAX = 4 * KIB;
 
-const KILLED = "Somebody killed it, and that is what the kernel does when memory is short";
+const KILLED = "It was killed, perhaps by the kernel because memory is short";
 
 /** An agent that was started and may not answer yet. */
 export interface StartedAgent {

@@ -175,7 +175,7 @@ function cannotShare(owner: NameOwner): CellError {
 }
 
 function goneAgain(service: string): CellError {
-  return new CellError("UNAVAILABLE", `${service} was started, and what was started is gone again`, {
+  return new CellError("UNAVAILABLE", `${service} was started, but its instance has already ended`, {
     data: { started: false },
   });
 }

@@ -33,7 +33,7 @@ export async function fetchRecord(
   const why = found !== null && record === undefined
     ? "its record cannot be read. Update cell on this node."
     : "the DHT has no record of it. It has to run there with public = true in its cell.toml, and both clusters' dht " +
-      "roles have to be in one network.";
+      "roles have to be in one network. See cell help guide federation.";
   throw notStarted(new CellError("NOT_FOUND", `${attempted}: ${why}`));
 }
 

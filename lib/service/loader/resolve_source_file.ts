@@ -33,7 +33,7 @@ export function resolveSourceFile(file: string): string {
     throw refused(file, `it is a folder. Name a file in it.${advice}`);
   }
   if (!EXTENSIONS.includes(extname(path))) {
-    throw refused(file, `it is no TypeScript file: its name ends with none of ${EXTENSIONS.join(" ")}`);
+    throw refused(file, `it is not a TypeScript file: its name ends with none of ${EXTENSIONS.join(" ")}`);
   }
   const why = whyUnloadable(path);
   if (why !== undefined) throw refused(file, why);

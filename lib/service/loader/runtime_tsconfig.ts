@@ -90,7 +90,7 @@ function putInPlace(fd: number, isNeeded: boolean): void {
     if (!isNeeded) return;
     throw new CellError(
       "RESOURCE_EXHAUSTED",
-      `heeding the tsconfig.json takes more open files than this process may have: ulimit -n ${LIMIT_ADVISED}`,
+      `applying the tsconfig.json takes more open files than this process may have: ulimit -n ${LIMIT_ADVISED}`,
       { cause: error },
     );
   }

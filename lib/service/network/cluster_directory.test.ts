@@ -207,7 +207,7 @@ test("a service is not reported as not found when the agent did not say so", asy
   const error = await rejection(world.find());
   expect([error.code, error.message, isServiceNotFound(error)]).toEqual([
     "UNAVAILABLE",
-    "no service named hello is deployed here. Whether another node has it the node agent does not say: no answer",
+    "no service named hello is deployed here. The agent could not check the other nodes: no answer",
     false,
   ]);
 });

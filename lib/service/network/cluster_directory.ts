@@ -236,7 +236,7 @@ export class ClusterDirectory implements Directory {
 
 /** The error for a service that is not local, when the agent did not answer whether another node has it. */
 function unasked(here: CellError, silence: CellError): CellError {
-  const message = `${here.message} Whether another node has it the node agent does not say: ${silence.message}`;
+  const message = `${here.message} The agent could not check the other nodes: ${silence.message}`;
   return new CellError("UNAVAILABLE", message, { retryable: true, data: { started: false }, cause: silence });
 }
 

@@ -156,5 +156,5 @@ export function closeLinksOf(nodes: ReadonlySet<string>): void {
 
 function removed(nodes: ReadonlySet<string>): CellError {
   const which = [...nodes].map(shortId).join(", ");
-  return new CellError("UNAUTHENTICATED", `node ${which} was removed from the cluster: it is no longer talked to`);
+  return new CellError("UNAUTHENTICATED", `node ${which} was removed from the cluster: connections to it are refused`);
 }

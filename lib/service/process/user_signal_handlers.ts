@@ -91,7 +91,7 @@ export async function endProcess(graceMs: number, log: (line: string) => void): 
   clearTimeout(timer);
   if (outcomes.includes("failed")) process.exitCode = 1;
   if (!outcomes.includes("open") && process.listenerCount("beforeExit") === 0) process.exit();
-  endAfter(HANDLER_MS_MIN, "something goes on after its signal handler").unref();
+  endAfter(HANDLER_MS_MIN, "work is still pending after its signal handler").unref();
 }
 
 async function outcomeOf(handle: () => unknown, what: string, log: (line: string) => void): Promise<Outcome> {

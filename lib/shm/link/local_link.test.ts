@@ -270,7 +270,7 @@ describe("a link between two processes of one machine", () => {
     endFrame(client.writer, beginFrame(client.writer, Kind.upgrade, 0, 0, 0, 0, 0));
     client.commit();
     await until(() => atServer.violation !== undefined);
-    expect(atServer.violation!.message).toContain("has not moved");
+    expect(atServer.violation!.message).toContain("does not use shared memory");
   });
 
   test("ends when the move is asked for in the wrong order", async () => {

@@ -355,7 +355,7 @@ export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, 
   #onUpgrade({ bytes, start, end }: Frame): void {
     if (start < end) return this.#upgradeDriver.receive(bytes, start, end);
     if (this.#producer === undefined && this.#consumer === undefined) {
-      throw new CellError("INVALID_ARGUMENT", "a doorbell rang on a connection that has not moved");
+      throw new CellError("INVALID_ARGUMENT", "a wake-up arrived on a connection that does not use shared memory");
     }
     this.options.poller.answer(this);
   }

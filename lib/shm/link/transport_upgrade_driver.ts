@@ -105,7 +105,7 @@ export class UpgradeDriver {
 
   /** Rejects `done` because the peer has sent an ordinary frame before the link was started. */
   onEarlyFrame(): void {
-    this.#reject(stays("the other side said something else first", "UNAVAILABLE"));
+    this.#reject(stays("the other side sent another frame first", "UNAVAILABLE"));
   }
 
   /** The link is gone. */

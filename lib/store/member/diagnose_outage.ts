@@ -19,8 +19,10 @@ export function diagnoseOutage(
   const found = `${reached.length} of ${voters.length} members ${reached.length === 1 ? "answers" : "answer"}`;
   if (reached.length * 2 <= voters.length) {
     return `${NO_MAJORITY}: ${found}. Start the others. If they run, cell members shows which nodes this one hears, ` +
-      "and at which addresses. If they are gone for good: cell consensus recover";
+      "and at which addresses. If they are gone for good: cell consensus recover. See cell help guide store-members";
   }
   if (leaderId === undefined) return `the members have no leader at the moment (${found})`;
-  return isVoter(configuration, id) ? "the store did not answer in time" : "this member is still learning the store";
+  return isVoter(configuration, id)
+    ? "the store did not answer in time"
+    : "this member is still catching up with the store";
 }

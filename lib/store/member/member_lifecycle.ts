@@ -138,7 +138,7 @@ export class MemberLifecycle {
 
   /** Begins another store in the place of this one. Resolves when that is on the disk. */
   async restore(successor: Successor): Promise<void> {
-    if (this.#restoring !== undefined) throw new CellError("ABORTED", "restoring a store: another restore goes on");
+    if (this.#restoring !== undefined) throw new CellError("ABORTED", "restoring a store: another restore is running");
     const done = Promise.withResolvers<void>();
     this.#restoring = { successor, done };
     this.#changes.notify();

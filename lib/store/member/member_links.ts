@@ -133,7 +133,7 @@ export class MemberLinks {
   call(member: string, method: keyof typeof Api, ...args: unknown[]): Promise<unknown> {
     const link = this.of(member);
     if (link !== undefined) return outsideCalls(() => link.client.call(method, args));
-    const error = new CellError("UNAVAILABLE", `calling member ${member}: it is not reached`, {
+    const error = new CellError("UNAVAILABLE", `calling member ${member}: it is not reachable`, {
       data: { started: false },
     });
     return Promise.reject(error);

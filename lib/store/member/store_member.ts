@@ -217,7 +217,7 @@ export class StoreMember {
     const diagnosis = this.#isEnding
       ? "this member ends"
       : this.#lifecycle.replica !== replica
-      ? "this member has begun anew"
+      ? "this member has restarted"
       : this.commands.isLeaderless(performance.now())
       ? this.diagnosis()
       : undefined;

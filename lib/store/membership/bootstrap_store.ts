@@ -43,7 +43,7 @@ export async function assertAuthority(): Promise<void> {
   const isFirst = first !== undefined && (caller === undefined ? first.isSelf : first.id === caller);
   if (isFirst || (caller === undefined && await isAlone())) return;
   const where = first === undefined
-    ? "a node that holds the authority's key"
+    ? "an authority"
     : first.state === "alive"
     ? first.name
     : `${first.name}, which does not answer now and may have a store. If it is gone for good: ` +

@@ -27,7 +27,7 @@ export async function assertMajorityWithout(
   if (rest.length === 0 || lost.length * 2 < rest.length) return;
   throw new CellError(
     "FAILED_PRECONDITION",
-    `removing member ${removed.join(" and ")}: the store would stand still, since ${
+    `removing member ${removed.join(" and ")}: the store would lose its majority, since ${
       rest.length - lost.length
     } of the ${rest.length} ` +
       `that remain would answer. Start ${lost.join(" and ")} again, or remove what is gone for good first: ` +

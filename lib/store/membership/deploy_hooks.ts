@@ -110,7 +110,7 @@ async function assertNobodyAway(): Promise<void> {
     "FAILED_PRECONDITION",
     `founding an empty store: this cluster had a store, and it may be on a node that is away: ${away.join(", ")}. ` +
       "Start the nodes. If they are gone for good: cell consensus recover FILE with a snapshot, " +
-      "or for an empty store first: cell members remove NODE",
+      "or for an empty store first: cell members remove NODE. See cell help guide store-members",
   );
 }
 

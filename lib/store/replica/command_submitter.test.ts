@@ -121,7 +121,7 @@ test("a leader that was replaced and gets a snapshot does not say that a forward
   const answers = leader.commands.submit({ term: leader.term, first_open: 1, commands: [command] });
   leader.isLeader = false;
   leader.commands.onSnapshot(leader.term);
-  await expect(answers).rejects.toThrow("does not know whether it was done");
+  await expect(answers).rejects.toThrow("does not know whether the write was applied");
 });
 
 test("a command that waits to be sent when the leader is lost for a turn is tried again", async () => {

@@ -66,7 +66,7 @@ export class PendingProposals {
    * Rejects the commands up to `term` with UNKNOWN, because a snapshot has replaced entries that this member never saw.
    */
   onSnapshot(term: number): void {
-    const found = "this member was cut off meanwhile and does not know whether it was done: look at the keys";
+    const found = "this member was cut off meanwhile and does not know whether the write was applied: check the keys";
     this.#reject((pending) => pending.term <= term, () => new CellError("UNKNOWN", found));
   }
 

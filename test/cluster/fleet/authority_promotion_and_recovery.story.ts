@@ -79,22 +79,22 @@ test.concurrent("a promoted node goes on for a lost founder, and outvotes a stol
   await Promise.all([cid.deploy("older", HELLO), dan.deploy("newer", HELLO)]);
   const { stdout: workers } = await cid.ok(["ps", "--json"]);
 
-  expect((await cid.ok(["members", "promote", "bob"])).stderr).toContain("bob is a holder, promoted by ann");
-  expect((await bob.ok(["members", "promote", "bob"])).stderr).toContain("bob is a holder already");
+  expect((await cid.ok(["members", "promote", "bob"])).stderr).toContain("bob is an authority, promoted by ann");
+  expect((await bob.ok(["members", "promote", "bob"])).stderr).toContain("bob is an authority already");
   expect((await cid.ok(["members"])).stdout).toMatch(/^ann \+ .*\nbob \+ .*\ncid \* {2}/m);
   const key = join(bob.folder, "key.txt");
   await ann.ok(["members", "recovery", key]);
   expect(statSync(key).mode & 0o777).toBe(0o600);
   await expectRefusal(ann, ["members", "recovery", key], 1, "exists");
   await expectRefusal(ann, ["members", "promote", "bbo"], 3, "bob");
-  await expectRefusal(ann, ["members", "demote", "cid"], 1, "node cid is no holder");
+  await expectRefusal(ann, ["members", "demote", "cid"], 1, "node cid is not an authority");
   for (const node of [bob, cid]) {
     await until(async () => (await holdersAt(node)).join() === "ann,bob,recovery", "all holders to be known");
   }
 
   await ann.kill();
   const made = await cid.ok(["token", "create", "--uses", "2"]);
-  expect(made.stderr).toContain("node bob has made it");
+  expect(made.stderr).toContain("node bob created the token");
   await dan.ok(["join", made.stdout.trim()]);
   await cluster.untilAgreed([bob, cid, dan]);
   // The worker on cid has listened since before the promotion.
@@ -109,7 +109,7 @@ test.concurrent("a promoted node goes on for a lost founder, and outvotes a stol
 
   await ann.up();
   await cluster.untilAgreed([ann, bob, cid, dan]);
-  await expectRefusal(bob, ["members", "remove", "ann"], 1, "it takes 2 votes of the 3 holders, and has 1 (bob)");
+  await expectRefusal(bob, ["members", "remove", "ann"], 1, "it takes 2 votes of the 3 authorities, and has 1 (bob)");
   const removal = ["members", "remove", "ann", "--recovery", "-"];
   await bob.ok(removal, { stdin: readFileSync(key, "utf8").toLowerCase() });
   for (const node of [bob, cid, dan]) await cluster.untilSeen(node, "ann", "gone");
@@ -140,7 +140,7 @@ test.concurrent("survivors without a holder found a new cluster, and their servi
   await until(async () => (await bob.ask<KeptService>("kept", "diary")).waitsFor === "cid", "the files on cid");
   const { cluster: before } = await bob.cluster();
   await ann.kill();
-  await expectRefusal(bob, ["token", "create"], 1, "this node is no holder");
+  await expectRefusal(bob, ["token", "create"], 1, "this node is not an authority");
   const [leave, create, enter] = remedy("no authority is left") as [string, string, string];
   await Promise.all([type(bob, [leave]), type(cid, [leave])]);
   const made = await type(bob, [create]);

@@ -104,7 +104,7 @@ export async function hold(): Promise<string> {
   const call = machine.cell(["call", "long", "hold", "--timeout", "5m"]);
   await untilLogged("holding");
   await machine.ok(["scale", "long", "0", "--detach"]);
-  await untilLogged("its calls get more time");
+  await untilLogged("the calls of this instance get more time");
   writeFileSync(gate, "");
   expect(await call).toMatchObject({ exit: 0, stdout: expect.stringContaining("done") });
 });

@@ -105,7 +105,10 @@ test("the store counts the agent's calls under its name, not as those of a shell
 
 test("a number of instances does not end the promise", async () => {
   const refused = await ann.cell(["deploy", "hello.ts", "--instances", "3"]);
-  expect(refused).toMatchObject({ exit: 1, stderr: expect.stringContaining("--keep 3 gives the promise up") });
+  expect(refused).toMatchObject({
+    exit: 1,
+    stderr: expect.stringContaining("--keep 3 ends the exactly-one guarantee"),
+  });
   await ann.ok(["deploy", "hello.ts", "--instances", "1"]);
   expect(await ann.ask("kept", "hello")).toMatchObject({ keep: "exactly-one" });
 });

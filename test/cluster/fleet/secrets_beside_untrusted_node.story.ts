@@ -82,6 +82,6 @@ inSoak(
 test("the file of a recovery key stays when the key has become a holder in spite of an error", async () => {
   mkdirSync(join(ann.home, `keys/roots-${(await ann.cluster()).cluster}.bin`));
   expect(await ann.cell(["members", "recovery", "key.txt"]))
-    .toMatchObject({ exit: 1, stderr: expect.stringContaining("may have become a holder") });
+    .toMatchObject({ exit: 1, stderr: expect.stringContaining("may have become an authority") });
   expect(existsSync(join(ann.folder, "key.txt"))).toBe(true);
 });

@@ -121,7 +121,7 @@ test.concurrent("a wrong tag is named with its place, and has the exit code of i
     const [macro, exit, message] of [
       ["adit.stamped", 3, "Did you mean audit?"],
       ["audit.stampd", 3, "audit has no macro stampd. Did you mean stamped?"],
-      ["audit.plain", 3, "audit.plain is a method, but no macro"],
+      ["audit.plain", 3, "audit.plain is a method, but not a macro"],
       ["audit.angry", 1, "audit.angry failed on Order: not \\u001b[31mtoday"],
     ] as const
   ) {

@@ -241,7 +241,7 @@ test("a lock with the marks of a merge is made whole without a call; a damaged o
   await project.expand();
   expect([project.read(LOCK), calls()]).toEqual([ours, before]);
   project.write(LOCK, ours.replace("Order.json", "../Order.json"));
-  expect(await project.refusal()).toMatch(/expand.lock:\d: this line is no pin/);
+  expect(await project.refusal()).toMatch(/expand.lock:\d: this line is not a valid pin/);
   await project.expand({ force: true });
   expect(project.read(LOCK)).toBe(ours);
 });

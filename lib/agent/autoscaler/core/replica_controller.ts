@@ -77,7 +77,12 @@ export class ReplicaController {
     this.follow(count, decision.count, now);
     if (isByMemory && isOver && decision.count > count) this.#memory.onGrown(memory, serving, now);
     if (decision.reason !== undefined || !isOver || !this.#memory.isFutile) return decision;
-    return { count, reason: `${memory!.text}, but more instances have not lowered that: each needs it for itself` };
+    return {
+      count,
+      reason: `${
+        memory!.text
+      }, but more instances have not lowered that: each instance uses that much regardless of its load`,
+    };
   }
 
   /** Records a change of the count for the rate limits. An increase also starts the cooldown. */

@@ -52,7 +52,7 @@ function* folderEntries(path: FilePath, copy: string, warn: Warn): Generator<Bac
       // Skip symlinks into the package, which an instance recreates.
       if (found === undefined || (found.isSymbolicLink() && isLinkIntoPackage(original(inner).source))) continue;
       if (found.isDirectory()) yield* folderEntries(inner, copy, warn);
-      else if (!found.isFile()) warn(`${inner} is no file and no folder: left out`);
+      else if (!found.isFile()) warn(`${inner} is neither a file nor a folder: left out`);
       // SQLite accepts only UTF-8 paths.
       else if (typeof inner !== "string" || hasLinkAsLog(inner)) yield* unsteadyEntries([inner], found, warn);
       else if (!isPartOfDatabase(String(name), names)) yield* fileEntries(inner, found, copy, warn);
@@ -105,13 +105,13 @@ function warnOfCopy(path: string, { hasChanged, damage }: CheckedCopy, warn: War
   } else if (hasChanged) {
     warn(
       `${path} is damaged in this backup (${damage}): its service kept it locked and wrote while it was copied. ` +
-        "For a whole copy stop the service before",
+        "For a consistent copy, stop the service first",
     );
   } else warn(`${path} is damaged, and so is its copy in this backup (${damage})`);
 }
 
 function changed(path: FilePath): string {
-  return `${path} changed while it was read: for a copy of one moment stop its service before`;
+  return `${path} changed while it was read: for a consistent copy, stop its service first`;
 }
 
 /** Returns "" for the file itself, and the suffix of each SQLite log that exists beside it. */

@@ -19,7 +19,7 @@ export const AGENT: Check = {
     const { agent, refusal, node, processes } = await takeSnapshot();
     if (refusal !== undefined) return warn(`refuses (${refusal})`, "run `cell doctor` outside of the sandbox");
     if (agent === "silent") {
-      return warn("holds its name and does not answer", "it is starting, or hangs: `cell logs nucleus`");
+      return warn("is running, but does not answer", "it is starting, or hangs: `cell logs nucleus`");
     }
     if (node !== null) return ok(`running, node ${node.node}, pid ${node.pid}, version ${node.version}`);
     const deployed = processes.filter(({ number }) => number !== null).length;

@@ -57,7 +57,7 @@ function foreign(path: string, uid: number): Finding {
   return fail(
     `${path} belongs to user ${uid}`,
     `run as that user (\`${sudoCommand(uid, home(), "doctor")}\`), or set CELL_HOME to a folder of your own; ` +
-      `\`chown -R\` takes it from what runs there`,
+      `\`chown -R\` would lock out the services that run there`,
   );
 }
 

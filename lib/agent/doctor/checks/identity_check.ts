@@ -42,7 +42,9 @@ export async function examineIdentity(folder: string, nowMs: number): Promise<Fi
   const authority = new RootStore(folder, node, () => {}).authorityOf(stored);
   const who = `node ${shortId(node.nodeId)} of cluster ${shortId(node.clusterId)}`;
   if (authority !== undefined) {
-    return ok(`${who}, with ${authority.id === node.clusterId ? "the authority's key" : "a holder's key"}`);
+    return ok(
+      `${who}, with ${authority.id === node.clusterId ? "the authority's key" : "the key of a promoted authority"}`,
+    );
   }
   const days = Math.floor((node.notAfterMs - nowMs) / DAY);
   if (days < 0) {
@@ -54,7 +56,7 @@ export async function examineIdentity(folder: string, nowMs: number): Promise<Fi
   if (days >= DAYS_LEFT_MIN) return ok(`${who}, certificate good for ${days} days`);
   return warn(
     `${who}: its certificate is good for ${days} days and was not renewed`,
-    "a holder has to run and be reachable: `cell members holders`, `cell logs nucleus`",
+    "an authority has to run and be reachable: `cell members holders`, `cell logs nucleus`",
   );
 }
 

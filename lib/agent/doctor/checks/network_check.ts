@@ -77,7 +77,7 @@ export async function examineAddresses(addresses: readonly string[], port: numbe
   if (unreachable.length === 0) return ok(`reached at ${addresses.length === 1 ? addresses[0] : "all of them"}`);
   return warn(
     `cannot be reached from here: ${unreachable.join(", ")}`,
-    "let the port through firewall and router, or correct `addresses` in node.toml; some routers only refuse to lead back",
+    "let the port through firewall and router, or correct `addresses` in node.toml; a router without hairpin NAT fails only this check",
   );
 }
 

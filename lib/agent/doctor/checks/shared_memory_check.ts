@@ -64,7 +64,7 @@ export function examineRefusal(why: string, choice: TransportChoice): Finding {
   }
   return warn(
     why,
-    "calls go over Unix sockets, at their speed, and nothing else is missing. Sharing takes one user and one keys/local.key",
+    "calls go over Unix sockets, at their speed, and nothing else is missing. Shared memory needs the same user and the same keys/local.key",
   );
 }
 

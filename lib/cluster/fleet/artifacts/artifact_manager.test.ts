@@ -279,7 +279,7 @@ describe("settings", () => {
   });
 
   test.each([
-    ["1A", "hunter2", "is no name of a variable"],
+    ["1A", "hunter2", "is not a valid variable name"],
     ["CELL_FENCE", "hunter2", "belong to cell itself"],
     ["A".repeat(129), "hunter2", "expected at most 128"],
     ["A", "hunter2\0", "cannot hold a NUL"],

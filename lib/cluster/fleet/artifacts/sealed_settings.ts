@@ -272,7 +272,7 @@ export function notSealedHere(service: string): CellError {
   return new CellError(
     "FAILED_PRECONDITION",
     `the settings of ${service} are not sealed for this node yet: a node that can read them has to answer. If none is ` +
-      `left, set them anew: all secrets at once with cell secret set --env-file, and the variables with cell deploy --env`,
+      `left, set them anew: all secrets at once with cell secret set --env-file, and the variables with cell deploy --env. See cell help guide secrets`,
     { retryable: true },
   );
 }

@@ -150,10 +150,16 @@ export function copyWaitText({ service, copies, reports }: Plan): string | undef
   if (copies === undefined || copies.candidates.length > 0) return undefined;
   const nodes = [...reports.values()].filter(({ status }) => status.copy !== undefined).map((report) => {
     const { name, isLive } = report.node;
-    return `${name} ${!isLive ? "is away" : hasUsableCopy(report) ? "does not obey its deploy" : "may lack writes"}`;
+    return `${name} ${
+      !isLive
+        ? "is away"
+        : hasUsableCopy(report)
+        ? "does not have the deploying node among its managers"
+        : "may lack writes"
+    }`;
   });
   return `it waits for a node with a current copy of its data: ${nodes.sort().join(", ")}. ` +
-    `To go on with the furthest copy that is left: cell data takeover ${service}`;
+    `To go on with the most recent copy that is left: cell data takeover ${service}`;
 }
 
 /** Sorts by the first merit in which two items differ, the higher one first. */

@@ -206,7 +206,7 @@ test("another node runs the replicas of a chosen node that stays silent, until i
   other!.keep("hello", "v2");
   world.run(70 * SECOND);
   expect(world.running("hello")).toEqual([`${other!.name} v2`]);
-  expect(other!.status("hello").problems).toEqual([`${chosen!.name} is skipped: it has said nothing for 60 s`]);
+  expect(other!.status("hello").problems).toEqual([`${chosen!.name} is skipped: it has not reported for 60 s`]);
   chosen!.isMute = false;
   world.settle();
   expect(world.running("hello")).toEqual([`${chosen!.name} v2`]);

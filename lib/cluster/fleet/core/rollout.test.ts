@@ -126,7 +126,7 @@ test("a node that is silent for 60 s is skipped", () => {
   expect(words(world).sort()).toEqual(["v1", "v2", "v2"]);
   expect(second!.status("hello").holders.find(({ node }) => node === first!.name)).toMatchObject({
     state: "skipped",
-    reason: "it has said nothing for 60 s",
+    reason: "it has not reported for 60 s",
   });
 });
 

@@ -454,7 +454,9 @@ export class ServiceChanges {
         node !== self && node.isLive && areMutualManagers(node, self) &&
         unfitness(node, size.where, authors) === undefined;
       if (copies !== undefined && !(size.isStopped ? copies.candidates : [...others.values()]).some(mayTakeOver)) {
-        const why = size.isStopped ? stoppedText(service) : "no node that fits is a manager of this one, and obeys it";
+        const why = size.isStopped
+          ? stoppedText(service)
+          : "no node that fits both manages this node and is managed by it";
         throw refusal(`draining ${self.name}: ${service}: ${why}`);
       }
     }

@@ -36,7 +36,7 @@ import {
 } from "./service_plan.ts";
 import { SILENCE_MS_MAX } from "./rollout_waves.ts";
 
-const SILENT = `it has said nothing for ${SILENCE_MS_MAX / SECOND} s`;
+const SILENT = `it has not reported for ${SILENCE_MS_MAX / SECOND} s`;
 
 /** The status of a kept service, as commands show it. */
 export interface ServiceStatusReport {

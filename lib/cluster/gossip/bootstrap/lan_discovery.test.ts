@@ -111,7 +111,7 @@ test("where multicast is impossible that is said once, and the rest works", asyn
   const other = await cluster.join("other", one, { multicast: impossible });
   await waitUntil("they know each other", () => [one, other].every((node) => livingOf(node).length === 2));
   for (const { lines } of [one, other]) {
-    const said = lines.filter((line) => line.startsWith("nodes on the local network are not found by themselves"));
+    const said = lines.filter((line) => line.startsWith("nodes on the local network are not discovered automatically"));
     expect(said).toHaveLength(1);
   }
 });

@@ -84,7 +84,7 @@ export class Catalog {
     if (held?.entry === undefined && own.entries >= entriesPerOwnerMax) {
       throw new CellError(
         "RESOURCE_EXHAUSTED",
-        `publishing ${entry.instance} in the catalogue: expected at most ${entriesPerOwnerMax} instances of this node, ` +
+        `publishing ${entry.instance} in the catalog: expected at most ${entriesPerOwnerMax} instances of this node, ` +
           "found one more; stop some of them",
       );
     }

@@ -58,7 +58,7 @@ export class CatalogState {
     if (owner !== undefined) return owner;
     this.counters.refused.owners_full++;
     const { ownersMax } = this.options;
-    const message = `the catalogue has ${ownersMax} nodes and takes no more: ${node} is not in it`;
+    const message = `the catalog has ${ownersMax} nodes and takes no more: ${node} is not in it`;
     this.counters.report(node, "owners_full", message);
     return undefined;
   }
@@ -84,7 +84,7 @@ export class CatalogState {
     if (!isKept) this.counters.refused[bound]++;
     const message = bound === "owner_full"
       ? `node ${node} publishes more than ${entriesPerOwnerMax} instances: only its newest are kept`
-      : `the catalogue is full with ${entriesMax} instances: of the nodes with the most, only the newest are kept`;
+      : `the catalog is full with ${entriesMax} instances: of the nodes with the most, only the newest are kept`;
     this.counters.report(node, bound, message);
   }
 }

@@ -75,7 +75,7 @@ export function assertOwnEntry(entry: OwnEntry): void {
     if (holds) return;
     throw new CellError(
       "INVALID_ARGUMENT",
-      `publishing ${service} ${instance} in the catalogue: expected ${expected}, found ${JSON.stringify(found)}`,
+      `publishing ${service} ${instance} in the catalog: expected ${expected}, found ${JSON.stringify(found)}`,
     );
   };
   expect(areNames(service, instance), "a service's name and an instance's id such as hello@2", [service, instance]);

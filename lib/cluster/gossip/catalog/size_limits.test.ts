@@ -36,7 +36,7 @@ test("a node publishes up to its bound, is told when it wants more, and may stil
     catalog.put(entryOf(`hello@${number}`), START_MS);
   }
   expect(() => catalog.put(entryOf("hello"), START_MS)).toThrow(
-    /hello in the catalogue: expected at most 1024 instances/,
+    /hello in the catalog: expected at most 1024 instances/,
   );
   expect(catalog.put(entryOf("hello@7", { health: "down" }), START_MS).length).toBe(1);
   catalog.remove("hello", "hello@7", START_MS);

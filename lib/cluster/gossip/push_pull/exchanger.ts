@@ -60,7 +60,7 @@ export class Exchanger {
     if (exceeded !== undefined) {
       throw new CellError(
         "RESOURCE_EXHAUSTED",
-        `exchanging what is known: more than ${exceeded} requests a second; try another node`,
+        `exchanging gossip state: more than ${exceeded} requests a second; try another node`,
         { retryable: true },
       );
     }

@@ -52,5 +52,5 @@ test("an exchange that fails is counted, and said once a minute", async () => {
     await new Promise(setImmediate);
   }
   expect([calls.exchanges, calls.exchangesFailed]).toEqual([3, 3]);
-  expect(lines).toEqual(["exchanging what is known with 192.0.2.7:9043 failed: nobody answers"]);
+  expect(lines).toEqual(["exchanging gossip state with 192.0.2.7:9043 failed: nobody answers"]);
 });

@@ -40,7 +40,7 @@ export class StreamClient {
       this.onExchanged();
       this.exchangesFailed++;
       const name = target.node === undefined ? `${target.hosts[0]}:${target.nodePort}` : `node ${shortId(target.node)}`;
-      const line = () => `exchanging what is known with ${name} failed: ${(error as Error).message}`;
+      const line = () => `exchanging gossip state with ${name} failed: ${(error as Error).message}`;
       this.log.say(`exchange ${name}`, this.clocks.steadyMs(), line);
     });
   }

@@ -30,7 +30,7 @@ export function workingPathWarnings(source: string, files: readonly string[], sh
       const isShown = shown.some((name) => `${name}/`.startsWith(join(path, "/")));
       if (found === undefined || path.startsWith(".") || isShown) return [];
       const line = text.slice(0, offset).split("\n").length;
-      return `${file}:${line}: ${path} is not in the working directory of a deployed service. To take it along, write ` +
+      return `${file}:${line}: ${path} is not in the working directory of a deployed service. To pack it, write ` +
         `into cell.toml: [cell] files = [${JSON.stringify(relative(dirname(source), found))}]`;
     });
   });

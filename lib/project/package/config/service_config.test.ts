@@ -112,7 +112,7 @@ test.each([
   ["[cell.biology]\nidle_after = '10ms'", 'from 100 ms to 24 days, found "10ms"'],
   ["[cell.env]\nPORT = 80", 'cell.toml:2: [cell.env] PORT: expected text, found 80. Write it in quotes: PORT = "80"'],
   ["[cell.env]\nA = { b = 'c' }", "cell.toml:2: [cell.env] A: expected text, found a table."],
-  ["[cell.env]\n'A=B' = 'c'", 'cell.toml:2: [cell.env] A=B: setting it: "A=B" is no name of a variable'],
+  ["[cell.env]\n'A=B' = 'c'", 'cell.toml:2: [cell.env] A=B: setting it: "A=B" is not a valid variable name'],
   ['[cell.env]\nA = "x\\u0000y"', "cell.toml:2: [cell.env] A: setting it: A: a value cannot hold a NUL character"],
   ["[cell.env]\nCELL_HOME = 'x'", "names that begin with CELL_ belong to cell itself"],
   ["[cell]\nname = 'x'\nname = 'y'", "cell.toml:3: it is not TOML: Cannot redefine key 'name'."],

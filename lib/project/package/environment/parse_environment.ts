@@ -86,7 +86,7 @@ function parseAssignment(assignment: string): [name: string, value: string] {
 /** Returns why a variable's name is invalid, or undefined if it is valid. */
 function nameProblem(name: string): string | undefined {
   if (name === "") return "a variable without a name: expected NAME=VALUE";
-  if (!NAME_PATTERN.test(name)) return `${show(name)} is no name of a variable: expected ${NAME_RULE}`;
+  if (!NAME_PATTERN.test(name)) return `${show(name)} is not a valid variable name: expected ${NAME_RULE}`;
   if (name.startsWith(OWN_PREFIX) && !OPEN_NAMES.has(name)) {
     return `${show(name)}: names that begin with ${OWN_PREFIX} belong to cell itself`;
   }
@@ -97,7 +97,7 @@ function nameProblem(name: string): string | undefined {
 /** As `nameProblem`. A wrong name in a file is often a line of a secret that lacks its quotes, so it is not shown. */
 function nameProblemInFile(name: string): string | undefined {
   if (name === "" || NAME_PATTERN.test(name)) return nameProblem(name);
-  return `the text before "=" is no name of a variable: expected ${NAME_RULE}`;
+  return `the text before "=" is not a valid variable name: expected ${NAME_RULE}`;
 }
 
 function show(text: string): string {

@@ -81,7 +81,7 @@ test("an archive that differs in any byte, is cut off anywhere or goes on is ref
   }
   const longer = Buffer.concat([archive, new Uint8Array(1)]);
   expect((await rejection(storeArchive(sha256, inPieces(longer, 50_000)))).message).toContain(
-    "more behind its last file",
+    "extra data follows its last file",
   );
   expect(packages(place)).toEqual([]);
 });

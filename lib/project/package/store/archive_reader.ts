@@ -63,7 +63,7 @@ export class ArchiveReader implements AsyncDisposable {
       if (next === undefined) return;
       this.#chunk = next;
     }
-    throw this.#wrong("there is more behind its last file");
+    throw this.#wrong("extra data follows its last file");
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -52,7 +52,7 @@ export function assertStaysWritable(before: PackageManifest, after: PackageManif
     throw new CellError(
       "FAILED_PRECONDITION",
       `deploying ${after.service}: the running release can write ${packedFile}, and this one would find the packed file in its ` +
-        "place. Name the file in .gitignore, or remove it from the folder. --force deploys it as it is",
+        "place. Name the file in .gitignore, or remove it from the folder. --force deploys it as it is. See cell help guide packing",
     );
   }
   const lost = Object.entries(before.tree?.writable ?? {}).find(([name, seed]) =>
@@ -64,7 +64,7 @@ export function assertStaysWritable(before: PackageManifest, after: PackageManif
     "FAILED_PRECONDITION",
     `deploying ${after.service}: the running release can write into ${lost}/, and this one has packed files there, which ` +
       `make it read-only. Name the folder in .gitignore, or add ${lost}/.gitkeep and keep code and static files out of it. ` +
-      "--force deploys it as it is",
+      "--force deploys it as it is. See cell help guide packing",
   );
 }
 

@@ -174,7 +174,7 @@ export class NeededFiles {
 
   #visitOwn(file: string, problem: string | undefined): void {
     if (problem !== undefined && this.named.has(file)) {
-      this.warnings.push(`${file}: it is taken along without what it imports: ${problem}`);
+      this.warnings.push(`${file}: it is packed without its imports: ${problem}`);
     }
     if (basename(file) !== "package.json" && (CODE_NAME.test(file) || file.endsWith(".json"))) {
       this.#addNamedPackages(file);

@@ -156,7 +156,7 @@ export class Connector {
     try {
       const asked = Promise.all([client.hello(), client.schema()]);
       const answers = await (purpose === "call" ? asked : answerWithin(asked, READY_MS_MAX));
-      if (answers === undefined) throw notReady("it does not say who it is");
+      if (answers === undefined) throw notReady("it does not answer the hello request");
       if (purpose === "spread" && client.draining) throw notReady("it leaves");
       const isUnhealthy = Object(answers[0].routing).program?.problem !== undefined;
       if (purpose === "spread" && isUnhealthy) throw notReady("it fails its health check");

@@ -22,7 +22,7 @@ export function membersOfDefaultClass(
   if (needsArguments(context, declaration)) {
     problems.add(
       place,
-      "the constructor needs arguments, but nobody is there to give them",
+      "the constructor needs arguments, but Cell calls it without any",
       "give every parameter a default value, or export functions instead",
     );
   }

@@ -89,7 +89,7 @@ test("methods of the library's classes are not offered", async () => {
 test("a class that nobody can instantiate is refused", async () => {
   const messages = async (source: string) => (await problemsOf(source)).map(({ message }) => message);
   expect(await messages(`export default class A { constructor(path: string) {} f() {} }`))
-    .toEqual(["the constructor needs arguments, but nobody is there to give them"]);
+    .toEqual(["the constructor needs arguments, but Cell calls it without any"]);
   expect(await messages(`export default abstract class A { f() {} }`))
     .toEqual(["an abstract class cannot be a service"]);
   expect(await messages(`export default class A<T> { f() {} }`)).toEqual(["a generic class cannot be a service"]);
