@@ -4,13 +4,17 @@ import type { Effect } from "./effect.ts";
 import type { Slot } from "./slot.ts";
 
 /** Returns the log event that reports a slot's failure and when it will be restarted. */
-export function retryMessage({ id, phase, failures, reason, startAt, hasConflict }: Slot, now: number): Effect {
+export function retryMessage(
+  { id, phase, failures, reason, startAt, hasConflict }: Slot,
+  now: number,
+  level: "info" | "warn" = "warn",
+): Effect {
   const event = { kind: "event", ...id } as const;
   if (hasConflict) {
     return { ...event, level: "error", message: `${reason}; it is started again when that one has ended` };
   }
   const message = `${reason}; it is started again in ${((startAt - now) / SECOND).toFixed(1)} s`;
-  if (phase !== "crash-looping") return { ...event, level: "warn", message };
+  if (phase !== "crash-looping") return { ...event, level, message };
   const isRepeated = isRepeatedFailure(failures);
   return {
     ...event,

@@ -155,12 +155,13 @@ export class ServiceReconciler {
     this.reconcile(context);
   }
 
-  onSpawnFailed(slot: Slot, reason: string, context: StepContext): void {
+  onSpawnFailed(slot: Slot, reason: string, isExpected: boolean, context: StepContext): void {
     if (slot.phase !== "spawning") return;
     const text = `could not be started: ${reason}`;
     if (this.#isGivenUp(slot, text, context)) return;
     slot.failSpawn(text, context);
-    this.#onFailed(slot, text, context);
+    context.emit(retryMessage(slot, context.now, isExpected ? "info" : "warn"));
+    this.#failWaiters(slot, text);
   }
 
   onServing(slot: Slot, species: string | undefined, context: StepContext): void {

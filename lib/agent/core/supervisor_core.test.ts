@@ -123,6 +123,14 @@ test("a machine that cannot start processes is no crash loop: it is tried ever l
   }
 });
 
+test.each([[false, "warn"], [true, "info"]])("a failed spawn (expected: %p) is logged as %s", (isExpected, level) => {
+  const harness = new CoreHarness();
+  harness.spec({});
+  const effects = harness.core.onSpawnFailed(harness.id(1), "no lease", harness.now, isExpected);
+  expect(effects).toMatchObject([{ kind: "event", level }]);
+  expect(harness.wait(1 * SECOND)).toEqual(["spawn 1"]);
+});
+
 test("whoever waits for what the machine cannot start is told so, while it is tried on", () => {
   const harness = new CoreHarness();
   harness.spec({});

@@ -90,10 +90,10 @@ export class SupervisorCore {
     return this.#at(id, launcherPid, now, (_service, slot) => void (slot.pid = pid));
   }
 
-  /** Reports that a `spawn` failed. */
-  onSpawnFailed(id: InstanceId, reason: string, now: number): Effect[] {
+  /** Reports that a `spawn` failed. With `isExpected`, the retry is logged without a warning. */
+  onSpawnFailed(id: InstanceId, reason: string, now: number, isExpected = false): Effect[] {
     return this.#at(id, undefined, now, (service, slot, step) => {
-      service.onSpawnFailed(slot, reason, step);
+      service.onSpawnFailed(slot, reason, isExpected, step);
       service.reconcile(step);
     });
   }

@@ -290,7 +290,9 @@ export class Supervisor {
       const env = this.options.environmentOf?.(id.service, code) ?? code.env;
       pid = this.processes.spawn(id, { release, package: code.package, env, marks: code.marks, isHeld });
     } catch (error) {
-      this.#queue.push(...this.core.onSpawnFailed(id, (error as Error).message, this.now()));
+      // In a hand-over, the node gives up its lease a moment before it stops the service.
+      const lacksLease = code?.marks.isLeased === true && this.options.leases?.().fenceOf(id.service) === undefined;
+      this.#queue.push(...this.core.onSpawnFailed(id, (error as Error).message, this.now(), lacksLease));
       return;
     }
     this.#queue.push(...this.core.onSpawned(id, pid, this.now()));
