@@ -55,24 +55,24 @@ interface MembersOptions {
 export function command(program: Program): AnyCommand {
   return createCommand("members", {
     description: "List the nodes of the cluster as this node sees them, remove a node, " +
-      "or choose the holders: the keys that admit, remove and renew nodes.",
+      "or choose the authorities: the keys that admit, remove and renew nodes.",
     examples: [
-      ["cell members", "* is this node, + is a holder"],
+      ["cell members", "* is this node, + is an authority"],
       ["cell members --watch", "live"],
       ["cell members --json | jq -r '.[].name'", "only the names"],
       ["cell members remove pi-kitchen", "lost or stolen: cut it off"],
       ["cell members promote vps", "vps admits nodes, too"],
       ["cell members demote vps", "take its key back"],
       ["cell members recovery key", "make an offline key; - prints it"],
-      ["cell members remove pi --recovery key", "outvote a stolen holder"],
+      ["cell members remove pi --recovery key", "outvote a stolen authority"],
       ["cell members holders", "who promoted whom; open votes"],
     ],
     notes: "A silent node is suspect at first, and failed if no other node reaches it.\n" +
       "SINCE: how long in its state. REGION has the zone after a slash. A node that\n" +
       "was removed can join again only with a new token.\n\n" +
-      "A holder is demoted by itself, by one that promoted it, directly or not, or by\n" +
-      "more than half of all holders: each runs the same command within a day. A node\n" +
-      "that is no holder asks one that has it among its managers.",
+      "An authority is demoted by itself, by its direct or indirect promoter, or by\n" +
+      "a majority of authorities that run the same command within a day. Other nodes\n" +
+      "pass the command to an authority that lists them among its managers.",
   })
     .addArgument(new Argument("[action]", "what to do").choices(MEMBERS_SUBCOMMANDS.map(({ value }) => value)))
     .argument("[node]", "its name or id; for recovery, the new file")
