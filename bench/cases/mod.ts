@@ -38,6 +38,7 @@ import { sandbox } from "./sandbox.ts";
 import { save } from "./saved_change.ts";
 import { SCALING_CASES } from "./autoscaling/mod.ts";
 import { SHM_CASES } from "./shm/mod.ts";
+import { shop } from "./shop/mod.ts";
 import { start } from "./cli_startup_time.ts";
 import { throughput } from "./throughput.ts";
 import { traces } from "./tracing_overhead.ts";
@@ -83,6 +84,7 @@ export const CASES: readonly Case[] = [
   traces,
   gateway,
   ...WEB_CASES,
+  shop,
   dashboard,
   udp,
   ...DHT_CASES,

@@ -76,3 +76,8 @@ function children(pid: number): number[] {
     readFileSync(`/proc/${pid}/task/${thread}/children`, "utf8").split(" ").filter(Boolean).map(Number)
   );
 }
+
+/** These processes and all their descendants, each once. */
+export function withDescendants(pids: readonly number[]): number[] {
+  return [...new Set(pids.flatMap((pid) => [pid, ...withDescendants(children(pid))]))];
+}

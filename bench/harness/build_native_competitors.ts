@@ -4,7 +4,8 @@ import { CellError } from "../../lib/base/mod.ts";
 import type { CaseContext } from "./case.ts";
 import { PEERS_DIRECTORY } from "./npm_competitors.ts";
 
-const CACHE_DIRECTORY = join(import.meta.dir, "../../node_modules/.cache/cell-bench");
+/** Downloaded and compiled peers stay here between runs. */
+export const CACHE_DIRECTORY: string = join(import.meta.dir, "../../node_modules/.cache/cell-bench");
 
 /** A copy of a folder of bench/peers. It stays between runs, with what was downloaded and compiled. */
 export function cachedPeerFolder({ progress }: CaseContext, path: string): string {

@@ -18,6 +18,7 @@ export { ClusterHome } from "./cluster_home.ts";
 export { type Case, type CaseContext, type Measurement, type Target } from "./case.ts";
 export { compare, type Comparison, interleave, takeTurns } from "./interleaved_comparison.ts";
 export { compileBaseline } from "./compile_baseline.ts";
+export { condaProgram } from "./conda_program.ts";
 export { unpackDebian } from "./debian_program.ts";
 export { findEtcd } from "./find_etcd.ts";
 export { freePort } from "./free_port.ts";

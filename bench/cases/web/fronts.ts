@@ -1,12 +1,11 @@
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { type CertificateFiles, PUBLIC_OPTIONS } from "../../../test/gateway/public/public_setup.ts";
 import { until } from "../../../test/harness/mod.ts";
-import { AgentHome, type CaseContext, freePort, type Program, runTool, unpackDebian } from "../../harness/mod.ts";
+import { AgentHome, type CaseContext, condaProgram, freePort, type Program, unpackDebian } from "../../harness/mod.ts";
 import type { Front } from "./web_client.ts";
 
 const APP_PATH = join(import.meta.dir, "../../services/web_app.ts");
-const CADDY_FOLDER = join(import.meta.dir, "../../../node_modules/.cache/cell-bench/caddy");
 
 /** The source of the application. */
 export const APP_SOURCE: string = readFileSync(APP_PATH, "utf8");
@@ -102,11 +101,9 @@ export async function startCaddy(
   tls?: CertificateFiles,
 ): Promise<Front | undefined> {
   const [folder, port] = [resources.temporaryDirectory(), freePort()];
-  const caddy = Bun.which("caddy") ?? join(CADDY_FOLDER, "bin/caddy");
+  let caddy: string;
   try {
-    if (!existsSync(caddy)) {
-      await runTool(["micromamba", "create", "-y", "-p", CADDY_FOLDER, "-c", "conda-forge", "caddy"], folder);
-    }
+    caddy = Bun.which("caddy") ?? await condaProgram("caddy");
   } catch (error) {
     return void progress(`skipped the rows beside Caddy, which is not in the PATH: ${(error as Error).message}`);
   }
