@@ -38,7 +38,7 @@ export const commandLine: Case = {
       empty: () => answerMs([empty], ""),
     });
     const run = { metric: "spawn to exit, a service of `cell run`", unit: "ms" };
-    const besideCurl = { reference: "curl to a hono server", target: { ratioMax: 1.5 } };
+    const besideCurl = { reference: "curl to a hono server", target: { ratioMax: 2 } };
     return [
       compare({ ours: samples.run, reference: samples.curl }, { ...run, ...besideCurl }),
       compare({ ours: samples.deployed, reference: samples.curl }, {

@@ -16,6 +16,8 @@ export type LoadAnswer = (LatencyAnswer | TimesAnswer | RateAnswer) & { transpor
 export interface LatencyAnswer {
   p50Micros: number;
   p99Micros: number;
+  /** The peers in other languages leave it out. */
+  meanMicros?: number;
 }
 
 /** The answer to a request for the time of each call. */
@@ -57,5 +59,6 @@ async function figures(load: Load, request: LoadRequest): Promise<LoadAnswer> {
 function quantiles(micros: Float64Array): LatencyAnswer {
   const sorted = micros.sort();
   const quantile = (share: number): number => sorted[Math.floor(share * (sorted.length - 1))]!;
-  return { p50Micros: quantile(0.5), p99Micros: quantile(0.99) };
+  const meanMicros = sorted.reduce((sum, one) => sum + one, 0) / sorted.length;
+  return { p50Micros: quantile(0.5), p99Micros: quantile(0.99), meanMicros };
 }

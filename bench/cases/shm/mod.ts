@@ -10,6 +10,8 @@ import { call } from "./call.ts";
 import { echo } from "./large_message_echo.ts";
 import { rate } from "./rate.ts";
 import { ring } from "./ring.ts";
+import { stream } from "./stream.ts";
 import { synchronous } from "./synchronous.ts";
+import { tail } from "./tail.ts";
 
-export const SHM_CASES: readonly Case[] = [ring, call, synchronous, rate, afterIdle, echo, busy];
+export const SHM_CASES: readonly Case[] = [ring, call, tail, synchronous, rate, stream, afterIdle, echo, busy];

@@ -26,9 +26,13 @@ export const rate: Case = {
       compare({ ours: samples.shm, reference: samples.moleculer }, {
         ...about,
         reference: "Moleculer over TCP, two Node processes",
-        target: { valueMin: 1_000_000, ratioMin: 10 },
+        target: { valueMin: 1_000_000, ratioMin: 30 },
       }),
-      compare({ ours: samples.shm, reference: samples.uds }, { ...about, reference: "the same over a Unix socket" }),
+      compare({ ours: samples.shm, reference: samples.uds }, {
+        ...about,
+        reference: "the same over a Unix socket",
+        target: { ratioMin: 1.5 },
+      }),
     ];
   },
 };
