@@ -4,6 +4,7 @@ import { promisify } from "node:util";
 import { tolerating } from "../../base/mod.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
 import { runSteps } from "./steps.ts";
+import type { TrackedFile } from "./tracked_file.ts";
 import type { PathListener, TrackedFolder } from "./tracked_folder.ts";
 
 /** A file that is renamed before its turn is synced in the next round. */
@@ -22,6 +23,8 @@ export async function syncWithin(folder: ConfinedFolder, path: string): Promise<
 export class DiskSync implements PathListener {
   #unsynced = new Set<string>();
   #running = new Set<string>();
+  /** The `events` of each database when the last sync of its main file began. */
+  readonly #syncedEvents = new WeakMap<TrackedFile, number>();
   #hasRenamed = false;
   #overflows = -1;
   #last: Promise<unknown> = Promise.resolve();
@@ -60,15 +63,24 @@ export class DiskSync implements PathListener {
       this.#running = this.#overflows === tracked.overflows ? this.#unsynced : new Set(tracked.files.keys()).add(".");
       [this.#unsynced, this.#overflows, this.#hasRenamed] = [new Set(), tracked.overflows, false];
       for (const path of this.#running) {
-        // The log comes first, because a checkpoint moves commits from there to the main file.
-        if (tracked.files.get(path)?.isDatabase) {
-          for (const suffix of ["-wal", "-journal"]) await syncWithin(tracked.folder, path + suffix);
-        }
-        await syncWithin(tracked.folder, path);
+        const file = tracked.files.get(path);
+        await (file?.isDatabase ? this.#syncDatabase(file) : syncWithin(tracked.folder, path));
         tracked.drain();
         this.#running.delete(path);
       }
     }
     tracked.folder.assertPresent();
+  }
+
+  /** Most commits write only the log. The main file is skipped then, because even a clean file's sync flushes the disk. */
+  async #syncDatabase(file: TrackedFile): Promise<void> {
+    const { tracked } = this;
+    // The log comes first, because a checkpoint moves commits from there to the main file.
+    for (const suffix of ["-wal", "-journal"]) await syncWithin(tracked.folder, file.path + suffix);
+    tracked.drain();
+    const { events } = file;
+    if (!file.isReplaced && this.#syncedEvents.get(file) === events) return;
+    await syncWithin(tracked.folder, file.path);
+    this.#syncedEvents.set(file, events);
   }
 }

@@ -26,6 +26,8 @@ export class TrackedFile extends FileAccess {
   /** Why it is unprotected. */
   problem: string | undefined;
   isDatabase = false;
+  /** Counts the events of the file itself, without those of its logs. */
+  events = 0;
   inode: number | undefined;
   gapControl: GapControl | undefined;
   #image: FileImage | undefined;
@@ -59,6 +61,7 @@ export class TrackedFile extends FileAccess {
   }
 
   onEvent(mask: number): void {
+    this.events++;
     if (mask & IN.MODIFY) this.writes++;
     this.writer.onEvent(mask);
   }
