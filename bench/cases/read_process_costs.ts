@@ -1,5 +1,6 @@
 import { dlopen } from "bun:ffi";
 import { readdirSync, readFileSync } from "node:fs";
+import { textIfReadable } from "../../lib/host/sys/mod.ts";
 
 /** Clock ticks of /proc/PID/stat per second: what Linux reports to user space on every architecture. */
 const TICKS_PER_SECOND = 100;
@@ -41,7 +42,9 @@ export function readOwnCosts(pid: number): ProcessCosts {
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");
   const contextSwitches = new Map<number, number>();
   for (const thread of readdirSync(`/proc/${pid}/task`)) {
-    const text = readFileSync(`/proc/${pid}/task/${thread}/status`, "utf8");
+    const text = textIfReadable(`/proc/${pid}/task/${thread}/status`);
+    // The runtime ends its compiler threads when they are idle.
+    if (text === undefined) continue;
     const count = numberOf(text, "voluntary_ctxt_switches") + numberOf(text, "nonvoluntary_ctxt_switches");
     contextSwitches.set(Number(thread), count);
   }
@@ -73,7 +76,7 @@ function numberOf(status: string, field: string): number {
 
 function children(pid: number): number[] {
   return readdirSync(`/proc/${pid}/task`).flatMap((thread) =>
-    readFileSync(`/proc/${pid}/task/${thread}/children`, "utf8").split(" ").filter(Boolean).map(Number)
+    textIfReadable(`/proc/${pid}/task/${thread}/children`)?.split(" ").filter(Boolean).map(Number) ?? []
   );
 }
 
