@@ -25,6 +25,10 @@ def render(lines: list[str]) -> bytes:
 
 
 class Receipts(BaseHTTPRequestHandler):
+    # A new connection and its thread cost more than a receipt, so connections stay open.
+    protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True
+
     def do_POST(self) -> None:
         order = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
         pdf = render([
@@ -40,5 +44,9 @@ class Receipts(BaseHTTPRequestHandler):
         self.wfile.write(pdf)
 
 
+class Server(ThreadingHTTPServer):
+    request_queue_size = 128  # with the default of 5, a burst of connections waits for seconds
+
+
 if __name__ == "__main__":
-    ThreadingHTTPServer((os.environ["HOST"], int(os.environ["PORT"])), Receipts).serve_forever()
+    Server((os.environ["HOST"], int(os.environ["PORT"])), Receipts).serve_forever()
