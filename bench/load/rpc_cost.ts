@@ -26,15 +26,19 @@ const schema = finishSchema({
       params: [{ name: "input", type: { kind: "object", properties: { name: { type: text } } } }],
       result: { kind: "object", properties: { greeting: { type: text } } },
     },
+    count: { params: [], result: { kind: "number" }, resultStream: true },
   },
   types: {},
 });
 const greet = async ({ name }: { name: string }) => ({ greeting: `Hello, ${name}!` });
+async function* count(): AsyncGenerator<number> {
+  for (let item = 0; item < CALLS; item++) yield item;
+}
 
 /** A client and a server that were introduced to each other, and their ends of the connection. */
 async function pair(): Promise<{ client: RpcClient; here: PolledLink; there: PolledLink }> {
   const [there, here] = polledLinks();
-  createServer({ schema, handlers: { greet: { fn: greet } }, instance: "cost" }).accept(there);
+  createServer({ schema, handlers: { greet: { fn: greet }, count: { fn: count } }, instance: "cost" }).accept(there);
   const client = createClient(here, { schema });
   const hello = client.hello();
   there.receiveNow();
@@ -54,6 +58,23 @@ async function oneByOne(): Promise<() => void> {
     };
     void loop();
     while (!isOver) {
+      there.receiveNow();
+      here.receiveNow();
+      drainMicrotasks();
+    }
+  };
+}
+
+/** The items of one stream, in place of calls. */
+async function streamItems(): Promise<() => void> {
+  const { client, here, there } = await pair();
+  return () => {
+    let left = CALLS;
+    const loop = async () => {
+      for await (const _ of client.stream("count", [])) left--;
+    };
+    void loop();
+    while (left > 0) {
       there.receiveNow();
       here.receiveNow();
       drainMicrotasks();
@@ -144,6 +165,7 @@ const STAGES: { [stage: string]: () => Promise<() => void> } = {
   "both sides, one call after the other": oneByOne,
   [`both sides, ${AT_ONCE} calls at once`]: manyAtOnce,
   "both sides, synchronously": synchronous,
+  "both sides, an item of a stream": streamItems,
   "the client alone": clientAlone,
   "the server alone": serverAlone,
 };
