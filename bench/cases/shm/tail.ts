@@ -1,7 +1,6 @@
-import { type Case, compare, HelloService, median } from "../../harness/mod.ts";
-import type { LatencyAnswer } from "../../load/stdin_protocol.ts";
+import { type Case, compare, HelloService, median, takeTurns } from "../../harness/mod.ts";
 
-const WARM_UP_CALLS = 500_000;
+const WARM_UPS = 15;
 const ROUNDS = 100;
 const CALLS = 30_000;
 
@@ -14,9 +13,7 @@ export const tail: Case = {
     const service = new HelloService(context);
     await service.start();
     const client = await service.startClient("cell_client.ts", "auto");
-    await client.latency(WARM_UP_CALLS);
-    const rounds: LatencyAnswer[] = [];
-    while (rounds.length < ROUNDS) rounds.push(await client.latency(CALLS));
+    const { rounds } = await takeTurns({ warmUps: WARM_UPS, rounds: ROUNDS }, { rounds: () => client.latency(CALLS) });
     client.assertTransport("shm");
     const medians = rounds.map(({ p50Micros }) => p50Micros);
     const about = { unit: "us", reference: "the p50 of the same calls" };
