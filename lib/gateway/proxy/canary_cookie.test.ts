@@ -4,8 +4,8 @@ import { CanaryCookies, markPage, type Visit } from "./canary_cookie.ts";
 const PAGE = { accept: "text/html,*/*" };
 const cookies = new CanaryCookies((service) => service === "plain" ? undefined : { release: 7, share: 0.1 });
 
-function visit(headers: Record<string, string>, service = "web"): Visit | undefined {
-  return cookies.visitOf(service, new Request("http://shop.test/", { headers }));
+function visit(headers: Record<string, string>, service = "web", path = "app.js"): Visit | undefined {
+  return cookies.visitOf(service, new Request(`http://shop.test/${path}`, { headers }));
 }
 
 test("a visitor keeps the lot of its first page, for that service and that canary", () => {
@@ -32,6 +32,8 @@ test("a script can fall back on the other release", () => {
   const referer = "http://shop.test/";
   expect(visit({ referer })).toMatchObject({ lot: 0, otherLot: 0.9999 });
   expect(visit({ referer, cookie: "cell-canary-web=7-9500" })).toMatchObject({ lot: 0.95, otherLot: 0 });
+  expect(visit({ referer }, "web", "api/orders?file=a.js")).toBeUndefined();
+  expect(visit({ referer, "sec-fetch-dest": "empty" })).toBeUndefined();
 });
 
 test("a shared cache may not store a page", () => {

@@ -27,11 +27,12 @@ export class CanaryCookies {
   constructor(private readonly canaryOf: (service: string) => Pick<KeptCanary, "release" | "share"> | undefined) {}
 
   /** Returns undefined without a canary, and for a client that is not a browser. */
-  visitOf(service: string, { method, headers }: Request): Visit | undefined {
+  visitOf(service: string, request: Request): Visit | undefined {
+    const { headers } = request;
     const name = `cell-canary-${service}`;
     const cookies = headers.get("cookie") ?? "";
     const isPage = headers.get("accept")?.startsWith("text/html") === true;
-    const isAsset = !isPage && method === "GET" && headers.has("referer") && headers.get("sec-fetch-dest") !== "empty";
+    const isAsset = !isPage && asksForAsset(request);
     const canary = isPage || isAsset || cookies.includes(name) ? this.canaryOf(service) : undefined;
     if (canary === undefined) return undefined;
     // The value begins with the canary's release number, so each canary draws other visitors.
@@ -60,4 +61,11 @@ export function markPage({ setCookie }: Visit, headers: Headers): void {
   const kept = (headers.get("cache-control") ?? "").split(",").map((directive) => directive.trim())
     .filter((directive) => !/^(?:public|private|s-maxage=.*|)$/i.test(directive));
   headers.set("cache-control", ["private", ...kept].join(", "));
+}
+
+/** Whether a page loads a script, a style or an image. Browsers name the destination only over HTTPS. */
+function asksForAsset({ method, headers, url }: Request): boolean {
+  if (method !== "GET" || !headers.has("referer")) return false;
+  const destination = headers.get("sec-fetch-dest");
+  return destination === null ? /^[^?]*\.\w{2,5}(?:\?|$)/.test(url) : destination !== "empty";
 }

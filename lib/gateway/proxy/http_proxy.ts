@@ -91,8 +91,7 @@ export class HttpProxy {
       const response = await this.#request(placed);
       if (visit?.isPage) markPage(visit, response.headers);
       if (visit?.otherLot === undefined || response.status !== 404) return response;
-      await response.body?.cancel();
-      return await this.#request({ ...asked, trialLot: visit.otherLot });
+      return await this.#askOtherRelease({ ...asked, trialLot: visit.otherLot }, response);
     } catch (thrown) {
       server.timeout(request, IDLE_SECONDS);
       if (request.signal.aborted) return new Response(null, { status: CLIENT_CLOSED });
@@ -119,6 +118,15 @@ export class HttpProxy {
       throw isGet && error.code !== "DATA_LOSS" ? notStarted(error) : error;
     });
     return await this.#respond(asked, first, call);
+  }
+
+  /** Returns `notFound` unless the other release has the file, so that a failing canary does not turn a 404 into its error. */
+  async #askOtherRelease(asked: SiteRequest, notFound: Response): Promise<Response> {
+    const other = await this.#request(asked).catch((error: unknown) => void this.#logFailure(asked, error));
+    asked.server.timeout(asked.request, IDLE_SECONDS);
+    const [sent, dropped] = other !== undefined && other.status < 400 ? [other, notFound] : [notFound, other];
+    await dropped?.body?.cancel();
+    return sent;
   }
 
   async #upload(asked: SiteRequest, head: RequestHead): Promise<Response> {
