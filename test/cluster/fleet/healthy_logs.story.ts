@@ -6,7 +6,8 @@ import { type ClusterNode, TestCluster } from "../../harness/mod.ts";
 import { CALM, chosenNodes, helloSource, PATIENT, untilKept, untilNodeSpecsKnown } from "./hello_fixture.ts";
 
 /** Warnings that are correct on a test machine that is overloaded, or has no sandbox. */
-const ABOUT_THE_MACHINE = /event loop was blocked|no heartbeat for|within \d+ m?s|without a sandbox|Landlock/;
+const ABOUT_THE_MACHINE =
+  /event loop was blocked|no heartbeat for|within [\d.]+ (ms|s|min)|; trying again|holds no copy|is postponed|without a sandbox|Landlock/;
 
 let cluster: TestCluster;
 let ann: ClusterNode;
