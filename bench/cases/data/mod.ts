@@ -2,5 +2,6 @@
 import type { Case } from "../../harness/mod.ts";
 import { calls } from "./calls.ts";
 import { newCopy, outages } from "./moves.ts";
+import { nodeAtRest } from "./node_at_rest.ts";
 
-export const DATA_CASES: readonly Case[] = process.platform === "linux" ? [calls, outages, newCopy] : [];
+export const DATA_CASES: readonly Case[] = process.platform === "linux" ? [calls, outages, newCopy, nodeAtRest] : [];

@@ -28,7 +28,8 @@ export const outages: Case = {
       return members.match(/\b(leader|voter)\b/g)?.[2];
     }).catch((error) => Promise.reject(new Error(`${error.message}, found:\n${members}`)));
 
-    await Bun.sleep(SETTLE_MS + REST_MS);
+    // A node saves its network coordinate a minute after its start, and then twice an hour at most.
+    await Bun.sleep(MINUTE + SETTLE_MS + REST_MS);
     const written = cluster.homes.flatMap(({ home }) => writtenSince(home, Date.now() - REST_MS));
     for (const path of written) context.progress(`written at rest: ${path}`);
 
