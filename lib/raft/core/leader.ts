@@ -29,6 +29,7 @@ export class Leader {
   readonly #quorumCheck: LeaderQuorumCheck;
   /** Entries that were taken and are not committed, also by earlier leaders: all are held in memory until they are. */
   readonly #uncommitted: InflightWindow;
+  #lastIndexAtTick = 0;
 
   constructor(private readonly state: MemberState, nowMs: number) {
     this.nextAtMs = nowMs;
@@ -53,8 +54,10 @@ export class Leader {
     if (nowMs < this.nextAtMs) return true;
     if (this.#quorumCheck.isLost(nowMs) || this.state.isDiskStalled(nowMs)) return false;
     this.peers.dropRemoved(nowMs);
+    const { heartbeatMs, quietHeartbeatMs } = this.state.options;
+    this.nextAtMs = nowMs + (this.#isQuiet() ? quietHeartbeatMs : heartbeatMs);
+    this.#lastIndexAtTick = this.state.log.lastIndex;
     this.#beginRound();
-    this.nextAtMs = nowMs + this.state.options.heartbeatMs;
     return true;
   }
 
@@ -161,6 +164,16 @@ export class Leader {
   /** Whether a member should hear that something is committed, and no entries go to it that would say so. */
   #hasUnsentCommit({ mode, matchIndex, commitIndexSent }: PeerProgress): boolean {
     return mode === "replicate" && commitIndexSent < Math.min(matchIndex, this.state.commitIndex);
+  }
+
+  /** Whether the log has not grown since the last tick, and every member has all of it and has answered the last round. */
+  #isQuiet(): boolean {
+    const { lastIndex } = this.state.log;
+    if (lastIndex !== this.#lastIndexAtTick) return false;
+    for (const [, { matchIndex, confirmedRound }] of this.peers.all()) {
+      if (matchIndex < lastIndex || confirmedRound < this.#quorumCheck.round) return false;
+    }
+    return true;
   }
 
   #beginRound(): void {

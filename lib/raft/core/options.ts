@@ -9,6 +9,12 @@ export interface RaftOptions {
    */
   readonly heartbeatMs: number;
   /**
+   * The time between heartbeats while nothing is written and all members answer. Followers need not know it. Less than half of
+   * `electionTimeoutMs`, so that one lost heartbeat starts no election; after a loss the leader goes back to `heartbeatMs`.
+   * @default 200
+   */
+  readonly quietHeartbeatMs: number;
+  /**
    * So long a member waits for a leader, at least: each time anew it is a random time from this to twice as much.
    * Smaller replaces a crashed leader sooner; below the longest stall of a disk or a process it replaces healthy ones.
    * @default 500
@@ -55,6 +61,7 @@ export interface RaftOptions {
 /** The defaults: for members in one data centre, or on one board. */
 export const DEFAULTS: RaftOptions = {
   heartbeatMs: 100 * MS,
+  quietHeartbeatMs: 200 * MS,
   electionTimeoutMs: 500 * MS,
   appendBytesMax: 1 * MIB,
   inflightMessagesMax: 128,

@@ -107,6 +107,7 @@ export class FaultStorm<Machine extends StateMachine = DigestStateMachine> {
     const raft: Partial<RaftOptions> = {
       electionTimeoutMs: this.#electionMs,
       heartbeatMs: this.#electionMs / 5,
+      quietHeartbeatMs: 2 * this.#electionMs / 5,
       logBytesKept: chance.pick([0, 500, 5_000]),
       appendBytesMax: chance.pick([1, 100, 10_000]),
       inflightMessagesMax: chance.pick([1, 3, 100]),
