@@ -44,8 +44,9 @@ export class QuicLink extends StreamLink<RemotePeer> {
   }
 
   override flush(): void {
-    super.flush();
+    // The packet may leave during the flush. If the watch began afterwards, it would poll until a further packet has left.
     this.sendWatch?.onSend();
+    super.flush();
   }
 
   override ref(): void {
