@@ -21,6 +21,7 @@
  */
 export { DeadlineTimer } from "./deadline_timer.ts";
 export { AmbiguousName } from "./ambiguous_name_error.ts";
+export { alignedDelayMs, repeatAligned } from "./aligned_timers.ts";
 export { answerWithin } from "./answer_within_timeout.ts";
 export { Notifier } from "./notifier.ts";
 export { ByteReader } from "./byte_reader.ts";

@@ -1,4 +1,4 @@
-import { answerWithin, CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, MS, repeatAligned, SECOND, toCellError } from "../../base/mod.ts";
 import { Backup, Repository, s3Settings, type Variables } from "../../data/backup/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../project/package/mod.ts";
 import type { BackupStatus } from "../../service/agent_api/mod.ts";
@@ -20,13 +20,15 @@ export class OwnedBackup {
   #opened: { readonly settings: string; readonly atMs: number; readonly backup: Promise<Backup> } | undefined;
   #error: string | undefined;
   #isLoggedAsFailing = false;
-  readonly #timer = setInterval(() => void this.#tick(), SECOND).unref();
+  readonly #ending = new AbortController();
 
   constructor(
     private readonly owned: OwnedData,
     private readonly variables: () => Variables,
     private readonly log: (line: string) => void,
-  ) {}
+  ) {
+    repeatAligned(SECOND, this.#ending.signal, () => void this.#tick());
+  }
 
   /** The state of the backup; null without `[cell.data] backup`. */
   get status(): BackupStatus | null {
@@ -63,7 +65,7 @@ export class OwnedBackup {
 
   /** Uploads the last writes and stops the backup. Await it before the `OwnedData` ends. */
   async end(): Promise<void> {
-    clearInterval(this.#timer);
+    this.#ending.abort();
     this.lastUpload = this.flushed().then(() => this.#close(), () => this.#close());
     await answerWithin(this.lastUpload, END_MS_MAX);
   }

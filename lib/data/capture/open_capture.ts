@@ -1,5 +1,5 @@
 import { fstatSync } from "node:fs";
-import { orElse, SECOND } from "../../base/mod.ts";
+import { alignedDelayMs, orElse, SECOND } from "../../base/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 import type { Capture, CaptureOptions, ChangeReader, UnprotectedFile } from "./capture_interface.ts";
 import { ConfinedFolder } from "./confined_folder.ts";
@@ -91,7 +91,9 @@ class FolderCapture implements Capture, PathListener {
 
   #schedule(pollMs: number): void {
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => void this.#poll(), this.#pollMs = Math.min(pollMs, POLL_MS_MAX)).unref();
+    this.#pollMs = Math.min(pollMs, POLL_MS_MAX);
+    const delayMs = pollMs < POLL_MS_MAX ? pollMs : alignedDelayMs(POLL_MS_MAX);
+    this.#timer = setTimeout(() => void this.#poll(), delayMs).unref();
   }
 
   async #poll(): Promise<void> {

@@ -1,4 +1,4 @@
-import { CellError, MINUTE, MS, Notifier, toCellError } from "../../base/mod.ts";
+import { alignedDelayMs, CellError, MINUTE, MS, Notifier, toCellError } from "../../base/mod.ts";
 import type { Capture } from "../capture/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 import { CopyLink, type LinkOwner, SLOW_MS, SYNC_MS_MAX } from "./copy_link.ts";
@@ -116,7 +116,7 @@ export class Owner implements LinkOwner {
       void this.#syncOwn();
       this.#confirm();
       this.#failOverdue();
-      await clock.wait(REVIEW_MS, this.#woken, seen);
+      await clock.wait(alignedDelayMs(REVIEW_MS, clock.steadyMs()), this.#woken, seen);
     }
   }
 

@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { orElse, SECOND, TokenBucket } from "../../base/mod.ts";
+import { orElse, repeatAligned, SECOND, TokenBucket } from "../../base/mod.ts";
 import { refusal } from "../http_mapping/mod.ts";
 import type { Grant } from "./request_permissions.ts";
 import { hashOfToken, idOfToken, readToken, tokenPath, type TokenRecord } from "./token_files.ts";
@@ -22,8 +22,7 @@ export class TokenGrants {
   readonly #used = new Map<string, UsedToken>();
 
   constructor(stopping: AbortSignal) {
-    const timer = setInterval(() => this.#used.forEach((token) => this.#holds(token)), SWEEP_MS).unref();
-    stopping.addEventListener("abort", () => clearInterval(timer));
+    repeatAligned(SWEEP_MS, stopping, () => this.#used.forEach((token) => this.#holds(token)));
   }
 
   /** Counts one request. Throws UNAUTHENTICATED, and RESOURCE_EXHAUSTED above the token's rate. */

@@ -1,6 +1,6 @@
 import type { CatalogInstance, Member } from "../../service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
-import { Notifier, SECOND } from "../../base/mod.ts";
+import { alignedDelayMs, Notifier, SECOND } from "../../base/mod.ts";
 import { nameOwners, type NodeSettings, NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 
 /** Members have no stream of changes, and neither has a node without an agent: both are polled this often. */
@@ -56,7 +56,7 @@ export class ClusterView {
     await this.#poll();
     void (async () => {
       while (!this.stopping.aborted) {
-        await this.#wake.after(seen, this.stopping, POLL_MS);
+        await this.#wake.after(seen, this.stopping, alignedDelayMs(POLL_MS));
         seen = this.#wake.count;
         if (!this.stopping.aborted) await this.#poll();
       }

@@ -1,4 +1,4 @@
-import { answerWithin, MS, SECOND } from "../../base/mod.ts";
+import { answerWithin, MS, repeatAligned, SECOND } from "../../base/mod.ts";
 import { unlessTooOld } from "../../service/agent_client/mod.ts";
 import type { ClusterView } from "../cluster/mod.ts";
 import { hostName, type SiteMatch, SiteTable } from "./site_table.ts";
@@ -21,8 +21,7 @@ export class SiteDirectory {
   /** Resolves after the first answer, and goes on polling until the gateway stops. */
   async follow(stopping: AbortSignal): Promise<void> {
     await this.#ask();
-    const timer = setInterval(() => void this.#ask(), POLL_MS).unref();
-    stopping.addEventListener("abort", () => clearInterval(timer));
+    repeatAligned(POLL_MS, stopping, () => void this.#ask());
   }
 
   /** The site of a service, under a name of the gateway for it. */

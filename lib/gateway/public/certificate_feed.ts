@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { answerWithin, isLocalName, MS, SECOND, toCellError, wildcardOf } from "../../base/mod.ts";
+import { answerWithin, isLocalName, MS, repeatAligned, SECOND, toCellError, wildcardOf } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import type { CertificateSet, PublicGateway } from "../../service/agent_api/mod.ts";
 import type { Gateway } from "../context/mod.ts";
@@ -19,6 +19,7 @@ export class CertificateFeed {
   #set: CertificateSet = { version: "", certificates: [], challenges: [] };
   #hosts: ReadonlySet<string> = new Set();
   #failure = "";
+  #answeredAtMs = -Infinity;
   #running: Promise<void> = Promise.resolve();
   #next: Promise<void> | undefined;
 
@@ -36,17 +37,20 @@ export class CertificateFeed {
 
   /** Resolves after the next poll, and goes on polling until the gateway stops. */
   follow(): Promise<void> {
-    const timer = setInterval(() => void this.poll(), POLL_MS).unref();
-    this.gateway.stopping.addEventListener("abort", () => clearInterval(timer));
+    repeatAligned(POLL_MS, this.gateway.stopping, () => void this.poll());
     return this.poll();
   }
 
   /** Resolves after a poll that has begun after this call. */
   poll(): Promise<void> {
     if (this.#next !== undefined) return this.#next;
-    const next = this.#next = this.#running.then(() => (this.#next = undefined, this.#ask()));
-    this.#running = next.then(() => Bun.sleep(POLL_MS_MIN));
-    return next;
+    return this.#running = this.#next = this.#running.then(async () => {
+      const waitMs = this.#answeredAtMs + POLL_MS_MIN - performance.now();
+      if (waitMs > 0) await Bun.sleep(waitMs);
+      this.#next = undefined;
+      await this.#ask();
+      this.#answeredAtMs = performance.now();
+    });
   }
 
   /** Whether a host is served over plain HTTP: no authority certifies it, and it has no certificate of the user's. */

@@ -1,4 +1,4 @@
-import { CellError, formatExactDuration, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, formatExactDuration, MS, SECOND, toCellError } from "../../base/mod.ts";
 import type * as Api from "../role_api.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { NO_MAJORITY } from "../../service/agent_api/mod.ts";
@@ -142,10 +142,11 @@ export class StoreClient implements AsyncDisposable {
       const leftMs = untilMs - performance.now();
       if (leftMs <= 0) throw silence;
       const attempts = Promise.all(members.map((member) => attempt(member, leftMs)));
-      const isHanging = await Promise.race([
+      const isHanging = await answerWithin(
         Promise.race([attempts, answer.promise]).then(() => false),
-        Bun.sleep(Math.min(hedgeAfterMs, leftMs)).then(() => true),
-      ]);
+        Math.min(hedgeAfterMs, leftMs),
+        () => true,
+      );
       if (isAnswered) return await answer.promise as Answer<Method>;
       if (isHanging) hedgeAfterMs *= 2;
       members = await this.#others();

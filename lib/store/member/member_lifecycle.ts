@@ -1,5 +1,5 @@
 import { mkdirSync } from "node:fs";
-import { CellError, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import { alignedDelayMs, CellError, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import type { Position } from "../../raft/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { assertStillMember } from "./assert_still_member.ts";
@@ -317,7 +317,7 @@ export class MemberLifecycle {
       if (isLetIn) this.#noteRevision();
       if (!isLetIn) await this.#askToJoin(id, others);
       else if (now - leaderSeenAtMs > LEADERLESS_MS) await assertStillMember(id, others);
-      await this.#changes.after(seen, undefined, leaderId === undefined ? POLL_MS : CHECK_MS);
+      await this.#changes.after(seen, undefined, leaderId === undefined ? POLL_MS : alignedDelayMs(CHECK_MS));
     }
   }
 

@@ -1,4 +1,4 @@
-import { answerWithin, CellError, MS, SECOND } from "../../base/mod.ts";
+import { alignedDelayMs, answerWithin, CellError, MS, SECOND } from "../../base/mod.ts";
 import { createClient, outsideCalls, type RpcClient } from "../../rpc/mod.ts";
 import type { Message } from "../../raft/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
@@ -39,7 +39,7 @@ export interface MemberLinksOptions {
   readonly schema: Schema;
   /** The instance that this process plays. */
   readonly instance: string;
-  /** An instance has introduced itself. */
+  /** An instance has introduced itself for the first time, or differently than before. */
   onLink(): void;
 }
 
@@ -64,7 +64,7 @@ export class MemberLinks {
   async refresh(): Promise<void> {
     clearTimeout(this.#timer);
     if (this.#isClosed) return;
-    this.#timer = setTimeout(() => void this.refresh(), POLL_MS);
+    this.#timer = setTimeout(() => void this.refresh(), alignedDelayMs(POLL_MS));
     try {
       const endpoints = await outsideCalls(() => this.#directory.list(this.options.schema.name));
       const others = endpoints.filter(({ id }) => id !== this.options.instance);
@@ -182,7 +182,7 @@ export class MemberLinks {
       const known = this.#links.get(endpoint);
       const messages = known?.client === client ? known.messages : new RaftMessageStream(client);
       this.#links.set(endpoint, { endpoint, place, client, messages, introduction, introducedAtMs: performance.now() });
-      this.options.onLink();
+      if (known?.client !== client || !Bun.deepEquals(known.introduction, introduction)) this.options.onLink();
     } catch (error) {
       if (this.#links.get(endpoint)?.client !== client) void client.close();
       throw error;

@@ -1,4 +1,5 @@
-import { CellError, MINUTE, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { alignedDelayMs, CellError, MINUTE, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { membersOf } from "../../raft/mod.ts";
 import type { DeployRequest } from "../../service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
 import { nodeOfMember } from "../identity/mod.ts";
@@ -44,8 +45,8 @@ export class AutomaticMembers {
   ) {}
 
   start(onError: (error: unknown) => void): void {
-    const check = () => void this.#check().catch(onError).then(() => this.#timer?.refresh());
-    this.#timer = setTimeout(check, CHECK_MS);
+    const check = () => void this.#check().catch(onError).then(() => this.#timer && this.start(onError));
+    this.#timer = setTimeout(check, alignedDelayMs(CHECK_MS));
   }
 
   stop(): void {
@@ -58,13 +59,19 @@ export class AutomaticMembers {
     return this.#timer !== undefined && member.hasReplica && member.replica.isLeader && !member.conflicts.isReplaced;
   }
 
+  /** Whether the store has all its members, and all of them answer. Finding that out takes no call. */
+  get #isComplete(): boolean {
+    const { id, links, replica } = this.member;
+    const members = membersOf(replica.status().configuration);
+    return members.length === MEMBERS_WANTED && members.every((member) => member === id || links.isAnswering(member));
+  }
+
   async #check(): Promise<void> {
     const nowMs = performance.now();
-    if (!this.#isLeading || nowMs < this.#pausedUntilMs) return this.#silentSinceMs.clear();
+    if (!this.#isLeading || nowMs < this.#pausedUntilMs || this.#isComplete) return this.#silentSinceMs.clear();
     const members = await this.membership.members();
     const silent = members.filter(({ is_reachable }) => !is_reachable);
     this.#silentSinceMs = new Map(silent.map(({ member }) => [member, this.#silentSinceMs.get(member) ?? nowMs]));
-    if (members.length === MEMBERS_WANTED && silent.length === 0) return;
     await using agent = await connectToAgent({ timeoutMs: ASK_MS_MAX });
     const known = await agent.members();
     if (known.length === 1) return;

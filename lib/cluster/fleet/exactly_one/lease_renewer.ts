@@ -1,4 +1,4 @@
-import { MS, SECOND, toCellError } from "../../../base/mod.ts";
+import { alignedDelayMs, MS, SECOND, toCellError } from "../../../base/mod.ts";
 import type { Permit } from "../../../host/home/mod.ts";
 import { OWNER_SHARE } from "../../../store/kv/mod.ts";
 
@@ -138,7 +138,8 @@ export class LeaseRenewer {
     } else if (request.kind === "renew" && this.#permit === undefined) {
       // The permit was withdrawn while the renewal was under way.
     } else if (isOwn) {
-      this.#dueAtMs = atMs + RENEW_MS;
+      // A node renews all its leases at the same moments, so the store confirms them with the same rounds of heartbeats.
+      this.#dueAtMs = atMs + alignedDelayMs(RENEW_MS, atMs);
       return this.#write({ lease: key.lease, fence: key.fence, untilMs: atMs + PERMIT_MS });
     } else if (this.#permit !== undefined) {
       this.#write({ ...this.#permit, untilMs: 0 });
