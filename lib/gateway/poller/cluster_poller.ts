@@ -12,7 +12,14 @@ import { followLogs } from "../../host/logs/mod.ts";
 import { readSpans } from "../../service/inspect/mod.ts";
 import { distanceMs } from "../../vivaldi/mod.ts";
 import type { ClusterView } from "../cluster/mod.ts";
-import { askDeployed, type Deployed, type NodeReport, NOTHING_DEPLOYED, readHere } from "./node_report.ts";
+import {
+  askDeployed,
+  type Deployed,
+  type NodeReport,
+  NOTHING_DEPLOYED,
+  readHere,
+  type ReportDetail,
+} from "./node_report.ts";
 import { type NodeFacts, NodeReportTracker, SILENT_MS } from "./node_report_tracker.ts";
 import { PeerAgentConnection } from "./peer_agent_connection.ts";
 
@@ -92,8 +99,10 @@ export class ClusterPoller {
   }
 
   /** A report of this node that begins after this call. Callers share it, so any number of them costs two polls at most. */
-  pollHere(): Promise<NodeReport> {
-    if (this.#polling === undefined) return this.#polling = this.#pollHere().finally(() => this.#polling = undefined);
+  pollHere(detail: ReportDetail = "full"): Promise<NodeReport> {
+    if (this.#polling === undefined) {
+      return this.#polling = this.#pollHere(detail).finally(() => this.#polling = undefined);
+    }
     return this.#nextPoll ??= this.#polling.catch(() => {}).then(() => {
       this.#nextPoll = undefined;
       return this.#polling ?? this.pollHere();
@@ -124,16 +133,17 @@ export class ClusterPoller {
       const seen = this.#wake.count;
       const nowMs = performance.now();
       const isWatched = this.#watchers > 0;
+      const detail = isWatched ? "full" : "counts";
       // Timers come a little early or late.
       const isDue = (atMs: number, everyMs: number) =>
         nowMs - atMs > (isWatched ? WATCHED_MS : everyMs) - WATCHED_MS / 2;
       if (isDue(hereAtMs, HERE_MS)) {
         hereAtMs = nowMs;
         this.#here.onAsked(nowMs);
-        this.pollHere().catch((error: unknown) => this.#here.onError(toCellError(error)));
+        this.pollHere(detail).catch((error: unknown) => this.#here.onError(toCellError(error)));
       }
       for (const other of this.#reachable()) {
-        if (!other.isAsked && isDue(other.askedAtMs, THERE_MS)) void this.#pollThere(other, nowMs);
+        if (!other.isAsked && isDue(other.askedAtMs, THERE_MS)) void this.#pollThere(other, detail, nowMs);
       }
       await this.#wake.after(seen, this.stopping, isWatched ? WATCHED_MS : HERE_MS);
     }
@@ -157,12 +167,12 @@ export class ClusterPoller {
     });
   }
 
-  async #pollThere(other: Other, nowMs: number): Promise<void> {
+  async #pollThere(other: Other, detail: ReportDetail, nowMs: number): Promise<void> {
     other.isAsked = true;
     other.askedAtMs = nowMs;
     other.tracker.onAsked(nowMs);
     try {
-      other.tracker.onReport(await other.remote.report(), [], performance.now());
+      other.tracker.onReport(await other.remote.report(detail), [], performance.now());
     } catch (error) {
       other.tracker.onError(toCellError(error));
     } finally {
@@ -170,8 +180,8 @@ export class ClusterPoller {
     }
   }
 
-  async #pollHere(): Promise<NodeReport> {
-    const asked = answerWithin(this.#askAgent().catch(() => undefined), AGENT_MS_MAX);
+  async #pollHere(detail: ReportDetail): Promise<NodeReport> {
+    const asked = answerWithin(this.#askAgent(detail).catch(() => undefined), AGENT_MS_MAX);
     const { live, ended } = await readHere();
     const nowMs = performance.now();
     const deployed = await asked;
@@ -191,12 +201,13 @@ export class ClusterPoller {
   }
 
   /** Undefined while no agent is connected. */
-  async #askAgent(): Promise<Deployed | undefined> {
+  async #askAgent(detail: ReportDetail): Promise<Deployed | undefined> {
     const { agent, state } = this.view;
     if (!state.hasAgent) this.kept = [];
     if (agent === undefined) return undefined;
+    if (detail === "counts") return await askDeployed(agent, detail);
     const [deployed] = await Promise.all([
-      askDeployed(agent),
+      askDeployed(agent, detail),
       // An older agent lacks the last two.
       Promise.allSettled([
         agent.members().then((members) => this.#members = members),

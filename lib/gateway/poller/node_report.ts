@@ -19,12 +19,15 @@ export interface NodeReport extends Deployed {
 /** A node without an agent. */
 export const NOTHING_DEPLOYED: Deployed = { services: [], instances: [], problems: [] };
 
+/** "counts" is what the graphs and the totals need. It leaves out `problems`, for which an agent has to call its roles. */
+export type ReportDetail = "full" | "counts";
+
 /** Asks with methods that agents of every version have. */
-export async function askDeployed(agent: AgentMethods): Promise<Deployed> {
+export async function askDeployed(agent: AgentMethods, detail: ReportDetail): Promise<Deployed> {
   const [{ services }, instances, { problems }] = await Promise.all([
     agent.status(),
     agent.instances(),
-    agent.health(),
+    detail === "full" ? agent.health() : { problems: [] },
   ]);
   return { services, instances, problems };
 }

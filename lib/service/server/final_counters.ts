@@ -14,11 +14,12 @@ import {
   renameSync,
   rmSync,
   statSync,
+  utimesSync,
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
 import type { ProcessCounters, ProcessReading } from "../agent_api/mod.ts";
-import { MIB, MINUTE } from "../../base/mod.ts";
+import { HOUR, MIB, MINUTE } from "../../base/mod.ts";
 import { cacheDirectory, type Claim, home, ownFolder } from "../../host/home/mod.ts";
 import type { RpcServer, ServerStats } from "../../rpc/mod.ts";
 
@@ -27,6 +28,8 @@ const MARK = "wanted";
 const EXTENSION = ".json";
 /** A mark is good for this long, so that a gateway misses nothing while it is replaced. */
 const MARK_MS_MAX = 5 * MINUTE;
+/** A reader dates the mark this far ahead, so that it seldom writes to an SD card. */
+const MARK_AHEAD_MS = 1 * HOUR;
 /** In the own folder of a sandboxed worker, which cannot see `cache/`. */
 const OWN_FILE = "last-reading.json";
 const OWN_BYTES_MAX = 1 * MIB;
@@ -91,10 +94,11 @@ export function takeFinalCounters(): ProcessReading[] {
   try {
     const folder = join(cacheDirectory(), FOLDER);
     const mark = statSync(join(folder, MARK), { throwIfNoEntry: false });
-    // Seldom, for the sake of SD cards.
-    if (mark === undefined || Math.abs(Date.now() - mark.mtimeMs) > MARK_MS_MAX / 2) {
+    if (mark === undefined || mark.mtimeMs < Date.now() || mark.mtimeMs > Date.now() + 2 * MARK_AHEAD_MS) {
       mkdirSync(folder, { recursive: true, mode: 0o700 });
-      writeFileSync(join(folder, MARK), "\n");
+      writeFileSync(join(folder, MARK), "");
+      const ahead = new Date(Date.now() + MARK_AHEAD_MS);
+      utimesSync(join(folder, MARK), ahead, ahead);
     }
     for (const name of readdirSync(folder).filter((one) => one.endsWith(EXTENSION))) {
       const text = readFileSync(join(folder, name), "utf8");

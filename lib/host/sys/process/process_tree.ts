@@ -1,5 +1,5 @@
 import { readlinkSync } from "node:fs";
-import { errorCode, KIB, orElse, succeeds } from "../../../base/mod.ts";
+import { errorCode, KIB, orElse, setBounded, succeeds } from "../../../base/mod.ts";
 import { systemCall } from "../ffi/system_call.ts";
 import { namesIfReadable, textIfReadable } from "../files/read_if_readable.ts";
 import { privateMemoryBytes } from "../memory/private_memory_usage.ts";
@@ -20,6 +20,10 @@ export interface TreeUsage {
 }
 
 const NO_USAGE: TreeUsage = { memoryBytes: 0, cpuMs: 0 };
+
+const MEASURED_TREES_MAX = 256;
+/** The trees that `descendantUsage` has seen, by their roots. A new tree reads two files for each process of the machine. */
+const measuredTrees = new Map<string, ProcessTree>();
 
 let own: ProcessTree | undefined;
 const ownTreeCpu = { lastMs: 0, totalMs: 0 };
@@ -148,7 +152,10 @@ export function ownUsage(): TreeUsage {
 /** Returns the memory and CPU use of a process's descendants; zero unless it is the root of a tree. */
 export function descendantUsage(pid: number): TreeUsage {
   const root = treeRootOf(pid);
-  return root?.pid === pid ? new ProcessTree(root).usage() : NO_USAGE;
+  if (root?.pid !== pid) return NO_USAGE;
+  const key = `${pid} ${root.startTicks}`;
+  if (!measuredTrees.has(key)) setBounded(measuredTrees, key, new ProcessTree(root), MEASURED_TREES_MAX);
+  return measuredTrees.get(key)!.usage();
 }
 
 function markOf(pid: number): bigint | undefined {
