@@ -263,6 +263,7 @@ export class Agent implements Role {
         await this.services.supervisor.processes.inProcessRoles.pause();
         await this.#cluster!.pause();
         await this.#events!.flushed();
+        this.#kept!.leases.manager.persistPermits();
         executeAgain(this.options, this.#host!.claim);
       } catch (error) {
         this.options.log(`error: ${toCellError(error).message}; the running agent continues`);

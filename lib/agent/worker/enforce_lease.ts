@@ -49,6 +49,7 @@ export async function enforceLease(
   // Check twice, in case the first read overlapped a write.
   if (leftMs() <= DRAIN_BEFORE_MS && leftMs() <= DRAIN_BEFORE_MS) throw noLease(service);
   dieAt(untilMs);
+  file.acknowledge(untilMs);
   let isLapsing = false;
   setInterval(() => {
     const left = leftMs();
@@ -57,6 +58,7 @@ export async function enforceLease(
       return killGroup();
     }
     dieAt(untilMs);
+    file.acknowledge(untilMs);
     if (left <= LAST_CHANCE_BEFORE_MS) onLastChance();
     if (left > DRAIN_BEFORE_MS || isLapsing || isEnding()) return;
     isLapsing = true;

@@ -1,7 +1,7 @@
 import { closeSync, constants, fstatSync, openSync, readdirSync, readSync, rmSync, writeSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { ByteReader, ByteWriter, CellError, tolerating } from "../../base/mod.ts";
-import { tryLockExclusive } from "../sys/mod.ts";
+import { isReadOnly, LockRegister, tryLockExclusive } from "../sys/mod.ts";
 import { runDirectory } from "./home_paths.ts";
 import { ownFolder } from "./sandbox_environment.ts";
 
@@ -22,9 +22,20 @@ export interface Permit {
 /**
  * `run/SERVICE.permit`. The agent writes the permit, and a worker holds the file's lock for as long as it lives. So a node runs
  * one worker at a time, and the agent can prove that it runs none. The permit is overwritten in place, which a full disk allows.
+ *
+ * A renewal writes nothing to the disk: the agent shows the later time in a `LockRegister` of the file. It does so only while the
+ * worker acknowledges its permit in a second register, because a worker of an earlier version reads nothing but the file's bytes.
  */
 export class PermitFile {
-  private constructor(private readonly path: string, private readonly fd: number) {}
+  readonly #renewal: LockRegister;
+  readonly #acknowledgement: LockRegister;
+  /** The file's bytes at the last `read`, and their latest renewal. The register is empty once its agent has ended. */
+  #known: { readonly stored: Permit; readonly untilMs: number } | undefined;
+
+  private constructor(private readonly path: string, private readonly fd: number) {
+    this.#renewal = new LockRegister(fd, 0, "writer");
+    this.#acknowledgement = new LockRegister(fd, 1, "reader");
+  }
 
   /** Opens the file of a service, and makes it if there is none. */
   static create(service: string): PermitFile {
@@ -45,8 +56,35 @@ export class PermitFile {
     );
   }
 
-  /** Reads the permit. Returns undefined before the first write, and during a write. */
+  /** The permit with its latest renewal. Undefined before the first write, and in the middle of one. */
   read(): Permit | undefined {
+    const stored = this.#readStored();
+    if (stored === undefined || stored.untilMs === 0) return stored;
+    const knownMs = Bun.deepEquals(stored, this.#known?.stored) ? this.#known!.untilMs : stored.untilMs;
+    const renewedMs = this.#renewal.read();
+    // If the agent has written meanwhile, the renewal may be that of another lease.
+    if (renewedMs > knownMs && !Bun.deepEquals(stored, this.#readStored())) return undefined;
+    this.#known = { stored, untilMs: Math.max(knownMs, renewedMs) };
+    return { ...stored, untilMs: this.#known.untilMs };
+  }
+
+  /** For the worker: shows the time until which it relies on the permit. */
+  acknowledge(untilMs: number): void {
+    this.#acknowledgement.raise(untilMs);
+  }
+
+  /** The time that the running worker has acknowledged; 0 if there is none. */
+  acknowledgedMs(): number {
+    return this.#acknowledgement.read();
+  }
+
+  /** Moves the end of the written permit to a later time. False if that takes a `write`, or if a `write` would throw. */
+  tryRenew(untilMs: number): boolean {
+    if (this.acknowledgedMs() === 0 || fstatSync(this.fd).nlink === 0 || isReadOnly(dirname(this.path))) return false;
+    return this.#renewal.raise(Math.floor(untilMs));
+  }
+
+  #readStored(): Permit | undefined {
     const bytes = new Uint8Array(FIELDS_BYTES + CHECKSUM_BYTES);
     readSync(this.fd, bytes, 0, bytes.length, 0);
     const fields = bytes.subarray(0, FIELDS_BYTES);
@@ -65,6 +103,7 @@ export class PermitFile {
     if (fstatSync(this.fd).nlink === 0) throw new CellError("FAILED_PRECONDITION", `${this.path} was removed`);
     const fields = new ByteWriter().uint53(lease).uint53(fence).uint53(Math.floor(untilMs)).finish();
     const bytes = new ByteWriter().raw(fields).uint32(Bun.hash.crc32(fields)).finish();
+    this.#renewal.clear();
     writeSync(this.fd, bytes, 0, bytes.length, 0);
   }
 

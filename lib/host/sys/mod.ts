@@ -85,6 +85,7 @@ export { jsonIfReadable, namesIfReadable, textIfReadable } from "./files/read_if
 export { inheritedMark, markWithDescendants } from "./process/inherited_rlimit_mark.ts";
 export { reapChild, reapChildren } from "./process/reap_children.ts";
 export { leadSession } from "./process/session_leader.ts";
+export { LockRegister } from "./files/lock_register.ts";
 export { tryLockExclusive } from "./files/file_lock.ts";
 export {
   mentionsPort,

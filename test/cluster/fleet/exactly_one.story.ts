@@ -1,9 +1,10 @@
 /** An `exactly-one` service on three real agents with a store of three members. Each test goes on where the one before has ended. */
 import { Database } from "bun:sqlite";
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import { existsSync, readFileSync, rmSync } from "node:fs";
+import { closeSync, existsSync, openSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { inSoak } from "../../../lib/base/testing/mod.ts";
+import { LockRegister } from "../../../lib/host/sys/mod.ts";
 import { dialUnix } from "../../../lib/net/mod.ts";
 import { createClient } from "../../../lib/rpc/mod.ts";
 import { type ClusterNode, CommandMachine, TestCluster, until } from "../../harness/mod.ts";
@@ -142,12 +143,33 @@ test("a release that gives the promise up and fails leaves the old code as it wa
   expect(last().fence).toBeGreaterThan(0);
 });
 
+const permitPath = (node: ClusterNode): string => join(node.home, "run", "hello.permit");
+
+/** Waits until the agent has renewed the permit without writing it, by at least `spanMs`. */
+async function untilRenewed(node: ClusterNode, spanMs: number): Promise<void> {
+  const fd = openSync(permitPath(node), "r");
+  try {
+    const renewal = new LockRegister(fd, 0, "writer");
+    const firstMs = await until(() => renewal.read() || undefined, "a renewal");
+    await until(() => renewal.read() >= firstMs + spanMs, "further renewals");
+  } finally {
+    closeSync(fd);
+  }
+}
+
+test("the instance outlives the time in its permit file, which renewals do not write", async () => {
+  const [before, node] = [last(), holder()];
+  await untilRenewed(node, 0);
+  const written = readFileSync(permitPath(node));
+  await untilRenewed(node, 12_000);
+  expect(readFileSync(permitPath(node))).toEqual(written);
+  expect(last()).toEqual(before);
+});
+
 test("an agent that executes its binary anew goes on with the lease", async () => {
   const [before, node] = [last(), holder()];
-  const permit = () => readFileSync(join(node.home, "run", "hello.permit")).toHex();
   await node.ok(["restart", "nucleus"]);
-  const inherited = permit();
-  await until(() => permit() !== inherited, "a renewal");
+  await untilRenewed(node, 1);
   await untilKept(node, ({ up }) => up === 1, "the instance");
   expect(last()).toMatchObject({ home: before.home, fence: before.fence });
 });

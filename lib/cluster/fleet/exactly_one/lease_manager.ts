@@ -113,6 +113,11 @@ export class LeaseManager {
     this.close();
   }
 
+  /** To be called before the agent executes another binary: an earlier version reads only the bytes of the permit files. */
+  persistPermits(): void {
+    for (const { slot } of this.#entries.values()) slot.persist();
+  }
+
   /** Stops, and leaves the leases and their workers to the next agent. */
   close(): void {
     this.#isEnding = true;

@@ -7,7 +7,7 @@
  * revision is the fencing token (fence). The agent renews the lease every 2 s (`lease_renewer.ts`, driven by
  * `lease_manager.ts`).
  *
- * **The permit.** After each renewal, the agent writes the worker's deadline into a file: 12 s after the renewal was
+ * **The permit.** After each renewal, the agent puts the worker's deadline in a `PermitFile`: 12 s after the renewal was
  * requested. The other 3 s allow for clock drift. The worker sets a kernel timer that kills it at the deadline
  * (`lib/agent/worker/enforce_lease.ts`), which works even with a dead agent, a blocked event loop or after SIGSTOP. A
  * new agent finds the file and continues renewing, so an upgrade interrupts nothing.

@@ -1,10 +1,14 @@
+import { succeeds } from "../../../base/mod.ts";
 import { type Permit, PermitFile } from "../../../host/home/mod.ts";
-import type { PermitSlot } from "./lease_renewer.ts";
+import { bootMs } from "../../../host/sys/mod.ts";
+import { PERMIT_MS, type PermitSlot } from "./lease_renewer.ts";
 
 /** The agent's side of a service's permit file. */
 export class WorkerPermitFile implements PermitSlot {
   /** The permit file. It stays open while a worker may run, because a replacement file would have a different lock. */
   #file: PermitFile | undefined;
+  /** The last permit that the open file has got. */
+  #permit: Permit | undefined;
 
   constructor(private readonly service: string) {}
 
@@ -17,7 +21,9 @@ export class WorkerPermitFile implements PermitSlot {
     const permit = file?.read();
     if (file === undefined || !file.tryLock()) {
       this.#file = file;
-      return permit;
+      this.#permit = file && permit && withAcknowledgement(permit, file.acknowledgedMs());
+      this.persist();
+      return this.#permit;
     }
     if (permit?.untilMs !== 0) file.remove();
     file.close();
@@ -26,11 +32,18 @@ export class WorkerPermitFile implements PermitSlot {
 
   write(permit: Permit): void {
     try {
-      (this.#file ??= PermitFile.create(this.service)).write(permit);
+      const file = this.#file ??= PermitFile.create(this.service);
+      if (!isRenewal(permit, this.#permit) || !file.tryRenew(permit.untilMs)) file.write(permit);
+      this.#permit = permit;
     } catch (error) {
       this.close();
       throw error;
     }
+  }
+
+  /** Writes the last renewal into the file's bytes, where it outlasts this agent. If that fails, the permit only ends sooner. */
+  persist(): void {
+    succeeds(() => this.#permit && this.#file?.write(this.#permit));
   }
 
   vacate(): boolean {
@@ -55,6 +68,16 @@ export class WorkerPermitFile implements PermitSlot {
 
   close(): void {
     this.#file?.close();
-    this.#file = undefined;
+    this.#file = this.#permit = undefined;
   }
+}
+
+function isRenewal({ lease, fence, untilMs }: Permit, before: Permit | undefined): boolean {
+  return before?.lease === lease && before.fence === fence && before.untilMs > 0 && untilMs >= before.untilMs;
+}
+
+/** After a crash of the agent only the worker knows the last renewal. A time that no renewal can have given does not count. */
+function withAcknowledgement(permit: Permit, acknowledgedMs: number): Permit {
+  if (permit.untilMs === 0 || acknowledgedMs > bootMs() + PERMIT_MS) return permit;
+  return { ...permit, untilMs: Math.max(permit.untilMs, acknowledgedMs) };
 }
