@@ -1,7 +1,7 @@
 import { LOCK_VARIABLE, PROCESS_TITLE } from "../../service/agent_client/mod.ts";
 import { CellError, SECOND } from "../../base/mod.ts";
 import { type Claim, home, NUCLEUS, resumeClaim } from "../../host/home/mod.ts";
-import { execute, inheritable, runChild, withLowPorts } from "../../host/sys/mod.ts";
+import { execute, inheritable, QUIET_ALLOCATOR, runChild, withLowPorts } from "../../host/sys/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
 
 /** The signals that stop the agent. They are blocked during `exec`, so that the new binary receives them. */
@@ -52,7 +52,7 @@ export function executeAgain({ command }: AgentOptions, { lockFd }: Claim): neve
   // Make an inheritable copy, because the runtime closes the lock on `exec` even if it was itself inherited.
   const copy = inheritable(lockFd);
   try {
-    const env = { ...process.env, [LOCK_VARIABLE]: String(copy.fd) };
+    const env = { ...QUIET_ALLOCATOR, ...process.env, [LOCK_VARIABLE]: String(copy.fd) };
     return withLowPorts(() =>
       execute({ command, title: PROCESS_TITLE, env, ignoredSignals: ["SIGHUP"], heldSignals: ENDING_SIGNALS })
     );

@@ -10,7 +10,7 @@ import {
   storedSandboxes,
 } from "../../host/sandbox/mod.ts";
 import { dataDirectory, formatInstanceId, logsDirectory, runDirectory } from "../../host/home/mod.ts";
-import { withLowPorts } from "../../host/sys/mod.ts";
+import { QUIET_ALLOCATOR, withLowPorts } from "../../host/sys/mod.ts";
 import { roleOf } from "../../project/package/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import type { ExitStatus, InstanceId } from "../core/mod.ts";
@@ -156,7 +156,13 @@ export class ProcessManager {
   #start(id: InstanceId, code: WorkerCode, plan: SandboxPlan | undefined): WorkerProcesses {
     const instance = formatInstanceId(id);
     const cwd = dataDirectory(id.service);
-    const own = { ...ownPlaces(id.service, plan), ...code.env, ...prepareStage(id.service, code.package) };
+    const allocator = roleOf(code.package) === undefined ? {} : QUIET_ALLOCATOR;
+    const own = {
+      ...allocator,
+      ...ownPlaces(id.service, plan),
+      ...code.env,
+      ...prepareStage(id.service, code.package),
+    };
     const worker: Launch = {
       command: [...this.options.workerCommand, id.service, String(id.number), String(code.release), code.package],
       env: workerEnvironment(instance, own, code.isHeld ? { [DELAYED_START_VARIABLE]: "1" } : {}),

@@ -69,6 +69,7 @@ export {
   socketPair,
   wakeListener,
 } from "./sockets/descriptor_passing.ts";
+export { QUIET_ALLOCATOR } from "./memory/allocator_settings.ts";
 export { canOpenMemfdOf, createMemfd, receiveMemfd } from "./memory/memfd.ts";
 export { drainMicrotasks } from "./process/drain_microtasks.ts";
 export { leaveProcessor, runnableThreads, yieldProcessor } from "./process/cpu_scheduling.ts";

@@ -1,5 +1,5 @@
 import { home } from "../../host/home/mod.ts";
-import { execute, inheritable } from "../../host/sys/mod.ts";
+import { execute, inheritable, QUIET_ALLOCATOR } from "../../host/sys/mod.ts";
 
 /** What `ps` shows the agent's process as. */
 export const PROCESS_TITLE = "cell-nucleus";
@@ -17,7 +17,7 @@ export function setProcessTitle(command: readonly string[]): void {
   // Another agent that this process starts shall try, too.
   delete process.env[TRIED_VARIABLE];
   if (process.argv0 === PROCESS_TITLE || isTried) return;
-  const env: NodeJS.ProcessEnv = { ...process.env, CELL_HOME: home(), [TRIED_VARIABLE]: "1" };
+  const env: NodeJS.ProcessEnv = { ...QUIET_ALLOCATOR, ...process.env, CELL_HOME: home(), [TRIED_VARIABLE]: "1" };
   const lock = process.env[LOCK_VARIABLE];
   try {
     // The runtime has every file that it was given closed when it is replaced, and the lock must never be free.

@@ -2,6 +2,7 @@ import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, KIB, MS } from "../../base/mod.ts";
 import { home, logsDirectory, STAGE_VARIABLE } from "../../host/home/mod.ts";
+import { QUIET_ALLOCATOR } from "../../host/sys/mod.ts";
 import type { NodeStatus } from "../agent_api/mod.ts";
 import { askStatus } from "./connect_to_agent.ts";
 import { PROCESS_TITLE } from "./process_title.ts";
@@ -36,7 +37,7 @@ export function startDetached(command: readonly string[]): StartedAgent {
       argv0: PROCESS_TITLE,
       cwd: "/",
       // In the folder that it runs in, a relative path would be another home.
-      env: { ...process.env, CELL_HOME: home(), [STAGE_VARIABLE]: undefined },
+      env: { ...QUIET_ALLOCATOR, ...process.env, CELL_HOME: home(), [STAGE_VARIABLE]: undefined },
       stdin: "ignore",
       stdout: log,
       stderr: log,
