@@ -1,8 +1,8 @@
 import type { RoleEntry } from "../lib/service/role/mod.ts";
 
 /**
- * The roles that cell has beside the agent, in the order of the help: each is a command, can be deployed, and is loaded only
- * where it is played.
+ * The built-in roles other than the agent, in the order of the help. Each is a command and can be deployed. Only the
+ * process that runs a role loads its code.
  */
 export const ROLES: readonly RoleEntry[] = [{
   name: "consensus",
@@ -10,7 +10,7 @@ export const ROLES: readonly RoleEntry[] = [{
   example: "cell kv put greeting hello",
   swap: "after",
   isSpread: true,
-  // One thread syncs the log all the time, another one saves the store: on two cores there are no more.
+  // One pool thread syncs the log constantly and another saves the store. On two cores, the default pool has no others.
   env: { UV_THREADPOOL_SIZE: "8" },
   idempotent: [
     "read",

@@ -12,7 +12,7 @@ import { UsageError } from "../cli/usage_error.ts";
 import { watchFrames } from "../terminal/live_redraw.ts";
 import { whichService } from "./missing_operand_errors.ts";
 
-/** A table of more instances helps nobody. */
+/** The maximum number of instances in the table. */
 const SHOWN_MAX = 64;
 
 /** `cell route` */

@@ -1,7 +1,7 @@
 import { Command, type CommandUnknownOpts } from "@commander-js/extra-typings";
 import type { RoleEntry } from "../../lib/service/role/mod.ts";
 
-/** What a program is made of beside its commands. */
+/** The version and the built-in roles of the executable. */
 export interface Program {
   readonly version: string;
   readonly roles: readonly RoleEntry[];
@@ -10,20 +10,20 @@ export interface Program {
 /** A command line that `--help` shows, and what it does. */
 export type Example = readonly [commandLine: string, explanation: string];
 
-/** What `--help` shows beside usage, options and description. */
+/** The text of a command's `--help`, apart from its usage and options. */
 export interface HelpParts {
   description: string;
   examples: readonly Example[];
-  /** Further paragraphs, after the examples. */
+  /** Extra paragraphs of help, printed after the examples. */
   notes?: string;
 }
 
-/** Help is no wider than the narrowest terminal that people use. */
+/** The maximum width of help text, which fits the narrowest common terminal. */
 export const HELP_WIDTH = 80;
 
 const HELP_PARTS = new WeakMap<object, HelpParts>();
 
-/** A parser for one command that throws instead of printing errors and ending the process. */
+/** Creates the parser for one command. It throws errors instead of printing them and exiting. */
 export function createCommand(name: string, help: HelpParts) {
   const parts = ["", "Examples:", ...exampleLines(help.examples)];
   if (help.notes !== undefined) parts.push("", help.notes);
@@ -45,7 +45,7 @@ export function helpPartsOf(command: AnyCommand): HelpParts {
   return HELP_PARTS.get(command)!;
 }
 
-/** `put` of `cell kv`: a command of its own below another one, which lists it with its summary. */
+/** Creates a subcommand, such as `put` of `cell kv`. The parent's help lists it with `summary`. */
 export function createSubcommand(name: string, summary: string, help: HelpParts) {
   return createCommand(name, help).name(name).summary(summary);
 }
@@ -53,7 +53,10 @@ export function createSubcommand(name: string, summary: string, help: HelpParts)
 /** The command as `parse` and tab completion see it. */
 export type AnyCommand = CommandUnknownOpts;
 
-/** Explanations stand beside the command lines, in one column, where all fit; else each stands above its own. */
+/**
+ * Formats examples with their explanations in a second column, or above each command line if any line would be too
+ * wide.
+ */
 function exampleLines(examples: readonly Example[]): string[] {
   const commandWidth = Math.max(...examples.map(([commandLine]) => commandLine.length));
   const beside = examples.map(([commandLine, explanation]) => `  ${commandLine.padEnd(commandWidth)}  ${explanation}`);

@@ -10,10 +10,15 @@ import {
 } from "../remote/placement.ts";
 
 /**
- * What one operand of a command names, so that tab completion knows what to offer. "supervised" is a deployed service or
- * the agent itself, "placed" one of these here or NODE/SERVICE, "discovered" a service anywhere in the cluster; nothing is
- * known of a "word". A "source" is a file or a role, an "action" a command below this one, such as `put` of `cell kv`, and a
- * "key" or "member" one of the store.
+ * The kind of a command's operand, which determines what tab completion offers.
+ *
+ * - "supervised": a deployed service or the agent itself.
+ * - "placed": a supervised service on this node, or NODE/SERVICE.
+ * - "discovered": a service anywhere in the cluster.
+ * - "source": a file or a role.
+ * - "action": a subcommand, such as `put` of `cell kv`.
+ * - "key" and "member": a key or a member of the store.
+ * - "word": free text, without completion.
  */
 export type Operand =
   | "file"
@@ -41,28 +46,31 @@ export type Operand =
   | "event"
   | "word";
 
-/** A file of cmd/: how the command is parsed and what it does. */
+/** The exports of a file that implements a command. */
 export interface CommandModule {
   command(program: Program): CommandUnknownOpts;
 }
 
-/** What is known of a command before its code is loaded. */
+/** A command's metadata, which is available without loading its code. */
 export interface CommandEntry {
   readonly name: string;
   readonly group: "Services" | "Node" | "Cluster" | "Development" | "Roles";
-  /** What a newcomer needs has a line in `cell --help`; the others are named there and listed by `cell help commands`. */
+  /**
+   * Gives the command its own line in `cell --help`. Other commands are only named there; `cell help commands`
+   * describes all.
+   */
   readonly isEssential?: true;
-  /** Another form of a command. `cell --help` leaves it out. */
+  /** Marks an alternative form of another command, which `cell --help` omits. */
   readonly isAlternative?: true;
-  /** As the help shows them. */
+  /** The command and its operands, as the help shows them. */
   readonly usage: string;
   readonly summary: string;
-  /** In order; the last one repeats when `operandsRepeat`. */
+  /** The kinds of the operands, in order. The last one repeats if `operandsRepeat` is set. */
   readonly operands: readonly Operand[];
   readonly operandsRepeat?: true;
-  /** The process goes on when the action has returned, until nothing is left to do. */
+  /** The process keeps running after the action returns, until its event loop is empty. */
   readonly keepsRunning?: true;
-  /** Where it runs under `--remote`. */
+  /** The machine on which the command runs under `--remote`. */
   readonly remote: Placement;
   load(): Promise<CommandModule>;
 }
@@ -592,14 +600,14 @@ export const COMMANDS: readonly CommandEntry[] = [
   },
 ];
 
-/** Commands below that of a role, by its name. */
+/** The loaders of each role's subcommands, by role name. */
 const ROLE_SUBCOMMANDS: { readonly [role: string]: () => Promise<(program: Program) => AnyCommand[]> } = {
   consensus: async () => (await import("../store/consensus/subcommands.ts")).subcommands,
   dht: async () => (await import("../dht/subcommands.ts")).subcommands,
   gateway: async () => (await import("../gateway/subcommands.ts")).subcommands,
 };
 
-/** Every command of a program. */
+/** Returns all commands of a program, including those of its roles. */
 export function commandsOf({ roles }: Pick<Program, "roles">): readonly CommandEntry[] {
   return [
     ...COMMANDS,

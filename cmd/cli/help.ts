@@ -4,7 +4,7 @@ import { type CommandEntry, COMMANDS } from "./commands.ts";
 
 const GROUPS = ["Services", "Node", "Cluster", "Development"] as const;
 
-/** Texts that `cell help TOPIC` shows beside the commands' own. */
+/** The topics of `cell help TOPIC` that are not commands. */
 export const TOPICS = ["commands", "environment", "exit-codes", "guide"] as const;
 
 const USAGE_WIDTH = Math.max(...COMMANDS.map(({ usage }) => usage.length)) + 2;

@@ -11,7 +11,7 @@ export async function parse(command: AnyCommand, args: readonly string[]): Promi
   const [first = ""] = args;
   const action = names.includes(first) ? first : undefined;
   if (names.length > 0 && command.registeredArguments.length === 0 && action === undefined && isWord(first)) {
-    // A URL may be a secret, as that of a webhook is.
+    // Do not echo a URL, which may be a secret such as a webhook's.
     const found = first.includes("://") ? "a URL" : `"${first}"`;
     throw new UsageError(`expected ${names.join(", ")}; found ${found}.${didYouMeanWord(first, names)}`);
   }
@@ -32,7 +32,7 @@ export async function parse(command: AnyCommand, args: readonly string[]): Promi
   }
 }
 
-/** A command and all commands below it. */
+/** Returns a command and all its subcommands, recursively. */
 function withActions(command: AnyCommand): AnyCommand[] {
   return [command, ...command.commands.flatMap(withActions)];
 }

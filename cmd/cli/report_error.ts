@@ -31,7 +31,8 @@ export function describeError(error: unknown, command?: string): string[] {
   if (error instanceof OutcomeError) return [`error: ${error.message}`];
   if (error instanceof CellError) {
     const code = PLAIN_CODES.has(error.code) ? "" : `${error.code}: `;
-    // A method may pass on the error of its own call to a service that is away. That data is Cell's, not the method's.
+    // A method may rethrow the error of its own call to an unreachable service. That error's data is Cell's, not the
+    // method's.
     const hasOwnData = isAnswered(error) && !isServiceAway(error);
     return [`error: ${code}${error.message}`, ...(hasOwnData ? dataLines(error.data) : [])];
   }

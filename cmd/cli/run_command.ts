@@ -7,7 +7,7 @@ import { say } from "../terminal/stderr.ts";
 import { printLines } from "../terminal/stdout.ts";
 import { withStageOption } from "../options/stage_option.ts";
 
-/** Runs a command of the list, or shows help. Returns true when the process goes on after the command's own part is done. */
+/** Runs a command from the command table, or shows help. Returns true if the process must keep running afterwards. */
 export async function runCommand(program: Program, name: string | undefined, args: string[]): Promise<boolean> {
   if (name === undefined) {
     const { helpText } = await import("./help.ts");

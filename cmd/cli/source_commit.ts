@@ -26,7 +26,7 @@ export function sourceCommit(): string | null {
   return git("status", "--porcelain", "--untracked-files=normal", "--", ...SOURCES) === "" ? commit : `${commit}-dirty`;
 }
 
-/** The time of that commit. Null outside of a git clone. */
+/** The time of the source commit. Null outside of a git clone. */
 export function sourceCommitTimeMs(): number | null {
   return sourceCommit() === null ? null : Date.parse(git("log", "-1", "--no-show-signature", "--format=%cI")!);
 }

@@ -4,17 +4,20 @@ import type { KeptService } from "../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { neededCopyWarnings } from "../deploy/kept/copy_warnings.ts";
 
-/** A command goes on without the warning after this time. */
+/** The timeout for asking the agent, after which the command continues without the warning. */
 const ASK_MS_MAX = 5 * SECOND;
 
-/** Names the kept services that have their only files on the node, or a copy that they need. */
+/** Returns warnings for the kept services whose only files, or a needed copy of them, are on the node. */
 export function onlyDataWarnings(kept: readonly KeptService[], nodeId: string): string[] {
   return kept.filter(({ waitsFor, holders }) => holders.some((one) => one.nodeId === nodeId && one.node === waitsFor))
     .map(({ name, waitsFor }) => `${name} has its only files on ${waitsFor}, and waits for that node`)
     .concat(neededCopyWarnings(kept, nodeId));
 }
 
-/** Warns if other nodes depend on this one's key. An agent that does not tell its authorities gives no warning. */
+/**
+ * Returns a warning if other nodes depend on this node's authority key. Returns none if the agent does not report the
+ * authorities.
+ */
 export async function onlyAuthorityWarnings(agent: AgentClient, nodeId: string): Promise<string[]> {
   const asking = Promise.all([agent.holders(), agent.members()]).catch(() => undefined);
   const [[first, ...others], members] = await answerWithin(asking, ASK_MS_MAX) ?? [[], []];

@@ -31,7 +31,10 @@ const COLUMNS: readonly Column[] = [
 const RTT_COLUMN: Column = { title: "RTT", align: "right" };
 const ENDPOINTS_COLUMN: Column = { title: "ENDPOINTS", align: "left" };
 
-/** An instance as it is printed. With `--near` it has an estimate, which is null without coordinates. */
+/**
+ * An instance in the output of `cell discover`. With `--near` it has an estimated round trip, which is null without
+ * coordinates.
+ */
 export interface Discovered extends Omit<CatalogInstance, "rttMs"> {
   estimatedMs?: number | null;
   error?: number | null;
@@ -95,7 +98,7 @@ export function command(): AnyCommand {
     });
 }
 
-/** What `cell discover` prints. */
+/** Formats the output of `cell discover`. */
 export function discoverLines(
   found: readonly Discovered[],
   isWide: boolean,
@@ -108,12 +111,15 @@ export function discoverLines(
   return titledTable(columns, rows, style, isWide ? undefined : width);
 }
 
-/** The agent's own estimates are for callers. */
+/** Removes the agent's round-trip estimates, which only callers use. */
 function withoutRtt(found: readonly CatalogInstance[]): Discovered[] {
   return found.map(({ rttMs: _, ...instance }) => instance);
 }
 
-/** Sorted by nearness to a node. A watch takes any `member`, since it goes on while that node has no coordinate. */
+/**
+ * Sorts instances by their distance from a node. A watch passes "member" as `find`, so that it continues while that
+ * node has no coordinate.
+ */
 async function sortedNear(
   agent: AgentClient,
   found: readonly CatalogInstance[],
@@ -144,8 +150,8 @@ function row(found: Discovered, style: Style): string[] {
 }
 
 /**
- * Of a service without instances: none when it is deployed here and sleeps or is stopped, and those that have come
- * since. Throws NOT_FOUND, with near names, where it is neither.
+ * Looks again for a service that had no instances. Returns the instances that have started since, or an empty list if
+ * the service is deployed here but asleep or stopped. Otherwise throws NOT_FOUND, with similar names.
  */
 async function sleepingOrNew(agent: AgentClient, service: string): Promise<CatalogInstance[]> {
   const [{ services }, all] = await Promise.all([agent.status(), agent.discover()]);

@@ -12,12 +12,12 @@ import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
-/** Every address in a token may be one that does not answer, and then the LAN is asked. */
+/** The timeout of a join. It allows for every address in the token to time out, followed by LAN discovery. */
 const JOIN_MS_MAX = 90 * SECOND;
-/** How long the first other node is waited for, so that it can be named. */
+/** The maximum wait for the first peer, so that the output can name it. */
 const FIRST_PEER_MS_MAX = 3 * SECOND;
 const POLL_MS = 50 * MS;
-/** More than the longest token. */
+/** The limit for stdin, which is larger than the longest token. */
 const STDIN_BYTES_MAX = 16 * KIB;
 
 interface Joined {
@@ -72,7 +72,7 @@ async function read(words: readonly string[]): Promise<JoinArguments> {
   return readJoinArguments(words[0] === "-" ? [await tokenFromStdin(), ...words.slice(1)] : words);
 }
 
-/** Joins, and gives the status of this node from before and after. */
+/** Joins the cluster, and returns this node's status before and after the join. */
 async function join(joinArguments: JoinArguments | undefined): Promise<Joined> {
   await using agent = await connectToAgent({ timeoutMs: JOIN_MS_MAX });
   const line = new ProgressLine();
@@ -86,7 +86,7 @@ async function join(joinArguments: JoinArguments | undefined): Promise<Joined> {
   }
 }
 
-/** What is being done, for people. */
+/** Returns the progress message that describes how the node will join. */
 function planOf(joinArguments: JoinArguments | undefined): string {
   if (joinArguments === undefined) return "coming back to the cluster";
   const { address, addresses } = joinArguments;
@@ -96,7 +96,9 @@ function planOf(joinArguments: JoinArguments | undefined): string {
   return `asking ${addresses.join(", ")} to be let in${isMulticast ? ", and the LAN" : ""}`;
 }
 
-/** The others are known a moment after they have been met; who is alone is not kept waiting for long. */
+/**
+ * Returns the members after waiting briefly for a second one, since peers are listed a moment after the first contact.
+ */
 async function membersSoon(agent: AgentClient): Promise<Member[]> {
   for (const startedAt = performance.now();;) {
     const members = await agent.members();

@@ -31,7 +31,7 @@ const COLUMNS: readonly Column[] = [
   { title: "SINCE", align: "right", leftOut: 3 },
 ];
 
-/** Workers that are restarted meanwhile are waited for. */
+/** The default wait of a promotion, which leaves time for workers to restart. */
 const WAIT_MS = 30 * SECOND;
 
 const WHICH_NODE = "which node? `cell members` lists them";
@@ -107,7 +107,7 @@ function aloneAdvice({ isAuthority }: Member): string {
     : "no other node is seen from here; `cell join` comes back to the cluster, `cell join TOKEN` goes into another";
 }
 
-/** Throws UsageError for an operand or an option that the action has no use for, or lacks. */
+/** Throws UsageError if an operand or option is missing, or does not apply to the subcommand. */
 function assertFits(action: Action | undefined, node: string | undefined, options: MembersOptions): void {
   const { watch, json, recovery, wait } = options;
   if (wait !== undefined && action !== "promote" && action !== "recovery") {
@@ -157,13 +157,13 @@ async function remove(program: Program, node: string, recovery: string | undefin
   warn([...warningsFor({ id }), ...lostFilesWarnings(kept, id), ...events ?? await stayingEvents(agent, name, id)]);
 }
 
-/** What `cell members` prints. */
+/** Formats the output of `cell members`. */
 export function memberLines(members: readonly Member[], width: number | undefined, style: Style): string[] {
   const rows = members.map((member) => row(member, style));
   return titledTable(COLUMNS, rows, style, width);
 }
 
-/** A place as it is shown: the zone only where somebody has given it a name. */
+/** Formats a location as REGION/ZONE, or as REGION if the zone is the default. */
 export function locationText({ region, zone }: { region: string; zone: string }): string {
   return zone === "default" ? region : `${region}/${zone}`;
 }
@@ -183,7 +183,7 @@ function row(member: Member, style: Style): string[] {
   ];
 }
 
-/** The same while nothing has changed but the time. */
+/** Returns a key for detecting changes of the members. It ignores elapsed time. */
 function changeKey(members: readonly Member[]): string {
   return JSON.stringify(members.map((member) => ({ ...member, sinceMs: 0 })));
 }

@@ -13,7 +13,10 @@ import { type Column, titledTable } from "../terminal/table.ts";
 /** How often the agent is asked again while a promotion waits. */
 const POLL_MS = 500 * MS;
 
-/** The errors of an agent that has refused a promotion. After any other one, such as a timeout, it may have happened. */
+/**
+ * The error codes that mean that the agent refused a promotion. After any other error, such as a timeout, the promotion
+ * may have happened.
+ */
 const REFUSALS: ReadonlySet<Code> = new Set([
   "FAILED_PRECONDITION",
   "INVALID_ARGUMENT",
@@ -33,7 +36,7 @@ const COLUMNS: readonly Column[] = [
 
 /** The options of the actions of `cell members` that change the authorities. */
 export interface AuthorityOptions {
-  /** The file of a recovery key that signs. */
+  /** The file with the recovery key that signs the change. */
   readonly recovery?: string | undefined;
   /** How long a promotion waits for outdated agents and workers, in milliseconds. */
   readonly waitMs: number;
@@ -76,7 +79,7 @@ export async function makeRecoveryKey(file: string, { recovery, waitMs }: Author
   const signer = await readRecoveryFile(recovery);
   await using agent = await connectToAgent();
   const { publicKey, text } = newRecoveryKey((await agent.cluster()).cluster);
-  // The file comes first: an authority whose key nobody has would count in every vote.
+  // Write the file first, because an authority whose key nobody has would still count in every vote.
   if (file !== "-") createRecoveryFile(file, text);
   const where = file === "-" ? "on stdout" : `in ${file}`;
   const add = () => agent.addRecoveryKey(publicKey, signer);

@@ -13,7 +13,7 @@ import { createFile } from "../../lib/host/sys/mod.ts";
 /** The maximum size of a recovery key file, far larger than a key with its comments. */
 const FILE_BYTES_MAX = 16 * KIB;
 
-/** A new recovery key: the text of its file, and its public half. */
+/** Generates a recovery key. Returns the text of its file, and the public key. */
 export function newRecoveryKey(cluster: string): { readonly text: string; readonly publicKey: Uint8Array } {
   const seed = crypto.getRandomValues(new Uint8Array(RECOVERY_SEED_BYTES));
   const { publicKey } = keyPairOfSeed(seed);
@@ -27,16 +27,21 @@ export function newRecoveryKey(cluster: string): { readonly text: string; readon
   return { text: `${lines.join("\n")}\n`, publicKey };
 }
 
-/** Makes a file that only this user may read. Throws ALREADY_EXISTS: the file may be another key. */
+/**
+ * Creates a key file that only this user may read. Throws ALREADY_EXISTS rather than overwrite what may be another key.
+ */
 export function createRecoveryFile(file: string, text: string): void {
   if (createFile(resolve(file), text)) return;
   throw new CellError("ALREADY_EXISTS", `writing the recovery key: ${file} exists. Name a new file.`);
 }
 
-/** The seed in a file, or on stdin for "-"; undefined without a file. Throws INVALID_ARGUMENT. */
+/**
+ * Reads a recovery key's seed from a file, or from stdin for "-". Returns undefined if `file` is undefined. Throws
+ * INVALID_ARGUMENT.
+ */
 export async function readRecoveryFile(file: string | undefined): Promise<Uint8Array | undefined> {
   if (file === undefined) return undefined;
-  // A key that was given in the place of its file must not come back in an error, which may go to a log.
+  // If the user passed the key instead of its file name, the error must not repeat it, since errors may be logged.
   if (/^cell-recovery(?:-\w{4}){10}/i.test(file)) {
     throw new CellError("INVALID_ARGUMENT", "--recovery takes a file, not the key itself; - reads the key from stdin");
   }

@@ -76,7 +76,10 @@ async function create({ ttl, uses, json }: TokenOptions): Promise<void> {
   for (const line of hint(issued, isTerminal(STDOUT))) say(stderrStyle().dim(line));
 }
 
-/** A node that is out of its cluster, and is no authority, founds a new one with its next token. */
+/**
+ * Tells the user if creating a token founded a new cluster. That happens on a node that is out of its cluster and is
+ * not an authority.
+ */
 async function tellOfFounding(agent: AgentClient, before: string): Promise<void> {
   const { cluster } = await agent.cluster();
   if (cluster === before) return;
@@ -90,14 +93,17 @@ async function tellOfFounding(agent: AgentClient, before: string): Promise<void>
   );
 }
 
-/** What to do with a token. It is only repeated where it was shown: what goes into a pipe is kept from logs. */
+/**
+ * Returns instructions for using a token. They repeat the token only if it was shown on the terminal, so that a piped
+ * token stays out of logs.
+ */
 function hint(
   { token, expiresAt, uses, addresses, holder }: IssuedToken,
   isShown: boolean,
 ): string[] {
   const who = uses === 1 ? "another machine" : `up to ${uses} other machines`;
   const leftMs = Math.max(0, expiresAt.getTime() - Date.now());
-  // A token for an hour is not one for 59 minutes because it took a moment to print.
+  // Round up, so that a one-hour token is not shown as 59 minutes.
   const within = formatDuration(Math.ceil(leftMs / SECOND) * SECOND);
   const reach = addresses.length === 0
     ? "it has no address: machines on the same LAN find this node, others need `cell join TOKEN HOST:PORT`"
@@ -127,7 +133,7 @@ function row({ id, usesLeft, expiresAt }: OpenToken, nowMs: number): string[] {
   return [id, String(usesLeft), formatDuration(Math.max(0, expiresAt.getTime() - nowMs))];
 }
 
-/** Throws UsageError for an option or an id that the action has no use for. */
+/** Throws UsageError for an option or an id that does not apply to the subcommand. */
 function assertFits(action: typeof ACTIONS[number], id: string | undefined, { ttl, uses, json }: TokenOptions): void {
   if (action === "revoke") {
     if (id === undefined) throw new UsageError("which token? `cell token ls` shows the ids of those that can be used");

@@ -12,7 +12,7 @@ import { MEMBERS_SUBCOMMANDS } from "../cluster/members_subcommands.ts";
 import { withoutProxyMethods } from "../../lib/service/proxy_protocol/mod.ts";
 import { withStageOption } from "../options/stage_option.ts";
 
-/** Somebody waits with a finger on the key: what is not known by then is left out. */
+/** The timeout of a lookup during tab completion. Candidates that take longer are omitted. */
 const ANSWER_TIMEOUT_MS = 3 * SECOND;
 
 const TOKEN_ACTIONS = ["create", "ls", "revoke"];
@@ -22,29 +22,29 @@ const KEEP_CANDIDATES: Candidate[] = [
   { value: "exactly-one", about: "never two at a time" },
 ];
 
-/** More keys than this help nobody to choose. */
+/** The maximum number of store keys to offer. */
 const KEYS_MAX = 100;
 
-/** One thing that fits at the cursor. */
+/** One suggestion of tab completion. */
 export interface Candidate {
   value: string;
   about?: string | undefined;
 }
 
-/** What fits at the cursor. */
+/** The suggestions for the word at the cursor. */
 export interface Completion {
   candidates: Candidate[];
-  /** Whether names of files fit as well. */
+  /** Whether the shell should also offer file names. */
   files: boolean;
 }
 
-/** What may stand in a command's place. */
+/** The candidates for the first word, apart from the commands. */
 const OTHERS: readonly Candidate[] = [{ value: "help", about: "show help" }, { value: "--help" }, {
   value: "--version",
 }];
 const NOTHING: Completion = { candidates: [], files: false };
 
-/** What fits in the place of the last word, given those before it. Candidates need not begin with it. */
+/** Returns the completions of the last word, given the words before it. The candidates are not filtered by prefix. */
 export async function complete(words: readonly string[], program: Program): Promise<Completion> {
   const commands = commandsOf(program);
   const [name, ...rest] = words;
@@ -90,7 +90,7 @@ function aboutAction(action: AnyCommand): Candidate {
   return { value: action.name(), about: action.summary() };
 }
 
-/** The operands of a command below another one, by the names that its help has for them. */
+/** Derives the kinds of a subcommand's operands from their names in its help. */
 function operandsOf({ registeredArguments }: AnyCommand): Operand[] {
   return registeredArguments.map((argument): Operand => {
     const name = argument.name();
@@ -99,7 +99,7 @@ function operandsOf({ registeredArguments }: AnyCommand): Operand[] {
   });
 }
 
-/** What the words before the cursor are: operands, and whether the last is an option that still wants its value. */
+/** Parses the words before the cursor. Returns the operands, and the last option if it still needs a value. */
 function parseWords(command: AnyCommand, words: readonly string[]) {
   const flags = command.options.flatMap((option) =>
     [option.long, option.short].flatMap((flag) => (flag ? [{ flag, option }] : []))
@@ -178,7 +178,7 @@ async function operandCandidates(
   }
 }
 
-/** What runs here, what is deployed here, and what runs on other nodes. */
+/** Returns the services that run or are deployed on this node, and those that run on other nodes. */
 async function serviceCandidates(): Promise<Candidate[]> {
   const { servedNames } = await import("./lazy_served_names.ts");
   const [deployed, anywhere] = await Promise.all([deployedServices(), ask((agent) => agent.services())]);
@@ -191,7 +191,7 @@ async function serviceCandidates(): Promise<Candidate[]> {
   return [...byName.values()];
 }
 
-/** What has logs: what is deployed here, the agent, and what runs on other nodes. */
+/** Returns everything that has logs: the services deployed here, the agent, and the services of other nodes. */
 async function placedCandidates(): Promise<Candidate[]> {
   const here = [...await deployedCandidates(), { value: "nucleus", about: "the agent" }];
   const found = await ask((agent) => Promise.all([agent.cluster(), agent.discover()]));
@@ -210,7 +210,7 @@ async function discoveredCandidates(): Promise<Candidate[]> {
   }));
 }
 
-/** The operand behind an action of `cell members`. */
+/** Completes the operand of a subcommand of `cell members`. */
 async function memberCompletion(action: string | undefined): Promise<{ candidates: Candidate[]; files: boolean }> {
   if (action === "recovery" || action === "holders") return { candidates: [], files: action === "recovery" };
   if (action !== "demote") return { candidates: await nodeCandidates(), files: false };
@@ -271,7 +271,7 @@ async function releaseCandidates(service = ""): Promise<Candidate[]> {
     .map(({ number, createdAt }) => ({ value: String(number), about: createdAt.toISOString() }));
 }
 
-/** What a service has, none, one less, one more and twice as many instances: what people scale to. */
+/** Returns likely replica counts for `cell scale`: zero, the current count, one less, one more, and double. */
 async function countCandidates(name: string | undefined): Promise<Candidate[]> {
   const service = (await deployedServices()).find((candidate) => candidate.name === name);
   if (service === undefined) return [];
@@ -285,12 +285,12 @@ function aboutDeployed({ name, state, replicas }: ServiceStatus): Candidate {
   return { value: name, about: `${state}, ${replicas} wanted` };
 }
 
-/** Empty without an agent, or with one that does not answer in time. */
+/** Returns the services deployed on this node, or none if no agent answers in time. */
 async function deployedServices(): Promise<ServiceStatus[]> {
   return (await ask((agent) => agent.status()))?.services ?? [];
 }
 
-/** Undefined without an agent, or with one that does not answer in time. */
+/** Queries the agent. Returns undefined if no agent answers in time. */
 async function ask<T>(question: (agent: AgentClient) => Promise<T>): Promise<T | undefined> {
   try {
     const { connectToAgent } = await import("../../lib/service/agent_client/mod.ts");
@@ -306,7 +306,7 @@ async function ask<T>(question: (agent: AgentClient) => Promise<T>): Promise<T |
   }
 }
 
-/** Keys of the store that begin with a word: some of them, as the nearest member has them. */
+/** Returns up to KEYS_MAX store keys that begin with `word`, by a stale read from the nearest member. */
 async function keyCandidates(program: Program, word: string): Promise<Candidate[]> {
   const range = { prefix: word, limit: KEYS_MAX, keys_only: true, consistency: "stale" } as const;
   return (await askStore(program, (store) => store.range(range)))?.items.map(({ key }) => ({ value: key })) ?? [];
@@ -317,7 +317,7 @@ async function memberCandidates(program: Program): Promise<Candidate[]> {
   return members.map(({ member, role, node }) => ({ value: member, about: `${role} on ${node ?? "an unknown node"}` }));
 }
 
-/** Undefined without a store, or with one that does not answer in time. */
+/** Queries the store. Returns undefined if no store answers in time. */
 async function askStore<T>(program: Program, question: (store: StoreClient) => Promise<T>): Promise<T | undefined> {
   try {
     const { openStore } = await import("../store/kv/open_store.ts");
@@ -352,7 +352,7 @@ function firstLine(name: string, method: Method): string {
   return (method.doc ?? describeMethod(name, method)).split("\n")[0] ?? "";
 }
 
-/** `name=` for what the method takes, without what is there already; below a dot, the parts of that part. */
+/** Returns `name=` for each argument of the method that is not given yet. After a dot, returns the nested fields. */
 function argumentCandidates(schema: Schema | undefined, operands: readonly string[], word: string): Candidate[] {
   const [, methodName = "", ...words] = operands;
   const method = schema !== undefined && Object.hasOwn(schema.methods, methodName)

@@ -9,7 +9,7 @@ import { warn } from "../terminal/warn.ts";
 import { confirm } from "./confirm.ts";
 import { type DataSurvey, surveyData } from "./data_nodes.ts";
 
-/** The lease of a lost owner has to end first. */
+/** The maximum wait for the service to start. It includes the expiry of the lost owner's lease. */
 const START_MS_MAX = 40 * SECOND;
 const POLL_MS = 200 * MS;
 
@@ -26,7 +26,7 @@ export function takeoverCommand(): AnyCommand {
     .action(async (service, { from, yes }, command) => {
       const survey = await chosenFirst(service, from);
       await confirm(consequencesOf(service, survey), yes);
-      // The user may have taken a while.
+      // Survey again: the copies may have changed while the user was deciding.
       const now = await chosenFirst(service, from);
       const { node, nodeId } = now.nodes[0]!;
       if (nodeId !== survey.nodes[0]!.nodeId) {
@@ -44,7 +44,7 @@ export function takeoverCommand(): AnyCommand {
     });
 }
 
-/** A survey whose first node is the one to take over. */
+/** Surveys the copies, and puts the node that is to take over first. */
 async function chosenFirst(service: string, from: string | undefined): Promise<DataSurvey> {
   const survey = await surveyData(service);
   assertNeeded(service, survey);

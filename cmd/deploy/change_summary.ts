@@ -20,7 +20,7 @@ export interface NodePreview {
   readonly preview: DeployPreview | undefined;
 }
 
-/** A change, and the nodes that it concerns where several are asked. */
+/** A change, with the nodes that it affects if several nodes were asked. */
 type Change = DeployChange & { nodes?: string[] };
 
 /** A change as the user sees it. If it turns off a role's guard, `opens` describes what the role may do afterwards. */
@@ -28,7 +28,7 @@ type NamedChange = Change & { opens?: string };
 
 /** The key of a changed variable is this prefix and the variable's name. */
 export const VARIABLE_PREFIX = "env.";
-/** The prefixes of the keys that are listed by name alone. An option's key is its flag. */
+/** The key prefixes of the changes that are listed without their values. An option's key is its flag. */
 const NAMED = { options: "--", variables: VARIABLE_PREFIX } as const;
 
 /**
@@ -129,7 +129,7 @@ function namesOf(changes: readonly Change[], prefix: string, verb: "adds" | "cha
     .map((name) => name === "*" ? "those that this node cannot read" : name);
 }
 
-/** The warnings that a deploy with the changes of this rollback would give. */
+/** Returns the warnings for a rollback, which are the same as for a deploy with these changes. */
 export function lossWarnings(
   { service, changes, turnsOff = [] }: DeployPreview,
   role: RoleEntry | undefined,

@@ -77,7 +77,7 @@ export function command({ roles }: Program): AnyCommand {
     });
 }
 
-/** The target of a service that the cluster does not keep: one node, or a share for each. */
+/** Returns the deploy target of a service that the cluster does not keep: one node, or all nodes with `--spread`. */
 async function nodesOf({ source, name }: Release, options: DeployOptions): Promise<SourceTarget> {
   const { spread, instances, on } = options;
   assertNoKeepOptions(options);
@@ -95,7 +95,9 @@ async function nodesOf({ source, name }: Release, options: DeployOptions): Promi
   return new SpreadTarget({ by: spread ?? "node", replicas: replicas!, isNeededHere }, options);
 }
 
-/** How many to spread. Throws UsageError where that is not said, or said twice, or of one node. */
+/**
+ * Returns the replica count for `--spread`. Throws UsageError if it is missing, given twice, or combined with `--on`.
+ */
 function replicasOf({ replicas, instances, on }: DeployOptions): number {
   if (on !== undefined) throw new UsageError("--spread is over all nodes, --on is one: give one of them");
   if (replicas !== undefined && instances !== undefined) {

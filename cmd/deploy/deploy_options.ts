@@ -8,7 +8,7 @@ import { ON_NODE } from "../options/on_node_option.ts";
 import { collect } from "../options/repeatable.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
-/** What `cell deploy` and `cell swap` are told beside the file. */
+/** The options of `cell deploy` and `cell swap`. */
 export interface ReleaseOptions extends Pick<ServiceConfig, "minReplicas" | "maxReplicas" | "idleMs"> {
   instances?: number;
   env?: string[];
@@ -23,7 +23,7 @@ export interface ReleaseOptions extends Pick<ServiceConfig, "minReplicas" | "max
   json?: true | undefined;
 }
 
-/** Longer than this nobody watches two releases side by side with a command. */
+/** The maximum value of `--observe`. */
 const OBSERVE_MS_MAX = 10 * MINUTE;
 
 /** Adds the options that `cell deploy` and `cell swap` share. */
@@ -48,7 +48,7 @@ export function addReleaseOptions<Command extends AnyCommand>(command: Command):
 
 function parseCanary(text: string): number {
   const share = parsePercentage(text);
-  // "1" could be 1 % or all.
+  // Reject a bare "1", which could mean 1 % or 100 %.
   if (share !== undefined && share > 0 && (text.includes("%") ? share <= 1 : share < 1)) return share;
   throw new UsageError(`--canary: expected a share of the calls such as 5% or 0.05, found "${text}"`);
 }

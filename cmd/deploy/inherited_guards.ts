@@ -7,12 +7,12 @@ import { warn } from "../terminal/warn.ts";
 import { unknownGuardsWarning } from "./change_summary.ts";
 import { findKept, whereaboutsOf } from "./kept/fleet_queries.ts";
 
-/** Finds the access list and the sandbox that a source without a cell.toml takes over from the release before. */
+/** Finds the guards (access list and sandbox) that a source without a cell.toml inherits from the previous release. */
 export class InheritedGuards {
   /** The hashes of the current packages that cannot be read. */
   readonly #unread: string[] = [];
 
-  /** With `asksOthers`, a name that this node does not have is looked for on the other nodes. */
+  /** With `asksOthers`, a service that is not on this node is looked up on the other nodes. */
   constructor(private readonly agent: AgentClient, private readonly asksOthers: boolean) {}
 
   /** Returns the guards of the service's current release. Throws if a node that has the service does not answer. */
@@ -45,7 +45,7 @@ export class InheritedGuards {
     const origins = await unlessTooOld(agent.origins()) ?? [];
     if (origins.some(({ name, origin }) => name === service && origin !== null)) return undefined;
     const manifest = orElse(() => packageManifest(release.package), undefined);
-    // An older agent never tells the guards, so a refusal would stop every such deploy from another node.
+    // An older agent never reports guards, so refusing here would block every such deploy from another node.
     if (manifest === undefined && known === undefined) warn([unknownGuardsWarning(service)]);
     else if (manifest === undefined) this.#unread.push(release.package);
     const { allow, capsid } = manifest ?? {};
@@ -63,7 +63,7 @@ export class InheritedGuards {
         const { code, message } = toCellError(cause);
         const why =
           `${service} has no cell.toml, and ${node} does not report its [cell.access] and [cell.capsid]: ${message}`;
-        // A node that takes no commands from this one does not take the deploy either.
+        // A node that refuses this node's commands will refuse the deploy too.
         if (code === "PERMISSION_DENIED") warn([why]);
         else throw new CellError(code, why, { cause });
       }

@@ -16,7 +16,7 @@ interface Deployment {
   readonly guards: ServiceGuards | null;
 }
 
-/** After a change on the node of `agent` alone: names the other nodes that have the service. */
+/** After a change on the node of `agent` only, warns that other nodes also have the service. */
 export async function warnOfUnchangedNodes(agent: AgentClient, service: string): Promise<void> {
   const { deployedOn } = await whereaboutsOf(agent, service);
   if (deployedOn.length === 0) return;
@@ -24,7 +24,10 @@ export async function warnOfUnchangedNodes(agent: AgentClient, service: string):
   warn([`${service} is also deployed on ${nameList(deployedOn)}, where nothing changes. ${advice}`]);
 }
 
-/** Before a spread: names the variables and secrets that `newNodes` do not get from the nodes that have the service. */
+/**
+ * Before a `--spread` deploy, warns of variables and secrets that the service has on its current nodes but will lack on
+ * `newNodes`.
+ */
 export async function warnOfBareNodes(
   agent: AgentClient,
   { service, env }: DeployRequest,
@@ -33,7 +36,7 @@ export async function warnOfBareNodes(
   if (newNodes.length === 0) return;
   const { deployedOn } = await whereaboutsOf(agent, service);
   const all = await deploymentsOn(agent, service, [...deployedOn, ...newNodes]);
-  // Variables of the command replace those of every node.
+  // Variables on the command line replace every node's variables.
   const others = all.filter(({ isDeployed }) => isDeployed).map((one) => env ? { ...one, variables: [] } : one);
   const gaps = all.filter(({ node }) => newNodes.includes(node))
     .map(({ node, secrets }) => ({ node, lacking: namesBeyond(others, [...secrets, ...Object.keys(env ?? {})]) }));
@@ -54,13 +57,13 @@ export async function warnOfTakeoverLosses(
   if (deployedOn.length === 0) return;
   const all = await deploymentsOn(agent, service, deployedOn);
   const own = all.find(({ node }) => !deployedOn.includes(node));
-  // The summary of changes names the guards that this node loses, or else the only other one.
+  // The change summary covers the guards lost on only one node: this node, or else the only other one.
   if (own?.isDeployed || deployedOn.length > 1) {
     for (const { node, guards } of all) {
       warn(guardWarnings(`${service} on ${node}`, guards, { ...after, ...own?.guards }));
     }
   }
-  // Without a deployment of its own the agent fetches the settings of the others, and refuses if it cannot.
+  // If the service is not deployed on this node, the agent fetches the other nodes' settings, and refuses if it cannot.
   if (!own?.isDeployed) return;
   const silent = deployedOn.filter((name) => !all.some(({ node }) => node === name));
   if (silent.length > 0) {
@@ -84,7 +87,10 @@ function namesBeyond(deployments: readonly Deployment[], known: readonly string[
   return `${listOf("name")}, which it has on ${listOf("node")}`;
 }
 
-/** Asks this node and `nodes`. Nodes that do not answer are left out, because a warning must not make a deploy fail. */
+/**
+ * Queries the service's deployments on this node and on `nodes`. Nodes that do not answer are skipped, because a
+ * warning must not fail a deploy.
+ */
 async function deploymentsOn(agent: AgentClient, service: string, nodes: readonly string[]): Promise<Deployment[]> {
   const members = (await agent.members()).filter(({ name, isSelf }) => isSelf || nodes.includes(name));
   const answers = await askNodes(members, async (other, { name: node }): Promise<Deployment> => {
@@ -93,7 +99,7 @@ async function deploymentsOn(agent: AgentClient, service: string, nodes: readonl
       other.secrets(service),
       other.guards(service),
     ]);
-    // A deploy of the same code without variables would remove each of them.
+    // To list the variables, preview a deploy of the same code without any: it would remove each of them.
     const preview = release && await other.previewDeploy({ service, package: release.package, mode: "swap", env: {} });
     const keys = preview?.changes.map(({ key }) => key).filter((key) => key.startsWith(VARIABLE_PREFIX)) ?? [];
     const variables = keys.map((key) => key.slice(VARIABLE_PREFIX.length)).filter((name) => name !== "*");

@@ -15,7 +15,10 @@ import { parseDeployedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { sayingWhere } from "../cluster/service_elsewhere_hints.ts";
 
-/** How long the agent may take to execute its binary anew and to adopt what runs, also on a board with a busy SD card. */
+/**
+ * The time that the agent has to re-execute its binary and adopt the running workers. It allows for a board with a busy
+ * SD card.
+ */
 const EXECUTE_MS_MAX = 60 * SECOND;
 const POLL_MS = 20 * MS;
 
@@ -62,7 +65,7 @@ async function restartAgent(agent: AgentClient, node: string | undefined, detach
   warnOfNetwork(status);
 }
 
-/** The status of the agent after it has started anew. */
+/** Waits until the agent has restarted, and returns its new status. */
 async function successorOf(before: NodeStatus, node: string | undefined): Promise<NodeStatus> {
   for (const startedAt = performance.now(); performance.now() - startedAt < EXECUTE_MS_MAX;) {
     const status = await runningAgent(node).catch(notYet);
@@ -79,7 +82,9 @@ async function successorOf(before: NodeStatus, node: string | undefined): Promis
   );
 }
 
-/** Between the old program and the new one nobody accepts connections, and a slow machine may outlast one attempt. */
+/**
+ * Ignores the connection errors that occur while the agent restarts, which on a slow machine can outlast one attempt.
+ */
 function notYet(error: unknown): undefined {
   if (!(error instanceof CellError) || (error.code !== "UNAVAILABLE" && error.code !== "DEADLINE_EXCEEDED")) {
     throw error;

@@ -1,4 +1,7 @@
-/** The options that close a role, such as `--tokens`. A deploy replaces all other options, and keeps these. */
+/**
+ * Guards are the options that restrict access to a role, such as `--tokens`. A deploy keeps them, and replaces all
+ * other options.
+ */
 import { CellError } from "../../lib/base/mod.ts";
 import type { DeployChange } from "../../lib/service/agent_api/mod.ts";
 import type { RoleEntry, RoleOption } from "../../lib/service/role/mod.ts";
@@ -54,7 +57,10 @@ export function withGivenFlags(role: RoleEntry, env: Readonly<Record<string, str
   return { ...role, options };
 }
 
-/** Such a flag is not kept like a guard: it needs its other options, and a `--spread` would give it to all nodes. */
+/**
+ * Throws if a deploy omits a flag such as `--public` that a node has on. Unlike a guard, the flag is not carried over:
+ * it depends on other options, and `--spread` would give it to all nodes.
+ */
 function assertNoLoss(service: string, omitted: readonly RoleOption[], answers: readonly NodePreview[]): void {
   const lost = omitted.find(({ variable, loss }) =>
     loss && answers.some(({ preview }) => preview?.turnsOff?.includes(variable))
@@ -77,7 +83,7 @@ function withoutChangesOf(options: readonly RoleOption[], answer: NodePreview): 
   return { ...answer, preview: preview && { ...preview, changes: preview.changes.filter(isLeft) } };
 }
 
-/** The change that stands for all variables of a kept service, on a node that may not read them. */
+/** Whether the change is the placeholder for all variables of a kept service, from a node that may not read them. */
 function isUnreadable({ key }: DeployChange): boolean {
   return key === `${VARIABLE_PREFIX}*`;
 }

@@ -27,7 +27,7 @@ import { saySiteAddresses } from "./site_addresses.ts";
 type History = Pick<KeptService, "releases" | "release" | "isRollingOut">;
 
 const RELEASE_NUMBER_MAX = 2 ** 31;
-/** A package is shown by this many digits of its hash. */
+/** The number of digits of a package's hash to show. */
 const HASH_DIGITS = 12;
 
 const COLUMNS: readonly Column[] = [
@@ -113,7 +113,7 @@ function parseTarget(text: string): string {
   throw new UsageError(`${text} has no cell.toml with [app]. Give the name of a service${whole}`);
 }
 
-/** A word that can be a service's name always means that service. */
+/** Whether `text` is the path of an application. A valid service name always means the service. */
 function isAppPath(text: string): boolean {
   return text !== "" && !isServiceName(text) && isAppFolder(text);
 }

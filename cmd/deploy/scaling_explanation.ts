@@ -8,7 +8,7 @@ import { onOneLine } from "../terminal/escape_controls.ts";
 const left = (title: string): Column => ({ title, align: "left" });
 const right = (title: string): Column => ({ title, align: "right" });
 
-/** The text of `cell scale --why`. */
+/** Formats the output of `cell scale --why`. */
 export function scalingLines(report: ScalingReport, style: Style, now: Date): string[] {
   const { gauges, notes, shares, decisions } = report;
   const section = (columns: readonly Column[], rows: readonly string[][]): string[] =>

@@ -18,7 +18,7 @@ export interface Outcome {
   /** The number of instances that were up at the end. Null if the deploy was detached or failed. */
   up: number | null;
   error: { code: Code; message: string } | null;
-  /** After an error, the release that still answers there; else null. */
+  /** After an error, the release that still serves calls on the node. Otherwise null. */
   oldRelease: number | null;
 }
 
@@ -74,7 +74,7 @@ export function assertAll(service: string, outcomes: readonly Outcome[]): void {
   );
 }
 
-/** Throws when a release was replaced while nodes were away: they may come back with the old one. */
+/** Throws if a release was replaced while some nodes were unreachable, since they may return with the old release. */
 export function assertNoneSkipped(service: string, outcomes: readonly Outcome[], skipped: readonly string[]): void {
   if (skipped.length === 0 || !outcomes.some(({ action }) => action === "swapping")) return;
   const done = nameList(outcomes.map(({ node }) => node));

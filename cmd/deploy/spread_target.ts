@@ -23,7 +23,7 @@ import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
-/** How a release is spread. */
+/** The parameters of a `--spread` deploy. */
 export interface Spreading {
   by: Spread;
   /** The total number of replicas on all nodes. */
@@ -122,7 +122,7 @@ export class SpreadTarget implements SourceTarget {
     this.#shares = isLeftOut ? placed.with(-1, { ...placed.at(-1)!, member: self }) : placed;
   }
 
-  /** Works on a few shares at a time, under one line of progress. */
+  /** Runs `work` for each node's share, a few at a time, with one progress line. */
   #eachShare<T>(work: (share: Share, tell: (text: string) => void) => Promise<T>): Promise<T[]> {
     const line = new ProgressLine();
     let done = 0;
@@ -197,7 +197,10 @@ function sharesOf(
     .filter((share) => share.replicas > 0);
 }
 
-/** The release that answers on a node where `failed` did not take over; null if none does, or the node does not say. */
+/**
+ * Returns the release that still serves calls on a node where the release `failed` did not start. Null if there is
+ * none, or if the node does not answer.
+ */
 async function oldReleaseOn(member: Member, service: string, failed: number | null): Promise<number | null> {
   const [answer] = await askNodes([member], (agent) => agent.status());
   const found = answer?.value?.services.find(({ name, up, state }) => name === service && (up > 0 || state === "idle"));

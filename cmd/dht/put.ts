@@ -11,7 +11,7 @@ import { isHash } from "./get.ts";
 import { itemHash, itemKey, plainSaltOption } from "./item_key.ts";
 import { bootstrapOption, given, keyOption, parseTtl, withDht } from "./open_dht.ts";
 
-/** The largest value of the DHT (`lib/dht/values`), which this command does not load. */
+/** The maximum size of a DHT value. It repeats the limit of `lib/dht/values`, which this command does not load. */
 const STDIN_BYTES_MAX = 256 * KIB;
 const TOO_LONG = `stdin: the value is too long: expected at most ${STDIN_BYTES_MAX} bytes`;
 

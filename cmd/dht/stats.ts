@@ -19,7 +19,7 @@ export function statsCommand(program: Program): AnyCommand {
     .action(async ({ bootstrap, json }) => {
       const stats = await withDht(program, bootstrap, (dht) => dht.stats());
       if (json) return await printJson(stats);
-      // It comes with all of `cell backup`, which the other actions need not load.
+      // Imported lazily, because this loads all of `cell backup`, which the other subcommands do not need.
       const { formatSize } = await import("../node/backup.ts");
       await printLines(statsLines(stats, formatSize));
     });
@@ -55,7 +55,7 @@ function socketLines({ id, listen, address, udp, buckets }: SocketStats): string
   ];
 }
 
-/** The bars from the first to the last one that is not empty. */
+/** Formats a histogram, without the empty bars at either end. */
 function histogram(title: string, bars: readonly Bar[], labelOf: (bound: number) => string): string[] {
   const isUsed = ({ count }: Bar): boolean => count > 0;
   const most = Math.max(...bars.map(({ count }) => count));

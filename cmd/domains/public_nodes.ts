@@ -10,7 +10,7 @@ const POLL_MS = 200 * MS;
 /** The advice to show if the cluster has no public node. */
 export const GO_PUBLIC = "On the node that the internet reaches, run: cell deploy gateway --public";
 
-/** A public node, and its last answer. */
+/** A public node, with its last reported status. */
 export interface PublicNode {
   readonly id: string;
   agent: AgentClient;
@@ -21,13 +21,13 @@ export interface PublicNode {
 export class PublicNodes implements AsyncDisposable {
   /** The public nodes, sorted by name. */
   nodes: PublicNode[] = [];
-  /** A sentence for each node that runs a gateway and has not answered. */
+  /** A message for each gateway node that did not answer. */
   readonly silent: string[] = [];
   /** A note to print before `GO_PUBLIC` if members are offline, since one of them may be public. Otherwise empty. */
   offNote = "";
   readonly #connections = new AsyncDisposableStack();
 
-  /** Asks this node, and all others that run a gateway. */
+  /** Connects to this node and to all other nodes that run a gateway, and fetches their status. */
   static async connect(): Promise<PublicNodes> {
     const found = new PublicNodes();
     const own = await found.#connect();
@@ -67,7 +67,7 @@ export class PublicNodes implements AsyncDisposable {
       .sort((one, other) => one.host.localeCompare(other.host));
   }
 
-  /** Asks again until `holds` is true of every node that answers. Returns false if it is not after `timeoutMs`. */
+  /** Polls until `holds` is true for every node that answers. Returns false on timeout. */
   async until(holds: (status: PublicNodeStatus) => boolean, timeoutMs: number): Promise<boolean> {
     const all = this.nodes;
     for (const endMs = performance.now() + timeoutMs;; await Bun.sleep(POLL_MS)) {
@@ -90,7 +90,10 @@ export class PublicNodes implements AsyncDisposable {
     return this.#connections.disposeAsync();
   }
 
-  /** Returns whether the node has answered. The connection to another node ends with its agent, so it is made anew. */
+  /**
+   * Refreshes a node's status, and returns whether the node answered. Reconnects if needed, since the connection closes
+   * when that node's agent exits.
+   */
   async #refresh(node: PublicNode): Promise<boolean> {
     const status = await node.agent.publicNode().catch(() => undefined);
     if (status) node.status = status;

@@ -7,7 +7,7 @@ import { warn } from "../terminal/warn.ts";
 import { waitReason } from "./backlog_reasons.ts";
 import { isHandlerListed } from "../options/service_name.ts";
 
-/** The dead letters of all nodes, oldest first. Warns of those that may be missing. */
+/** Returns the dead letters of all nodes, oldest first. Warns if the list may be incomplete. */
 export async function listDeadLetters(agent: AgentClient): Promise<DeadLetter[]> {
   const all: DeadLetter[] = [];
   try {
@@ -25,7 +25,10 @@ export async function listDeadLetters(agent: AgentClient): Promise<DeadLetter[]>
   }
 }
 
-/** `cell events retry --all`, for the `named` handlers or else for all. Throws after the others if some letters stay dead. */
+/**
+ * Implements `cell events retry --all`, for the `named` handlers or else for all. If some dead letters cannot be
+ * retried, it retries the rest and then throws.
+ */
 export async function retryAll(agent: AgentClient, named: readonly string[], json: boolean): Promise<void> {
   const [{ handlers: rows }, parties] = await Promise.all([agent.eventsStatus(), agent.eventParties()]);
   const known = rows.filter(isHandlerListed).map(({ handler }) => handler);

@@ -71,7 +71,7 @@ export function command(): AnyCommand {
     });
 }
 
-/** Publishes the values of stdin one after the other. The first that fails ends it, with its line. */
+/** Publishes the JSON values of stdin in sequence. Stops at the first failure, and reports its line. */
 async function publishStdin(
   publisher: EventPublisher,
   name: string,
@@ -89,7 +89,7 @@ async function publishStdin(
 
 let lastWarning: string | undefined;
 
-/** The values of stdin mostly share their fields, and so their warning. */
+/** Prints a warning unless it repeats the last one, as it mostly would for the values from stdin. */
 function warnOnce(line: string): void {
   if (line !== lastWarning) warn([lastWarning = line]);
 }

@@ -52,7 +52,10 @@ export async function main(args: string[], { version }: Program): Promise<void> 
   }
 }
 
-/** An agent that names no binary has started the guard from it, and has not kept the previous one. */
+/**
+ * Runs the upgrade guard. An empty `binary` means that the agent started the guard from the new binary without saving
+ * the previous one.
+ */
 async function guard(binary: string): Promise<void> {
   if (binary === "") keepPrevious(process.execPath, agentBinary()?.running ?? process.execPath);
   await upgradeNode(binary || process.execPath);

@@ -35,7 +35,7 @@ export function command(): AnyCommand {
     });
 }
 
-/** `45 KiB`, `3.2 MiB` */
+/** Formats a size: `45 KiB`, `3.2 MiB`. */
 export function formatSize(bytes: number): string {
   return bytes < MIB ? `${Math.ceil(bytes / KIB)} KiB` : formatMemory(bytes);
 }

@@ -11,12 +11,12 @@ import { onlyDataWarnings } from "../cluster/absence_warnings.ts";
 import { keptAtOnce } from "../deploy/kept/fleet_queries.ts";
 import { stayingEvents } from "../events/departing_node.ts";
 
-/** How long all of it may take, unless a service has a longer `drain_timeout` than the default. */
+/** The timeout of the whole shutdown, unless a service has a longer `drain_timeout` than the default. */
 const DOWN_MS_MAX = 30 * SECOND;
-/** The agent has this long to say what stays on its node. */
+/** The timeout for asking the agent which data stays on its node. */
 const ASK_MS_MAX = 5 * SECOND;
 const POLL_MS = 20 * MS;
-/** More names than this do not help. */
+/** The maximum number of services that a message lists. */
 const LISTED_MAX = 8;
 
 /** `cell down` */
@@ -48,7 +48,10 @@ export function command(): AnyCommand {
     });
 }
 
-/** The data that other nodes will miss. If the agent does not answer, `down` goes on without this warning. */
+/**
+ * Returns warnings about data that exists only on this node. If the agent does not answer, `down` continues without
+ * them.
+ */
 async function stayingData(agent: AgentClient): Promise<string[]> {
   const members = await answerWithin(agent.members().catch(() => []), ASK_MS_MAX) ?? [];
   const self = members.find(({ isSelf }) => isSelf);
@@ -64,7 +67,7 @@ async function connectOrAbsent(timeoutMs: number): Promise<AgentClient | undefin
   }
 }
 
-/** The agent may end before its answer has left. */
+/** Asks the agent to shut down. The agent may exit before it has sent its answer. */
 async function shutDown(agent: AgentClient): Promise<void> {
   try {
     await agent.shutdown();
@@ -73,7 +76,7 @@ async function shutDown(agent: AgentClient): Promise<void> {
   }
 }
 
-/** Instances whose agent has died end as they would with one: they drain on SIGTERM. */
+/** Stops the instances whose agent has died. They drain on SIGTERM, as they would with an agent. */
 async function endOrphans(instances: readonly NameOwner[], limitMs: number): Promise<void> {
   if (instances.length === 0) return say("nucleus is not running, nor is any deployed service");
   say(`nucleus is not running; draining its remaining instances: ${listed(instances)}`);
@@ -87,11 +90,11 @@ function signalEnd(pid: number): void {
   try {
     process.kill(pid, "SIGTERM");
   } catch {
-    // It has ended by itself.
+    // The process has already exited.
   }
 }
 
-/** A process that is to end, and a name that it has. */
+/** A process that is being stopped, and the service name that it owns. */
 interface Ending {
   readonly owner: NameOwner;
   readonly pid: number;
@@ -106,8 +109,8 @@ function processesOf(named: readonly NameOwner[]): Ending[] {
 }
 
 /**
- * Waits until no name is held and no process is left, and shows how many there are still. A process gives its name up
- * first and ends when it has answered its calls.
+ * Waits until all names are released and all processes have exited, and shows how many remain. A process releases its
+ * name first, and exits once it has answered its calls.
  */
 async function untilGone(ending: readonly Ending[], hold: () => NameOwner[], limitMs: number): Promise<void> {
   const line = new ProgressLine();
@@ -138,7 +141,7 @@ function deployedOwners(): NameOwner[] {
   return nameOwners().filter(({ number }) => number !== undefined);
 }
 
-/** `hello (3 instances), shop (1 instance)` */
+/** Lists instances by service: `hello (3 instances), shop (1 instance)`. */
 function listed(instances: readonly NameOwner[]): string {
   const counts = Map.groupBy(instances, ({ service }) => service);
   const names = [...counts].map(([service, group]) => `${service} (${counted(group.length, "instance")})`);

@@ -8,13 +8,13 @@ import { type AnyCommand, createCommand, type Program } from "../cli/command.ts"
 import { selfCommand } from "../cli/self_exec_argv.ts";
 import { say } from "../terminal/stderr.ts";
 
-/** What `cell up` adds. */
+/** The flag with which `cell up` starts the agent in the background. */
 export const DETACHED = "--detached";
-/** The additions that `cell dev` makes to the agent. */
+/** The flag with which `cell dev` makes the agent exit together with its parent. */
 export const WITH_PARENT = "--with-parent";
 /**
- * `cell worker` sets it to "off" and goes on as `cell nucleus`: other programs, earlier versions too, know an agent by that
- * command, and the environment stays when the binary is executed anew.
+ * `cell worker` sets this variable to "off" and continues as `cell nucleus`, because other programs, including older
+ * versions, recognize an agent by that command. The variable survives a re-exec of the binary.
  */
 const ROLES_VARIABLE = "CELL_AGENT_ROLES";
 
@@ -53,7 +53,7 @@ export function workerCommand(program: Program): AnyCommand {
     });
 }
 
-/** `command` is what the process is executed as when the binary was replaced. */
+/** Runs the agent. `command` is the command line to re-execute after the binary has been replaced. */
 async function runAgent(
   command: string[],
   { version, roles }: Program,
@@ -70,7 +70,7 @@ async function runAgent(
   await runNodeAgent({
     version,
     roles: process.env[ROLES_VARIABLE] === "off" ? undefined : roles,
-    // A container may have less than its machine; 0 says that it has no limit of its own.
+    // A container may have less memory than its machine. `constrainedMemory` returns 0 if there is no limit.
     memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Infinity),
     log: (line) => {
       // The file may have been removed or renamed since the last line.

@@ -11,7 +11,7 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
-/** An agent that takes longer for this hangs. */
+/** The time after which an agent counts as hung. */
 const ANSWER_MS_MAX = 5 * SECOND;
 const UNANSWERED: ReadonlySet<string> = new Set(["DEADLINE_EXCEEDED", "UNAVAILABLE"]);
 
@@ -41,7 +41,7 @@ export function command({ roles }: Program): AnyCommand {
     });
 }
 
-/** The cluster cannot be judged without the agent of this node: its silence is the result then. */
+/** Returns the cluster's health. If the local agent does not answer, that failure is the result. */
 async function askCluster(roles: readonly string[]): Promise<Health & { warnings: string[] }> {
   const { clusterHealth } = await import("./cluster_health.ts");
   try {
@@ -53,7 +53,9 @@ async function askCluster(roles: readonly string[]): Promise<Health & { warnings
   }
 }
 
-/** No answer is one, too: whoever watches a node has to hear of an agent that hangs. */
+/**
+ * Returns a node's health. An agent that does not answer is reported as unhealthy, so that monitoring notices a hang.
+ */
 async function askHealth(node: string | undefined): Promise<Health & { warnings: string[] }> {
   const deadline = new Deadline(ANSWER_MS_MAX);
   try {

@@ -25,7 +25,7 @@ import { type LogNodes, namedNode, nodesFor } from "./merged_logs/log_nodes.ts";
 import { mergedLines } from "./merged_logs/merged_lines.ts";
 
 const LINES_DEFAULT = 100;
-/** More commands than this do not help. */
+/** The maximum number of nodes for which a hint shows a command. */
 const NODES_SHOWN_MAX = 5;
 
 /** `cell logs` */
@@ -92,10 +92,10 @@ export function command(): AnyCommand {
     });
 }
 
-/** The line of one log line: `2026-11-21T12:00:00.123Z hello@2 text`, its beginning dimmed. */
+/** Formats a log line as `2026-11-21T12:00:00.123Z hello@2 text`, with the prefix dimmed. */
 export function textLine({ instance, time, stream, text }: LogLine, style: Style): string {
   const prefix = style.dim(`${time.toISOString()} ${instance}`);
-  // What the agent notes is not what the service has printed.
+  // Set the agent's messages apart from the service's own output.
   return `${prefix} ${stream === "system" ? style.yellow(`-- ${text}`) : text}\n`;
 }
 
@@ -133,7 +133,10 @@ async function printMerged(
   await output.end();
 }
 
-/** Why there is nothing to show; throws NOT_FOUND, which says on which nodes there is, when there is no such service. */
+/**
+ * Explains why a service has no log lines. If the service is not on this node, throws NOT_FOUND with the nodes that
+ * have it.
+ */
 async function nothingLogged(service: string): Promise<void> {
   const running = nameOwners();
   const own = running.filter((owner) => owner.service === service);
@@ -151,7 +154,7 @@ async function nothingLogged(service: string): Promise<void> {
   throw new CellError("NOT_FOUND", `there is no log of a service named ${service}.${near}`);
 }
 
-/** Lines of another node's logs, as its agent gives them. */
+/** Prints another node's log lines, fetched from its agent. */
 async function printRemote(node: string, query: LogQuery, format: (line: LogLine) => string): Promise<void> {
   await using agent = await connectToAgent({ node });
   const lines = agent.logs(query);
@@ -162,7 +165,7 @@ async function printRemote(node: string, query: LogQuery, format: (line: LogLine
   await output.end();
 }
 
-/** `NODE/SERVICE`, or the service alone for this node. Throws UsageError. */
+/** Parses `NODE/SERVICE`, or `SERVICE` for this node. Throws UsageError. */
 function parsePlacedName(text: string): { node: string | undefined; service: string } {
   const slash = text.lastIndexOf("/");
   if (slash === -1) return { node: undefined, service: parseObservedName(text) };

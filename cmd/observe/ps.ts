@@ -115,7 +115,7 @@ async function listNode(
   for (const note of gapNotes(shown)) say(note);
 }
 
-/** Throws NOT_FOUND unless the service is deployed: then it may well have no instance. */
+/** Throws NOT_FOUND unless the service is deployed. A deployed service may have no instances. */
 async function assertKnown(service: string, { processes, node }: Snapshot): Promise<void> {
   const deployed = node?.services.map(({ name }) => name) ?? [];
   if (deployed.includes(service)) return;

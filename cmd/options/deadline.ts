@@ -1,6 +1,6 @@
 import { answerWithin, CellError, formatExactDuration } from "../../lib/base/mod.ts";
 
-/** A point in time that several steps share: `--timeout` bounds a command, not each of its parts. */
+/** A deadline that several steps share, so that `--timeout` bounds the whole command and not each step. */
 export class Deadline {
   readonly #startedAt = performance.now();
 

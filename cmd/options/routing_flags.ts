@@ -14,7 +14,7 @@ export function priorityOption(): Option<"--priority <level>", undefined, undefi
     .argParser((text) => checked("priority", text.toLowerCase()));
 }
 
-/** The options of a client for what these flags say. */
+/** Converts `--strategy` and `--priority` to client options. */
 export function routingOf(
   { strategy, priority }: { strategy?: RoutingOptions["strategy"]; priority?: RoutingOptions["priority"] },
 ): { routing: RoutingOptions } {

@@ -28,12 +28,12 @@ export function isListed(name: string): boolean {
   return stagedName(name, currentStage()) === name;
 }
 
-/** SERVICE.METHOD or SERVICE, in the command's stage. */
+/** Converts SERVICE.METHOD or SERVICE to its name in the command's stage. */
 export function stagedHandler(handler: string): string {
   return handler.replace(/^[^.]+/, (service) => stagedName(service, currentStage()));
 }
 
-/** `isListed` for a row with SERVICE.METHOD. */
+/** Like `isListed`, for a row whose `handler` is SERVICE.METHOD. */
 export function isHandlerListed({ handler }: { readonly handler: string }): boolean {
   return stagedHandler(handler) === handler;
 }

@@ -104,7 +104,7 @@ function signCommand(): AnyCommand {
     .action(async (file, options) => await (await actions()).signFile(file, options));
 }
 
-/** A command that the authority signs. */
+/** Creates a subcommand whose change is signed with the authority key. */
 function byAuthority(name: string, summary: string, help: HelpParts) {
   return createSubcommand(name, summary, help)
     .option("--authority <file>", "the file of cell registry key export")

@@ -14,7 +14,7 @@ const LINE_COLUMNS: readonly Column[] = [
   ...["TIME", "RECORD", "PACKAGE"].map((title): Column => ({ title, align: "left" })),
 ];
 
-/** The options of the commands that the authority signs. */
+/** The options of the commands that need the authority's signature. */
 interface AuthorityOptions extends AmendOptions {
   readonly authority?: string | undefined;
   readonly threshold?: number | undefined;

@@ -5,18 +5,18 @@ import { clientLink, GREETING, HEARTBEAT_MS, SERVER_COMMAND, SESSION_SCHEMA } fr
 import { Ssh } from "./ssh.ts";
 import { lossReason } from "../../lib/net/mod.ts";
 
-/** The usual places of `cell` that the PATH of a command over ssh may lack. */
+/** The usual install folders of `cell`, which may be missing from the PATH of an ssh command. */
 const PLACES = ["$HOME/.local/bin", "$HOME/bin", "/usr/local/bin", "/opt/homebrew/bin"];
 /** The only text that the server's shell gets. It means the same in sh, fish and csh. */
 const COMMAND = `exec /bin/sh -c 'PATH="$PATH:${PLACES.join(":")}"; exec cell ${SERVER_COMMAND}'`;
-/** Part of the error for a host from before `--remote`. */
+/** Part of the error for a host whose Cell predates `--remote`. */
 export const TOO_OLD = "its cell is too old for --remote";
 /** The maximum amount of output from login scripts before the greeting. */
 const NOISE_BYTES_MAX = 1 * MIB;
 
 /**
- * Starts `cell ssh-server` on `host`, and returns its client. Throws one line if that fails. `onLost` gets the reason if the
- * connection ends later, before any call fails.
+ * Starts `cell ssh-server` on `host` and returns its client, or throws a one-line error. If the connection is lost
+ * later, `onLost` gets the reason before any call fails.
  */
 export async function openSession(host: string, onLost: (error: CellError) => void): Promise<RpcClient> {
   const ssh = new Ssh(host, COMMAND);
@@ -35,7 +35,7 @@ export async function openSession(host: string, onLost: (error: CellError) => vo
     );
   });
   const session = createClient(link, { schema: SESSION_SCHEMA, service: host });
-  // Only the request matters: ssh notices a server that has vanished.
+  // Ignore the heartbeat's result, since ssh itself detects a lost server.
   setInterval(() => void Promise.allSettled([session.call("heartbeat", [])]), HEARTBEAT_MS).unref();
   return session;
 }

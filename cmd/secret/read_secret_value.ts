@@ -6,7 +6,7 @@ import { prompt, say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
-/** A variable has 128 KiB at most; in UTF-16 its text takes twice as many bytes. */
+/** The maximum size of the input. A variable has at most 128 KiB, which takes twice as much in UTF-16. */
 const INPUT_BYTES_MAX = 256 * KIB;
 const ERASING = new Set(["\x7f", "\b"]);
 const ENDING = new Set(["\r", "\n", "\x04"]);
@@ -20,7 +20,7 @@ export async function readUnseen(label: string): Promise<string> {
     : valueIn(await readStdin(INPUT_BYTES_MAX, "the value is too long: expected at most 128 KiB"));
 }
 
-/** The value of a secret, by `readUnseen`. Throws UsageError for an empty one. */
+/** Reads a secret's value with `readUnseen`. Throws UsageError if it is empty. */
 export async function readSecret(name: string): Promise<string> {
   const value = await readUnseen(`Value of ${name}`);
   if (value !== "") return value;
@@ -66,7 +66,10 @@ async function readSecretsFile(path: string): Promise<{ name: string; value: str
   }
 }
 
-/** The secrets in the text of a file of variables. Throws INVALID_ARGUMENT, also for an empty value and for no secret. */
+/**
+ * Parses secrets from the text of an environment file. Throws INVALID_ARGUMENT, also if a value is empty or the file
+ * has no secrets.
+ */
 export function secretsIn(text: string, source: string): { name: string; value: string }[] {
   const variables = parseEnvironment([], text, source, (line) => warn([line]));
   const secrets = Object.entries(variables).map(([name, value]) => ({ name, value }));

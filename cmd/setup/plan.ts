@@ -9,13 +9,13 @@ import { AGENT_BINARY, AGENT_HOME, AGENT_USER, COMMAND_BINARY, PENDING_FOLDER, U
 import type { NodeConfig } from "./node_settings.ts";
 import { UNIT_TEXT } from "./systemd_unit.ts";
 
-/** A slow board has this long to start its agent. */
+/** The timeout for the agent's start, which allows for a slow board. */
 const START_SECONDS_MAX = 90;
 
 /** One change of a machine. */
 export interface Step {
   readonly title: string;
-  /** Runs as root. */
+  /** The shell script, which runs as root. */
   readonly script: string;
   /** The script's stdin. At most one step of a plan has it. */
   readonly input?: Uint8Array;
@@ -45,7 +45,7 @@ export function assertManageable({ systemd, unit }: HostFacts): void {
   }
 }
 
-/** The steps that a machine lacks. */
+/** Returns the setup steps that a machine still needs. */
 export function planSetup(facts: HostFacts, binary: Binary, config: NodeConfig): Step[] {
   const steps: Step[] = facts.commandHash === binary.sha256 ? [] : [copyStep(binary)];
   const add = (title: string, ...lines: string[]): void => void steps.push({ title, script: lines.join("\n") });

@@ -13,7 +13,7 @@ import { say } from "../terminal/stderr.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
 const TTL_MS = 15 * SECOND;
-/** A change of the leader has to fit into three fifths of it. */
+/** The minimum TTL of a lock. A leader election has to fit into three fifths of it. */
 const TTL_MS_MIN = 3 * SECOND;
 
 /** `cell lock` */
@@ -48,7 +48,7 @@ export function command(program: Program): AnyCommand {
     });
 }
 
-/** Takes the lock. Throws OutcomeError if somebody else has the lock for longer than `waitMs`, or a signal comes. */
+/** Acquires the lock. Throws OutcomeError if it is not free within `waitMs`, or if a signal arrives. */
 async function waitForLock(
   store: StoreClient,
   name: string,
@@ -70,7 +70,7 @@ async function waitForLock(
         first = owner;
         if (waitMs === 0) return giveUp(`taken by ${first}`, EXIT.lockTaken);
         say(`lock ${name}: waiting for ${first}`);
-        // A lock that is free is taken, however short the time.
+        // The timer starts only once the lock is contended, so a free lock is acquired however short `waitMs` is.
         if (waitMs === undefined) return;
         timer ??= setTimeout(() => giveUp(`taken for ${formatDuration(waitMs)}, by ${first}`, EXIT.lockTaken), waitMs);
       },

@@ -12,7 +12,7 @@ export interface InputValue {
   readonly value: unknown;
 }
 
-/** The JSON values of stdin as they arrive: one on each line, or over several lines, as people and tools indent them. */
+/** Yields the JSON values of stdin as they arrive. A value may be on one line, or pretty-printed over several. */
 export async function* stdinJson(
   lines: AsyncIterable<InputLine> = stdinLines(),
 ): AsyncGenerator<InputValue, void, void> {

@@ -34,7 +34,7 @@ export async function* stdinLines(
       const line = finishLine();
       if (line.text !== "") yield line;
     }
-    // A copy: the chunk's memory may be used again.
+    // Copy the bytes, because the chunk's memory may be reused.
     if (start < chunk.length) parts.push(chunk.slice(start));
     pendingBytes += chunk.length - start;
     if (pendingBytes > LINE_BYTES_MAX) {

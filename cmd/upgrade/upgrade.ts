@@ -57,7 +57,7 @@ function targetOf(from: string | undefined, allowsDowngrade: boolean): Target {
   return { binaryFor, allowsDowngrade };
 }
 
-/** A host from before `--remote` is upgraded first. */
+/** Connects to `host`. If its Cell is too old for `--remote`, upgrades it over ssh first. */
 async function connect(program: Program, host: string, target: Target): Promise<void> {
   try {
     await runInSession(program, host, "client", ["upgrade"]);

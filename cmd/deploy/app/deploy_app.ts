@@ -32,7 +32,7 @@ export async function deployApp(path: string, options: AppOptions): Promise<void
     const message = `${toCellError(error).message}. To deploy to a server instead, add --remote USER@HOST`;
     throw new CellError("UNAVAILABLE", message, { retryable: false, cause: error });
   });
-  // These refusals need no build, which may be slow.
+  // Run these checks first, since they do not need the build, which may be slow.
   await membersOf(agent, app, scope.services);
   await assertSecretsSet(agent, scope.services);
   const packages = await buildApp(agent, scope, options);
@@ -57,7 +57,7 @@ export async function deployApp(path: string, options: AppOptions): Promise<void
     throw error;
   }
   await lock.confirm();
-  // A removal cannot be taken back, so it comes last. Its record lets a rollback say so.
+  // A removal cannot be undone, so it comes last. It is recorded so that a rollback can tell the user.
   const pruned = options.prune ? plan.left : [];
   if (pruned.length > 0) await agent.beginAppStep(app, plan.steps.length, pruned);
   await agent.finishAppDeploy(app, [...plan.services.keys()]);
@@ -74,7 +74,7 @@ export async function deployApp(path: string, options: AppOptions): Promise<void
 
 /** Makes the preparatory changes, which replace no code and are not undone if the deploy fails. */
 async function prepareCluster(agent: AgentClient, changed: readonly ServicePreview[]): Promise<void> {
-  // Two services of one step would both found the store.
+  // Create the store here, or else two services of one step would both create it.
   const first = changed.find(({ prepared, kept }) => dataSettings(prepared.built.config) && kept?.copies === undefined);
   if (first) await (await import("../kept/data_store.ts")).provideStore(agent, first.prepared.built.service);
   for (const { prepared, byHand } of changed) if (byHand !== undefined) await keepAsItRuns(prepared.built, byHand);
@@ -96,7 +96,7 @@ async function applySteps(
   for (const [index, step] of plan.steps.entries()) {
     await lock.confirm();
     const begun = agent.beginAppStep(app, index, step);
-    // Without the first record, the pending ones are those of an earlier run, which must not be taken back.
+    // If recording the first step fails, the pending records belong to an earlier run and must not be rolled back.
     if (index === 0) await begun;
     const failures = await failuresOf(step, async (service) => {
       const { target, prepared, changes } = plan.services.get(service)!;
@@ -108,7 +108,7 @@ async function applySteps(
   return new Map();
 }
 
-/** Until it is disposed, Ctrl-C prints `text` before it ends the command. */
+/** Makes Ctrl-C print `text` before it ends the command, until the result is disposed. */
 function sayOnInterrupt(text: string): Disposable {
   const interrupt = (): void => {
     say(text);

@@ -41,7 +41,10 @@ const ADVICE = "--parallel keeps the old species beside it, --force replaces it 
 
 type ClusterOptions = KeepOptions & ReleaseOptions & { leaveData?: true; takesHostsFrom?: string[] };
 
-/** Whether a deploy goes to the cluster: in a stage, by `--keep`, because the name is kept already, or by its cell.toml. */
+/**
+ * Whether a deploy targets the cluster: in a stage, with `--keep`, if the service is already kept, or if its cell.toml
+ * asks for that.
+ */
 export async function isForCluster(release: Release, options: KeepOptions & ReleaseOptions): Promise<boolean> {
   if (stageOfSource(release.source) !== undefined) {
     if (options.on === undefined) return true;
@@ -67,7 +70,10 @@ export async function isForCluster(release: Release, options: KeepOptions & Rele
   return false;
 }
 
-/** The cluster, which places the replicas and rolls the release out. Throws UsageError for options that it cannot follow. */
+/**
+ * Returns the deploy target for the cluster, which places the replicas and rolls the release out. Throws UsageError for
+ * unsupported options.
+ */
 export function clusterTarget(release: Release, options: ClusterOptions): SourceTarget {
   const { source } = release;
   if (typeof source !== "string" && source.dismiss !== undefined) {
@@ -92,7 +98,7 @@ export function clusterTarget(release: Release, options: ClusterOptions): Source
     connect: () => connectFleet(),
     async preview(agent, prepared) {
       const request = requestOf(prepared);
-      // The deploy would make a random key, and a secret wins over a variable.
+      // The deploy would generate a random key as a secret, which would override this variable.
       if (dataSettings(prepared.built.config)?.backup !== undefined && request.env?.[BACKUP_KEY_SECRET] !== undefined) {
         throw new UsageError(
           `${BACKUP_KEY_SECRET} is a secret, not a variable. Set it with: cell secret set ${request.service} ${BACKUP_KEY_SECRET}`,
@@ -103,7 +109,7 @@ export function clusterTarget(release: Release, options: ClusterOptions): Source
       await assertKeyCanBeShown(agent, prepared.built);
       await ableMembers((await agent.members()).filter(({ state }) => state === "alive"), request);
       const preview = await sendAndPreview(agent, prepared, request, before);
-      // Such an agent would drop the share, and give the release all calls.
+      // An agent that is too old to preview would ignore the canary's share, and send all calls to the new release.
       if (preview === undefined && request.canary !== undefined) {
         throw new CellError(
           "FAILED_PRECONDITION",
@@ -128,7 +134,10 @@ export function clusterTarget(release: Release, options: ClusterOptions): Source
   };
 }
 
-/** Under `--remote` this sends the package first. That of the current release is sent only if the node cannot do without. */
+/**
+ * Previews the deploy. Under `--remote` it uploads the package first; the current release's package is uploaded only if
+ * the node needs it.
+ */
 async function sendAndPreview(
   agent: AgentClient,
   { built }: Prepared,
@@ -184,7 +193,7 @@ async function keep(
     return false;
   }
   if (action !== "unchanged" && beforeReleaseOf(packageManifest(request.package))) warnOfUnmigratedFiles(kept);
-  // Such a service gets more replicas only once its release has passed.
+  // An exactly-one service gets more replicas only after its release has succeeded.
   if (action === "swapping" && before?.keep === "exactly-one") warnOfSeparateFiles(before, kept);
   if (action === "swapping" && options.observe !== 0 && programSettings(packageManifest(request.package)).http) {
     await sayIfUnvisited(agent, service, true);
@@ -202,7 +211,10 @@ function noConfigError(service: string): CellError {
   );
 }
 
-/** False without an agent: the deploy tells its wrong usage first, and then that none runs. Throws like `meansCluster`. */
+/**
+ * Whether the cluster already keeps the service. False without an agent, so that usage errors are reported before the
+ * missing agent. Throws like `meansCluster`.
+ */
 async function isKeptAlready(service: string, on: string | undefined): Promise<boolean> {
   try {
     await using agent = await connectToAgent();
@@ -213,7 +225,7 @@ async function isKeptAlready(service: string, on: string | undefined): Promise<b
   }
 }
 
-/** The name and the cell.toml of a source; undefined if they cannot be read. The build then says why. */
+/** Returns a source's service name and cell.toml, or undefined if they cannot be read. The build then reports why. */
 function entryOf({ source, name }: Release): { name: string; config: ServiceConfig } | undefined {
   if (typeof source !== "string") return { name: name ?? source.name, config: {} };
   return orElse(

@@ -19,7 +19,7 @@ import {
   upText,
 } from "./status_text.ts";
 
-/** Shows on stderr the steps of a kept service until it has settled, and returns it as it is then; null once it is removed. */
+/** Shows a kept service's progress on stderr until it settles. Returns its final state, or null if it was removed. */
 export async function followRollout(agent: AgentClient, service: string): Promise<KeptService | null> {
   const line = new ProgressLine();
   let last: KeptService | null = null;
@@ -37,7 +37,7 @@ export async function followRollout(agent: AgentClient, service: string): Promis
   return last;
 }
 
-/** Follows a change that makes no release. Throws unless every chosen node has done its part. */
+/** Follows a change that creates no release, such as scaling. Throws unless every chosen node has applied it. */
 export async function settleKept(agent: AgentClient, service: string): Promise<KeptService> {
   const kept = await followRollout(agent, service);
   if (kept === null) throw removedError(service);
@@ -81,7 +81,10 @@ interface AbsentNode {
   readonly reason: string;
 }
 
-/** Nodes that report no status for the service because they are off or too old. The first kind catches up by itself. */
+/**
+ * Returns the nodes that report no status for the service because they are off or too old. Nodes that are off catch up
+ * when they return.
+ */
 async function absentNodes(agent: AgentClient, { holders }: KeptService): Promise<AbsentNode[]> {
   const { nodes } = await agent.fleet();
   return nodes.filter(({ id }) => !holders.some(({ nodeId }) => nodeId === id)).flatMap(({ name, isLive, canKeep }) => {
@@ -112,7 +115,7 @@ function outcomeOf(
   };
 }
 
-/** Throws if the release was undone, or another one has taken its place. */
+/** Throws if the release was undone or replaced by another release. */
 function assertCurrent({ release, id }: KeepAnswer, kept: KeptService, before: KeptService | null): void {
   const { name, undone } = kept;
   if (undone?.release === release) {

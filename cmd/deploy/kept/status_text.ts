@@ -21,7 +21,7 @@ export function nodesIn({ holders }: KeptService, ...states: HolderState[]): Kep
   return holders.filter(({ state }) => states.includes(state));
 }
 
-/** The names of the nodes on which instances answer. */
+/** Returns the names of the nodes that have at least one instance up. */
 export function answeringNodes({ holders }: KeptService): string[] {
   return holders.filter(({ up }) => up > 0).map(({ node }) => node);
 }
@@ -68,8 +68,8 @@ export function survivorText(kept: KeptService): string {
 }
 
 /**
- * A line on the settings after an undone release. They differ from `before` after a command such as `cell scale` during the
- * roll-out, and where an agent of an earlier release has recorded the deploy.
+ * Describes the settings after an undone release. They differ from `before` if a command such as `cell scale` ran
+ * during the roll-out, or if an older agent recorded the deploy.
  */
 export function resizedText(before: KeptService | null, kept: KeptService): string {
   if (before === null || before.release === null || before.isRollingOut) return "";

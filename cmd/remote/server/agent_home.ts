@@ -23,7 +23,7 @@ export function enterAgentHome(args: readonly string[]): void {
   process.setgroups!(groups);
   process.setgid!(groups[0]!);
   process.setuid!(owner.uid);
-  // The rest of root's environment is not for that user to read.
+  // The agent's user must not see the rest of root's environment.
   const env = { PATH: process.env["PATH"], LANG: process.env["LANG"], HOME: path, CELL_HOME: path };
   execute({ command: selfCommand(...args), env, ignoredSignals: [], heldSignals: [] });
 }
@@ -38,7 +38,10 @@ function findHome(): string {
   );
 }
 
-/** Any user can start an agent in a folder of their own, and must not get root's deploys and secrets that way. */
+/**
+ * Whether only root could have created the folder. Any user can start an agent in their own folder, and must not
+ * receive root's deploys and secrets that way.
+ */
 function isMadeByRoot(path: string): boolean {
   for (let folder = dirname(path);; folder = dirname(folder)) {
     const { uid, mode } = statSync(folder);

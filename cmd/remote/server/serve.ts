@@ -11,7 +11,7 @@ import { ChildCommand } from "./child_command.ts";
 import { DeployOnly } from "./deploy_only.ts";
 import { handlersOf, proxyOf, serveBytes } from "./service_proxy.ts";
 
-/** The server ends when the client was silent for so many heartbeats. A build on the client may hold some of them up. */
+/** The number of missed heartbeats after which the server exits. A build on the client may delay several. */
 const MISSED_HEARTBEATS_MAX = 30;
 
 /** `cell ssh-server [--deploy-only]`: serves one client on stdin and stdout, until that client is gone. */
@@ -36,11 +36,11 @@ export async function main(args: string[], { roles }: Program): Promise<void> {
       heartbeat: () => void (missed = 0),
       /** Throws unless a service or the agent answers. */
       find: async (service: string) => void proxies.set(service, proxies.get(service) ?? await proxyOf(service, limit)),
-      /** Carries a connection to it. */
+      /** Relays a connection to a service or the agent. */
       async *connect(service: string, input: AsyncIterable<Uint8Array>) {
         yield* serveBytes(proxies.get(service) ?? await proxyOf(service, limit), input);
       },
-      /** Whether the node has ever met an event. */
+      /** Whether the node has ever handled an event. */
       hasEvents: () => existsSync(eventsFolder()),
       /** Founds the store if the cluster has none. Returns the node of its member, or "". */
       async foundStore() {

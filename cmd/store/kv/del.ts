@@ -37,7 +37,7 @@ export function delCommand(program: Program): AnyCommand {
     });
 }
 
-/** All keys begin with an empty prefix, and that is mostly a variable of the shell that was not set. */
+/** Rejects an empty prefix. It would match all keys, and usually comes from an unset shell variable. */
 function parsePrefix(prefix: string): string {
   if (prefix !== "") return prefix;
   throw new UsageError("expected the beginning of some keys, found an empty word. --all deletes all keys");

@@ -41,7 +41,7 @@ export function lsCommand(program: Program): AnyCommand {
     });
 }
 
-/** An array that is written as its pages come: a store may have more than this process should hold. */
+/** Writes a JSON array page by page, because the store may be too large to hold in memory. */
 async function writeJson(pages: AsyncIterable<Range>, keysOnly: boolean, output: StreamOutput): Promise<void> {
   let before = "[";
   for await (const { items } of pages) {

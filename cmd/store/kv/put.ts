@@ -11,9 +11,9 @@ import { valueOf } from "./item_format.ts";
 import { withStore } from "./open_store.ts";
 import { conditionFailed, parseName, parseRevision, timeoutOption } from "./store_options.ts";
 
-/** How long a lease of the store can last: from a second to a year. */
+/** Parses the duration of a lease, from one second to one year. */
 const parseTtl = durationWithin(SECOND, 365 * 24 * 60 * MINUTE);
-/** So many leases of `--ttl` may end before the key is written. */
+/** The maximum number of attempts if the lease of `--ttl` expires before the key is written. */
 const LEASE_ATTEMPTS_MAX = 3;
 const TOO_LONG = `stdin: a value has at most ${VALUE_BYTES_MAX / MIB} MiB: store it in parts, or elsewhere`;
 
@@ -81,7 +81,7 @@ async function putWithLease(
   }
 }
 
-/** Gives the revision; undefined if a condition did not hold. */
+/** Writes an item and returns the revision, or undefined if a condition did not hold. */
 async function put(
   store: StoreClient,
   item: { key: string; value: Value; lease?: number },

@@ -21,7 +21,7 @@ const COMPARISONS: { readonly [sign: string]: NonNullable<Condition["is"]> } = {
 const CONDITION = "if KEY exists, if KEY missing, if KEY = VALUE, or if KEY revision = NUMBER; also !=, < and >";
 /** The maximum number of words to read from a line. No valid line has that many. */
 const WORDS_MAX = 32;
-/** How each operation is written. */
+/** The syntax of each operation. */
 const OPERATIONS = {
   put: "put KEY VALUE",
   add: "add KEY NUMBER",
@@ -30,7 +30,7 @@ const OPERATIONS = {
   ls: "ls PREFIX",
 } as const;
 
-/** Reads a transaction, a line for each part. Throws UsageError that names the line. */
+/** Parses a transaction in the line notation. Throws a UsageError that names the invalid line. */
 export function readTxnText(text: string): WrittenTxn {
   const txn: WrittenTxn = { if: [], then: [], else: [] };
   let number = 0;
@@ -124,7 +124,7 @@ function operationOf(words: readonly string[], where: string): CountingOperation
   throw new UsageError(`${where}: expected ${form}; found "${words.join(" ")}"${quoted}`);
 }
 
-/** Builds an operation. Returns undefined if the amount of `add` is not an integer. */
+/** Builds an operation. Returns undefined if the amount of `add` is not an integer, or `del --prefix` has no prefix. */
 function plainOperation(name: string, key: string, value: string): CountingOperation | undefined {
   switch (name) {
     case "put":

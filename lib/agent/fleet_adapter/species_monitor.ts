@@ -13,14 +13,14 @@ import type { LocalServices } from "../services/mod.ts";
 import type { StandInSockets } from "./stand_in_sockets.ts";
 import { type SpeciesCalls, SpeciesCallTable } from "./species_call_table.ts";
 
-/** Shorter than the shortest `idle_after`, so an instance is asked for its callers before it ends. */
+/** The polling interval. It is below the shortest `idle_after`, so an instance's callers are read before it exits. */
 const POLL_MS = 500 * MS;
-/** A canary is compared with the release before on so many other nodes. */
+/** The maximum number of other nodes whose previous release a canary is compared with. */
 const COMPARED_NODES_MAX = 32;
 
 /** The calls of a service on one node. */
 export interface ServiceCalls {
-  /** For how long they have been counted. */
+  /** How long the calls have been counted. */
   readonly watchedMs: number;
   readonly species: (SpeciesCalls & { readonly up: number })[];
 }
@@ -35,7 +35,7 @@ interface Watch {
 }
 
 /**
- * Watches the kept services that have old species or a canary. It tells this machine's callers of them, counts the calls of
+ * Watches the kept services that have old species or a canary. It publishes them to local callers, counts the calls of
  * each species, and gives a canary's trial the calls of other nodes to compare with. Other services cost nothing.
  */
 export class SpeciesMonitor {
@@ -50,7 +50,7 @@ export class SpeciesMonitor {
     private readonly log: (line: string) => void,
   ) {}
 
-  /** The records or the local releases of a service have changed; without a name, those of any service may have. */
+  /** Re-evaluates a service whose records or local releases have changed, or all services. */
   review(service?: string): void {
     const core = this.fleet.session?.core;
     // The files stay while an agent ends or starts, so that callers go on as they were.
@@ -128,7 +128,7 @@ export class SpeciesMonitor {
     this.#isPolling = false;
   }
 
-  /** "called" leaves out the instances whose heartbeats show no new call. */
+  /** Reads the call counters of a service's instances. "called" skips instances whose heartbeats show no new call. */
   async #sample(service: string, table: SpeciesCallTable, which: "all" | "called"): Promise<void> {
     const serving = this.#serving(service);
     table.keepOnly(serving.map(({ pid }) => pid!));
@@ -141,7 +141,7 @@ export class SpeciesMonitor {
     }));
   }
 
-  /** On the node of a canary: tells its trial what the release before has answered on the other nodes meanwhile. */
+  /** Passes the previous release's call counts on other nodes to the trial of this node's canary. */
   async #compare(service: string, watch: Watch): Promise<void> {
     const { core, deployed } = this.local.supervisor;
     const { kept, canary } = deployed.get(service)?.releases.find(({ role }) => role === "candidate")?.marks ?? {};
@@ -154,7 +154,7 @@ export class SpeciesMonitor {
     await Promise.all([...others?.take(COMPARED_NODES_MAX) ?? []].map(async ({ node: { id } }) => {
       const last = (await this.callsOn(id, service))?.species.find(({ species }) => species === canary.species);
       const [first = last] = nodes.get(id) ?? [];
-      // The counts of a node begin anew with its agent.
+      // A node's counts reset when its agent restarts.
       if (last !== undefined) nodes.set(id, [first!.calls <= last.calls ? first! : last, last]);
     }));
     const total = (count: "calls" | "errors"): number =>
@@ -168,7 +168,10 @@ export class SpeciesMonitor {
   }
 }
 
-/** Undefined for a service with one species and no canary. During a roll-out, the species of both releases count. */
+/**
+ * Returns the species and canary to publish; undefined for one species without a canary. During a roll-out, both
+ * releases count.
+ */
 function keptSpeciesOf(code: CodeRecord | undefined, canary: KeptCanary | undefined): KeptSpecies | undefined {
   const { releases = [], phase } = code ?? {};
   const lists = [releases, ...phase === "rolling" ? [releases.slice(1)] : []].map(runningSpeciesOf);

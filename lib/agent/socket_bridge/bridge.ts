@@ -31,7 +31,7 @@ export class Bridge {
     return this.#clients;
   }
 
-  /** Serves a client that speaks for the service `caller`. Resolves when the client is gone or was turned away. */
+  /** Serves a client of the service `caller`. Resolves when the client has disconnected or was refused. */
   async serve(client: Link, caller: string | undefined): Promise<void> {
     const { connectionsMax } = DEFAULT_LIMITS;
     if (caller !== this.target.caller) {
@@ -86,9 +86,10 @@ export class Bridge {
 
   async #carry(client: Link): Promise<void> {
     const { service, species } = this.target;
-    // A directory that has listed once hears of changes.
+    // Listing once subscribes the directory to changes.
     await this.directory.list(service);
-    // An instance of this machine would take the bridge for the caller, and believe the name that a request gives.
+    // Never bridge a sandboxed client to a local instance, which would see the bridge as its caller and trust the name
+    // in a request.
     const found = (await instancesForConnection(this.directory, service, species)).filter((
       { distance },
     ) => distance > 0 || !isSandboxed(client.peer));
@@ -103,7 +104,10 @@ export class Bridge {
     this.#connections.delete(connection);
   }
 
-  /** A machine that has lost its power closes no connection. The cluster notices it long before the transport does. */
+  /**
+   * Pings the instances that the cluster no longer lists as healthy. After a power loss, the cluster notices long
+   * before the transport does.
+   */
   async #doubtMissing(): Promise<void> {
     const listed = await this.directory.list(this.target.service).catch((): Endpoint[] => []);
     for (const [connection, { id, place, distance }] of this.#connections) {

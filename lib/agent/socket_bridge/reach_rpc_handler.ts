@@ -12,7 +12,7 @@ import { instancesForConnection } from "./instances_for_connection.ts";
 import { canaryFor } from "./canary_proxy.ts";
 import { bestFirst } from "./best_instance.ts";
 
-/** What the agent answers `reach` with. */
+/** The agent's handler for `reach`. */
 export class ReachRpcHandler implements Pick<AgentMethods, "reach"> {
   constructor(private readonly bridges: BridgeProcesses) {}
 
@@ -60,14 +60,17 @@ export class ReachRpcHandler implements Pick<AgentMethods, "reach"> {
   }
 }
 
-/** While two releases of a service run, the narrower one counts: the kernel tells the service of a child, not its release. */
+/**
+ * Whether any running sandbox of a service has no network. The strictest release counts, because the kernel reveals
+ * only a process's service.
+ */
 function hasNoNetwork(service: string): boolean {
   return storedSandboxes().some(({ plan }) =>
     plan.network === "none" && parseInstanceId(plan.instance)?.service === service
   );
 }
 
-/** The agent looks as every other client does, so the same services are woken and the errors are the same. */
+/** Finds instances like any other client, so that the same services are woken and the errors are the same. */
 async function find(service: string, species: string | undefined): Promise<Endpoint[]> {
   const directory = chooseDirectory(service, "auto");
   try {

@@ -5,7 +5,10 @@ import { chooseDirectory, DRAIN_GRACE_MS, originOf } from "../../service/mod.ts"
 import { Bridge } from "./bridge.ts";
 import { bridgeSocket } from "./bridge_target.ts";
 
-/** A script that runs again and again finds its bridge still there; one that ran once does not keep the memory for long. */
+/**
+ * How long a bridge runs without a client. A repeated script can reuse it, and a single run does not hold memory for
+ * long.
+ */
 const IDLE_MS = 1 * MINUTE;
 const CANARY_POLL_MS = 1 * SECOND;
 
@@ -45,7 +48,7 @@ async function allLeft(bridge: Bridge, clientLeft: Notifier): Promise<void> {
   while (bridge.clients > 0) await clientLeft.after(clientLeft.count);
 }
 
-/** The agent certifies a process as the service whose mark it carries. */
+/** Marks this process as belonging to `caller`, so that the agent certifies it as that service. */
 function speakFor(caller: string): void {
   if (caller !== COMMAND_SERVICE) markDescendants(caller);
   if (serviceOfProcess(process.pid) === caller) return;

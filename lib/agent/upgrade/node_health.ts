@@ -6,15 +6,15 @@ import { StoreMemberCheck } from "./store_member_check.ts";
 
 /** A node gets this long to become healthy, also a board with a busy SD card. */
 const HEALTHY_MS_MAX = 1 * MINUTE;
-/** Before an upgrade, services get this long to start, and the network to lose a problem. */
+/** How long to wait before an upgrade for services to start and network problems to clear. */
 const SETTLE_MS_MAX = 15 * SECOND;
-/** An agent that takes longer for an answer hangs. */
+/** The timeout for the agent's answers during an upgrade. */
 export const ANSWER_MS_MAX: number = 15 * SECOND;
 const POLL_MS = 250 * MS;
-/** So many checks in a row have to pass. A new agent needs a moment to notice problems. */
+/** The number of consecutive health checks that must pass. A new agent needs a moment to notice problems. */
 const PASSES_MIN = 4;
 
-/** A node before its upgrade. Afterwards it has to be at least as well. */
+/** A node's health before its upgrade. Afterwards it must be at least as healthy. */
 export interface Condition extends Baseline {
   /** Whether the node saw another node. */
   readonly hasPeers: boolean;
@@ -54,8 +54,8 @@ export async function readCondition(): Promise<Condition> {
 }
 
 /**
- * Waits until the node is as well as `before`, and the agent that started at `replacedStartMs` is gone. Throws FAILED_PRECONDITION
- * with the last problem, at once if the agent has ended.
+ * Waits until the node is as healthy as `before`, and the agent that started at `replacedStartMs` is gone. Throws
+ * FAILED_PRECONDITION with the last problem on timeout, or at once if the agent has exited.
  */
 export async function untilHealthy(before: Condition, replacedStartMs?: number): Promise<void> {
   const deadlineMs = performance.now() + HEALTHY_MS_MAX;

@@ -16,8 +16,8 @@ export interface Heartbeat {
 }
 
 /**
- * Registers with the agent and reports the load in every interval that it asks for. Without an agent it looks for one as
- * often. The timer keeps no process alive. `handlers` has the method of a custom metric.
+ * Registers with the agent and reports the load at the interval that the agent requests. Without an agent it retries at
+ * that interval. The timer is unreferenced. `handlers` has the method of a custom metric.
  */
 export function startHeartbeat(
   service: RunningService,
@@ -37,10 +37,10 @@ class Beat implements Heartbeat {
   #hasCanary: boolean;
   #timer: Timer | undefined;
   #dueAt = 0;
-  /** The latest beat since the last one that was told: one that finds a report under way tells nothing itself. */
+  /** The greatest delay of a beat since the last report. A beat is skipped while a report is in flight. */
   #lateMsMax = 0;
   #isStopped = false;
-  /** The problem that was logged last: it is told once, not in every interval. */
+  /** The last logged problem, so that it is not logged again in every interval. */
   #told = "";
   #beats = 0;
   #sampler: LoadSampler | undefined;
@@ -70,10 +70,10 @@ class Beat implements Heartbeat {
   }
 
   async #report(lateMs: number): Promise<void> {
-    // What children print goes past the log's own count.
+    // The log's own byte count misses the output of children.
     this.log.checkSize();
     this.#checkForCanary();
-    // The next one does not wait for an answer that may never come.
+    // Schedule the next beat first, since the answer may never come.
     this.#schedule();
     this.#lateMsMax = Math.max(this.#lateMsMax, lateMs);
     if (this.#agent.isReporting) return;

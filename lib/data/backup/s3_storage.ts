@@ -34,7 +34,7 @@ export function s3Settings(
   variables: Variables,
 ): Record<"accessKeyId" | "secretAccessKey" | "sessionToken" | "region" | "endpoint", string> {
   const first = (...names: string[]): string => names.map((name) => variables[name]?.trim()).find(Boolean) ?? "";
-  // The parts of two sets of credentials are never mixed.
+  // Take all credentials from either the S3_ or the AWS_ variables, never a mix.
   const family = first("S3_ACCESS_KEY_ID") ? "S3" : "AWS";
   const region = first("S3_REGION", "AWS_REGION", "AWS_DEFAULT_REGION") || "us-east-1";
   return {
@@ -64,7 +64,7 @@ export class S3Storage implements Storage {
     }
     this.#prefix = folders.map((folder) => `${folder}/`).join("");
     this.#client = new Bun.S3Client({ ...settings, bucket: bucket!, retry: 0 });
-    // Bun has no way to say "no token".
+    // Bun's client cannot be told to use no session token.
     if (!settings.sessionToken && this.#client.presign("probe").includes("X-Amz-Security-Token")) {
       throw new CellError(
         "FAILED_PRECONDITION",
@@ -79,7 +79,8 @@ export class S3Storage implements Storage {
 
   get(name: string): Promise<Uint8Array | undefined> {
     const download = () => this.#client.file(this.#prefix + name).bytes().catch(ignoreMissing);
-    // A proxy may answer 404 while the storage is away. So an object is missing only if a listing has just succeeded.
+    // A proxy may answer 404 while the storage is down. So an object counts as missing only if a listing has just
+    // succeeded.
     const confirmMissing = () => this.#listPage({ prefix: this.#prefix + name }).then(download);
     return request(2 * MIB, async () => await download() ?? await confirmMissing(), DOWNLOAD_ATTEMPTS_MAX);
   }

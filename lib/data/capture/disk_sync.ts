@@ -7,7 +7,7 @@ import { runSteps } from "./steps.ts";
 import type { TrackedFile } from "./tracked_file.ts";
 import type { PathListener, TrackedFolder } from "./tracked_folder.ts";
 
-/** A file that is renamed before its turn is synced in the next round. */
+/** The maximum number of sync rounds. A file that is renamed before its turn is synced in the next round. */
 const ROUNDS_MAX = 4;
 
 /** Syncs a file or folder off the event loop. One that is gone or unreadable is skipped. */
@@ -34,7 +34,7 @@ export class DiskSync implements PathListener {
     tracked.listeners.add(this);
   }
 
-  /** The calls that arrive during one sync share the next. */
+  /** Syncs all changes so far. Calls that arrive during one sync share the next. */
   sync(): Promise<void> {
     if (this.#next !== undefined) return this.#next;
     this.#next = this.#last.then(() => this.#syncAll());

@@ -13,8 +13,9 @@ import { runSteps, type Steps } from "./steps.ts";
 import { WalReader } from "./wal_reader.ts";
 
 /**
- * Gives each database of a folder the form that it has in a copy: one synced file with its committed pages. After a crash, SQLite or
- * another call does the same work again. Throws UNAVAILABLE if a process has one of these databases in use.
+ * Merges the log of each database in a folder into its main file, leaving one synced file with the committed pages, as
+ * in a copy. After a crash, SQLite or another call repeats the work. Throws UNAVAILABLE if a process is using one of
+ * the databases.
  */
 export async function foldLogs(path: string): Promise<void> {
   using folder = new ConfinedFolder(path);
@@ -61,7 +62,7 @@ async function fold(folder: ConfinedFolder, path: string): Promise<void> {
   const log = JournalReader.open(() => journalFd) ??
     (wal?.pageBytes === blockBytesOf(readAt(main, 0, HEADER.length)) ? wal : undefined);
   if (log !== undefined) {
-    // A main file that is folded in part is whole only together with all of the log.
+    // Sync the log first, because a partly merged main file is consistent only together with the whole log.
     await promisify(fsync)(log.fd()!);
     await syncWithin(folder, dirname(path));
     await runSteps(writePages(log, open("", constants.O_RDWR)!));

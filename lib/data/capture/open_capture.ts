@@ -10,7 +10,10 @@ import { runSteps, type Steps } from "./steps.ts";
 import { CHANGED_IN_PLACE, type TrackedFile } from "./tracked_file.ts";
 import { type PathListener, TrackedFolder } from "./tracked_folder.ts";
 
-/** The runtime cannot wait for an inotify descriptor. A fast writer fills its log in about 20 ms. */
+/**
+ * The bounds of the polling interval. The runtime cannot wait on an inotify descriptor, and a fast writer fills its log
+ * in about 20 ms.
+ */
 const POLL_MS_MIN = 5;
 const POLL_MS_MAX = 500;
 const NOTIFY_MS = 100;
@@ -99,7 +102,7 @@ class FolderCapture implements Capture, PathListener {
   async #poll(): Promise<void> {
     const { tracked } = this;
     this.#timer = undefined;
-    // The next read meets the same error, and has a caller to tell.
+    // The next read hits the same error, and reports it to its caller.
     await runSteps(this.#keepUp()).catch(() => this.#hasChanged = true);
     if (this.#isClosed) return;
     this.#schedule(this.#events === tracked.events && this.#active.size === 0 ? 1.5 * this.#pollMs : POLL_MS_MIN);
@@ -130,7 +133,7 @@ class FolderCapture implements Capture, PathListener {
     }
   }
 
-  /** The end of a lock has no event, and a close may have one under another name. */
+  /** Rechecks an unsettled file. Releasing a lock causes no event, and the event of a close may have another name. */
   #review(file: TrackedFile): void {
     if (file.isDatabase) return this.tracked.announce(file.path);
     if (file.writer.isKnownClosed || this.tracked.hasProgramEnded) return;

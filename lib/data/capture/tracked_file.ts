@@ -11,19 +11,19 @@ import { GapControl } from "./gap_control.ts";
 import { PAUSE, type Steps } from "./steps.ts";
 import { WriterState } from "./writer_state.ts";
 
-/** The wait for a state that can be read. The gate waits twice as long. */
+/** The maximum wait for a readable state of a file. The output gate waits twice as long. */
 const PATIENCE_MS = 5 * SECOND;
-/** The end of a file that is hashed in one step, in runs. */
+/** The number of runs at the end of a file that are hashed in a single step. */
 const TAIL_RUNS = 4;
 
-/** The reason for a plain file. */
+/** The reason given for an unprotected file that is not a database. */
 export const CHANGED_IN_PLACE = "the program keeps it open and changes it in place";
 const LOCKED = "the program keeps the database locked, and has no journal on disk";
 
-/** A path from its creation to its removal. If it is a regular file, this keeps its image for all readers. */
+/** Tracks a path from its creation to its removal. For a regular file, it keeps the image that all readers share. */
 export class TrackedFile extends FileAccess {
   writer = new WriterState();
-  /** Why it is unprotected. */
+  /** Why the file's changes cannot be copied, if that is so. */
   problem: string | undefined;
   isDatabase = false;
   /** Counts the events of the file itself, without those of its logs. */
@@ -31,11 +31,11 @@ export class TrackedFile extends FileAccess {
   inode: number | undefined;
   gapControl: GapControl | undefined;
   #image: FileImage | undefined;
-  /** When a plain file was hashed. */
+  /** The event counts and the time at which a plain file was last hashed. */
   #hashed = { writes: 0, closes: 0, atMs: 0 };
   /** The result of the last update; undefined after a gap or an error. */
   #outcome: "image" | "unreadable" | undefined;
-  /** Every caller advances the one running update, so none depends on another's pace. */
+  /** The running update. Every caller advances it, so no caller depends on another's pace. */
   #job: Steps | undefined;
 
   /** The hashes of an unchanged plain file, and the time at which they were right. */
@@ -49,7 +49,7 @@ export class TrackedFile extends FileAccess {
     return this.#job !== undefined;
   }
 
-  /** Takes the contents that the file had before its first event. */
+  /** Initializes the image from the known contents that the file had before its first event. */
   adopt(known: Contents): void {
     const { size, hashes, blockBytes } = known;
     this.isDatabase = blockBytes !== PLAIN_BLOCK_BYTES;
@@ -91,7 +91,7 @@ export class TrackedFile extends FileAccess {
     return entry?.kind !== "file" || entry.size !== this.#image.size || this.#image.differences(entry).length > 0;
   }
 
-  /** The file has changed without an event. */
+  /** Discards the image, because the file has changed without an event. */
   distrust(image: FileImage): void {
     if (this.#image !== image || this.#job !== undefined) return;
     this.#image = this.#outcome = undefined;
@@ -165,8 +165,9 @@ export class TrackedFile extends FileAccess {
   }
 
   /**
-   * One pass over a file that was closed after so many writes, from its end. A file that is appended to all the time never rests for a
-   * whole pass. It is enough that it rests for the first step, if the other blocks are the same before and after that step.
+   * Hashes a plain file in one pass from its end. `writes` is the write count at which it was closed. A file that is
+   * appended to constantly is never idle for a whole pass. It only has to be idle for the first step, if the other
+   * blocks are the same before and after that step.
    */
   *#hashPlain(draft: FileImage, writes: number): Steps<boolean> {
     const hashed = { writes, closes: this.writer.closes, atMs: Date.now() };

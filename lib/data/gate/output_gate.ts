@@ -10,7 +10,7 @@ export interface GatePorts {
   hasLease(): boolean;
   /** Resolves when the copies have all writes from before this call. */
   sync(): Promise<void>;
-  /** Like `sync`, without the event loop. */
+  /** Like `sync`, but blocks instead of using the event loop. */
   syncBlocking(): void;
 }
 
@@ -60,12 +60,12 @@ export class OutputGate implements OutputHold {
     if (round?.outcome instanceof CellError) throw round.outcome;
   }
 
-  /** Resolves when the outputs that are held now have left or failed. */
+  /** Resolves when all currently held outputs have been sent or have failed. */
   async released(): Promise<void> {
     await (this.#next ?? this.#running)?.ended;
   }
 
-  /** Syncs for all held outputs without the event loop. If that fails, it throws UNAVAILABLE and they go on waiting. */
+  /** Does a blocking sync for all held outputs. On failure it throws UNAVAILABLE, and the outputs stay held. */
   syncBlocking(): void {
     this.#beginSync();
     try {

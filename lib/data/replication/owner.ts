@@ -7,7 +7,10 @@ import { isIrreplaceable, minCopiesOf, needsOwnSync, type OwnerRecord } from "./
 import type { RecordStore, ReplicaPorts } from "./ports.ts";
 
 const REVIEW_MS = 500 * MS;
-/** A capture needs some time to find that a file stays open. Until then the finding of the owner before counts. */
+/**
+ * How long the previous owner's report of unprotected files stays valid. A new capture needs time to find that a file
+ * stays open.
+ */
 const UNPROTECTED_KEPT_MS = 2 * MINUTE;
 
 interface Waiter {
@@ -19,7 +22,7 @@ interface Waiter {
 
 /** The owner of a service's data for one epoch. It confirms writes, and keeps the in-sync set. */
 export class Owner implements LinkOwner {
-  /** The folder may have writes that no copy has, so the first ticket is given out at the start. */
+  /** The last ticket issued. It starts at 1, because the folder may have writes that no copy has. */
   ticket = 1;
   /** Whether another node owns the data by now. */
   isSuperseded = false;
@@ -53,8 +56,8 @@ export class Owner implements LinkOwner {
   }
 
   /**
-   * Resolves when every write from before this call counts. Throws FAILED_PRECONDITION after `timeoutMs`, or later
-   * if a copy is still taking a large batch.
+   * Resolves when every write from before this call is confirmed. Throws FAILED_PRECONDITION after `timeoutMs`, or
+   * later if a copy is still receiving a large batch.
    */
   sync(timeoutMs: number = SYNC_MS_MAX): Promise<void> {
     return new Promise((resolve, reject) => {
@@ -68,7 +71,7 @@ export class Owner implements LinkOwner {
     });
   }
 
-  /** Has the copies fetch the folder's changes. */
+  /** Issues a new ticket, and starts sending the folder's changes to the copies. */
   nextTicket(): number {
     this.ticket++;
     for (const link of this.links.values()) link.wake();
@@ -91,7 +94,7 @@ export class Owner implements LinkOwner {
     this.isSuperseded = true;
   }
 
-  /** Confirms nothing more. Returns the folder's table if a follower has the last ticket. */
+  /** Stops confirming writes. Returns the folder's table if a follower has the last ticket. */
   close(): FileTable | undefined {
     this.#isClosed = true;
     this.#woken.notify();
@@ -213,7 +216,10 @@ export class Owner implements LinkOwner {
     for (const node of nodes) if (!this.links.has(node)) this.links.set(node, new CopyLink(node, this));
   }
 
-  /** From here on writes wait for the copies of `next`, too. When these have all earlier writes, the store may name them. */
+  /**
+   * Changes the record to `next`. From now on writes also wait for the copies of `next`. Once those have all earlier
+   * writes, the store is updated.
+   */
   async #change(next: OwnerRecord): Promise<void> {
     const { clock, disk, log, nodeName } = this.ports;
     const before = this.#possible;
@@ -240,7 +246,10 @@ export class Owner implements LinkOwner {
     return added.every(({ id }) => (this.#synced.get(id) ?? 0) >= Math.max(1, this.#confirmed));
   }
 
-  /** A swap fails if another node has taken over, or if an earlier swap without an answer was carried out. */
+  /**
+   * Rereads the record after a failed swap. Either another node has taken over, or an earlier unanswered swap did
+   * succeed.
+   */
   async #readRevision(): Promise<void> {
     const { record, revision, store } = await this.store!.read();
     if (store === this.record.store && record?.epoch === this.record.epoch) this.revision = revision;

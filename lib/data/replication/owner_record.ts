@@ -17,7 +17,7 @@ export interface OwnerRecord {
    * outdated.
    */
   readonly store: string;
-  /** Names the data for its backup. It is random, and never changes. */
+  /** The random, permanent id that ties the data to its backup. */
   readonly dataId: string;
   /**
    * The epoch in which the data was created or manually taken over. Copies of another history may contain acknowledged
@@ -34,7 +34,10 @@ export interface OwnerRecord {
   readonly isComplete: boolean;
   /** Whether the owner has files that are copied only when its program has ended. */
   readonly hasUnprotected: boolean;
-  /** "released": the program has ended, and all copies have everything. "detached": the service has since run without copies. */
+  /**
+   * The state of the ownership. "released": the program has exited, and all copies are complete. "detached": the
+   * service has since run without replication.
+   */
   readonly phase: "owned" | "released" | "detached";
 }
 
@@ -60,7 +63,10 @@ export interface CopyState extends Pick<OwnerRecord, "dataId" | "history" | "epo
   readonly id: string;
   /** The highest fencing token of the lease that this copy has seen. */
   readonly fence: number;
-  /** "owner" without a running owner means that the node has crashed. A "released" owner has synced its files. */
+  /**
+   * The copy's role. "owner" while no owner is running means that the node has crashed. "released" is a former owner
+   * that has synced its files.
+   */
   readonly role: "follower" | "owner" | "released" | "detached";
   /** Whether a user has forced this copy to be the owner, and the store has not recorded that yet. */
   readonly isForced: boolean;
@@ -80,7 +86,10 @@ export function minCopiesOf(
   return minCopies ?? (waiver === "new" ? 1 : Math.min(2, copies));
 }
 
-/** Whether the owner syncs its own disk for each write: if it may go on after a crash, or only one other disk has the write. */
+/**
+ * Whether the owner must sync its own disk for each write. It must if it may resume as the owner after a crash, or if
+ * only one other disk has the write.
+ */
 export function needsOwnSync({ inSync, hasUnprotected }: OwnerRecord): boolean {
   return inSync.length < 3 || hasUnprotected;
 }
@@ -90,12 +99,18 @@ export function isIrreplaceable({ inSync, hasUnprotected }: OwnerRecord): boolea
   return inSync.length === 1 || hasUnprotected;
 }
 
-/** The rank of a former owner among the followers of its epoch: the first, unless a crash may have cost it writes. */
+/**
+ * Returns the counter that ranks a former owner among the followers of its epoch. It ranks first, unless it may have
+ * lost writes in a crash.
+ */
 export function counterOfOwner(state: CopyState): number {
   return state.role === "owner" && !state.isIrreplaceable ? 0 : Number.MAX_SAFE_INTEGER;
 }
 
-/** Why a copy may not become the owner; undefined if it may. `state` is undefined for a folder that is no copy. */
+/**
+ * Returns why a copy may not become the owner, or undefined if it may. `state` is undefined if the folder is not a
+ * copy.
+ */
 export function whyNoOwner(
   { store, record }: StoredRecord,
   state: CopyState | undefined,
@@ -117,7 +132,10 @@ export function whyNoOwner(
   return hasCrashed && record.inSync.length > 1 ? "it has crashed, and has to recover from another copy" : undefined;
 }
 
-/** The record with which a copy becomes the owner. An owner that has not released the data is no longer in sync. */
+/**
+ * Returns the record that makes the copy `id` the owner. The previous owner leaves the in-sync set unless it had
+ * released the data.
+ */
 export function takenOver(record: OwnerRecord, id: string): OwnerRecord {
   const inSync = record.inSync.filter((copy) =>
     copy.id === id || copy.id !== record.owner || record.phase === "released"
@@ -125,7 +143,7 @@ export function takenOver(record: OwnerRecord, id: string): OwnerRecord {
   return { ...record, epoch: record.epoch + 1, owner: id, inSync, isComplete: false, phase: "owned" };
 }
 
-/** The record of a history that begins with one copy. */
+/** Returns the first record of a new history, with this copy as its only one. */
 export function firstRecord(store: string, state: CopyState, node: string): OwnerRecord {
   const { id, dataId, history, epoch, isForced } = state;
   const waiver = isForced ? "takeover" : "new";

@@ -3,7 +3,9 @@ import { type AgentClient, connectToAgent } from "../../service/agent_client/mod
 import { alignedDelayMs, Notifier, SECOND } from "../../base/mod.ts";
 import { nameOwners, type NodeSettings, NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 
-/** Members have no stream of changes, and neither has a node without an agent: both are polled this often. */
+/**
+ * The polling interval for the members, and for the instances of a node without an agent. Neither has a change stream.
+ */
 const POLL_MS = 1 * SECOND;
 const ASK_MS_MAX = 5 * SECOND;
 /** The id of a node whose agent does not run. */
@@ -14,9 +16,9 @@ export interface ClusterState {
   /** False while no agent answers. The state then has this node alone, with the instances that hold a name here. */
   readonly hasAgent: boolean;
   readonly self: Member;
-  /** Sorted by name, this node included. */
+  /** The members, including this node, sorted by name. */
   readonly members: readonly Member[];
-  /** Of all nodes, roles included, sorted by service, node and instance. */
+  /** The instances of all nodes, including roles, sorted by service, node and instance. */
   readonly instances: readonly CatalogInstance[];
   /** Services that are deployed on this node and not stopped. They may have no instance until a call starts one. */
   readonly deployed: readonly string[];
@@ -28,7 +30,7 @@ export interface ClusterState {
 
 /** The one view of the cluster that all parts of the gateway read. */
 export class ClusterView {
-  /** Notifies when `state` is another one. The age of a member's state (`sinceMs`) does not count as a change. */
+  /** Notifies when `state` changes. The age of a member's state (`sinceMs`) does not count as a change. */
   readonly changed: Notifier = new Notifier();
   #state: ClusterState;
   #text = "";

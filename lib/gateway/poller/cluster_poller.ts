@@ -23,20 +23,25 @@ import {
 import { type NodeFacts, NodeReportTracker, SILENT_MS } from "./node_report_tracker.ts";
 import { PeerAgentConnection } from "./peer_agent_connection.ts";
 
-/** Between two polls of a node while a dashboard is open. */
+/** The polling interval of every node while a dashboard is open. */
 const WATCHED_MS = 1 * SECOND;
-/** Between two polls of this node otherwise. A process that is killed takes the calls of this time with it. */
+/**
+ * The polling interval of this node while no dashboard is open. A killed process loses up to this much of its counts.
+ */
 const HERE_MS = 5 * SECOND;
-/** Between two polls of another node otherwise: one point of the graphs. */
+/** The polling interval of other nodes while no dashboard is open: one point of the graphs. */
 const THERE_MS = 10 * SECOND;
-/** Each costs a connection. Further nodes are shown as gossip knows them, without figures. */
+/**
+ * The maximum number of polled nodes, each of which needs a connection. Further nodes are shown from gossip, without
+ * metrics.
+ */
 export const POLLED_NODES_MAX = 64;
-/** The counters of this node's processes do not wait longer for an agent that hangs. */
+/** How long a poll of this node waits for the agent. */
 const AGENT_MS_MAX = 1 * SECOND;
 const AGENT_SILENT = "Its agent does not answer: cell logs nucleus";
 const AGENT_ABSENT = "Its agent does not run, so nothing starts its instances again: cell up";
 
-/** Hears of every report of this node. `ended` are the last readings of processes that are gone. */
+/** Called with every report of this node. `ended` has the final readings of exited processes. */
 export type ReportListener = (report: NodeReport, ended: readonly ProcessReading[], nowMs: number) => void;
 
 /** A node whose spans can be read. */
@@ -186,11 +191,11 @@ export class ClusterPoller {
     const nowMs = performance.now();
     const deployed = await asked;
     const { hasAgent } = this.view.state;
-    // A node may do with `cell run` alone.
+    // A missing agent is a problem only if the node has had one, since a node may use only `cell run`.
     this.#hadAgent ||= hasAgent || live.some(({ service, instance }) => instance !== service);
     this.#agentAwayAtMs = deployed === undefined && this.#hadAgent ? this.#agentAwayAtMs ?? nowMs : undefined;
     const isAway = nowMs - (this.#agentAwayAtMs ?? nowMs) >= SILENT_MS;
-    // An agent that hangs or restarts leaves its last word standing.
+    // While the agent hangs or restarts, keep its last report.
     const { services, instances, problems } = deployed ?? (hasAgent ? this.#here.report : undefined) ??
       NOTHING_DEPLOYED;
     const away = hasAgent ? AGENT_SILENT : AGENT_ABSENT;
@@ -200,7 +205,7 @@ export class ClusterPoller {
     return report;
   }
 
-  /** Undefined while no agent is connected. */
+  /** Asks the agent for its services and instances. Returns undefined while no agent is connected. */
   async #askAgent(detail: ReportDetail): Promise<Deployed | undefined> {
     const { agent, state } = this.view;
     if (!state.hasAgent) this.kept = [];

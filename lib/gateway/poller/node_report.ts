@@ -16,13 +16,13 @@ export interface NodeReport extends Deployed {
   readonly readings: readonly ProcessReading[];
 }
 
-/** A node without an agent. */
+/** The `Deployed` of a node without an agent. */
 export const NOTHING_DEPLOYED: Deployed = { services: [], instances: [], problems: [] };
 
 /** "counts" is what the graphs and the totals need. It leaves out `problems`, for which an agent has to call its roles. */
 export type ReportDetail = "full" | "counts";
 
-/** Asks with methods that agents of every version have. */
+/** Asks an agent for its services, instances and problems, using only methods that every version has. */
 export async function askDeployed(agent: AgentMethods, detail: ReportDetail): Promise<Deployed> {
   const [{ services }, instances, { problems }] = await Promise.all([
     agent.status(),
@@ -36,7 +36,7 @@ export async function askDeployed(agent: AgentMethods, detail: ReportDetail): Pr
 export async function readHere(): Promise<{ live: ProcessReading[]; ended: ProcessReading[] }> {
   const live = await readProcesses();
   const ended = takeFinalCounters();
-  // A role inside the agent has a successor of the same name and pid. That one waits for the next poll.
+  // A restarted in-process role has the same name and pid as its predecessor, so it is skipped until the next poll.
   const hasEnded = (one: ProcessReading) =>
     ended.some(({ instance, pid }) => instance === one.instance && pid === one.pid);
   return { live: live.filter((one) => !hasEnded(one)), ended };
@@ -52,7 +52,7 @@ export async function askReadings(agent: AgentMethods): Promise<ProcessReading[]
   }
 }
 
-/** The readings that the last heartbeats stand for. */
+/** Derives readings from the instances' last heartbeats. */
 export function readingsOfHeartbeats(instances: readonly InstanceStatus[]): ProcessReading[] {
   return instances.flatMap(({ service, instance, pid, uptimeMs, load }) => {
     if (pid === null || load === null) return [];

@@ -3,9 +3,9 @@ import { type AgentClient, connectToAgent } from "../../service/agent_client/mod
 import { answerWithin, CellError, SECOND } from "../../base/mod.ts";
 import { askDeployed, askReadings, type NodeReport, readingsOfHeartbeats, type ReportDetail } from "./node_report.ts";
 
-/** A node that takes longer for a report does not answer. */
+/** The timeout of a node's report. */
 const REPORT_MS_MAX = 3 * SECOND;
-/** An agent follows 64 logs at once. Half of them are left to `cell logs`. */
+/** The maximum number of logs followed on one node: half of an agent's 64, which leaves the rest to `cell logs`. */
 const FOLLOWED_LOGS_MAX = 32;
 
 /** The agent of another node, over one connection that is made again after a failure. */
@@ -16,7 +16,7 @@ export class PeerAgentConnection {
 
   constructor(private readonly id: string) {}
 
-  /** Throws DEADLINE_EXCEEDED after `REPORT_MS_MAX`, and the errors of the way there. */
+  /** Fetches the node's report. Throws DEADLINE_EXCEEDED after `REPORT_MS_MAX`, and connection errors. */
   async report(detail: ReportDetail = "full"): Promise<NodeReport> {
     try {
       const report = await answerWithin(this.#ask(detail), REPORT_MS_MAX);
@@ -47,7 +47,7 @@ export class PeerAgentConnection {
     }
   }
 
-  /** Throws the errors of the way there, and those of an agent that is too old. */
+  /** Fetches the node's spans. Throws connection errors, and the error of an agent that is too old. */
   async spans(cursors: SpanCursors): Promise<ProcessSpans[]> {
     return await (await this.#connect()).spans(cursors);
   }

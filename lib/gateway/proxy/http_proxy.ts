@@ -23,11 +23,14 @@ import { RequestUpload } from "./request_upload.ts";
 import { withProgramTags } from "./response_compression.ts";
 import { TrustedProxies } from "./trusted_proxies.ts";
 
-/** A client may be silent so long. Proxies keep an idle connection for 60 s: the proxy closes first, and loses no request. */
+/**
+ * The idle timeout of a client. It exceeds the 60 s of proxies in front, so that the proxy closes first and loses no
+ * request.
+ */
 export const IDLE_SECONDS = 65;
 /** The header of a 503. */
 export const RETRY_AFTER: Record<string, string> = { "Retry-After": "5" };
-/** Lines about failed requests in a minute. */
+/** The maximum number of log lines about failed requests per minute. */
 const LOG_LINES_MAX = 20;
 const UPGRADED = 101;
 /** The client has left, so only the counters see this status. */
@@ -35,7 +38,7 @@ const CLIENT_CLOSED = 499;
 
 /** The settings of a proxy. */
 export interface ProxyOptions {
-  /** The service's name under which it calls. */
+  /** The service name that the proxy calls as. */
   readonly name: string;
   readonly trustedProxies: readonly string[];
   readonly tracer: Tracer | undefined;
@@ -50,7 +53,7 @@ export interface SiteRequest {
   readonly request: Request;
   readonly server: Bun.Server<ClientSocket>;
   readonly service: string;
-  /** From `HttpProxy.headOf`. */
+  /** The request head, from `HttpProxy.headOf`. */
   readonly head: RequestHead;
   /** Cancels the request. */
   readonly signal: AbortSignal;
@@ -80,7 +83,7 @@ export class HttpProxy {
     return requestHead(request, target, server.requestIP(request)?.address ?? "", this.#proxies);
   }
 
-  /** Resolves to undefined for a request that has become a WebSocket. Never throws. */
+  /** Forwards a request and returns the response, or undefined after a WebSocket upgrade. Never throws. */
   async answer(asked: SiteRequest): Promise<Response | undefined> {
     const { request, server } = asked;
     try {
@@ -170,7 +173,7 @@ export class HttpProxy {
     return undefined;
   }
 
-  /** From here on the request waits for the service, which may take as long as the client stays. */
+  /** Creates the call for a request. From now on the service may take as long as the client stays connected. */
   #callOf<Item>(asked: SiteRequest, method: string, kind: LaneKind): ProxyCall<Item> {
     const { request, server, service, head, signal } = asked;
     const lane = this.#lanes.take(service, kind);
@@ -206,7 +209,7 @@ export class HttpProxy {
     }
   }
 
-  /** The query stays out of the log, because it may hold a secret. */
+  /** Logs a failed request, without the query, which may hold a secret. */
   #logFailure({ service, head }: SiteRequest, error: unknown): void {
     const untold = this.#logQuota.take(performance.now());
     if (untold === undefined) return;
@@ -216,7 +219,7 @@ export class HttpProxy {
   }
 }
 
-/** Infinity for a body of unknown length. In HTTP/2 no header announces such a body. */
+/** Returns a request's body length; Infinity if it is unknown. In HTTP/2 no header announces such a body. */
 function bodyLength(request: Request): number {
   return Number(request.headers.get("content-length") ?? (request.body === null ? 0 : Infinity));
 }

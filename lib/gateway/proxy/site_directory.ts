@@ -4,9 +4,9 @@ import type { ClusterView } from "../cluster/mod.ts";
 import { hostName, type SiteMatch, SiteTable } from "./site_table.ts";
 
 const POLL_MS = 1 * SECOND;
-/** A name that no site has makes the gateway ask again, at most this often: it may have been deployed a moment ago. */
+/** The minimum interval between the refreshes that an unknown host causes, whose site may have just been deployed. */
 const REFRESH_MS = 100 * MS;
-/** A request waits no longer for that answer. */
+/** How long a request waits for a refresh. */
 const REFRESH_WAIT_MS = 250 * MS;
 
 /** The sites as the agent lists them. While no agent answers, the last list stands. */
@@ -24,7 +24,7 @@ export class SiteDirectory {
     repeatAligned(POLL_MS, stopping, () => void this.#ask());
   }
 
-  /** The site of a service, under a name of the gateway for it. */
+  /** Returns the site of a service that is addressed by its name instead of a published host. */
   ofService(service: string): SiteMatch | undefined {
     return this.#table.ofService(service);
   }
@@ -34,7 +34,7 @@ export class SiteDirectory {
     return this.#table.find(hostName(hostHeader), path);
   }
 
-  /** Resolves when the list is fresh, or the agent has had its time. */
+  /** Resolves when the list is fresh, or after `REFRESH_WAIT_MS`. */
   async refresh(): Promise<void> {
     const ageMs = performance.now() - this.#askedAtMs;
     const asking = ageMs < REFRESH_MS ? this.#asking : this.#ask();

@@ -7,14 +7,14 @@ import type { ServedCertificate } from "../port/mod.ts";
 
 const POLL_MS = 1 * SECOND;
 const LOAD_MS_MAX = 5 * SECOND;
-/** A request for an unknown challenge causes a poll. Anybody can send such requests, so polls keep this distance. */
+/** The minimum interval between polls. Any client can trigger a poll by requesting an unknown challenge. */
 const POLL_MS_MIN = 50 * MS;
-/** Such a request waits no longer for the agent. */
+/** How long a request for an unknown challenge waits for the agent. */
 const CHALLENGE_WAIT_MS = 3 * SECOND;
 
 /** The certificates and challenges that the agent has for this gateway. While no agent answers, the last ones stay. */
 export class CertificateFeed {
-  /** Called with each new list. The agent hears that the list is in use when this has resolved. */
+  /** Called with each new list. Once it resolves, the list is reported to the agent as loaded. */
   onChange: (certificates: readonly ServedCertificate[]) => Promise<void> = () => Promise.resolve();
   #set: CertificateSet = { version: "", certificates: [], challenges: [] };
   #hosts: ReadonlySet<string> = new Set();
@@ -29,7 +29,9 @@ export class CertificateFeed {
     return this.#set.certificates;
   }
 
-  /** Resolves when the agent has answered, or has had its time. Without certificates, a new gateway would fail the old one's clients. */
+  /**
+   * Waits up to `LOAD_MS_MAX` for the first certificates. Without them, a new gateway would fail the old one's clients.
+   */
   async load(): Promise<void> {
     const untilMs = performance.now() + LOAD_MS_MAX;
     do await this.poll(); while (this.#set.version === "" && performance.now() < untilMs);

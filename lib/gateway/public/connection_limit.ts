@@ -30,7 +30,7 @@ export function limitConnections({ listeners, stopping, log }: Gateway): void {
   stopping.addEventListener("abort", () => clearInterval(timer));
 }
 
-/** The next to close is always the idlest connection of the client that has the most left. */
+/** Sorts connections for closing: always the idlest connection of the client that has the most left. */
 function inClosingOrder(connections: readonly PeerConnection[]): PeerConnection[] {
   const busiestFirst = connections.toSorted((one, other) => one.idleMs - other.idleMs);
   return [...Map.groupBy(busiestFirst, ({ network }) => network).values()]

@@ -10,7 +10,7 @@ import { SharedSocketUnblocker } from "./shared_socket_unblocker.ts";
 import { unrefLinger } from "./unref_linger.ts";
 import { whyUnroutable } from "./route_check.ts";
 
-/** While this machine can send to none of its peers, it is found out so often whether that is still so. */
+/** The interval between route checks while this machine can send to none of its peers. */
 const ASK_AGAIN_MS = 1 * SECOND;
 
 /** Every connection of this process that carries frames. */
@@ -23,7 +23,7 @@ export class QuicLink extends StreamLink<RemotePeer> {
   constructor(
     private readonly bytes: QuicByteStream,
     peer: RemotePeer,
-    /** Of a link that was dialed; one that was accepted lives as long as its peer wants. */
+    /** How long a dialed link stays open after `unref`. Undefined for an accepted link, which the peer closes. */
     private readonly unrefLingerMs: number | undefined,
     basis: ConnectionBasis,
   ) {
@@ -63,27 +63,27 @@ export class QuicLink extends StreamLink<RemotePeer> {
     super.onClosed(error);
   }
 
-  /** Ends the connection at once because of who the peer is, and tells it. */
+  /** Closes the connection immediately because the peer is not trusted, and sends it the reason. */
   expel(error: CellError): void {
     this.bytes.destroy(CloseCode.refused, error.message.slice(0, REASON_LENGTH_MAX));
     this.destroy(error);
   }
 }
 
-/** Lets go what the connections of a socket hold back, and ends those that are cut off. Returns whether the kernel refused a packet. */
+/** Unblocks a socket's connections, and closes those without a route. Returns whether the kernel refused a packet. */
 async function freeOthers(endpoint: QuicEndpoint, basis: ConnectionBasis): Promise<boolean> {
-  // A listener that was closed takes no connection, which is needed for that.
+  // This fails on a closed listener, which cannot create the dummy connection.
   const lost = await sendHeldPackets(endpoint, basis).catch(() => undefined);
   if (lost !== 0) void endCutOff();
   return lost !== undefined && lost > 0;
 }
 
-/** Whether it is being found out which connections are cut off. */
+/** Whether `endCutOff` is running. */
 let isAsking = false;
 
 /**
- * Ends the connections of this process to peers that this machine cannot send to any more: their callers need not wait until the idle
- * time is over. As long as that is all of them, they stay, and go on when the network is back in time.
+ * Closes the connections to peers to which this machine has lost its route, so that their callers need not wait for the
+ * idle timeout. If all peers are unreachable, the connections stay, in case the network returns in time.
  */
 async function endCutOff(): Promise<void> {
   if (isAsking) return;
@@ -108,8 +108,8 @@ async function endCutOff(): Promise<void> {
 }
 
 /**
- * Ends all QUIC connections of this process, accepted or dialed, whose peer fits, at once; both sides' owners get `error`
- * or its message. Returns how many those were.
+ * Immediately closes all of this process's QUIC connections whose peer matches `fits`, and returns their number. The
+ * local owner gets `error`, and the peer gets its message.
  */
 export function closeQuicLinks(fits: (peer: RemotePeer) => boolean, error: CellError): number {
   const expelled = [...links].filter(({ peer }) => fits(peer));
@@ -126,7 +126,7 @@ export function closeQuicLinksOf(node: NodeId): number {
   return closeQuicLinks((peer) => peer.node === node, error);
 }
 
-/** An identity with the address that its packets come from. */
+/** Combines a verified identity and its network address into a `RemotePeer`. */
 export function peerOf(identity: VerifiedIdentity, address: string): RemotePeer {
   return { kind: "instance", ...identity, address };
 }

@@ -41,8 +41,8 @@ export interface ExpandLock {
 }
 
 /**
- * The lock of a project; empty if there is none. Throws INVALID_ARGUMENT for a link, a newer format, and for a damaged line unless
- * `force` drops it.
+ * Reads a project's lock file, or returns an empty lock if there is none. Throws INVALID_ARGUMENT for a symbolic link,
+ * a newer format, or a damaged line. With `force`, damaged lines are dropped instead.
  */
 export function readLock(project: string, force: boolean): ExpandLock {
   const path = join(project, LOCK_FILE);
@@ -74,7 +74,7 @@ export function lockText({ pins, declarations }: ExpandLock): string | undefined
   return [HEAD, JSON.stringify({ format: FORMAT }), ...[...lines].sort(), ""].join("\n");
 }
 
-/** The object that a JSON text holds; an empty one for any other text. */
+/** Parses a JSON object. Returns an empty object for any other text. */
 function parseObject(text: string): { [name: string]: unknown } {
   const value: unknown = orElse(() => JSON.parse(text), {});
   return isObject(value) ? value : {};

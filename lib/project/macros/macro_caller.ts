@@ -8,7 +8,7 @@ import { checkedAnswer } from "./check_macro_answer.ts";
 /** The timeout of a macro call, including the start of its service. */
 export const MACRO_TIMEOUT_MS = 10 * SECOND;
 const MESSAGE_LENGTH_MAX = 2000;
-/** The macros that come with the binary go by this service name. */
+/** The service name of the built-in macros. */
 export const BUILT_IN = "codegen";
 
 /** A macro's checked answer. */
@@ -26,8 +26,9 @@ export class MacroCaller implements AsyncDisposable {
   readonly #services = new Map<string, RemoteService>();
 
   /**
-   * Throws at the place of the tag: NOT_FOUND for a missing service or macro, UNAVAILABLE for a service that ended,
-   * DEADLINE_EXCEEDED for a silent one, and INVALID_ARGUMENT for a macro that throws or answers something else.
+   * Calls a tag's macro. Errors name the tag's position: NOT_FOUND for a missing service or macro, UNAVAILABLE if the
+   * service exited, DEADLINE_EXCEEDED if it does not answer, and INVALID_ARGUMENT if the macro throws or its answer is
+   * invalid.
    */
   call(tag: Tag, input: MacroInput): Promise<Answered> {
     return answerWithin(this.#call(tag, input), MACRO_TIMEOUT_MS, () => {
@@ -54,7 +55,7 @@ export class MacroCaller implements AsyncDisposable {
   async #served(tag: Tag): Promise<FoundMacro> {
     const { service, methods } = await this.#connect(tag).catch((error: unknown) => {
       if (!(error instanceof CellError)) throw error;
-      // A stopped service is missing like one that never ran.
+      // Report a stopped service as unavailable, like one that never ran.
       const code = error.code === "FAILED_PRECONDITION" ? "UNAVAILABLE" : error.code;
       throw tagError(tag, `${tag.macro}: ${error.message}${didYouMean(tag.service, [BUILT_IN])}`, code);
     });
@@ -68,7 +69,8 @@ export class MacroCaller implements AsyncDisposable {
   }
 
   async #connect({ service: name }: Tag) {
-    // The client's own deadline is later than ours, so a DEADLINE_EXCEEDED from a call is the macro's own.
+    // The client's timeout is longer than MACRO_TIMEOUT_MS, so a DEADLINE_EXCEEDED from a call was thrown by the macro
+    // itself.
     const service = this.#services.get(name) ?? await connectService(name, { timeoutMs: MACRO_TIMEOUT_MS + SECOND });
     this.#services.set(name, service);
     return { service, methods: (await service.schema()).methods };

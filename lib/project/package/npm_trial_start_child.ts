@@ -20,7 +20,7 @@ export interface TrialImport {
   readonly specifier: string;
   /** Whether the import is a `require`, for which a package may have other files than for `import`. */
   readonly isRequired: boolean;
-  /** The package's native addons, of which one has to load: many packages load theirs at the first use. */
+  /** The package's native addons, at least one of which must load. Many packages load theirs only on first use. */
   readonly addons: readonly string[];
 }
 
@@ -58,7 +58,10 @@ const READERS = ["readFileSync", "readFile", "openSync", "open", "createReadStre
 const CERTAIN =
   /MODULE_NOT_FOUND|ERR_DLOPEN_FAILED|Cannot find (?:module|package)|native (?:build|binding)|bindings file/i;
 
-/** The child's part of a trial start: loads the npm packages that the request in `folder` names, and reports there. */
+/**
+ * The child process's side of a trial: loads the npm packages that the request in `folder` names, and writes a report
+ * there.
+ */
 export async function runTrial(folder: string, sdk: object): Promise<void> {
   const { source, imports, refusals } = JSON.parse(readFileSync(join(folder, "orders.json"), "utf8")) as TrialOrders;
   const level = process.env[SANDBOX_VARIABLE];

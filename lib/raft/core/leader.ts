@@ -16,7 +16,8 @@ import type { SnapshotPiece, SnapshotPieceRequest } from "./snapshot.ts";
 import { InflightWindow } from "./inflight_window.ts";
 
 /**
- * The member that decides the order of entries, for one term. Inputs only note things; `flush` acts on them together.
+ * The Raft role of the member that orders the log for one term. Inputs only update state; `flush` acts on them in a
+ * batch.
  */
 export class Leader {
   readonly kind = "leader";
@@ -27,7 +28,10 @@ export class Leader {
   /** When `tick` is due. */
   nextAtMs: number;
   readonly #quorumCheck: LeaderQuorumCheck;
-  /** Entries that were taken and are not committed, also by earlier leaders: all are held in memory until they are. */
+  /**
+   * Limits the uncommitted entries, including those of earlier leaders, since they all stay in memory until they are
+   * committed.
+   */
   readonly #uncommitted: InflightWindow;
   #lastIndexAtTick = 0;
 
@@ -48,7 +52,8 @@ export class Leader {
   }
 
   /**
-   * Sends the heartbeats that are due. False if this leader should resign: nobody follows it, or its disk stands still.
+   * Sends the heartbeats that are due. Returns false if this leader should resign, because it has lost its quorum or
+   * its disk has stalled.
    */
   tick(nowMs: number): boolean {
     if (nowMs < this.nextAtMs) return true;
@@ -62,8 +67,8 @@ export class Leader {
   }
 
   /**
-   * Takes commands into the log and gives the index of the first. Throws while leadership is handed over, if the log or its
-   * uncommitted part is full, or if a command is too long.
+   * Appends commands to the log and returns the index of the first. Throws during a leadership transfer, if the log or
+   * its uncommitted part is full, or if a command is too long.
    */
   propose(commands: readonly Uint8Array[]): number {
     if (this.handover.isUnderWay) {
@@ -107,7 +112,9 @@ export class Leader {
     }
   }
 
-  /** Acts on all that has come since the last time. False if this member was removed, and its leadership is over. */
+  /**
+   * Acts on all inputs since the last call. Returns false if this member was removed from the group and must resign.
+   */
   flush(nowMs: number): boolean {
     this.#advanceCommit();
     this.changes.continue(nowMs);
@@ -139,7 +146,7 @@ export class Leader {
     if (chunk !== undefined) outbox.send({ kind: "snapshot", from, to, term, chunk });
   }
 
-  /** The last entry that a quorum has on its disks. This member counts like any other: with what is durable. */
+  /** Returns the highest index that a quorum has on disk. The leader itself counts only with its durable entries. */
   quorumIndex(): number {
     const { id: selfId, configurations, writes } = this.state;
     const matchOf = (id: MemberId) => id === selfId ? writes.durableIndex : this.peers.get(id)?.matchIndex ?? 0;
@@ -147,8 +154,9 @@ export class Leader {
   }
 
   /**
-   * Whether entries up to `index` are decided once a quorum has them. Entries of earlier terms are not: a leader that
-   * lacks them may still be elected (figure 3.7 of the thesis). They are decided with the first entry of this term.
+   * Reports whether entries up to `index` are committed once a quorum has them. Entries of earlier terms are not,
+   * because a leader that lacks them could still be elected (figure 3.7 of the Raft thesis). They commit with the first
+   * entry of this term.
    */
   isDecidable(index: number): boolean {
     return this.state.log.termAt(index) === this.state.term;
@@ -161,7 +169,7 @@ export class Leader {
     this.#uncommitted.free(index);
   }
 
-  /** Whether a member should hear that something is committed, and no entries go to it that would say so. */
+  /** Reports whether a member has yet to be sent the current commit index, which no append has carried to it. */
   #hasUnsentCommit({ mode, matchIndex, commitIndexSent }: PeerProgress): boolean {
     return mode === "replicate" && commitIndexSent < Math.min(matchIndex, this.state.commitIndex);
   }

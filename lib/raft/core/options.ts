@@ -1,10 +1,10 @@
 import { MIB, MS } from "../../base/mod.ts";
 
-/** How a member of a group paces itself. All members should have the same. */
+/** The timing and flow-control settings of a Raft member. All members of a group should use the same values. */
 export interface RaftOptions {
   /**
-   * How often a leader says that it is there. Smaller finds lost messages sooner and costs two small messages for each
-   * member each time. At most half of `electionTimeoutMs`; a fifth forgives four that are lost.
+   * The interval between a leader's heartbeats. Smaller detects lost messages sooner, and costs two small messages per
+   * member and heartbeat. At most half of `electionTimeoutMs`; a fifth tolerates four lost heartbeats.
    * @default 100
    */
   readonly heartbeatMs: number;
@@ -15,44 +15,44 @@ export interface RaftOptions {
    */
   readonly quietHeartbeatMs: number;
   /**
-   * So long a member waits for a leader, at least: each time anew it is a random time from this to twice as much.
-   * Smaller replaces a crashed leader sooner; below the longest stall of a disk or a process it replaces healthy ones.
+   * The minimum time that a member waits for a leader. Each wait is random, between this and twice this. Smaller
+   * replaces a crashed leader sooner; below the longest disk or process stall, it also replaces healthy leaders.
    * @default 500
    */
   readonly electionTimeoutMs: number;
   /**
-   * The entries of one message, in bytes; an entry that is larger goes alone. Larger carries more with fewer messages,
-   * smaller lets heartbeats through sooner.
+   * The maximum size of the entries in one message; a larger entry is sent alone. Larger needs fewer messages; smaller
+   * delays heartbeats less.
    * @default 1048576
    */
   readonly appendBytesMax: number;
   /**
-   * Messages with entries that are on their way to a member. With round trip t, a member gets at most this many in t.
+   * The maximum number of unacknowledged append messages per member. A member gets at most this many per round trip.
    * @default 128
    */
   readonly inflightMessagesMax: number;
   /**
-   * The same in bytes. At least bandwidth times round trip uses a link fully; more only fills queues, in which
-   * heartbeats and reads wait, too.
+   * The maximum bytes of unacknowledged entries per member. The bandwidth-delay product saturates a link; more only
+   * fills queues, which delays heartbeats and reads.
    * @default 4194304
    */
   readonly inflightBytesMax: number;
   /**
-   * Entries that a leader has and that are not committed, in bytes. More commands are refused until there is headroom. With
-   * more than the members store within a client's time-out, every call would end too late, and its work be in vain.
+   * The maximum bytes of uncommitted entries on a leader. Beyond it, new commands are refused. If it exceeded what the
+   * members can store within a client's timeout, every call under overload would time out and its work be wasted.
    * @default 16777216
    */
   readonly uncommittedBytesMax: number;
   /**
-   * The log that is kept in memory for members that are behind, in bytes. One that needs older entries gets a snapshot.
-   * Entries that the state machine has not saved yet are kept in any case.
+   * The bytes of log kept in memory for lagging members. A member that needs older entries gets a snapshot. Entries
+   * that the state machine has not saved yet are always kept.
    * @default 16777216
    */
   readonly logBytesKept: number;
   /**
-   * The log that a leader has in memory at most, in bytes. More commands are refused until the state machine is saved, and
-   * the log up to there is forgotten: clients may write faster than that. At least 10 times `logBytesKept`, since a log that
-   * is kept for a snapshot on its way may be as long.
+   * The maximum bytes of log in a leader's memory, in case clients write faster than the state machine is saved. Beyond
+   * it, commands are refused until the log can be compacted. At least 10 times `logBytesKept`, since the log may grow
+   * that long while a snapshot is being sent.
    * @default 268435456
    */
   readonly logBytesMax: number;

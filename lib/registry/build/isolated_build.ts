@@ -15,9 +15,12 @@ const SOURCE_FILE = "source";
 const ANSWER_FILE = "answer.json";
 const HOME_FOLDER = "home";
 const LAYOUT_FOLDER = "layout";
-/** The compiler and the bundler look for these in every folder above a source. */
+/** The names that the compiler and the bundler look for in every folder above a source. */
 const FOUND_ABOVE = ["tsconfig.json", "package.json", "node_modules", ".cell/types"];
-/** The bundler heeds these variables: with NODE_ENV=production it compiles JSX to other calls. */
+/**
+ * Matches the environment variables that affect the bundler. For example, NODE_ENV=production changes how JSX is
+ * compiled.
+ */
 const HEEDED_VARIABLE = /^(?:NODE_ENV|NODE_PATH|NODE_PRESERVE_SYMLINKS|BUN_.*)$/;
 /** The timeout of a build. An untrusted author's types could keep the compiler busy for ever. */
 const BUILD_MS_MAX = 15 * MINUTE;
@@ -36,8 +39,8 @@ interface Built {
 type Answer = Built | { problems: readonly Problem[] } | { code: Code; message: string };
 
 /**
- * Builds a service so that any machine gets the same bytes: in a fixed layout, in a process with an empty home and without the
- * variables that the bundler heeds. `command` calls `serveBuild`. Throws like `collectSource` and `rebuildSource`.
+ * Builds a service reproducibly: in a fixed folder layout, in a child process with an empty home, and without the
+ * variables that affect the bundler. `command` must call `serveBuild`. Throws like `collectSource` and `rebuildSource`.
  */
 export async function buildIsolated(
   from: WorkingSource | PackageSource,
@@ -68,7 +71,7 @@ export async function buildIsolated(
   }
 }
 
-/** The child's part of `buildIsolated`. */
+/** The child process's side of `buildIsolated`. */
 export async function serveBuild(): Promise<void> {
   const folder = dirname(process.env["CELL_HOME"]!);
   let answer: Answer;

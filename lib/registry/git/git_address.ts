@@ -15,20 +15,26 @@ export type GitAddress =
 const ADDRESS_LENGTH_MAX = 1024;
 /** `[USER@]HOST:PATH`, as scp writes it. */
 const SCP_FORM = /^((?:[^@/:]+@)?(?:\[[^\]]+\]|[^@/:]+)):(.+)$/;
-/** `HOST/PATH` or `HOST:PORT/PATH`. A host has a dot, and `old.git/mirror` is a folder. */
+/** Matches `HOST/PATH` or `HOST:PORT/PATH`. The host must have a dot, but `old.git/mirror` is treated as a folder. */
 const WEB_FORM = /^(?:[a-z0-9][a-z0-9-]*\.)+(?!git\/)[a-z0-9-]+(?::\d+)?\/./i;
 /** `USER@REST`. The user may be a mail address. */
 const WITH_USER = /^([^/:]+)@(.+)$/;
-/** `USER:PASSWORD@HOST/PATH`, which would pass for the form of scp. */
+/** Matches `USER:PASSWORD@HOST/PATH`, which would otherwise be mistaken for the scp form. */
 const WITH_PASSWORD = /^[^@/:]+:[^@/]+@[^@/]+\//;
-/** A token of GitHub, GitLab or Gitea in the place of the user. It is dropped, because addresses are stored and shown. */
+/**
+ * Matches a GitHub, GitLab or Gitea token given as the user name. It is dropped, because addresses are stored and
+ * displayed.
+ */
 const TOKEN = /^(?:gh[a-z]_|github_pat_|gl[a-z]+-[\w.-]{20}|[0-9a-z]{40,}$)/i;
 /**
- * A token of another host: long, and either hexadecimal or a mix of digits and letters of both cases. A mix is a name if it has
- * `.` or `-at-`, or digits only at its end, and is below 64 characters.
+ * Matches a user name that looks like another host's token: long, and either hexadecimal or a mix of digits and both
+ * letter cases. A mix below 64 characters counts as a real name if it has `.` or `-at-`, or digits only at its end.
  */
 const RANDOM = /^(?:[^@]{64,}|[0-9a-f]{20,}|(?!.*-at-)(?=.*\d\D)(?=.*[a-z])(?=.*[A-Z])[^@.]{20,})$/;
-/** Neither part begins with a dash, which ssh would take for an option. The user may be a mail address. */
+/**
+ * Matches `[USER@]HOST`. Neither part may begin with a dash, which ssh would read as an option. The user may be an
+ * email address.
+ */
 const SSH_HOST = /^(?:\w[\w.+@-]*@)?[\w:][\w.:-]*$/;
 
 /**
@@ -48,7 +54,10 @@ export function parseGitAddress(given: string, folder: string = process.cwd()): 
   return atPath(resolve(folder, text.replace(/^~(?=\/)/, homedir)));
 }
 
-/** `git@example.org:2024/cells.git` is the form of scp, so only a token can come with a port. */
+/**
+ * Whether an address is `USER@HOST/PATH` for HTTPS. `git@example.org:2024/cells.git` is the scp form, so a port is
+ * recognized only after a token.
+ */
 function isWebFormWithUser(text: string): boolean {
   const [, user = "", rest = ""] = WITH_USER.exec(text) ?? [];
   return WEB_FORM.test(rest) && (!/^[^/]*:/.test(rest) || TOKEN.test(user));

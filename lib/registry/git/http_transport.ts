@@ -7,12 +7,12 @@ import { hostMessage, refusalText } from "./host_message.ts";
 import { retryAfterMs, RetryWaits } from "./retry_after.ts";
 
 const REDIRECTS_MAX = 5;
-/** The wait for the body of a refusal. */
+/** The maximum wait for the body of an error response. */
 const REASON_WAIT_MS = 5 * SECOND;
 
 /** Git's smart HTTP protocol (gitprotocol-http). Credentials are sent only after the server has asked for them. */
 export class HttpTransport implements GitTransport {
-  /** The passwords that the server was sent. It may repeat them in a message. */
+  /** The passwords sent to the server, to be redacted if it repeats them in a message. */
   readonly secrets: string[] = [];
   readonly #origin: string;
   readonly #user: string;
@@ -52,7 +52,7 @@ export class HttpTransport implements GitTransport {
     const accept = `application/x-${service}-result`;
     const headers = { "content-type": `application/x-${service}-request`, accept };
     const send = () => this.#request(`/${service}`, headers, request);
-    // The server is silent for as long as a push is on its way.
+    // A push has no idle timeout, since the server sends nothing during the upload.
     return await this.#bodyOf(
       await this.#answered(service === "git-receive-pack" ? send : () => unlessSilent(send())),
       accept,
@@ -68,7 +68,7 @@ export class HttpTransport implements GitTransport {
     if (to.origin !== this.#origin) this.#credentials = undefined;
   }
 
-  /** Sends a request, and again when the server asks for credentials or for a wait. */
+  /** Sends a request, and repeats it if the server asks for credentials or sends `Retry-After`. */
   async #answered(send: () => Promise<GitHttpResponse>): Promise<GitHttpResponse> {
     for (;;) {
       await this.#waits.wait();
@@ -107,14 +107,14 @@ export class HttpTransport implements GitTransport {
 
   /** The error for a response, with the server's own reason. */
   async #refusal({ statusCode, headers, body }: GitHttpResponse, error = failureOf(statusCode)): Promise<CellError> {
-    // The status says enough if the body breaks off.
+    // If reading the body fails, the status alone is enough.
     const text = await answerWithin(refusalText(headers?.["content-type"], body!).catch(() => ""), REASON_WAIT_MS);
     const reason = hostMessage(text ?? "", this.secrets);
     return reason === "" ? error : new CellError(error.code, `${error.message}. The server says: ${reason}`);
   }
 
   async #request(suffix: string, headers: Record<string, string>, body?: Uint8Array): Promise<GitHttpResponse> {
-    // `http/node` gives up after 5 silent seconds.
+    // Use `http/web`, because `http/node` times out after 5 idle seconds.
     const { request } = await import("isomorphic-git/http/web");
     try {
       return await request({

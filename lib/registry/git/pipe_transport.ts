@@ -7,12 +7,12 @@ import { type GitService, type GitTransport, readAnswer, unlessSilent } from "./
 import { hostMessage } from "./host_message.ts";
 import { PktLineReader } from "./pkt_lines.ts";
 
-/** A shared ssh connection keeps the error stream open after the command has ended. */
+/** The maximum wait for stderr to close. A shared ssh connection keeps it open after the command has exited. */
 const STDERR_WAIT_MS = 2 * SECOND;
 
 /**
- * Variables about the caller's own repository, as a hook has them: those of `git rev-parse --local-env-vars`, and the last two. A
- * server that inherits them writes objects and refs to the wrong place.
+ * The variables that describe the caller's own repository, as in a git hook: those of `git rev-parse --local-env-vars`,
+ * plus the last two entries. A server that inherited them would write objects and refs to the wrong repository.
  */
 const REPOSITORY_VARIABLES: readonly string[] = [
   "GIT_ALTERNATE_OBJECT_DIRECTORIES",
@@ -38,11 +38,11 @@ const REPOSITORY_VARIABLES: readonly string[] = [
 interface Conversation {
   readonly child: Subprocess<"pipe", "pipe", "pipe">;
   readonly output: { read(): Promise<{ value?: Uint8Array | undefined }> };
-  /** The end of the error stream, once it is closed. */
+  /** Resolves to the last part of the program's stderr, once that is closed. */
   readonly complaint: Promise<string>;
 }
 
-/** Git's protocol over the pipes of a program. The program ends with `signal`. */
+/** Git's protocol over a child process's pipes. The process is killed when `signal` aborts. */
 export class PipeTransport implements GitTransport {
   readonly #command: (service: GitService) => string[];
   readonly #signal: AbortSignal;
@@ -71,7 +71,7 @@ export class PipeTransport implements GitTransport {
       await child.stdin.write(request);
       await child.stdin.end();
     };
-    // The server is silent for as long as a push is on its way.
+    // A push has no idle timeout, since the server sends nothing during the upload.
     const next = service === "git-receive-pack" ? () => output.read() : () => unlessSilent(output.read());
     // A server that refuses a request closes the pipe, and says why in its answer or on its error stream.
     const [answer] = await Promise.all([readAnswer(next), Promise.allSettled([send()])]);
@@ -94,7 +94,10 @@ export class PipeTransport implements GitTransport {
   }
 }
 
-/** The command that starts a service of a repository over ssh. It heeds `GIT_SSH_COMMAND` and `GIT_SSH`, as git does. */
+/**
+ * Returns the command that runs a git service on a repository over ssh. It honours `GIT_SSH_COMMAND` and `GIT_SSH`, as
+ * git does.
+ */
 export function sshCommand({ host, port, path }: GitAddress & { kind: "ssh" }, service: GitService): string[] {
   const custom = process.env["GIT_SSH_COMMAND"];
   return [
@@ -102,7 +105,7 @@ export function sshCommand({ host, port, path }: GitAddress & { kind: "ssh" }, s
     ...(isatty(0) ? [] : ["-o", "BatchMode=yes"]),
     ...(port === "" ? [] : ["-p", port]),
     host,
-    // The shell at the other end reads this line.
+    // Quote the path, since the remote shell parses this line.
     `${service} '${path.replace(/['!]/g, "'\\$&'")}'`,
   ];
 }

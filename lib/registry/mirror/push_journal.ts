@@ -40,7 +40,10 @@ export class PushJournal implements Disposable {
     throw new CellError("ABORTED", `locking ${path}: another process has pushed for ${WAIT_MS_MAX / MINUTE} minutes`);
   }
 
-  /** Asks the mirror of an interrupted push. If it is silent, the line counts as taken. Resolves to warnings. */
+  /**
+   * Resolves an interrupted push by asking its mirror. If the mirror does not answer, the line counts as accepted.
+   * Returns warnings.
+   */
   async settle(authority: PublicKey): Promise<string[]> {
     const open = readJsonFile(this.#path, (value): OpenPush => {
       const { mirror, history } = value as { mirror: string; history: string };
@@ -57,7 +60,7 @@ export class PushJournal implements Disposable {
       : [];
   }
 
-  /** Notes a history, durably, before it is sent. */
+  /** Durably records a history before it is pushed. */
   begin(mirror: string, history: History): void {
     // Keep the existing record: the earlier mirror may still have accepted this history.
     if (this.#open?.history === history) return;
@@ -65,12 +68,14 @@ export class PushJournal implements Disposable {
     this.#open = { mirror, history };
   }
 
-  /** The history that was sent last, if its fate is unknown and it still follows `current`. */
+  /**
+   * Returns the last pushed history, if the outcome of that push is unknown and the history still extends `current`.
+   */
   lineAfter(current: History | undefined): History | undefined {
     return this.#open !== undefined && follows(this.#open.history, current) ? this.#open.history : undefined;
   }
 
-  /** Forgets the push: in any case, or only if it went to `mirror`. */
+  /** Deletes the record of the push. If `mirror` is given, does so only if the push went to that mirror. */
   end(mirror?: string): void {
     if (mirror !== undefined && mirror !== this.#open?.mirror) return;
     rmSync(this.#path, { force: true });

@@ -14,8 +14,8 @@ const RENEW_MS = TTL_MS / 2;
 const ANNOUNCED_MAX = 4000;
 
 /**
- * Has this machine's role `dht` announce each offered author by its key and each offered package by its hash, until `signal`
- * aborts. Then the announcements are withdrawn. Failures go to `log`, each once, and are tried again.
+ * Announces each offered author's key and each offered package's hash through this machine's `dht` role, and withdraws
+ * them when `signal` aborts. Each failure is logged once and retried.
  */
 export async function announceToDht(port: number, signal: AbortSignal, log: (line: string) => void): Promise<void> {
   const announcedAtMs = new Map<string, number>();

@@ -2,20 +2,21 @@ import { CellError, KIB, MIB, MS, Notifier, SECOND, toCellError } from "../../ba
 
 /** The number of sources that send concurrently in the probe phase. The first to answer may be the slowest to send. */
 export const PROBE_SLOTS = 3;
-/** The first source to send so much ends the probe phase, and the others stop. */
+/** The amount that ends the probe phase. The first source to send it continues, and the others stop. */
 export const PROBE_BYTES = 1 * MIB;
 /**
  * The head start of peers over mirrors. A peer on the same network delivers a small package within it, so no git thread
  * is started.
  */
 export const HEAD_START_MS = 250 * MS;
-/** After so long without progress, the next source joins. */
+/** The time without progress after which another source is started. */
 export const SILENCE_MS = 2 * SECOND;
 /** The minimum progress per `SILENCE_MS`, so that a trickle of bytes cannot stall a download. */
 const PROGRESS_BYTES_MIN = 16 * KIB;
 
 /**
- * Bytes are checked only at the end of a file. So after each round without a winner, another source is tried beside the leader.
+ * The duration of a round. Bytes are verified only at the end of a file, so after each round without a winner, another
+ * source is tried alongside the leader.
  */
 export const ROUND_MS = 10 * SECOND;
 /** How many times faster than all others a source on trial must be to stay. A slower one only takes their bandwidth. */
@@ -27,7 +28,10 @@ export interface DownloadSource {
   readonly name: string;
   /** Whether a peer has the package. Throws if it cannot say, or offers a wrong manifest. A mirror is not asked. */
   has?(signal: AbortSignal): Promise<boolean>;
-  /** Fetches, checks and stores the package. Returns false if it has none after all. Ends soon after `signal` aborts. */
+  /**
+   * Fetches, verifies and stores the package. Returns false if the source does not have it. Ends soon after `signal`
+   * aborts.
+   */
   download(signal: AbortSignal, onBytes: (count: number) => void): Promise<boolean>;
 }
 
@@ -45,8 +49,9 @@ export interface RaceResult<Kind extends DownloadSource> {
 }
 
 /**
- * Asks all `peers` at once, and downloads from the fastest. Each group of them joins when it is known. `mirrors` cost a thread each,
- * so they join after a head start, one at a time. Each download is a whole copy of its own, so a wrong byte has one culprit.
+ * Asks all `peers` at once, and downloads from the fastest. Each group of peers joins when its promise resolves.
+ * `mirrors` cost a thread each, so they join later, one at a time. Each download is a separate whole copy, so
+ * corruption can be traced to one source.
  */
 export function raceDownloads<Kind extends DownloadSource>(
   peers: readonly Promise<readonly Kind[]>[],
@@ -107,7 +112,7 @@ class DownloadRace<Kind extends DownloadSource> {
       await this.#changes.after(seen, undefined, Math.max(1, waitMs));
     }
     this.#over.abort();
-    // The losers remove what they have written.
+    // Wait for the losing downloads to delete their partial files.
     await Promise.all(this.#downloads.values());
     return { winner: this.#winner, failures: this.#failures };
   }
@@ -136,7 +141,7 @@ class DownloadRace<Kind extends DownloadSource> {
     this.#changes.notify();
   }
 
-  /** Judges the peer on trial, and tries the next. Each peer has one trial. */
+  /** Decides whether the peer on trial is fast enough to stay, and starts the next trial. Each peer gets one trial. */
   #nextRound(): void {
     this.#isFirstRound = false;
     const [trial, all] = [this.#trial, [...this.#downloads.keys()]];

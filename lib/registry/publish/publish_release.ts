@@ -50,14 +50,17 @@ export interface PublishRequest extends Omit<WorkingSource, "name" | "schemas"> 
 /** The outcome of `publishRelease`. */
 export interface Publication {
   readonly release: PublishedRelease;
-  /** False if the last release has this package and source already. It was pushed all the same. */
+  /**
+   * Whether a new release was signed. False if the last release already has this package and source; it is still
+   * pushed.
+   */
   readonly isNew: boolean;
   /** Whether this call has made the author's keys. */
   readonly isFirst: boolean;
   readonly pushed: readonly string[];
   /** The error of each mirror that lacks the release. */
   readonly failures: readonly CellError[];
-  /** All mirrors that have taken the history, also those that do not have the service. */
+  /** All mirrors that accepted the history, including those that do not carry the service. */
   readonly updated: readonly UpdatedMirror[];
   /** The mirrors to which this machine has published the service. Every push sends them its missing releases. */
   readonly noted: readonly string[];
@@ -89,10 +92,11 @@ export async function publishRelease(request: PublishRequest): Promise<Publicati
     isNew = !isSame(releases.at(-1), content);
     return isNew ? signRecord(history, { ...content, release: releases.length + 1 }, signer) : history;
   };
-  // Peers must find the package as soon as a line names it. Nothing undoes a pin, so that waits for the push.
+  // Offer the package now, so that peers find it as soon as a line names it. Pinning cannot be undone, so it waits for
+  // the push.
   offerPackage(sha256);
   storeSource(sha256, source);
-  // A client that has seen the new line would take a mirror without it for a rollback.
+  // Push the history to the other mirrors too, or a client that has seen the new line would report them as rolled back.
   const others = signer.mirrors.filter((mirror) => !mirrors.includes(mirror));
   const followers = mirrors.length === 0 ? [] : others;
   const sources = [
@@ -116,7 +120,7 @@ export async function publishRelease(request: PublishRequest): Promise<Publicati
   };
 }
 
-/** The schemas of the releases in cell.lock, which is written where it lacks one. */
+/** Returns the schemas of the releases in cell.lock, after adding any missing dependency to that file. */
 async function lockedSchemas({ entry, warn }: PublishRequest): Promise<WorkingSource["schemas"]> {
   const { dependencies } = entry.config;
   if (dependencies === undefined) return {};

@@ -4,12 +4,13 @@ import { isAliveDue } from "./amend_history.ts";
 import { keysInForce } from "../core/mod.ts";
 import { ownAuthor, storedHistory } from "../authors/mod.ts";
 
-/** A mirror that has not answered by then is tried again at the next check. */
+/** The timeout for signing and pushing. A mirror that has not answered by then is retried at the next check. */
 const SIGNING_MS_MAX = 10 * MINUTE;
 
 /**
- * Signs `alive` if this machine signs for an author whose last line is a week old. A child process does it, so the agent loads
- * neither git nor the curve. `command` is `cell registry alive --if-due`. Every outcome but "not due" is logged.
+ * Signs `alive` if this machine signs for an author whose last line is a week old. It runs `command`, which is `cell
+ * registry alive --if-due`, so that the agent loads neither git nor the signature library. Logs every outcome except
+ * "not due".
  */
 export async function signAliveIfDue(command: readonly string[], log: (line: string) => void): Promise<void> {
   try {

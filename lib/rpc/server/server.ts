@@ -23,49 +23,53 @@ import { type Handler, ServedMethod, UNTIMED } from "./served_method.ts";
 import { drainingError, ServerConnection } from "./connection.ts";
 import { ServerReflection } from "./reflection_methods.ts";
 
-/** A drain that is past its time asks this often whether it may go on. */
+/** The interval at which a drain calls `mayGoOn` after its grace period. */
 const DRAIN_ASK_MS = 1000;
 
 /** Weight of one timed call in the moving average of latencies: 1/16. */
 const LATENCY_WEIGHT = 1 / 16;
-/** After a pause of this length one call replaces the average: what it says is over. */
+/** After a pause of this length the moving average is stale, and the next call's latency replaces it. */
 const LATENCY_STALE_MS = 2 * SECOND;
 
-/** What the header's field for the latency holds. */
+/** The largest value of the header's latency field. */
 const LATENCY_MICROS_MAX = 0xffffffff;
 
 /** Refusals that count as failed calls. After the others a client negotiates, or goes to another instance. */
 const COUNTED_REFUSALS: ReadonlySet<Code> = new Set(["INVALID_ARGUMENT", "PERMISSION_DENIED", "RESOURCE_EXHAUSTED"]);
 
-/** Something that the service's log should hold. */
+/** An entry for the service's log. */
 export interface ServerLogEntry {
   level: "debug" | "info" | "warn" | "error";
   message: string;
   method?: string;
-  /** With the stack of where it was thrown. */
+  /** The original error, with its stack. */
   error?: Error;
 }
 
-/** What a server serves. */
+/** The options of `createServer`. */
 export interface ServerOptions {
   schema: Schema;
-  /** By method name; every method of the schema has one. */
+  /** The handlers by method name. Every method of the schema needs one. */
   handlers: Record<string, Handler>;
   /** This process's name among the service's instances. */
   instance: string;
   limits?: Partial<ServerLimits>;
   log?: (entry: ServerLogEntry) => void;
   /**
-   * Says what speaks against answering a peer: asked at the first request of a connection, and its answer holds for all of
-   * them. What every server answers about itself is answered to processes of this machine all the same, so that whoever
-   * operates it sees it. If it throws, the request fails and the next one asks again. @default everybody is answered
+   * Returns an error if a peer may not call this server. It is called at a connection's first request, and the result
+   * applies to all its requests. Local processes may always call the reserved methods, so that operators can inspect
+   * the server. If it throws, the request fails and the next request calls it again. @default every peer may call
    */
   authorize?: (peer: Peer) => CellError | undefined;
-  /** Says what speaks against one call of a peer that is answered. Asked before its arguments are read. @default nothing */
+  /**
+   * Returns an error if an authorized peer may not make this particular call. It runs before the arguments are decoded.
+   * @default no restriction
+   */
   restrict?: ((peer: Peer, method: string, claimedService?: string) => CellError | undefined) | undefined;
   /**
-   * The origin of a process of this machine; undefined while it cannot be told. Asked whenever a handler looks at its caller.
-   * @default each process is what it says
+   * Identifies a local process; undefined if that is not possible yet. It is called whenever a handler reads its
+   * caller.
+   * @default each process's own claim is trusted
    */
   originOf?: (peer: LocalPeer) => ProcessOrigin | undefined;
   /** Throws unless the peer may mark a call as the delivery of an event. @default every peer may */
@@ -76,9 +80,9 @@ export interface ServerOptions {
    * (`../admission/time_slicer.ts`). @default false
    */
   shedsLoad?: boolean;
-  /** What `hello` tells callers that choose between instances. */
+  /** Returns the routing hints to include in `hello`. */
   advice?: () => object;
-  /** @default no call is recorded */
+  /** Samples calls and exports their spans. @default no call is recorded */
   tracer?: Tracer | undefined;
   /** Chooses the calls that begin a trace for the dashboard. @default the dashboard gets no spans */
   sampler?: TraceSampler | undefined;
@@ -95,7 +99,10 @@ export interface RpcServer {
   drain(graceMs: number, mayGoOn?: () => Promise<boolean>): Promise<void>;
   /** Aborts the open streams of the methods that `isChosen` accepts, as the end of a drain does. */
   endStreams(isChosen: (method: string) => boolean): void;
-  /** Sends the connected clients, or `only` that one, elsewhere. Their calls in flight go on, and they may connect again. */
+  /**
+   * Sends a goaway to all connected clients, or to `only`, so that they use other instances. Their calls in flight
+   * continue, and they may reconnect.
+   */
   dismissClients(why: string, only?: Link["peer"]): void;
   /** Tells the clients on Unix sockets to connect again for their next call. Their calls in flight go on. */
   reconnectSocketClients(why: string): void;
@@ -103,19 +110,19 @@ export interface RpcServer {
   /** The durations of the calls that have ended, by method and code, and by caller. */
   totals(): CallTotals;
   /**
-   * The calls that have ended since this was last asked, by the id of the node that they came from; "" is this machine. A node with
-   * 0 has only calls in flight. Events, health checks and the calls of other clusters do not count.
+   * Returns and resets the counts of ended calls by the caller's node id; "" is this machine. A count of 0 means that
+   * the node has only calls in flight. Events, health checks and calls from other clusters are not counted.
    */
   takeCallsByNode(): Map<string, number>;
   readonly draining: boolean;
 }
 
-/** Makes a server; nothing is listened on: `accept` takes links. Throws when a method of the schema has no handler. */
+/** Creates a server. It does not listen: pass links to `accept`. Throws if a method of the schema has no handler. */
 export function createServer(options: ServerOptions): RpcServer {
   return new Server(options);
 }
 
-/** What the connections of a server share. */
+/** Implements `RpcServer`, and holds the state that its connections share. */
 export class Server implements RpcServer, LoadReport {
   readonly schema: Schema;
   readonly instance: string;
@@ -129,7 +136,7 @@ export class Server implements RpcServer, LoadReport {
   readonly tracer: Tracer | undefined;
   readonly sampler: TraceSampler | undefined;
   readonly slicer: TimeSlicer | undefined;
-  /** For people. The time of day may be changed while the server runs. */
+  /** The wall-clock start time, for display only: that clock may change while the server runs. */
   readonly startedAt = Date.now();
   private readonly steadyStartMs = performance.now();
   readonly deadlines = new DeadlineQueue();
@@ -343,7 +350,7 @@ export class Server implements RpcServer, LoadReport {
     this.deadlines.add(call, now);
   }
 
-  /** A call has its last answer, or nobody waits for one any more. */
+  /** Updates the counters for a call that was answered or aborted. */
   onCallEnded(call: ActiveCall, errorCode: Code | undefined): void {
     const { served, arrivedAt } = call;
     const caller = call.connection.caller!;
@@ -363,7 +370,7 @@ export class Server implements RpcServer, LoadReport {
     call.recorded?.end(errorCode);
   }
 
-  /** A request did not become a call. */
+  /** Counts a request that was refused before it became a call. */
   onRefused(method: number, code: Code): void {
     if (COUNTED_REFUSALS.has(code)) this.methods[method]?.recordFailure(code, 0);
   }
@@ -400,15 +407,15 @@ export class Server implements RpcServer, LoadReport {
   }
 
   /**
-   * Calls, and connections, that a caller may have beyond the limit: whatever clients do, instances of the service can go on
-   * together, and the node agent can look after them.
+   * Returns how many calls or connections a caller may have beyond the limit. The reserve keeps the server reachable
+   * for its sibling instances and the node agent under any client load.
    */
   private reservedHeadroomFor(peer: Peer, claimed: string | undefined): number {
     const { service } = callerOf(peer, claimed);
     return service === this.schema.name || service === NUCLEUS ? this.limits.connectionCallsMax : 0;
   }
 
-  /** Sends the oldest connection that has nothing in flight away; false when all of them are busy. */
+  /** Closes the oldest idle connection. Returns false if all are busy. */
   private evictIdleConnection(): boolean {
     for (const connection of this.connections) {
       if (connection.isBusy || connection.isLeaving) continue;
@@ -425,7 +432,10 @@ function isFromCaller({ event, isHealthCheck }: ActiveCall): boolean {
   return event === undefined && !isHealthCheck;
 }
 
-/** A log entry shows what user code threw, and that may throw when it is looked at: no call may hang because of it. */
+/**
+ * Wraps `log` so that a call cannot hang if formatting a user's error throws. The entry is then logged without the
+ * error.
+ */
 function unfailing(log: (entry: ServerLogEntry) => void): (entry: ServerLogEntry) => void {
   return (entry) => {
     try {

@@ -1,16 +1,19 @@
 import { home } from "../../host/home/mod.ts";
 import { execute, inheritable, QUIET_ALLOCATOR } from "../../host/sys/mod.ts";
 
-/** What `ps` shows the agent's process as. */
+/** The agent's process title in `ps`. */
 export const PROCESS_TITLE = "cell-nucleus";
-/** Where a program that replaces an agent's finds the lock of its name: the number of an open file. */
+/** The variable that passes the descriptor of the agent's name lock across `exec`. */
 export const LOCK_VARIABLE = "CELL_NUCLEUS_LOCK";
-/** Tells the program that it was executed for its title. Some systems replace the title: an emulator, for instance. */
+/**
+ * Marks a process that was already re-executed for its title. It prevents a loop where an emulator, for example,
+ * replaces the title.
+ */
 const TRIED_VARIABLE = "CELL_NUCLEUS_TITLE_TRIED";
 
 /**
- * Gives this process the agent's title, which a program gets when it is executed: the process executes its own `command` once
- * more, before it does anything else. Returns when it has the title, and when there is none to be had.
+ * Sets the agent's process title by re-executing `command`, so call it first. Returns only if the title is already set
+ * or cannot be set.
  */
 export function setProcessTitle(command: readonly string[]): void {
   const isTried = process.env[TRIED_VARIABLE] !== undefined;
@@ -20,7 +23,7 @@ export function setProcessTitle(command: readonly string[]): void {
   const env: NodeJS.ProcessEnv = { ...QUIET_ALLOCATOR, ...process.env, CELL_HOME: home(), [TRIED_VARIABLE]: "1" };
   const lock = process.env[LOCK_VARIABLE];
   try {
-    // The runtime has every file that it was given closed when it is replaced, and the lock must never be free.
+    // The runtime closes inherited descriptors on `exec`, and the lock must stay held.
     if (lock !== undefined) env[LOCK_VARIABLE] = String(inheritable(Number(lock)).fd);
     execute({ command, title: PROCESS_TITLE, env, ignoredSignals: [], heldSignals: [] });
   } catch {

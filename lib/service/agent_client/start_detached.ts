@@ -8,9 +8,9 @@ import { askStatus } from "./connect_to_agent.ts";
 import { PROCESS_TITLE } from "./process_title.ts";
 
 const LOG_MODE = 0o600;
-/** How often an agent that starts is looked for. */
+/** The polling interval while an agent starts. */
 const POLL_MS = 10 * MS;
-/** This much of what an agent wrote before it died is shown. */
+/** The maximum amount of a failed agent's output that is shown. */
 const COMPLAINT_BYTES_MAX = 4 * KIB;
 
 const KILLED = "It was killed, perhaps by the kernel because memory is short";
@@ -36,7 +36,7 @@ export function startDetached(command: readonly string[]): StartedAgent {
     const child = Bun.spawn([...command], {
       argv0: PROCESS_TITLE,
       cwd: "/",
-      // In the folder that it runs in, a relative path would be another home.
+      // Pass an absolute CELL_HOME, since the agent runs in a different directory.
       env: { ...QUIET_ALLOCATOR, ...process.env, CELL_HOME: home(), [STAGE_VARIABLE]: undefined },
       stdin: "ignore",
       stdout: log,
@@ -55,8 +55,8 @@ export function startDetached(command: readonly string[]): StartedAgent {
 }
 
 /**
- * Waits until the agent answers. Throws FAILED_PRECONDITION with the agent's own words when `started` has ended and no
- * other one answers, DEADLINE_EXCEEDED when nobody does in time.
+ * Waits until the agent answers. Throws FAILED_PRECONDITION with the agent's output if `started` has exited and no
+ * other agent answers, and DEADLINE_EXCEEDED on timeout.
  */
 export async function waitForAgent(timeoutMs: number, started?: StartedAgent): Promise<NodeStatus> {
   const startedAt = performance.now();

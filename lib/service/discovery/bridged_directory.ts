@@ -12,7 +12,7 @@ import { type MachineAccess, MachineDirectory } from "./local_directory.ts";
  */
 export class BridgedDirectory implements Directory {
   readonly #local: MachineDirectory;
-  /** Known once the service was found on another node. */
+  /** The bridged endpoint, once the service was found on another node. */
   #elsewhere: Endpoint[] = [];
   /** The caller's own species, once it was found on other nodes only. */
   #woken: Endpoint | undefined;
@@ -76,13 +76,15 @@ export class BridgedDirectory implements Directory {
     return this.access.ownerOf({ service: NUCLEUS, number: undefined })?.isOnline === true;
   }
 
-  /** A path is good for one connection, so each one asks anew. */
+  /**
+   * Returns an endpoint behind a bridge. Each dial asks the agent again, because a path is valid for one connection.
+   */
   #bridged(service: string, notHere: unknown, species?: string): Endpoint {
     const dial = async () => await dialNodeSocket(await this.#reach(service, notHere, species), 0);
     return { id: `bridge/${species ?? service}`, species, release: undefined, distance: 1, dial };
   }
 
-  /** Throws `notHere` where no agent can say more. */
+  /** Asks the agent for a socket that leads to the service. Throws `notHere` if the agent is absent or too old. */
   async #reach(service: string, notHere: unknown, species = this.species): Promise<string> {
     const path = await callAgent(this.access, "reach", service, species).catch((thrown: unknown) => {
       throw lacksMethod(toCellError(thrown)) ? notHere : thrown;
@@ -93,7 +95,7 @@ export class BridgedDirectory implements Directory {
   }
 }
 
-/** An agent from before `reach` says so. */
+/** Whether an error comes from an agent that is too old to have `reach`. */
 function lacksMethod({ code, message }: CellError): boolean {
   return code === "NOT_FOUND" && message.includes(`${NUCLEUS} has no method`);
 }

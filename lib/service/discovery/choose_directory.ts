@@ -14,10 +14,10 @@ import {
 import { remoteNode } from "./remote_node.ts";
 
 /**
- * Where a client looks for a service: on this machine, and on all others of the cluster unless its transport reaches this
- * machine only. The node agent is that of this machine. `who` is the instance that calls, where a process has several.
- * A name with a key, `NAME@ed25519:...`, is looked for in that cluster. A sandbox without a network calls other nodes
- * through the bridges of its agent, or not at all.
+ * Returns the directory in which a client finds a service: this machine, and the rest of the cluster unless the
+ * transport is local. The node agent is always this machine's. `NAME@ed25519:...` is looked up in that cluster. A
+ * sandbox without a network reaches other nodes only through its agent's bridges, if at all. `who` is the calling
+ * instance, if the process has several.
  */
 export function chooseDirectory(service: string, transport: TransportChoice, who?: CertificateSubject): Directory {
   const remote = remoteNode();

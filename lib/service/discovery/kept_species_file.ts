@@ -1,16 +1,16 @@
 /**
- * The agent writes `run/SERVICE.species` for each kept service that has old species or a canary, whether or not this node has a
- * replica. So a caller learns without a call that the instances of this machine are not all that it has to know.
+ * The agent writes `run/SERVICE.species` for each kept service that has old species or a canary, whether or not this
+ * node has a replica. From it a caller learns, without a call, that it must also consider instances on other nodes.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { orElse } from "../../base/mod.ts";
 import type { KeptSpecies } from "../../rpc/routing/mod.ts";
 
-/** Follows the service's name. The content is `KeptSpecies` as JSON. */
+/** The suffix of the file after the service's name. The content is `KeptSpecies` as JSON. */
 export const KEPT_SPECIES_SUFFIX = ".species";
 
-/** Undefined where the file is missing or unusable. */
+/** Reads a service's species file. Returns undefined if it is missing or invalid. */
 export function readKeptSpecies(home: string, service: string): KeptSpecies | undefined {
   const path = join(home, "run", service + KEPT_SPECIES_SUFFIX);
   // Most services have none, and an exception costs more than this check.

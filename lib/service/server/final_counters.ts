@@ -1,7 +1,7 @@
 /**
- * The last reading of a server that has ended. A reader that asks once a second would miss the calls of an instance's last
- * second, so the instance leaves them in a file. It does so only while a reader keeps the mark fresh: a node without a
- * gateway collects no files.
+ * The folder for the final counters of servers that have exited. A reader that polls once a second would miss an
+ * instance's last calls, so the instance writes them to a file. It does so only while a reader keeps the marker file
+ * fresh, so a node without a gateway collects no files.
  */
 import {
   closeSync,
@@ -26,17 +26,17 @@ import type { RpcServer, ServerStats } from "../../rpc/mod.ts";
 const FOLDER = "last-readings";
 const MARK = "wanted";
 const EXTENSION = ".json";
-/** A mark is good for this long, so that a gateway misses nothing while it is replaced. */
+/** How long the marker file is valid. It covers a restart of the gateway. */
 const MARK_MS_MAX = 5 * MINUTE;
 /** A reader dates the mark this far ahead, so that it seldom writes to an SD card. */
 const MARK_AHEAD_MS = 1 * HOUR;
-/** In the own folder of a sandboxed worker, which cannot see `cache/`. */
+/** The file that a sandboxed worker writes in its own folder, since it cannot see `cache/`. */
 const OWN_FILE = "last-reading.json";
 const OWN_BYTES_MAX = 1 * MIB;
 
 type ReadProcess = Pick<ProcessReading, "service" | "instance" | "pid">;
 
-/** The counters in a server's answer to stats. Refused requests count where the server tells of them. */
+/** Converts a server's stats to counters. Refused requests are included if the server reports totals. */
 export function countersOf({ uptimeMs, inFlight, calls, errors, totals }: ServerStats): ProcessCounters {
   if (totals === undefined) return { uptimeMs, inFlight, calls: calls - inFlight, errors, totals: null };
   const counters = { uptimeMs, inFlight, calls: 0, errors: 0, totals };
@@ -48,7 +48,7 @@ export function countersOf({ uptimeMs, inFlight, calls, errors, totals }: Server
   return counters;
 }
 
-/** Leaves the counters of a drained server, if a reader wants them. Never throws: the end of a service comes first. */
+/** Saves the counters of a drained server, if a reader wants them. Never throws, so that the service can still stop. */
 export function saveFinalCounters({ name: service, instance }: Claim, server: RpcServer): void {
   const counters = (): ProcessCounters => countersOf({ ...server.stats(), totals: server.totals() });
   const folder = ownFolder();
@@ -56,7 +56,7 @@ export function saveFinalCounters({ name: service, instance }: Claim, server: Rp
   try {
     writeFileSync(join(folder, OWN_FILE), JSON.stringify(counters()));
   } catch {
-    // A full disk costs the calls of one second.
+    // On a full disk, only the counts of the last second are lost.
   }
 }
 
@@ -84,11 +84,11 @@ function save(worker: ReadProcess, counters: () => ProcessCounters): void {
     writeFileSync(path, JSON.stringify(reading));
     renameSync(path, path + EXTENSION);
   } catch {
-    // A full or read-only disk, or a worker that has crashed, costs the calls of one second.
+    // With a full or read-only disk, or a crashed worker, only the counts of the last second are lost.
   }
 }
 
-/** Returns and removes the readings that were left, and renews the mark. A disk that fails gives none. */
+/** Returns and deletes the saved final readings, and renews the marker file. Disk errors are ignored. */
 export function takeFinalCounters(): ProcessReading[] {
   const readings: ProcessReading[] = [];
   try {
@@ -106,7 +106,7 @@ export function takeFinalCounters(): ProcessReading[] {
       readings.push(JSON.parse(text) as ProcessReading);
     }
   } catch {
-    // A file that a loss of power has cut is gone now. The next call reads the others.
+    // A file that a power loss truncated is deleted by now. The next call reads the others.
   }
   return readings;
 }

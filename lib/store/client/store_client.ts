@@ -6,43 +6,43 @@ import { connectService } from "../../service/mod.ts";
 import type { RemoteService } from "../../rpc/routing/mod.ts";
 import { FallbackMembers, type MemberCalls } from "./fallback_members.ts";
 
-/** A group that has lost its leader has the next one sooner, and a member says within 5 s that there is none. */
+/** The default timeout of a store call. An election takes less, and a member reports a missing leader within 5 s. */
 export const STORE_TIMEOUT_MS = 10 * SECOND;
-/** A member that has not answered after so long may hang: the call is made again, and later after twice as long. */
+/** The time without an answer after which the call is also sent to other members. It doubles each time. */
 const HEDGE_AFTER_MS = 500 * MS;
-/** After so many members that had no headroom, for a write or for one more call, their refusal is the answer. */
+/** The number of refusals by overloaded or full members after which the call fails. */
 const REFUSALS_MAX = 4;
-/** Between a call that failed and the next one. */
+/** The delay before a failed call is retried. */
 const PAUSE_MS = 50 * MS;
 
-/** How a client of the store calls. */
+/** The options of a `StoreClient`. */
 export interface StoreClientOptions {
-  /** What the store answers, under the name of its service. */
+  /** The store's schema, with the name of its service. */
   schema: Schema;
-  /** A call is repeated for so long while the store does not answer. @default 10_000 */
+  /** How long a call is retried while the store does not answer. @default 10_000 */
   timeoutMs?: number | undefined;
   /** The name under which the store counts these calls; none for a command. */
   callerService?: string;
 }
 
-/** What a client needs of the service. */
+/** The parts of the service's client that `StoreClient` uses. */
 export type StoreCalls = Pick<RemoteService, "call" | "stream" | "close">;
 
-/** What a client asks when the member that the service's client has chosen is silent. */
+/** The source of other members to ask when the first member does not answer. */
 export type OtherMembers = Pick<FallbackMembers, "next" | "close">;
 
 type Methods = typeof Api;
 type Request<Method extends keyof Methods> = Parameters<Methods[Method]>[0];
 type Answer<Method extends keyof Methods> = Awaited<ReturnType<Methods[Method]>>;
 
-/** The store's methods for a client whose writes happen once, whichever members die. */
+/** A client of the store that fails over between members, and whose writes are applied exactly once. */
 export class StoreClient implements AsyncDisposable {
   readonly #timeoutMs: number;
   /** The requests that have no answer yet. */
   readonly #open = new Set<number>();
   #session: Promise<number> | undefined;
   #lastNumber = 0;
-  /** Who is asked first: after a silence, the member that has answered. */
+  /** The target that is asked first. After a failover, it is the member that answered. */
   #first: MemberCalls;
 
   /** `service` is a client of the store; `connect` makes one. */
@@ -55,9 +55,9 @@ export class StoreClient implements AsyncDisposable {
     this.#first = service;
   }
 
-  /** Throws NOT_FOUND if nobody runs a store. */
+  /** Connects to the store. Throws NOT_FOUND if no node runs one. */
   static async connect({ schema, timeoutMs, ...caller }: StoreClientOptions): Promise<StoreClient> {
-    // `ask` calls other members beside a silent one itself.
+    // Turn off the service client's hedging, since `ask` does its own.
     const service = await connectService(schema.name, { schema, ...caller, routing: { hedge: false } });
     return new StoreClient(service, new FallbackMembers(schema, caller), { timeoutMs });
   }
@@ -93,7 +93,9 @@ export class StoreClient implements AsyncDisposable {
     return this.#once("txn", request);
   }
 
-  /** Opens the session that the first write needs; for clients that have something else to do meanwhile. */
+  /**
+   * Opens the session that writes need, and returns its id. Call it early to overlap that round trip with other work.
+   */
   async openSession(): Promise<number> {
     this.#session ??= this.ask("session", {}).then(({ session }) => session, (error) => {
       // The next write asks again.
@@ -104,8 +106,8 @@ export class StoreClient implements AsyncDisposable {
   }
 
   /**
-   * Calls a method that does no harm twice. When a member is silent others are called as well, and the first answer counts: a
-   * member that hangs keeps nobody waiting. Throws what the store refuses, and why there was no answer in time.
+   * Calls an idempotent method. If a member does not answer soon, other members are called too, and the first answer
+   * wins. Throws the store's error, or after the timeout the reason why no member answered.
    */
   async ask<Method extends keyof Methods>(
     method: Method,
@@ -128,7 +130,7 @@ export class StoreClient implements AsyncDisposable {
         isAnswered = true;
       } catch (error) {
         if (isSilence(error) || (isFull(error) && ++refusals < REFUSALS_MAX)) {
-          // A member's own diagnosis says more than a failed connection to one of the lost.
+          // Keep a member's "no majority" diagnosis, which is more useful than a failed connection to a dead member.
           if (isFull(error) || !silence.message.startsWith(NO_MAJORITY)) silence = toCellError(error);
           if (this.#first === member) this.#first = this.service;
           return await Bun.sleep(PAUSE_MS);
@@ -153,7 +155,7 @@ export class StoreClient implements AsyncDisposable {
     }
   }
 
-  /** Other members than the one that was silent; the service's client where nobody knows any. */
+  /** Returns other members to ask, or the service's client if none are known. */
   async #others(): Promise<readonly MemberCalls[]> {
     const others = await this.members.next().catch(() => []);
     return others.length > 0 ? others : [this.service];
@@ -168,7 +170,7 @@ export class StoreClient implements AsyncDisposable {
     await this.close();
   }
 
-  /** Repeats a numbered request, which the store does once. */
+  /** Sends a write with a session and request number, so that the store applies it once despite retries. */
   async #once<Method extends "write" | "delete" | "txn">(
     method: Method,
     request: Omit<Request<Method>, "request">,
@@ -187,7 +189,7 @@ export class StoreClient implements AsyncDisposable {
   }
 }
 
-/** Whether an error says that nobody has answered: another member may. */
+/** Reports whether an error means that no member answered, so that another member is worth trying. */
 export function isSilence(error: unknown): boolean {
   const { code, data } = toCellError(error);
   if (code === "UNAVAILABLE" || code === "DEADLINE_EXCEEDED") return true;
@@ -201,7 +203,10 @@ function isFull(error: unknown): boolean {
   return code === "RESOURCE_EXHAUSTED" && retryable;
 }
 
-/** The last attempt may say that it did nothing; an earlier one may have. */
+/**
+ * Adds to an error that the write's outcome is unknown: even if the last attempt did nothing, an earlier one may have
+ * succeeded.
+ */
 function unknownOutcome({ code, message, data, retryable }: CellError): CellError {
   return new CellError(code, `${message}. The write may or may not have been done`, { data, retryable });
 }

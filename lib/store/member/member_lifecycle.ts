@@ -30,33 +30,39 @@ import { type Successor, writeSuccessor } from "./write_successor.ts";
 const POLL_MS = 250 * MS;
 /** How often a member checks that it still belongs to its store. */
 const CHECK_MS = 1 * SECOND;
-/** A group with a majority has a leader again sooner. */
+/**
+ * The time without a leader after which a member checks whether it was removed. A group with a majority elects a leader
+ * sooner.
+ */
 const LEADERLESS_MS = 5 * SECOND;
-/** How often a member whose disk refuses something tries to go on. */
+/** The retry interval after a disk error. */
 const DISK_MS = 2 * SECOND;
-/** How errors of the disk are told. */
+/** The error codes that indicate a disk problem. */
 const DISK_CODES: ReadonlySet<string> = new Set(["RESOURCE_EXHAUSTED", "UNAVAILABLE"]);
-/** What keeps a member waiting is said again after so long. */
+/** The minimum interval between log lines about why the member is waiting. */
 const LOG_AGAIN_MS = 10 * MINUTE;
 
-/** Of a member with damaged files. */
+/** The advice for a member with damaged files. */
 const WAITS_FOR_REPAIR = "This member gets the store from the other members as soon as they have a leader. " +
   "If no other member has the store, make a new one of a snapshot: cell consensus recover FILE";
 
-/** What a member is started with. */
+/** The options of a store member. */
 export interface MemberOptions {
-  /** What the role answers, under the name of its service. */
+  /** The role's schema, with the name of its service. */
   readonly schema: Schema;
-  /** The instance that this process plays. */
+  /** The name of this process's instance. */
   readonly instance: string;
   /** The folder of the service. */
   readonly folder: string;
   log(line: string): void;
-  /** The member cannot go on in this process. */
+  /** Called when the member cannot continue in this process. */
   end(): void;
 }
 
-/** How a member ends: it stays one; it has left the group; or it was the last of a store that ends with it. */
+/**
+ * How a member exits. "stays": it remains in the group. "left": it has left the group. "ended": it was the last member,
+ * and the store ends with it.
+ */
 export type ExitKind = "stays" | "left" | "ended";
 
 /** The dependencies of `MemberLifecycle`. */
@@ -64,29 +70,32 @@ export interface LifecycleDependencies {
   readonly links: MemberLinks;
   readonly conflicts: ConflictingStores;
   readonly observer: Omit<ReplicaObserver, "onFailure">;
-  /** A replica has been opened. */
+  /** Called when a replica has been opened. */
   onOpen(): void;
-  /** The replica is gone: nobody knows what has become of the commands that are under way. */
+  /** Called when the replica closes. The outcome of the commands in flight is then unknown. */
   interrupt(error: CellError): void;
 }
 
 /**
- * What a member goes through: it finds its store, or founds it, takes part in it, and begins anew under another name when its log
- * cannot be used any more.
+ * Runs a store member's life cycle: it finds or founds its store, takes part in it, and starts again under a new name
+ * if its log becomes unusable.
  */
 export class MemberLifecycle {
-  /** Its name in the group; undefined until it has a folder of its own. */
+  /** The member's name in the Raft group; undefined until it has a folder. */
   id: string | undefined;
   replica: Replica | undefined;
-  /** Why it cannot go on. */
+  /** The error that keeps the member from working, if any. */
   failure: CellError | undefined;
-  /** Whether it sends no messages yet: a successor of its store may run on a node that it has not heard of since its start. */
+  /**
+   * Whether the member withholds its Raft messages after a start, because a successor store may run on a node that it
+   * has not heard from yet.
+   */
   isMuted = true;
   readonly #discovery: StoreDiscovery;
-  /** Undefined until its disk has given it one. */
+  /** The member's folder; undefined until it could claim one. */
   #claimed: MemberFolder | undefined;
   #record: StoreRecord | undefined;
-  /** The store that is to take the place of this one. */
+  /** The pending restore, with the store that will replace this one. */
   #restoring: { readonly successor: Successor; readonly done: PromiseWithResolvers<void> } | undefined;
   #saidAtMs = -Infinity;
   #isClosed = false;
@@ -104,28 +113,31 @@ export class MemberLifecycle {
     return this.#claimed!;
   }
 
-  /** The store that it belongs to. */
+  /** The id of the store that this member belongs to. */
   get group(): string | undefined {
     return this.#record?.group;
   }
 
-  /** Why it has no store. */
+  /** The reason why this member has not found a store. */
   get discoveryDiagnosis(): string {
     return this.#discovery.diagnosis;
   }
 
-  /** The end of the log that a backup has brought back; undefined if there is none. */
+  /** The last log position of a restored backup; undefined if there is none. */
   get backupEnd(): Position | undefined {
     return this.#discovery.backupEnd;
   }
 
-  /** Begins. Resolves when the log is open, or when the member has to wait for others: they find it only when it serves. */
+  /**
+   * Starts the member. Resolves when the log is open, or when the member must wait for other members, who can find it
+   * only once it serves.
+   */
   async begin(): Promise<void> {
     this.#end = this.#live();
     await this.#begun.promise;
   }
 
-  /** Something may have changed for it. */
+  /** Wakes the life cycle's loop, so that it checks the member's situation again. */
   notify(): void {
     this.#changes.notify();
   }
@@ -136,7 +148,7 @@ export class MemberLifecycle {
     this.#changes.notify();
   }
 
-  /** Begins another store in the place of this one. Resolves when that is on the disk. */
+  /** Replaces this store with `successor`. Resolves when the new store is on disk. */
   async restore(successor: Successor): Promise<void> {
     if (this.#restoring !== undefined) throw new CellError("ABORTED", "restoring a store: another restore is running");
     const done = Promise.withResolvers<void>();
@@ -145,7 +157,7 @@ export class MemberLifecycle {
     await done.promise;
   }
 
-  /** Ends. The links have to be closed. */
+  /** Stops the member. The caller must close the links first. */
   async close(exitKind: ExitKind): Promise<void> {
     this.#isClosed = true;
     this.#changes.notify();
@@ -154,7 +166,7 @@ export class MemberLifecycle {
     await this.#claimed?.disk.close();
     if (exitKind === "left") this.#folder.remove();
     if (exitKind !== "ended") return;
-    // This machine can take part in another store then.
+    // Delete the record, so that this machine can join another store.
     forgetStore(this.options.folder);
     this.options.log(`the store has ended here: what it had is in ${this.#folder.putAside("ended")}`);
   }
@@ -184,14 +196,17 @@ export class MemberLifecycle {
     }
   }
 
-  /** Whether this member, or another one of this machine, gives the store up for another one. */
+  /** Reports whether this member, or another member on this machine, is switching to a different store. */
   #hasToSwitch(): boolean {
     if (this.#restoring !== undefined) return true;
     const group = readStoreRecord(this.options.folder)?.group;
     return this.#record !== undefined && group !== undefined && group !== this.#record.group;
   }
 
-  /** Closes the replica, and writes the successor if this member has one. The record on disk says where it goes on. */
+  /**
+   * Closes the replica, and writes the successor if a restore is pending. The record on disk then decides which store
+   * the member joins.
+   */
   async #switch(): Promise<void> {
     const { replica } = this;
     this.replica = this.failure = this.#record = undefined;
@@ -223,19 +238,20 @@ export class MemberLifecycle {
   }
 
   /**
-   * Sees to it that this member has a folder for the store of the record. What a backup has brought back is not needed any more,
-   * and the log of a store that was replaced is put aside.
+   * Ensures that this member has a folder for the record's store. Deletes restored backups, which are no longer needed,
+   * and moves the log of a replaced store aside.
    */
   async #chooseFolder({ group, founder }: StoreRecord): Promise<void> {
     const { folder, log } = this.options;
     if (founder !== undefined && await this.#ownId(founder) === founder) return;
     const restored = restoredFolders(folder);
     forgetRestored(folder);
-    // This member takes the place of the one in the backup, or a folder with a log that has come while it waited.
+    // Without a log, take over the backup's folder, or a folder with a log that has appeared meanwhile.
     if (!this.#folder.hasLog) {
       await this.#changeFolder(() => {
         if (restored.length > 0) this.#folder.remove();
-        // The store knows a member's place by the number of its folder, and after a recovery that is not 1.
+        // Recreate the folders: the store identifies a member's location by its folder number, which is not 1 after a
+        // recovery.
         for (const path of restored) mkdirSync(path, { recursive: true, mode: 0o700 });
       });
     }
@@ -247,13 +263,13 @@ export class MemberLifecycle {
   }
 
   async #changeFolder(clearAway: () => void): Promise<void> {
-    // Another process may take what is not locked.
+    // Do this while the folder is still locked, or another process could claim it.
     clearAway();
     await this.#folder.disk.close();
     this.#claimed = MemberFolder.claim(this.options.folder);
   }
 
-  /** Is a member until it is closed, or has to become another one. Throws if it cannot go on. */
+  /** Runs as a member until it is closed or has to take a new identity. Throws if it cannot continue. */
   async #takePart({ group, founder }: StoreRecord): Promise<void> {
     const id = this.id = await this.#ownId(founder);
     try {
@@ -269,7 +285,7 @@ export class MemberLifecycle {
     }
   }
 
-  /** Begins a new store, with what a backup has. One that was begun and not finished goes. */
+  /** Founds a new store, with the data of a restored backup if there is one. Deletes any unfinished earlier attempt. */
   async #found(member: string, group: string): Promise<Replica> {
     const { folder, log } = this.options;
     this.#folder.clear();
@@ -291,7 +307,10 @@ export class MemberLifecycle {
     return Replica.open({ member, disk: this.#folder.disk, founding, log, observer: { ...observer, onFailure } });
   }
 
-  /** Sees to it that this member is one of the group. Returns when it is closed or has to switch; throws if it is one no more. */
+  /**
+   * Joins the group if needed, and keeps checking the membership. Returns when closed or when it has to switch stores;
+   * throws if this member was removed.
+   */
   async #belong(id: string, group: string): Promise<void> {
     const { links, conflicts } = this.dependencies;
     let leaderSeenAtMs = performance.now();
@@ -311,7 +330,7 @@ export class MemberLifecycle {
       if (conflicts.warning !== undefined) this.#logWaiting(`warn: ${conflicts.warning}`);
       const now = performance.now();
       if (leaderId !== undefined) leaderSeenAtMs = now;
-      // A founder has made the store of it.
+      // Once this member is in the group, a restored backup is obsolete: a founder has built the store from it.
       if (voters.length > 0 && !isLetIn) forgetRestored(this.options.folder);
       isLetIn = voters.length > 0;
       if (isLetIn) this.#noteRevision();
@@ -327,7 +346,10 @@ export class MemberLifecycle {
     return voters.some((voter) => nodeOfMember(voter) !== nodeOfMember(id) && !links.isAnswering(voter));
   }
 
-  /** The home may be on another disk than the log: the member goes on while that one is full. */
+  /**
+   * Saves the store's revision, and only logs a failure: the home may be on a different, full disk while the log still
+   * works.
+   */
   #noteRevision(): void {
     try {
       noteRevision(this.options.schema.name, this.replica!.store.revision);
@@ -347,8 +369,8 @@ export class MemberLifecycle {
   }
 
   /**
-   * This member's log cannot be used any more. Nothing is guessed: while others have the store, everything is put aside, and
-   * the folder begins again as a new member.
+   * Handles an unusable log. Once other members are known to have the store, moves the folder aside and starts again as
+   * a new member.
    */
   async #becomeAnother(why: CellError, group: string): Promise<void> {
     const { options: { log, folder }, dependencies: { links } } = this;
@@ -373,8 +395,8 @@ export class MemberLifecycle {
   }
 
   /**
-   * The disk is full, or fails. A process that ends for that fails again when it starts, and the node agent gives it up for minutes:
-   * this one goes on, and opens its log anew until that works. Throws if the disk refuses even the folder.
+   * Waits out a full or failing disk, reopening the log until that works. Exiting would cause a crash loop, after which
+   * the agent would not restart the process for minutes. Throws if even the folder cannot be opened.
    */
   async #waitForDisk(why: CellError): Promise<void> {
     this.#logWaiting(`error: ${why.message}`);
@@ -392,13 +414,16 @@ export class MemberLifecycle {
     this.failure = this.#record = undefined;
   }
 
-  /** The member that this folder is. A new name begins with its location, so that its successor can be told. */
+  /**
+   * Returns the member id of this folder. A new id starts with the folder's location, so the group can tell which
+   * member it replaces.
+   */
   async #ownId(founder: string | undefined): Promise<string> {
     const node = await nodeId() ?? machineName();
     return this.#folder.memberId(founder, () => newMemberName(node, this.#folder.number));
   }
 
-  /** Says what keeps the member waiting, now and then. */
+  /** Logs why the member is waiting, at most once per `LOG_AGAIN_MS`. */
   #logWaiting(text: string): void {
     this.#begun.resolve();
     const now = performance.now();

@@ -10,21 +10,21 @@ import type * as Api from "../role_api.ts";
 
 /** How often the instances are listed: that costs one read of a folder. */
 const POLL_MS = 1 * SECOND;
-/** A refresh waits no longer for instances that do not answer: connecting to a machine that is gone takes long. */
+/** How long a refresh waits for instances to answer. Connecting to a dead machine would take much longer. */
 const ANSWER_MS_MAX = 1 * SECOND;
-/** An instance that does not say who it is in this time is asked again at the next refresh. */
+/** The timeout of an `identify` call. The instance is asked again at the next refresh. */
 const IDENTIFY_MS_MAX = 2 * SECOND;
-/** One that has not said who it is for so long is not there. */
+/** An instance that has not answered `identify` for this long counts as absent. */
 const SILENT_MS = 4 * SECOND;
-/** How often to check whether an instance that ends has given its answers. */
+/** The poll interval while waiting for a draining instance's remaining answers. */
 const DONE_POLL_MS = 20 * MS;
 
-/** Whom an instance says that it is. */
+/** An instance's answer to `identify`: its member id, store and leader. */
 export type Introduction = Awaited<ReturnType<typeof Api.identify>>;
 
-/** Another instance of the service. */
+/** A connection to another instance of the store's service. */
 export interface MemberLink {
-  /** The instance: "consensus@2", with its node's id in front if that is another one. */
+  /** The instance's name, such as "consensus@2", prefixed by its node's id if it is remote. */
   readonly endpoint: string;
   /** Where it listens, if it is on another node. */
   readonly place: string | undefined;
@@ -34,18 +34,19 @@ export interface MemberLink {
   readonly introducedAtMs: number;
 }
 
-/** How the links are made. */
+/** The options of `MemberLinks`. */
 export interface MemberLinksOptions {
   readonly schema: Schema;
-  /** The instance that this process plays. */
+  /** The name of this process's instance. */
   readonly instance: string;
   /** An instance has introduced itself for the first time, or differently than before. */
   onLink(): void;
 }
 
 /**
- * Links to all other instances of the service: those of this machine and, through the catalog, those of the cluster. Each
- * says which member it is. Whoever has the service's certificate, or on this machine its user's rights, is believed.
+ * Maintains connections to all other instances of the store's service, on this machine and in the cluster's catalog.
+ * Each instance reports its member id. That is trusted if the instance has the service's certificate, or runs locally
+ * with the same user's rights.
  */
 export class MemberLinks {
   readonly #directory: Directory;
@@ -60,7 +61,10 @@ export class MemberLinks {
     this.#directory.onChange?.(() => void this.refresh());
   }
 
-  /** Lists the instances, now and from now on; resolves when those that answer at once have said who they are. */
+  /**
+   * Lists and connects to the instances, now and then periodically. Resolves when the responsive instances have
+   * identified themselves.
+   */
   async refresh(): Promise<void> {
     clearTimeout(this.#timer);
     if (this.#isClosed) return;
@@ -70,7 +74,7 @@ export class MemberLinks {
       const others = endpoints.filter(({ id }) => id !== this.options.instance);
       await answerWithin(Promise.all(others.map((endpoint) => this.#connect(endpoint))), ANSWER_MS_MAX);
     } catch {
-      // What was found before still holds.
+      // Keep the existing links if listing fails.
     }
   }
 
@@ -87,13 +91,13 @@ export class MemberLinks {
     return latest;
   }
 
-  /** Those that have said who they are a moment ago. */
+  /** Returns the links whose instances have answered `identify` recently. */
   answering(): MemberLink[] {
     const sinceMs = performance.now() - SILENT_MS;
     return this.all().filter(({ introducedAtMs }) => introducedAtMs > sinceMs);
   }
 
-  /** Those of them that belong to this store and know its leader: there is a majority. */
+  /** Returns the answering links that belong to store `group` and know a leader, which shows that it has a majority. */
   led(group: string): MemberLink[] {
     return this.answering().filter(({ introduction }) =>
       introduction.group === group && introduction.leader !== undefined
@@ -104,7 +108,7 @@ export class MemberLinks {
     return this.answering().some(({ introduction }) => introduction.member === member);
   }
 
-  /** Asks members whether they are there. A member on a busy machine has as long to answer as any silence may last. */
+  /** Returns those of `members` that answer now. Each gets `SILENT_MS`, in case its machine is busy. */
   async present(members: readonly string[]): Promise<string[]> {
     if (members.some((member) => this.of(member) === undefined)) await this.refresh();
     const answers = await Promise.all(members.map(async (member) => {
@@ -146,7 +150,10 @@ export class MemberLinks {
     await Promise.all(this.all().map(({ client }) => client.close()));
   }
 
-  /** Who is linked already introduces itself again: it may have become another member, or have found its store. */
+  /**
+   * Connects to an instance. If it is already linked, identifies it again, since it may have a new member id or have
+   * found its store.
+   */
   async #connect(endpoint: Endpoint): Promise<void> {
     const { id, place } = endpoint;
     // Dialing a process that has just ended takes seconds to fail, and must not hold up the link to its successor.
@@ -156,7 +163,7 @@ export class MemberLinks {
     try {
       const known = this.#links.get(id);
       if (known?.place === place && known !== undefined) return await this.#introduce(id, place, known.client);
-      // A process that listens elsewhere is another one of the same name.
+      // A different address means a new process with the same instance name, so close the old link.
       void known?.client.close();
       const { schema } = this.options;
       const link = await outsideCalls(() => endpoint.dial("auto"));
@@ -168,7 +175,7 @@ export class MemberLinks {
       });
       await this.#introduce(id, place, client);
     } catch {
-      // It is starting or ending, or out of reach: the next refresh tells.
+      // The instance is starting, stopping or unreachable. The next refresh tries again.
     } finally {
       this.#busy.delete(target);
     }
@@ -199,7 +206,9 @@ export class MemberLinks {
   }
 }
 
-/** An instance that ends waits for its clients, and still owes them answers. */
+/**
+ * Closes a client once its calls have finished. A draining instance waits for its clients, and still owes them answers.
+ */
 async function closeWhenDone(client: RpcClient): Promise<void> {
   while (client.inFlight > 0) await Bun.sleep(DONE_POLL_MS);
   await client.close();

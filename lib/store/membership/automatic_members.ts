@@ -13,22 +13,28 @@ const CHECK_MS = 2 * SECOND;
 const ASK_MS_MAX = 10 * SECOND;
 const JOIN_MS_MAX = 30 * SECOND;
 const POLL_MS = 100 * MS;
-/** A node that has not taken a member is left out for this long. A store with a user's member is not looked at either. */
+/** How long a node is skipped after it refused a member. Also the pause after finding a member that a user deployed. */
 const PAUSE_MS = 1 * MINUTE;
 
 /** Sends a package of this node to another node's agent. */
 export type SendPackage = (agent: AgentClient, sha256: string) => Promise<void>;
 
-/** Whether Cell has deployed the member on a node. A user's deploy replaces the variable that says so. */
+/**
+ * Reports whether Cell deployed the member on `node` automatically. A user's deploy removes the variable that marks
+ * this.
+ */
 export async function isAutomaticOn(node: string, service: string): Promise<boolean> {
   await using agent = await connectToAgent({ node, timeoutMs: ASK_MS_MAX });
   const request = await deploymentOn(agent, service);
-  // A member whose deployment was removed is nobody's.
+  // A member whose deployment was removed does not count as a user's.
   return request === undefined ||
     (await agent.previewDeploy({ ...request, env: {} })).turnsOff?.includes(AUTOMATIC) === true;
 }
 
-/** While this member leads, it deploys and removes members as an operator on its node would. See automatic_plan.ts. */
+/**
+ * Deploys and removes store members automatically while this member leads, as an operator on its node would. See
+ * automatic_plan.ts.
+ */
 export class AutomaticMembers {
   readonly #refusedUntilMs = new Map<string, number>();
   #silentSinceMs = new Map<string, number>();
@@ -89,11 +95,13 @@ export class AutomaticMembers {
     if (request === undefined || !this.#isLeading) return;
     if ("remove" in change) return await this.#remove(change.remove, nodeOf(change.remove, live)?.id, members);
     await this.#add(change.add, { ...request, env: this.env });
-    // Until the replaced member is removed, the store needs all three of the others.
+    // Check again at once: until the replaced member is removed, a majority needs all three other members.
     await this.#check();
   }
 
-  /** All nodes are asked before the first gets a member: a store of two is worse than one of one. */
+  /**
+   * Deploys a member on each node, after checking that all of them accept it. Two members are less available than one.
+   */
   async #add(nodes: readonly string[], request: DeployRequest): Promise<void> {
     await this.#onEach(nodes, async (agent) => {
       if (await deploymentOn(agent, request.service)) {
@@ -124,7 +132,7 @@ export class AutomaticMembers {
     }
   }
 
-  /** If the deployment outlives this step, its member joins again and is removed again. */
+  /** Removes a member and then its deployment. If the deployment survives, its member rejoins and is removed again. */
   async #remove(id: string, node: string | undefined, members: readonly MemberStatus[]): Promise<void> {
     // The next leader removes this member.
     if (id === this.member.id) return await this.membership.handOver();

@@ -4,15 +4,15 @@ import { home, NUCLEUS, ownerOf } from "../../../host/home/mod.ts";
 import { type Check, type Finding, ok, warn } from "../finding.ts";
 import { instanceSandboxes } from "../../../service/inspect/mod.ts";
 
-/** The facts that decide who keeps limits. */
+/** The facts that decide how resource limits are enforced. */
 export interface LimitFacts {
   readonly platform: string;
-  /** The agent's; without an agent, that of this command. */
+  /** The agent's cgroup delegation; without an agent, that of this command. */
   readonly delegation: Delegation;
   readonly hasAgent: boolean;
   /** The options that the kernel was booted with. */
   readonly bootOptions: readonly string[];
-  /** A running instance has a limit that no control group keeps. */
+  /** Whether a running instance has a limit that no cgroup enforces. */
   readonly isMissed: boolean;
 }
 
@@ -34,7 +34,7 @@ const WITHOUT = {
 /** Checks what enforces `memory`, `cpu` and `processes` in `[cell.capsid]`. */
 export const LIMITS: Check = { name: "limits", run: () => examineLimits(limitFacts()) };
 
-/** The finding for a machine. A lack that no running service feels is told, but is no warning. */
+/** Returns the finding on resource limits. A missing controller is a warning only if a running service needs it. */
 export function examineLimits(facts: LimitFacts): Finding {
   if (facts.platform !== "linux") return ok("none: memory, CPU and processes are limited on Linux only");
   const { controllers } = facts.delegation;

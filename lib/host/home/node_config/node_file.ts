@@ -15,7 +15,7 @@ export interface NodeSettings extends Readonly<Required<Values<typeof NODE_KEYS.
   readonly network: NetworkSettings;
   /** Present if the agent shall keep a gateway running. */
   readonly gateway?: GatewaySettings | undefined;
-  /** Present if the file has the table. */
+  /** The `[registry]` table, if the file has one. */
   readonly registry?: RegistrySettings | undefined;
 }
 
@@ -104,7 +104,10 @@ export function parseNodeFile(path: string, text: string): NodeSettings {
   };
 }
 
-/** A board with 512 MiB counts as a half. A container counts with its own limit. */
+/**
+ * Returns the smaller of the machine's cores and its GiB of memory, so 512 MiB gives 0.5. A container's limit is
+ * respected.
+ */
 function machineCapacity(): number {
   return Math.min(availableParallelism(), Math.min(totalmem(), process.constrainedMemory() || Infinity) / GIB);
 }

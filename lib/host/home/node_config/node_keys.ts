@@ -38,22 +38,22 @@ import {
 } from "./node_value_types.ts";
 import { WEIGHT, WEIGHT_DEFAULT } from "./node_weight.ts";
 
-/** Where an agent listens unless it is told otherwise, if the port is free: UDP for QUIC, and TCP for TLS. */
+/** The port on which an agent listens by default, if it is free: UDP for QUIC, and TCP for TLS. */
 export const NODE_PORT = 9043;
-/** The same for its gossip: UDP. */
+/** The UDP port that an agent uses for gossip by default, if it is free. */
 export const GOSSIP_PORT = 9044;
-/** Stands for all nodes of the cluster among `managers`. */
+/** The entry of `managers` that means all nodes of the cluster. */
 export const EVERY_NODE = "*";
 
 const NAME_RULE = "letters, digits, dots, hyphens and underscores, the first and the last a letter or digit";
 /** Region and zone are short, because both are in every entry of the catalog. */
 const LOCATION = text(`1 to 32 ${NAME_RULE}`, (name) => /^[a-z0-9](?:[a-z0-9._-]{0,30}[a-z0-9])?$/i.test(name));
-/** A node's record, which has its addresses, travels in one packet. */
+/** The list is limited because a node's record, with its addresses, must fit into one packet. */
 const ADDRESSES = refined(
   listOf(text('1 to 8 names or IP addresses such as "203.0.113.7", 256 characters together', isHost), 8),
   (hosts): readonly string[] | undefined => hosts.length > 0 && hosts.join("").length <= 256 ? hosts : undefined,
 );
-/** A node asks all of its seeds again and again. */
+/** The list is limited because a node contacts all its seeds repeatedly. */
 const SEEDS = listOf(
   text('at most 16 of "HOST:PORT", an IPv6 address in brackets', (seed) => !!parseHostPort(seed)),
   16,
@@ -86,7 +86,8 @@ export const NODE_KEYS = {
       doc:
         "The node's share of calls. With 2, its instances get twice the calls of those on other nodes; with 0 they stand by. Needs no restart.",
     }),
-    // More often, 200 workers would keep the agent busy. Less often, a hang would go unnoticed for a quarter of an hour.
+    // With a shorter interval, 200 workers would keep the agent busy. With a longer one, a hang would go unnoticed for
+    // a quarter of an hour.
     heartbeatMs: key("node.heartbeat", duration("100ms", "5m"), {
       default: 5 * SECOND,
       doc: "The interval of each instance's heartbeat. The agent notices a hanging instance after three intervals.",
@@ -221,9 +222,9 @@ export const NODE_KEYS = {
 
 /** `[network]`: how this node listens to the others and finds them. */
 export type NetworkSettings = Readonly<Values<typeof NODE_KEYS.network>>;
-/** `[gateway]`. An address is false for a listener that is off. */
+/** The `[gateway]` table of node.toml. An address is false for a disabled listener. */
 export type GatewaySettings = Readonly<Values<typeof NODE_KEYS.gateway>>;
-/** `[registry]` */
+/** The `[registry]` table of node.toml. */
 export type RegistrySettings = Readonly<Values<typeof NODE_KEYS.registry>>;
 
 /** The settings of a node without `[network]`. */

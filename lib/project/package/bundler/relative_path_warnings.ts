@@ -2,7 +2,10 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, normalize, relative } from "node:path";
 import { CODE_NAME } from "./location_dependence.ts";
 
-/** Code that takes a path from the working directory. The first group of each is the path, or its beginning. */
+/**
+ * Patterns of code that reads a path relative to the working directory. The first group captures the path or its
+ * prefix.
+ */
 const READS = [
   /(?:\b(?:readFile|readdir|createReadStream|sendFile|fork)(?:Sync)?|\bBun\.file|\.static)\s*\(\s*["'`]([^"'`$/\n][^"'`$\n]*)/g,
   /\b(?:join|resolve)\s*\(\s*process\.cwd\(\)\s*,\s*["'`]\/?([^"'`$\n]+)/g,
@@ -10,7 +13,7 @@ const READS = [
   /(?:\bpath\.|\(\s*)resolve\s*\(\s*["'`]([^"'`$/\n][^"'`$\n]*)/g,
   /\.set\(\s*["']views["']\s*,\s*["']([^"'/\n][^"'\n]*)/g,
 ];
-/** Express renders from `views`, unless it is told another folder. */
+/** Matches code that renders Express views, which are read from `views` unless another folder is set. */
 const RENDERS = /["']view engine["']|\b(?:res|response)\.render\(/;
 const SETS_VIEWS = /\.set\(\s*["']views["']/;
 

@@ -94,7 +94,7 @@ function nameProblem(name: string): string | undefined {
   return undefined;
 }
 
-/** As `nameProblem`. A wrong name in a file is often a line of a secret that lacks its quotes, so it is not shown. */
+/** Like `nameProblem`, but does not show a malformed name, which is often a line of an unquoted multi-line secret. */
 function nameProblemInFile(name: string): string | undefined {
   if (name === "" || NAME_PATTERN.test(name)) return nameProblem(name);
   return `the text before "=" is not a valid variable name: expected ${NAME_RULE}`;

@@ -14,7 +14,7 @@ import type { DiskSteps } from "./disk_steps.ts";
 const UNLINKED_NAME = /^(?:node_modules|__pycache__|\.draft-\d+)$|-(?:wal|shm|journal)$/;
 /** The maximum number of links for one folder. */
 const LINKS_MAX = 1000;
-/** The search for a file ends at this depth. */
+/** The maximum folder depth of the search for data files. */
 const DEPTH_MAX = 8;
 
 /**
@@ -39,8 +39,8 @@ export function* linksToData(folder: string, { service, tree }: PackageManifest)
 }
 
 /**
- * Throws FAILED_PRECONDITION if the release `after` has read-only files in place of a file or folder that `before` writes. With the
- * `dataFolder` of the only node, a folder without data does not count.
+ * Throws FAILED_PRECONDITION if the release `after` has read-only files where `before` has a writable file or folder.
+ * If the only node's `dataFolder` is given, folders without data are ignored.
  */
 export function assertStaysWritable(before: PackageManifest, after: PackageManifest, dataFolder?: string): void {
   const { shown = {}, writable = {} } = after.tree ?? {};
@@ -68,7 +68,9 @@ export function assertStaysWritable(before: PackageManifest, after: PackageManif
   );
 }
 
-/** Whether an entry is a file of the program, or a folder with one. Packed files are links. */
+/**
+ * Whether an entry is a file that the program wrote, or a folder that contains one. Files from the package are links.
+ */
 function isData(entry: Dirent, depth: number): boolean {
   const { name, parentPath } = entry;
   if (UNLINKED_NAME.test(name) || name.endsWith(HERE_SUFFIX)) return false;

@@ -47,16 +47,16 @@ export class NeededFiles {
    * any.
    */
   readonly wholePackages = new Map<string, string | undefined>();
-  /** The files that the working directory shows, by their path there. */
+  /** The files that appear in the service's working directory, by their path there. */
   readonly shown = new Map<string, string>();
-  /** The user's files and folders that were taken because code names their path or has opened them. */
+  /** The user's files and folders that were included because code names or opens them. */
   readonly named = new Set<string>();
   readonly warnings: string[] = [];
   readonly #hidden: UntrustedPackageFilter;
   readonly #foreign: UntrustedImports;
   readonly #project: NpmManifest;
   readonly #visited = new Set<string>();
-  /** Code that was found by its path. */
+  /** The code files that were found through a path and not through an import. */
   readonly #scripts = new Set<string>();
   /** The extensions of the non-code files that were found by their path. */
   readonly #extensions = new Set<string>();
@@ -89,7 +89,7 @@ export class NeededFiles {
     for (let followed = 0; followed < this.#scripts.size;) {
       const entries = [...this.#scripts].slice(followed);
       followed += entries.length;
-      // A script for browsers is found like a worker, and need not be a module that works here.
+      // Tolerate errors: a browser script is found in the same way as a worker, and need not be a valid module here.
       await this.#visit(await this.#graphOf(entries, () => true));
     }
   }
@@ -131,7 +131,8 @@ export class NeededFiles {
   }
 
   #graphOf(entrypoints: string[], mayBeUnreadable: (file: string) => boolean): Promise<ImportGraph> {
-    // The runtime loads every file that is imported, also those that a bundle does without.
+    // Ignore tree-shaking annotations, since the runtime loads every imported file, even those that a bundle would
+    // drop.
     const config = { entrypoints, ignoreDCEAnnotations: true, splitting: true, naming: "[name]-[hash].[ext]" };
     const { options, macroCommand } = this.request;
     return importGraph({ source: this.entry, options, config, macroCommand, mayBeUnreadable });
@@ -249,7 +250,7 @@ export class NeededFiles {
     const base = pattern === undefined ? undefined : baseOf(pattern);
     const isAround = base !== undefined && isInside(dirname(file), base);
     if (base === undefined || (isAround && (/^[/*]*$/.test(pattern!.slice(base.length)) || !this.#isOwn(base, file)))) {
-      // A list in cell.toml shows that the user has thought of it.
+      // Do not warn if cell.toml has a list, which shows that the user has considered such files.
       if (this.request.config.files !== undefined || (kind === "import" && this.request.config.external)) return;
       const what = kind === "import" ? "the name of this import" : "the path that this makes from its own folder";
       return void this.warnings.push(`${place}: ${what} is only known when it runs. ${FILES_ADVICE}`);
