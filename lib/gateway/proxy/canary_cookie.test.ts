@@ -23,6 +23,10 @@ test("a site without a canary, and a client that is no browser, get no lot", () 
   );
 });
 
+test("a visitor keeps its lot during the roll-out after the canary", () => {
+  expect(visit({ ...PAGE, cookie: "cell-canary-plain=7-9500" }, "plain")).toEqual({ lot: 0.95 });
+});
+
 test("the canary gets its share of even 50 visitors", () => {
   const drawn = Array.from({ length: 50 }, () => visit(PAGE)!.lot).filter((lot) => lot >= 0.9);
   expect(drawn.length).toBeWithin(3, 8);

@@ -13,7 +13,8 @@ const CANARY_LOT = (LOTS - 1) / LOTS;
 /** The release of a browser's request. See `RemoteCallOptions.trialLot`. */
 export interface Visit {
   readonly lot: number;
-  readonly isPage: boolean;
+  /** Whether the request asks for a page during a canary. */
+  readonly isPage?: boolean;
   /** For a script, a style or an image: the lot of the other release, which is asked after a 404. */
   readonly otherLot?: number;
   /** The `Set-Cookie` header for a lot that has just been drawn. */
@@ -26,19 +27,17 @@ export class CanaryCookies {
 
   constructor(private readonly canaryOf: (service: string) => Pick<KeptCanary, "release" | "share"> | undefined) {}
 
-  /** Returns undefined without a canary, and for a client that is not a browser. */
+  /** Returns undefined for a request that may go to any release. */
   visitOf(service: string, request: Request): Visit | undefined {
     const { headers } = request;
     const name = `cell-canary-${service}`;
-    const cookies = headers.get("cookie") ?? "";
+    const cookie = readCookie(name, headers);
     const isPage = headers.get("accept")?.startsWith("text/html") === true;
     const isAsset = !isPage && asksForAsset(request);
-    const canary = isPage || isAsset || cookies.includes(name) ? this.canaryOf(service) : undefined;
-    if (canary === undefined) return undefined;
-    // The value begins with the canary's release number, so each canary draws other visitors.
-    const prefix = `${name}=${canary.release}-`;
-    const digits = new RegExp(`(?:^|;) *${prefix}(\\d{1,4})(?:;|$)`).exec(cookies)?.[1];
-    const stored = digits === undefined ? undefined : Number(digits) / LOTS;
+    const canary = isPage || isAsset || cookie !== undefined ? this.canaryOf(service) : undefined;
+    // Both releases still run during the roll-out that follows a canary.
+    if (canary === undefined) return cookie && { lot: cookie.lot };
+    const stored = cookie?.release === canary.release ? cookie.lot : undefined;
     if (isAsset) {
       // A browser without the cookie has most likely loaded its page before the canary began.
       const lot = stored ?? PREVIOUS_RELEASE_LOT;
@@ -50,7 +49,7 @@ export class CanaryCookies {
     return {
       lot: this.#lastLot / LOTS,
       isPage,
-      setCookie: `${prefix}${this.#lastLot}; Path=/; HttpOnly; SameSite=Lax`,
+      setCookie: `${name}=${canary.release}-${this.#lastLot}; Path=/; HttpOnly; SameSite=Lax`,
     };
   }
 }
@@ -68,4 +67,12 @@ function asksForAsset({ method, headers, url }: Request): boolean {
   if (method !== "GET" || !headers.has("referer")) return false;
   const destination = headers.get("sec-fetch-dest");
   return destination === null ? /^[^?]*\.\w{2,5}(?:\?|$)/.test(url) : destination !== "empty";
+}
+
+/** The cookie has the canary's release number beside the lot, so that each canary draws other visitors. */
+function readCookie(name: string, headers: Headers): { release: number; lot: number } | undefined {
+  const cookies = headers.get("cookie");
+  if (!cookies?.includes(name)) return undefined;
+  const found = new RegExp(`(?:^|;) *${name}=(\\d{1,9})-(\\d{1,4})(?:;|$)`).exec(cookies);
+  return found === null ? undefined : { release: Number(found[1]), lot: Number(found[2]) / LOTS };
 }
