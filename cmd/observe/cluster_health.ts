@@ -47,7 +47,10 @@ function healthOf(
   ]);
   const problems = [
     ...failed.filter((member) => !isDrained(member)).map((member) => failedText(member, members)),
-    ...fleet.services.flatMap(({ name, problems }) => problems.map((problem) => `${name}: ${problem}`)),
+    // A canary may run for hours, and is no fault.
+    ...fleet.services.flatMap(({ name, problems }) =>
+      problems.filter((problem) => !/^release \d+ is a canary/.test(problem)).map((problem) => `${name}: ${problem}`)
+    ),
     ...answers.flatMap(({ member: { name }, value, error }) => {
       if (error !== undefined) return isClosed(error) ? [] : [`node ${name} does not answer: ${error.message}`];
       const own = [...(value.health.healthy ? [] : value.health.problems), ...warningsOf(value).filter(isClusterFault)];

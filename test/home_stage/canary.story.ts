@@ -109,6 +109,7 @@ test.skipIf(lacksPythonStage())(
     for (const { folder } of nodes) rmSync(join(folder, "connected"));
     for (const words of await generated) expect(Math.abs(countOf("v2", words) - CALLS / 20)).toBeLessThanOrEqual(1);
     expect((await vps.ok(["status", "--all"])).stdout).toContain("release 2 is a canary with 5 % of the calls");
+    expect((await vps.cell(["health", "--all"])).stdout).not.toContain("is a canary");
     for (const node of nodes) {
       await until(
         async () => Math.abs(countOf("v2", await callsFrom(node)) - CALLS / 20) <= 1,
