@@ -26,7 +26,9 @@ function lossLines(members: readonly MemberStatus[], node: { id: string }): stri
   if (lost.length === 0) return [];
   const voters = members.filter(({ role }) => role !== "learner");
   const advice = 2 * voters.filter((voter) => !lost.includes(voter)).length > voters.length
-    ? `. Take it out: ${lost.map(({ member }) => `cell consensus remove ${member}`).join("; ")}`
+    ? `. If cell consensus members still lists it in a minute, remove it: ${
+      lost.map(({ member }) => `cell consensus remove ${member}`).join("; ")
+    }`
     : ", and has no majority any more. Make a new one of the remaining members: cell consensus recover";
   return [`the store has lost ${lost.length} of its ${members.length} members with this node${advice}`];
 }
