@@ -103,7 +103,10 @@ function jsonLine(line: NodeLine): string {
   return `${jsonText(line)}\n`;
 }
 
-/** Prints the lines of several nodes or services. This node's lines name it only with `--all` in a cluster. */
+/**
+ * Prints the merged log lines of several nodes or services. With several nodes, each line is labelled with its node's
+ * name; local lines get that label only with `--all`.
+ */
 async function printMerged(
   query: LogQuery,
   { nodes, isCluster, note }: LogNodes,

@@ -13,7 +13,10 @@ import { say } from "../terminal/stderr.ts";
 import { UsageError } from "../cli/usage_error.ts";
 
 const TTL_MS = 15 * SECOND;
-/** The minimum TTL of a lock. A leader election has to fit into three fifths of it. */
+/**
+ * The minimum TTL of a lock. The owner gives up a lock after three fifths of the TTL without a renewal, so the store
+ * must be able to elect a new leader within that time.
+ */
 const TTL_MS_MIN = 3 * SECOND;
 
 /** `cell lock` */

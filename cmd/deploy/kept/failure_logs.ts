@@ -7,8 +7,9 @@ const ASKED_MAX = 5;
 const ANSWER_MS_MAX = 10 * SECOND;
 
 /**
- * Adds the last log lines of failed instances to a kept service's failure reasons. The fleet's records hold only the
- * first line. The rest comes from the node itself, which answers only its managers.
+ * Adds the last log lines of failed instances to a service's failure reasons. The replicated status has only the first
+ * line of each reason, so this fetches the rest from the failed instance's node. That node answers only the nodes in
+ * its `managers` setting.
  */
 export async function withFailureLogs(kept: KeptService, release?: number): Promise<KeptService> {
   const { name, undone } = kept;

@@ -38,7 +38,10 @@ export interface FleetServiceOptions {
   failureText(service: string, reason: string): string | undefined;
 }
 
-/** Answers the agent's methods for kept services. */
+/**
+ * Implements the agent's RPC methods for kept services: the services that the cluster places on nodes and keeps
+ * running.
+ */
 export class FleetService implements Omit<FleetApi, "releases"> {
   constructor(private readonly options: FleetServiceOptions) {}
 

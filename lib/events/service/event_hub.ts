@@ -156,7 +156,11 @@ export class EventHub {
     this.#advanceSoon();
   }
 
-  /** Withdraws this node's handlers from the other nodes while `leave` runs. Gossip cannot tell leaving from a shutdown. */
+  /**
+   * Withdraws this node's event handlers from the other nodes, and then calls `leave` to leave the cluster. In gossip,
+   * leaving looks like a temporary shutdown, so the other nodes would otherwise keep queueing events for these
+   * handlers.
+   */
   async leaving(leave: () => Promise<void>): Promise<void> {
     this.#isLeaving = true;
     try {

@@ -124,7 +124,7 @@ function writeHttp(writer: GrowableBuffer, json: Uint8Array): void {
     `an HTTP request in metadata has at most ${HTTP_REQUEST_BYTES_MAX} bytes`,
   );
   writeAscii(writer, "http");
-  // The head of a str 16.
+  // The header of a MessagePack "str 16": the type byte, then the length in two bytes.
   writer.append(Uint8Array.of(0xda, json.length >> 8, json.length & 0xff));
   writer.append(json);
 }

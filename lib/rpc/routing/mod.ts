@@ -6,11 +6,11 @@
  * `ServiceClient` is the client of one service name. Its `pool/` connects to some instances, and `core/` picks one for
  * each call and learns from the outcome. `retry/` retries calls, and `errors/` creates and classifies their errors.
  * Turned down: a balancer process, which would be in the path of every call, and connections handed out by the agent,
- * which would be needed after every crash.
+ * because callers would then depend on the agent to reconnect whenever an instance crashes.
  *
  * **The usual call has almost no overhead.** It is routed and sent without an extra promise, timer or clock read. A
- * call with options, a key or an injected fault takes a slower path. A `RetriedCall` takes over a failed call, and one
- * timer looks for calls to hedge (`retry/hedger.ts`).
+ * call with options, a consistent-hash key or an injected fault takes a slower path. A `RetriedCall` takes over a
+ * failed call, and one timer looks for calls to hedge (`retry/hedger.ts`).
  *
  * **Retries.** `retry/retry_decision.ts` decides how a failed call may be retried, and `retry/retried_call.ts` does it.
  * A call that may have run is retried only if its method is idempotent. A call that a live instance has refused or
@@ -18,9 +18,9 @@
  * (`retry/discovery_backoff.ts`). One deadline covers discovery, connecting, waiting and the answer, even if the caller
  * sets none (`retry/time_budget.ts`). Retries and that deadline apply to a stream only until it has begun.
  *
- * **Options have three sources** (`routing_options.ts`): the service, in every instance's `hello`; the client; and the
- * single call. Later sources override earlier ones. An instance is untrusted or may be of another version, so its
- * options are validated and invalid ones are ignored.
+ * **Options have three sources** (`routing_options.ts`): the service, in the `hello` frame that each instance sends on
+ * a new connection; the client; and the single call. Later sources override earlier ones. An instance is untrusted or
+ * may be of another version, so its options are validated and invalid ones are ignored.
  */
 export { brokenFileError } from "./errors/broken_service_source.ts";
 export {

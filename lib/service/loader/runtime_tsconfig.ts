@@ -43,8 +43,9 @@ export function setRuntimeOptions(options: BunTsconfigOptions): void {
 }
 
 /**
- * Has this thread compile the user's modules by these options. Call it after `refuseForeignCode`: the first plugin that wants
- * a file gets it. Without options about compiling, the runtime is left alone.
+ * Installs a Bun plugin that compiles the user's modules in this thread with these tsconfig options, if any option
+ * affects compilation. Call it after `refuseForeignCode` has installed its plugin, because Bun uses the first plugin
+ * that matches a file.
  */
 export function compileByOptions(options: BunTsconfigOptions = current): void {
   current = options;

@@ -11,7 +11,10 @@ const FAILING_PAUSE_MS = 1 * SECOND;
 const FAILURES_UNTIL_OUT = 2;
 /** An instance exits after this long out of load balancing. */
 export const OUT_MS_MAX: number = 20 * SECOND;
-/** Replaces `OUT_MS_MAX` while checks time out and a request is unanswered: a server with one thread may be busy with it. */
+/**
+ * How long an unhealthy instance may run before it exits, if its health checks time out while a request is pending.
+ * Longer than `OUT_MS_MAX`, because a single-threaded server may only be busy with that request.
+ */
 export const BUSY_MS_MAX: number = 5 * MINUTE;
 /** The pause between the checks of a start is a tenth of the time so far, within these bounds. */
 const START_PAUSE_MS = { min: 5 * MS, max: 250 * MS };

@@ -7,7 +7,10 @@ import type { Attempt, Release } from "./record_types.ts";
 import { attemptOf, type Plan, type Report } from "./service_plan.ts";
 import type { LocalState, Order } from "./supervisor_interface.ts";
 
-/** The `Attempt.reason` that a starting node reports for each value of `Order.beforeRelease`. */
+/**
+ * The status text for each state of the `before_release` hook (`Order.beforeRelease`). A node publishes the text in
+ * `Attempt.reason` while it starts a new release.
+ */
 export const BEFORE_RELEASE_REASONS = {
   due: "before_release runs",
   awaited: "it waits for before_release on another node",

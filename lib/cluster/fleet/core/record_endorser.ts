@@ -107,7 +107,10 @@ export class RecordEndorser {
   }
 }
 
-/** The nodes that have a service and take part in the fleet. */
+/**
+ * Returns the members that report having `service` deployed, with their status. Omits members whose node spec is
+ * unknown.
+ */
 export function replicaNodesOf(service: string, { records, membership }: PlanContext): ReplicaNode[] {
   return records.table.group("holding", service).flatMap(({ writer, body: status }) => {
     const node = membership.get(writer);

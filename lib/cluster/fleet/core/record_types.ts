@@ -94,8 +94,8 @@ export interface SizeRecord extends Lineage {
   readonly maxReplicas: number | undefined;
   readonly idleMs: number | undefined;
   /**
-   * Whether the service is stopped. If this record shares its id with a release, the flag applies only if that release
-   * is undone: a successful deploy ends a stop.
+   * Whether the service is stopped. A deploy starts a stopped service. So if a deploy wrote this record (it then has
+   * the release's id), the flag applies only if that release fails and is undone.
    */
   readonly isStopped: boolean;
   /** The number of `cell restart` commands so far. Each node replaces its instances when the number changes. */
@@ -138,7 +138,9 @@ export interface NodeSpec {
    */
   readonly guardsData: boolean;
   readonly preset: string;
-  /** Its X25519 public key, for which settings are sealed; empty for none. */
+  /**
+   * The node's X25519 public key, with which other nodes encrypt service settings for it. Empty if the node has no key.
+   */
   readonly sealKey: Uint8Array;
 }
 

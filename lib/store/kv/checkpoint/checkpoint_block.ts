@@ -2,12 +2,12 @@
  * A checkpoint consists of `FORM` (4 bytes, ending with the version), and blocks. A block has its length (u32), a
  * checksum (u32), and whole records, each starting with its kind (u8). The records are in this order:
  *
- *     head     0  index, revision, first revision of the history, and the three settings (u64 each)
- *     rule     1  as in a command
+ *     head     0  index, revision, first revision of the history, and the three limits of `Settings` (u64 each)
+ *     rule     1  an access rule, encoded by `writeRule`
  *     lease    2  lease u64, time in milliseconds u64, owner prefixed by its length (u8)
- *     entry    3  as in an answer, in the order of keys
- *     change   4  revision u64, key; then for the new and the previous entry, its index in `GIVEN` (u8), and the
- *                 entry if that is 2
+ *     entry    3  a key with its value, encoded by `writeEntry`; sorted by key
+ *     change   4  revision u64, key; then for the new and the previous entry, a tag (u8, see `GIVEN`), and the
+ *                 entry itself if the tag is 2 ("written")
  *     session  5  session u64, caller prefixed by its length (u8), lease u64, first open request u64
  *     answer   6  for the preceding session: number of the request u64, the answer
  *     end      7  number of preceding records u64
