@@ -73,7 +73,7 @@ export class Slot {
   /** Whether the process failed because another instance owns a resource that it needs. */
   hasConflict = false;
   /**
-   * Whether the process owns an exclusive resource, such as a port or a file lock, that another instance failed to get.
+   * Whether the process owns an exclusive resource, such as a port, that another instance failed to get.
    */
   ownsResource = false;
   /** Whether the process has been up for `settleMs`, so that its predecessors may be stopped. */
