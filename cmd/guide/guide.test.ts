@@ -46,6 +46,7 @@ test.each(["cell-toml", "Cell.toml", "cell toml", "docs/reference/CELL-TOML.md#n
 test.each([
   ["help guide instaling", "Did you mean installing"],
   ["help guide zzz", "`cell help guide` lists all topics"],
+  ["help guide canary", "These guides mention it: species"],
   ["help guides", "Did you mean guide?"],
   ["help https", "Did you mean `cell help guide https`?"],
 ])("cell %s is refused with advice", async (line, advice) => {

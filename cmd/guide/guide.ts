@@ -12,6 +12,7 @@ import { renderPage } from "./render_page.ts";
 
 /** Longer lines are hard to read, however wide the terminal is. */
 const COLUMNS_MAX = 120;
+const MENTIONS_MAX = 3;
 
 /** `cell help guide [TOPIC]`: prints the page that `words` name. Without a topic it lists all pages, or those of a folder. */
 export async function showGuide(words: readonly string[]): Promise<void> {
@@ -25,8 +26,17 @@ export async function showGuide(words: readonly string[]): Promise<void> {
   }
   const listed = pages.filter(({ path }) => wanted === "" || dirname(path) === wanted);
   if (listed.length > 0) return await printLines(indexLines(listed));
-  const advice = didYouMean(wanted, pages.map(({ topic }) => topic));
+  const advice = didYouMean(wanted, pages.map(({ topic }) => topic)) || mentionsOf(name, pages);
   throw new OutcomeError(`there is no guide "${name}".${advice} \`cell help guide\` lists all topics.`, EXIT.usage);
+}
+
+/** A sentence that names the guides which use a word most often; empty if none does. */
+function mentionsOf(word: string, pages: readonly GuidePage[]): string {
+  const topics = pages
+    .map(({ topic, markdown }) => ({ topic, count: markdown.toLowerCase().split(word.toLowerCase()).length - 1 }))
+    .filter(({ count }) => count > 0).sort((one, other) => other.count - one.count)
+    .slice(0, MENTIONS_MAX).map(({ topic }) => topic);
+  return topics.length === 0 ? "" : ` These guides mention it: ${topics.join(", ")}.`;
 }
 
 /** For `cell help WORD`, where the word is no command: throws a UsageError with the right command line if it is a topic. */
