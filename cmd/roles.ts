@@ -10,7 +10,8 @@ export const ROLES: readonly RoleEntry[] = [{
   example: "cell kv put greeting hello",
   swap: "after",
   isSpread: true,
-  // One pool thread syncs the log constantly and another saves the store. On two cores, the default pool has no others.
+  // Enlarge the thread pool. One thread syncs the Raft log constantly and another saves the store, and on two cores the
+  // default pool has no others.
   env: { UV_THREADPOOL_SIZE: "8" },
   idempotent: [
     "read",

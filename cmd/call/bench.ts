@@ -18,11 +18,15 @@ import { whichMethod, whichService } from "./missing_operand_errors.ts";
 const CALLERS_DEFAULT = [1, 8, 64, 512];
 const CALLERS_MAX = 4096;
 const DURATION_MS_DEFAULT = 2 * SECOND;
-/** The shortest measurement. In less time, a slow method would answer no call. */
+/** The minimum duration of one `cell bench` measurement. In less time, a slow method would answer no call. */
 const DURATION_MS_MIN = 10 * MS;
-/** The maximum number of attempts at the first call, and their total time. */
+/**
+ * The limits on retrying the test call that `cell bench` makes before it measures: the attempts, and their total time.
+ */
 const FIRST_CALLS = { count: 10, ms: 1 * SECOND };
-/** The decimal places of numbers in JSON, which give latencies to a nanosecond. */
+/**
+ * The number of decimal places in the JSON output. Latencies are in microseconds, so they are rounded to a nanosecond.
+ */
 const DECIMALS = 3;
 
 /** `cell bench` */

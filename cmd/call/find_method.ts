@@ -1,7 +1,7 @@
 import { CellError, didYouMean } from "../../lib/base/mod.ts";
 import type { Method, Schema } from "../../lib/schema/mod.ts";
 
-/** The maximum number of methods that the error lists when no name is similar. */
+/** The maximum number of methods listed in the error for an unknown method, when no method has a similar name. */
 const LISTED_MAX = 10;
 
 /** Returns a method of a service. Throws NOT_FOUND, with similar names or a list of the methods. */

@@ -2,7 +2,10 @@ import { answerWithin, MS, SECOND, toCellError } from "../../lib/base/mod.ts";
 import type { InstanceRoute, RemoteService, RouteView } from "../../lib/rpc/routing/mod.ts";
 import type { ServerStats } from "../../lib/rpc/mod.ts";
 
-/** The duration of a sample. Before the first sample, the client connects to all the instances that it can. */
+/**
+ * The duration of one sample of `cell route`. Before the first sample, the client connects to all the instances that it
+ * can.
+ */
 const SAMPLE_MS = 1 * SECOND;
 const SPREAD = { ms: 250 * MS, rounds: 10 };
 /** The number of concurrent callers. Each pauses between calls, so that sampling adds little load. */
@@ -10,7 +13,10 @@ const CALLERS = 8;
 const PAUSE_MS = 10 * MS;
 /** The time after which a sampling caller stops waiting for an answer. */
 const ANSWER_MS_MAX = 250 * MS;
-/** The minimum number of calls by other clients from which a sample computes shares. */
+/**
+ * The minimum number of calls that other clients must make during a sample for `cell route` to compute each instance's
+ * share of the traffic from those calls.
+ */
 const FOREIGN_CALLS_MIN = 20;
 
 /** An instance's routing state and call rate during one sample. */
@@ -20,7 +26,10 @@ export interface InstanceSample extends InstanceRoute {
   errorsPerSecond: number | null;
 }
 
-/** The data that `cell route` shows. Shares cover this sample only; all other counters are cumulative. */
+/**
+ * The data that `cell route` shows. Each instance's share of the calls covers this sample only; all other counters are
+ * cumulative.
+ */
 export interface RouteSample extends RouteView {
   instances: InstanceSample[];
   shareOf: "all callers" | "this client";

@@ -43,7 +43,8 @@ async function run(program: Program, name: string | undefined, args: string[]): 
     await (await HIDDEN[name]!()).main(args, program);
     return LONG_RUNNING.has(name);
   }
-  // `cell run` is exempt, so that a script gets its arguments as under any other runtime.
+  // Refuse arguments that are not valid UTF-8. `cell run` is exempt, so that a script gets its arguments as under any
+  // other runtime.
   if (name !== "run" && args.some((word) => word.includes("\uFFFD"))) {
     (await import("./non_utf8_arguments.ts")).refuseNonUtf8Arguments(args.length + 1);
   }

@@ -15,7 +15,7 @@ export function helpText(version: string, style: Style): string {
     const entries = COMMANDS.filter((entry) => entry.group === group);
     const others = entries.filter((entry) => !entry.isEssential && !entry.isAlternative).map(({ name }) => name);
     const also = others.join(", ");
-    // A long list begins further left, and a longer one takes two lines.
+    // A long list of command names is indented less, and is wrapped if it still does not fit the line.
     const leftmost = HELP_WIDTH - "also: ".length - also.length;
     const column = leftmost > group.length ? Math.min(USAGE_WIDTH + 2, leftmost) : group.length + 2;
     const list = Bun.wrapAnsi(also, HELP_WIDTH - column - "also: ".length)

@@ -19,7 +19,8 @@ export async function runProgram(program: Program): Promise<void> {
     if (first === "--version" || first === "-V" || first === "-v") {
       if (rest.includes("--json")) return await (await import("./version_json.ts")).printVersionJson(program.version);
       const line = `cell ${program.version}\n`;
-      // The writer that distinguishes a full disk from a closed pipe is loaded only after a failure.
+      // If the write fails, retry with `print`, which distinguishes a full disk from a closed pipe. Its module is
+      // loaded only then.
       await Bun.write(Bun.stdout, line).catch(async () => (await import("../terminal/stdout.ts")).print(line));
     } else if (first === "--help" || first === "-h" || (first === "help" && rest.length === 0)) {
       const [{ helpText }, { stdoutStyle }, { printLines }] = await Promise.all([

@@ -4,7 +4,7 @@ import { stderrStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
 import { escapeControls } from "../terminal/escape_controls.ts";
 
-/** The maximum number of homes that the note lists. */
+/** The maximum number of other agents' home directories that `noteDefaultHome` lists. */
 const LISTED_MAX = 3;
 
 /**

@@ -7,7 +7,10 @@ import { neededCopyWarnings } from "../deploy/kept/copy_warnings.ts";
 /** The timeout for asking the agent, after which the command continues without the warning. */
 const ASK_MS_MAX = 5 * SECOND;
 
-/** Returns warnings for the kept services whose only files, or a needed copy of them, are on the node. */
+/**
+ * Returns a warning for each cluster-managed (kept) service whose only data files, or a needed copy of them, are on the
+ * node `nodeId`.
+ */
 export function onlyDataWarnings(kept: readonly KeptService[], nodeId: string): string[] {
   return kept.filter(({ waitsFor, holders }) => holders.some((one) => one.nodeId === nodeId && one.node === waitsFor))
     .map(({ name, waitsFor }) => `${name} has its only files on ${waitsFor}, and waits for that node`)
@@ -15,8 +18,8 @@ export function onlyDataWarnings(kept: readonly KeptService[], nodeId: string): 
 }
 
 /**
- * Returns a warning if other nodes depend on this node's authority key. Returns none if the agent does not report the
- * authorities.
+ * Returns a warning if the node is the cluster's only authority, that is, the only node that can admit, remove and
+ * renew members. Returns none for a cluster of one node, or if the agent does not report the authorities.
  */
 export async function onlyAuthorityWarnings(agent: AgentClient, nodeId: string): Promise<string[]> {
   const asking = Promise.all([agent.holders(), agent.members()]).catch(() => undefined);

@@ -69,7 +69,7 @@ export function mapSvg(map: NodeMap): string {
   const bottom = Math.ceil(height) + 2 * margin;
   const marks = points.map(({ x, y, node: { name, isSelf, heightMs } }) => {
     const ring = (heightMs / msPerUnit).toFixed(1);
-    // A name runs toward the middle, where there is room for a long one.
+    // A node's label extends toward the middle of the picture, where there is room for a long name.
     const anchor = margin + x < width / 2 ? "start" : "end";
     return `<g transform="translate(${(margin + x).toFixed(1)} ${(margin + y).toFixed(1)})">` +
       `<circle r="${ring}" fill="none" stroke="#bbb"/><circle r="4" fill="${isSelf ? "#d00000" : "#0072b2"}"/>` +

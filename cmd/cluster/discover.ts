@@ -77,7 +77,8 @@ export function command(): AnyCommand {
       const listed = (found: CatalogInstance[]) =>
         found.filter((one) => service !== undefined || isListed(one.service));
       if (watch) {
-        // Estimates change while the catalog does not.
+        // With `--near`, poll instead of watching the catalog, because round-trip estimates change even when the
+        // catalog does not.
         const values = near === undefined
           ? watchValues(async function* () {
             for await (const found of agent.watch(service)) yield withoutRtt(listed(found));
@@ -111,7 +112,7 @@ export function discoverLines(
   return titledTable(columns, rows, style, isWide ? undefined : width);
 }
 
-/** Removes the agent's round-trip estimates, which only callers use. */
+/** Removes the agent's round-trip estimates from the output. They are meant only for the routing of RPC clients. */
 function withoutRtt(found: readonly CatalogInstance[]): Discovered[] {
   return found.map(({ rttMs: _, ...instance }) => instance);
 }

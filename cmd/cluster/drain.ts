@@ -61,7 +61,7 @@ export function command(): AnyCommand {
       }
       if (problem) warn([problem]);
       say(remaining.length === 0 ? `${name} is drained` : `${name} is being drained; see cell status --all`);
-      // The store was already checked above, and its member may have moved.
+      // Do not warn about the store if the code above has already checked it: its member may have moved off this node.
       const staying = byHand.filter((service) => copied.length === 0 || service !== STORE);
       if (staying.length > 0) warn([`deployed by hand, and still on ${name}: ${nameList(staying)}`]);
       if (wasPublic && !byHand.includes("gateway")) {

@@ -31,7 +31,10 @@ const COLUMNS: readonly Column[] = [
   { title: "SINCE", align: "right", leftOut: 3 },
 ];
 
-/** The default wait of a promotion, which leaves time for workers to restart. */
+/**
+ * How long `cell members promote` and `cell members recovery` wait by default for outdated agents and workers to
+ * restart.
+ */
 const WAIT_MS = 30 * SECOND;
 
 const WHICH_NODE = "which node? `cell members` lists them";
@@ -141,7 +144,8 @@ async function remove(program: Program, node: string, recovery: string | undefin
   await using agent = await connectToAgent();
   const warningsFor = await (await import("../store/consensus/member_loss_warnings.ts")).lossWarnings(program);
   const kept = await keptAtOnce(agent);
-  // A removed node answers no more. One that gossip has forgotten is found only by the removal.
+  // Ask about the node's stored events first, because a removed node no longer answers. The node may be missing from
+  // the member list: the removal also finds nodes that gossip has forgotten.
   const members = await agent.members();
   const listed = orElse(() => findMember(members, node), undefined);
   const events = listed && await stayingEvents(agent, listed.name, listed.id);

@@ -10,12 +10,12 @@ import { say } from "../terminal/stderr.ts";
 import { print, printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 
-/** How often the agent is asked again while a promotion waits. */
+/** The interval between attempts to add an authority while some agents or workers are still outdated. */
 const POLL_MS = 500 * MS;
 
 /**
- * The error codes that mean that the agent refused a promotion. After any other error, such as a timeout, the promotion
- * may have happened.
+ * The error codes that mean that the agent refused to add an authority. After any other error, such as a timeout, the
+ * authority may have been added.
  */
 const REFUSALS: ReadonlySet<Code> = new Set([
   "FAILED_PRECONDITION",
@@ -102,7 +102,10 @@ function isRefusal(error: unknown): boolean {
   return REFUSALS.has(code) || (data as { started?: unknown } | undefined)?.started === false;
 }
 
-/** Retries a promotion while agents or workers are outdated, and shows which ones are. */
+/**
+ * Calls `ask` to add an authority. While the agent refuses because some agents or workers are outdated, shows which
+ * ones and retries for up to `waitMs`.
+ */
 async function whenUnderstood(ask: () => Promise<Promotion>, waitMs: number): Promise<Promotion> {
   const line = new ProgressLine();
   try {

@@ -4,7 +4,7 @@ import { whereaboutsOf } from "../deploy/kept/fleet_queries.ts";
 
 /** The timeout for asking the agent where a service runs. */
 const ANSWER_MS_MAX = 2 * SECOND;
-/** The maximum number of nodes that a hint lists. */
+/** The maximum number of node names in the hint "It runs on ...". */
 const LISTED_MAX = 5;
 
 /**
@@ -48,8 +48,9 @@ export async function servicesElsewhere(): Promise<string[]> {
 }
 
 /**
- * Runs an action on a service of the node `on`, or of this node. Extends a NOT_FOUND error with the name of the node
- * `on`, or else with the other nodes that run the service and the option that selects them.
+ * Runs `act`, an operation on `service`, and adds the location to its NOT_FOUND error. With `on` (the value of `--on`),
+ * the message is prefixed with that node's name. Otherwise it lists the other nodes that run the service and suggests
+ * `--on`.
  */
 export async function sayingWhere<T>(service: string, on: string | undefined, act: () => Promise<T>): Promise<T> {
   try {
@@ -58,7 +59,7 @@ export async function sayingWhere<T>(service: string, on: string | undefined, ac
     if (!(error instanceof CellError) || error.code !== "NOT_FOUND") throw error;
     const { code, message, data, retryable } = error;
     const saying = (text: string) => new CellError(code, text, { data, retryable, cause: error });
-    // The remote agent's message calls its node "here".
+    // Name the node, because the remote agent's message only says "here".
     if (on !== undefined) throw saying(`node ${on}: ${message}`);
     const nodes = await otherNodesWith(service);
     if (nodes.length === 0) await assertNotAway(service);

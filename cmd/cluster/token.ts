@@ -77,8 +77,8 @@ async function create({ ttl, uses, json }: TokenOptions): Promise<void> {
 }
 
 /**
- * Tells the user if creating a token founded a new cluster. That happens on a node that is out of its cluster and is
- * not an authority.
+ * Tells the user if creating a join token founded a new cluster. That happens on a node that is no longer in its
+ * cluster and has no key to admit others to it. `before` is the previous cluster's id.
  */
 async function tellOfFounding(agent: AgentClient, before: string): Promise<void> {
   const { cluster } = await agent.cluster();

@@ -1,5 +1,5 @@
 /**
- * Re-exports `servedNames` for `import()`. A dynamic import of the home's `mod.ts` would keep all its exports in one
- * chunk, which every worker loads.
+ * Re-exports `servedNames` so that tab completion can load it with `import()`. A dynamic import of the `mod.ts` that
+ * exports it would make the bundler keep all of that module's exports in a chunk that every worker loads.
  */
 export { servedNames } from "../../lib/host/home/mod.ts";

@@ -45,8 +45,8 @@ export function restoreCommand(): AnyCommand {
 }
 
 /**
- * Waits for a new owner's first snapshot, and returns the backup's problem, or null. The owner reports a slow snapshot
- * as a problem.
+ * Waits until the node that owns the service's data has written its first snapshot to the backup. Returns the backup's
+ * error message, or null. The wait is bounded, because the owner reports a slow snapshot as an error.
  */
 async function backupProblem(agent: AgentClient, service: string): Promise<string | null> {
   for (;; await Bun.sleep(POLL_MS)) {

@@ -6,8 +6,8 @@ import { warn } from "../terminal/warn.ts";
 import { surveyData } from "./data_nodes.ts";
 
 /**
- * After a rollback, warns of migrations that the restored release does not know. Never throws, and does not wait for an
- * owner.
+ * After a rollback, warns of database migrations that are newer than the restored release. Never throws, and does not
+ * wait if no node owns the service's data at the moment.
  */
 export async function sayIfSchemaChanged(service: string, release: number): Promise<void> {
   let hasBackup = true;

@@ -9,7 +9,10 @@ import { warn } from "../terminal/warn.ts";
 import { confirm } from "./confirm.ts";
 import { type DataSurvey, surveyData } from "./data_nodes.ts";
 
-/** The maximum wait for the service to start. It includes the expiry of the lost owner's lease. */
+/**
+ * How long `cell data takeover` waits for the service to start on the new node. It allows for the lease of the data's
+ * previous owner to expire.
+ */
 const START_MS_MAX = 40 * SECOND;
 const POLL_MS = 200 * MS;
 

@@ -188,7 +188,10 @@ export function refusalOf(error: unknown): { changes: Change[]; release: number 
   return { changes: data.changes as Change[], release: typeof data.release === "number" ? data.release : undefined };
 }
 
-/** Warns that a `.env` beside the source or at its project's root is not read, since users expect it to be. */
+/**
+ * Returns a warning if there is a `.env` file beside the source or at its project's root. A deploy does not read that
+ * file, although users expect it to.
+ */
 function unreadEnvFiles({ service, folder, config }: BuiltPackage): string[] {
   if (folder === undefined || config.files?.includes(".env")) return [];
   const project = dirname(findAbove(folder, "package.json").path ?? join(folder, "package.json"));
@@ -213,7 +216,8 @@ export async function prepareSource(
   { on, dryRun, stage, isInApp }: BuildTerms,
 ): Promise<void> {
   warnUntrustedFiles([path]);
-  // The build asks the services that the source imports, and has to know which of them are shared.
+  // The build fetches the schemas of imported services, so it must know which services the stage shares with
+  // production.
   Object.assign(process.env, stageVariables(stage));
   await runBuildCommand(path, say, stage);
   await dependenciesOfSource(path, name, { dryRun, node: on, isDeferred: isInApp });
@@ -236,7 +240,7 @@ async function build(path: string, name: string | undefined, terms: BuildTerms):
       ...guardsOf && { guardsOf },
       stage,
     });
-    // A type may have been edited meanwhile.
+    // Verify the recorded macro expansions, because the user may have edited a type during the build.
     await verifyPins(files);
     return built;
   } finally {

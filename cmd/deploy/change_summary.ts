@@ -23,7 +23,10 @@ export interface NodePreview {
 /** A change, with the nodes that it affects if several nodes were asked. */
 type Change = DeployChange & { nodes?: string[] };
 
-/** A change as the user sees it. If it turns off a role's guard, `opens` describes what the role may do afterwards. */
+/**
+ * A change of a setting as the user sees it. If it turns off an option that restricts a built-in role, such as
+ * `--tokens`, `opens` describes what the role may do afterwards.
+ */
 type NamedChange = Change & { opens?: string };
 
 /** The key of a changed variable is this prefix and the variable's name. */

@@ -63,7 +63,8 @@ export function command({ roles }: Program): AnyCommand {
       assertKeepable(counted);
       const release = { mode: "deploy", source: deploySource(path, roles), name } as const;
       const remote = remoteSession();
-      // The steps before and after the deploy of such a role read the node's home.
+      // Under `--remote`, deploy a role that has an `admit` hook by running the command on the server. The steps before
+      // and after its deploy read the node's home directory.
       if (remote !== undefined && typeof release.source !== "string" && release.source.admit !== undefined) {
         if (options.envFile === undefined) return await remote.runOnServer();
         throw new UsageError(`--env-file: with --remote, give the variables of ${path} by --env`);

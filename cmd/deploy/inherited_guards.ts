@@ -9,13 +9,16 @@ import { findKept, whereaboutsOf } from "./kept/fleet_queries.ts";
 
 /** Finds the guards (access list and sandbox) that a source without a cell.toml inherits from the previous release. */
 export class InheritedGuards {
-  /** The hashes of the current packages that cannot be read. */
+  /** The hashes of the deployed packages whose access list and sandbox could not be read. */
   readonly #unread: string[] = [];
 
   /** With `asksOthers`, a service that is not on this node is looked up on the other nodes. */
   constructor(private readonly agent: AgentClient, private readonly asksOthers: boolean) {}
 
-  /** Returns the guards of the service's current release. Throws if a node that has the service does not answer. */
+  /**
+   * Returns the access list and sandbox of the service's current release. Throws if a node that has the service does
+   * not answer.
+   */
   async of(service: string): Promise<ServiceGuards> {
     const guards = await this.#on(this.agent, service) ?? (this.asksOthers ? await this.#elsewhere(service) : {});
     const tables = [...guards.allow ? ["[cell.access]"] : [], ...guards.capsid ? ["[cell.capsid]"] : []];
@@ -23,7 +26,10 @@ export class InheritedGuards {
     return guards;
   }
 
-  /** Throws FAILED_PRECONDITION if guards could not be read, unless the deploy brings the same package again or is forced. */
+  /**
+   * Throws FAILED_PRECONDITION if the current release's access list and sandbox could not be read, since the new
+   * release would lose them. Does not throw if the deploy brings the same package again or is forced.
+   */
   assertKept({ service, sha256 }: BuiltPackage, isForced: boolean): void {
     if (this.#unread.every((unread) => unread === sha256)) return;
     if (isForced) return warn([unknownGuardsWarning(service)]);
@@ -33,8 +39,8 @@ export class InheritedGuards {
   }
 
   /**
-   * Returns the service's guards on one node, or undefined if it is not deployed there from files. If the agent cannot
-   * report them, they are read from a local copy of the package.
+   * Returns the service's access list and sandbox on one node, or undefined if it is not deployed there from source
+   * files. If the agent cannot report them, they are read from a local copy of the package.
    */
   async #on(agent: AgentClient, service: string): Promise<ServiceGuards | undefined> {
     const known = await unlessTooOld(agent.guards(service));
@@ -52,7 +58,10 @@ export class InheritedGuards {
     return { ...allow && { allow }, ...capsid && { capsid } };
   }
 
-  /** Collects the guards from other nodes. Each table comes from the first node that has it. */
+  /**
+   * Collects the service's `[cell.access]` and `[cell.capsid]` tables from other nodes. Each table comes from the first
+   * node that has it.
+   */
   async #elsewhere(service: string): Promise<ServiceGuards> {
     let guards: ServiceGuards = {};
     for (const node of (await whereaboutsOf(this.agent, service)).deployedOn) {

@@ -3,8 +3,9 @@ import type { BuiltPackage } from "../../lib/project/package/mod.ts";
 import { type Change, compareSchemas, parseSchema } from "../../lib/schema/mod.ts";
 
 /**
- * Returns the differences in input validation between a package and the running release of the same species. They do
- * not break callers' types, but some values may be refused afterwards. Call it before the package is deployed.
+ * Returns the differences in input validation between a package and the running release with the same method types
+ * (species). They do not break callers' types, but some values may be refused afterwards. Call it before the package is
+ * deployed.
  */
 export async function validationChanges(
   agent: AgentClient,

@@ -1,4 +1,7 @@
-/** The steps that `cell rollback` and `cell secret` share for a service that is not kept. */
+/**
+ * The steps that `cell rollback` and `cell secret` share for a service that is deployed to a single node, not managed
+ * by the cluster.
+ */
 import type { KeepAnswer, KeptRelease } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { CellError, counted, didYouMean } from "../../lib/base/mod.ts";

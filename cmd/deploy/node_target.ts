@@ -138,8 +138,8 @@ async function whatIsLeft(
 }
 
 /**
- * Returns the other releases that are active beside the settled one. Throws ABORTED if the settled release is not
- * active, because another deploy has replaced it.
+ * Returns the service's other active releases, after a deploy has finished on a node. Throws ABORTED if the deployed
+ * `release` is not active, because another deploy has replaced it.
  */
 export async function othersBeside(
   agent: AgentClient,

@@ -7,7 +7,7 @@ import { warn } from "../terminal/warn.ts";
 import { guardWarnings, VARIABLE_PREFIX } from "./change_summary.ts";
 import { whereaboutsOf } from "./kept/fleet_queries.ts";
 
-/** A service's variable names, secret names and guards on one node. */
+/** A service's variable names, secret names, access list and sandbox on one node. */
 interface Deployment {
   readonly node: string;
   readonly isDeployed: boolean;
@@ -47,7 +47,10 @@ export async function warnOfBareNodes(
   }
 }
 
-/** Before the cluster takes over a service, warns of the variables, secrets and guards that only other nodes have. */
+/**
+ * Before a service that was deployed node by node comes under the cluster's management, warns that it will lose the
+ * variables, secrets, access list and sandbox that it has only on other nodes.
+ */
 export async function warnOfTakeoverLosses(
   agent: AgentClient,
   { service, env }: DeployRequest,
@@ -57,7 +60,8 @@ export async function warnOfTakeoverLosses(
   if (deployedOn.length === 0) return;
   const all = await deploymentsOn(agent, service, deployedOn);
   const own = all.find(({ node }) => !deployedOn.includes(node));
-  // The change summary covers the guards lost on only one node: this node, or else the only other one.
+  // Warn of each node that loses its access list or sandbox. The change summary reports that for one node only: this
+  // node, or else the only other node with the service.
   if (own?.isDeployed || deployedOn.length > 1) {
     for (const { node, guards } of all) {
       warn(guardWarnings(`${service} on ${node}`, guards, { ...after, ...own?.guards }));

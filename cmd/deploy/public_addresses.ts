@@ -8,7 +8,9 @@ import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { askForAdvice } from "./advice_query.ts";
 
-/** The maximum wait for a host's claim to reach the other nodes, which usually takes a second or two. */
+/**
+ * The maximum wait for the other nodes to learn which service serves a host name. That usually takes a second or two.
+ */
 const CLAIM_MS_MAX = 5 * SECOND;
 const ORDER_MS_MAX = 45 * SECOND;
 
@@ -61,8 +63,8 @@ async function awaitCertificates(nodes: PublicNodes, hosts: readonly string[]): 
   const missing = nodes.domains.filter(({ host, certificate, renewsAt }) =>
     hosts.includes(host) && certificate === "none" && renewsAt
   );
-  // A user who deploys again has probably repaired the cause, unless the order has failed during this command.
-  // If a limit forbids the retry, the old error is shown.
+  // Retry failed certificate orders, except those that failed during this command: a user who deploys again has
+  // probably repaired the cause. If a rate limit forbids the retry, the old error is shown.
   await Promise.allSettled(
     missing.filter(({ error }) => error).map(({ host }) => nodes.first.agent.renewCertificate(host, performance.now())),
   );

@@ -70,7 +70,7 @@ async function successorOf(before: NodeStatus, node: string | undefined): Promis
   for (const startedAt = performance.now(); performance.now() - startedAt < EXECUTE_MS_MAX;) {
     const status = await runningAgent(node).catch(notYet);
     if (status !== undefined && status.startedAt.getTime() !== before.startedAt.getTime()) return status;
-    // The lock stays held while the binary is executed anew.
+    // The agent keeps the lock on its name while it re-executes its binary, so a free lock means that it has exited.
     if (node === undefined && ownerOf({ service: NUCLEUS, number: undefined }) === undefined) {
       throw new CellError("UNAVAILABLE", "restarting the nucleus: it has ended. See why: cell logs nucleus");
     }

@@ -12,7 +12,10 @@ import { warn } from "../terminal/warn.ts";
 import { type NodePreview, VARIABLE_PREFIX } from "./change_summary.ts";
 import type { Prepared, Target } from "./pipeline.ts";
 
-/** Wraps `target`. If a request omits a guard that some node has on, the wrapper adds that guard to the request. */
+/**
+ * Wraps `target` so that a deploy keeps a role's guards: the options that restrict access, such as `--tokens`. If a
+ * request omits a guard that is enabled on some node, the wrapper adds it to the request.
+ */
 export function keepingGuards<Report>(
   target: Target<Prepared, Report>,
   { options = [] }: RoleEntry,
@@ -34,7 +37,8 @@ export function keepingGuards<Report>(
           warn([`${why}. To keep it, deploy with ${flags}`]);
         }
       }
-      // The summary sees no values, and would take a guard that stays off for one that is added.
+      // Omit guard options that stay off from the change summary. The summary sees no values, so it would report them
+      // as added.
       const off = options.filter(({ variable, guard }) => guard && env?.[variable] === "false");
       return answers.map((answer) => {
         const stillOff = off.filter(({ variable }) => !answer.preview?.turnsOff?.includes(variable));
@@ -49,7 +53,10 @@ export function keepingGuards<Report>(
   };
 }
 
-/** The role with `--no-public` in place of `--public` if a deploy gives that. A preview hides the values of variables. */
+/**
+ * Returns a copy of the role in which a flag such as `--public` is renamed to `--no-public` if `env` turns it off. The
+ * change summary needs this to name the right flag, because a preview hides the values of variables.
+ */
 export function withGivenFlags(role: RoleEntry, env: Readonly<Record<string, string>>): RoleEntry {
   const options = (role.options ?? []).map((one) =>
     one.loss && env[one.variable] === "false" ? { ...one, flags: negatedFlag(one) } : one
@@ -58,8 +65,8 @@ export function withGivenFlags(role: RoleEntry, env: Readonly<Record<string, str
 }
 
 /**
- * Throws if a deploy omits a flag such as `--public` that a node has on. Unlike a guard, the flag is not carried over:
- * it depends on other options, and `--spread` would give it to all nodes.
+ * Throws if a role's deploy omits a flag such as `--public` that is enabled on some node. The flag is not carried over
+ * automatically, because it depends on other options, and `--spread` would enable it on all nodes.
  */
 function assertNoLoss(service: string, omitted: readonly RoleOption[], answers: readonly NodePreview[]): void {
   const lost = omitted.find(({ variable, loss }) =>
@@ -83,7 +90,10 @@ function withoutChangesOf(options: readonly RoleOption[], answer: NodePreview): 
   return { ...answer, preview: preview && { ...preview, changes: preview.changes.filter(isLeft) } };
 }
 
-/** Whether the change is the placeholder for all variables of a kept service, from a node that may not read them. */
+/**
+ * Whether the change is the placeholder `env.*`. A preview lists it instead of single variables if the node may not
+ * read the service's variables.
+ */
 function isUnreadable({ key }: DeployChange): boolean {
   return key === `${VARIABLE_PREFIX}*`;
 }

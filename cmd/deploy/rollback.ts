@@ -75,14 +75,16 @@ export function command({ roles }: Program): AnyCommand {
       const isKept = await meansCluster(agent, service, options.on);
       const before = isKept ? await requireKept(agent, service) : await historyOnNode(agent, service, options.on);
       if (list) return await (options.json ? printJson(before.releases) : printLines(releaseLines(before, Date.now())));
-      // The events of a release are read from its package, which another node does not send.
+      // With `--on`, skip the check of event types. They are read from the release's package, which another node does
+      // not send.
       const parties = options.on === undefined ? await knownParties(agent) : [];
-      // A rollback is an emergency, so it goes on without a preview.
+      // A rollback is an emergency, so it continues even if the preview fails.
       const preview = await agent.previewRollback(service, to).catch(() => undefined);
       const answer = await agent.rollback(service, to);
       if (preview === undefined) say("the agent cannot say what this rollback removes");
       else answer.warnings.push(...lossWarnings(preview, roles.find(({ name }) => name === preview.role)));
-      // A rollback is never refused for its events: a publisher and its handler go back one after the other.
+      // Incompatible event types only cause warnings here, because a publisher and its handler have to be rolled back
+      // one after the other.
       const earlier = before.releases.find(({ number }) => number === answer.again);
       if (earlier !== undefined && answer.action !== "unchanged") {
         answer.warnings.push(...await rollbackWarnings(agent, service, earlier.package, parties));
@@ -141,8 +143,9 @@ function noteOf(one: KeptRelease, { releases, release, isRollingOut }: History):
 }
 
 /**
- * A change of secrets repeats the release that ran just before it, and a rollback one from before that. The history does not
- * show which it was if a failed release came between them, or if the repeated release is forgotten.
+ * Returns the note in `cell rollback --list` for a release that reuses the code of the earlier release `again`. Reusing
+ * the directly preceding release means that secrets changed, and reusing an older one means a rollback. The note is
+ * neutral if the history cannot tell which: a failed release came in between, or `again` is no longer listed.
  */
 function repeatText({ number, again }: KeptRelease, releases: readonly KeptRelease[]): string | undefined {
   if (again === null) return undefined;

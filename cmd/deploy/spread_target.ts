@@ -28,7 +28,10 @@ export interface Spreading {
   by: Spread;
   /** The total number of replicas on all nodes. */
   replicas: number;
-  /** Whether this node has to get a share, because it has the files that the others wait for. */
+  /**
+   * Whether this node must get at least one replica, because it has files of the role that the instances on other nodes
+   * wait for.
+   */
   isNeededHere: boolean;
 }
 

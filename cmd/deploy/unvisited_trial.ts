@@ -3,7 +3,7 @@ import { askNodes } from "../observe/ask_nodes.ts";
 import { say } from "../terminal/stderr.ts";
 
 /**
- * After a release of a service with `[cell.http]` was observed, tells the user if no request reached the new instances.
+ * Tells the user if no HTTP request reached a new release's instances during the observation period after its deploy.
  */
 export async function sayIfUnvisited(agent: AgentClient, service: string, isOnAnyNode: boolean): Promise<void> {
   const found = isOnAnyNode ? await agent.discover(service) : [];

@@ -35,7 +35,7 @@ export function claimDevHome(root: string): void {
   writeFileSync(join(home(), ".gitignore"), "*\n");
 }
 
-/** Throws FAILED_PRECONDITION if the home that `claimDevHome` has made is gone, such as after `git clean`. */
+/** Throws FAILED_PRECONDITION if the home directory of `cell dev` (`.cell/dev`) is gone, such as after `git clean`. */
 export function assertDevHome(): void {
   if (existsSync(join(home(), LOCK_FILE))) return;
   const why = `${home()} was removed, and the data of the services with it. Start cell dev again`;

@@ -4,7 +4,7 @@ import { findRole, type RoleEntry } from "../../lib/service/role/mod.ts";
 import { buildRelease, deployPackage, requestOf } from "../deploy/build_and_upload.ts";
 import { STORE } from "../store/kv/open_store.ts";
 
-/** Starts the store, with one member. */
+/** Starts the key-value store for `cell dev`, with a single Raft member. */
 export async function startStore(agent: AgentClient, roles: readonly RoleEntry[]): Promise<void> {
   const role = findRole(roles, STORE);
   await deployRole(agent, role, {});

@@ -46,7 +46,10 @@ export class DevService {
   #awaited: DevService | undefined;
   /** The other services that this service has imported during the session. */
   readonly #imports = new Set<string>();
-  /** The inputs of the last attempt that are not files. */
+  /**
+   * The environment variables and the schemas of called services that the last build used. A change in them triggers a
+   * new release.
+   */
   #used: { variables?: Record<string, string> | undefined; callees?: Map<string, Schema> } = {};
   #attempts = 0;
   #isStale = false;
@@ -137,7 +140,8 @@ export class DevService {
     const source = serviceSource(folder, name);
     if (source.kind === "typescript") this.#addImports(scanImports(source.file).services);
     for (const callee of this.#imports) {
-      // The types of the store come from its running instance.
+      // Wait until the callee's schema is available. A service of the project must finish building, and the store must
+      // be running.
       await (services.has(callee) ? this.#waitWhile(services.get(callee), ["building"]) : this.context.ready());
     }
     const { built, reading } = await buildForDev(source, this.#used.callees = this.#callees(), name === inspected);

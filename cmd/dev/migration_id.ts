@@ -4,8 +4,9 @@ import { MIGRATION_VARIABLE } from "../../lib/service/agent_api/mod.ts";
 import { scanImports } from "../../lib/service/loader/mod.ts";
 
 /**
- * Identifies a service's `before_release` by the last package that may have changed it. A migration may read any file, such
- * as a folder of SQL. So the id survives only changes to modules that the entry imports and the migration's script does not.
+ * Computes the id by which the agent of `cell dev` recognizes a changed `before_release` script (a migration). The id
+ * is the hash of the last package that may have changed the migration. A migration may read any file, so the id stays
+ * the same only if all changed files are modules that the service imports and the script does not.
  */
 export class MigrationId {
   readonly #changed = new Set<string>();

@@ -10,7 +10,10 @@ import { outputAbortSignal } from "../terminal/output_abort_signal.ts";
 import { itemHash, itemKey, plainSaltOption } from "./item_key.ts";
 import { authorOption, bootstrapOption, given, withDht } from "./open_dht.ts";
 
-/** The maximum number of reconnects, one second apart, after a watch loses the role, which may be restarting. */
+/**
+ * The maximum number of times that `cell dht watch` reconnects, one second apart, to the DHT service, which may be
+ * restarting.
+ */
 const RECONNECTS_MAX = 30;
 
 /** Whether a word can be the hash of an immutable value, or an info-hash. */

@@ -19,7 +19,7 @@ export function readCertificateFiles(paths: readonly string[]): CertificatePem {
     const advice = "To convert a .pfx or .p12 file: openssl pkcs12 -nodes -in FILE -out NEW_FILE";
     throw new CellError("INVALID_ARGUMENT", `reading ${path}: expected a certificate or a key in PEM. ${advice}`);
   });
-  // Editors, mail and YAML change the line ends and the indentation.
+  // Normalize the whitespace in each PEM block, because editors, mail and YAML change line ends and indentation.
   const joined = (ending: string): string =>
     blocks.filter(([, label]) => label!.endsWith(ending))
       .map(([, label, body]) =>
@@ -39,7 +39,7 @@ function textOf(path: string): string {
     const why = errorCode(error) === "ENOENT" ? "there is no such file" : (error as Error).message;
     throw new CellError("INVALID_ARGUMENT", `reading ${path}: ${why}`);
   }
-  // The comments around the blocks may have any encoding.
+  // Fall back to Latin-1, because the comments around the PEM blocks may have any encoding.
   return (bytes[0] === DER_SEQUENCE ? pemOfDer(bytes) : undefined) ??
     orElse(() => decodeText(bytes, path), bytes.toString("latin1"));
 }

@@ -108,7 +108,8 @@ async function setCertificate(
   if (pem === null && find()?.certificate !== "own") {
     throw new CellError("NOT_FOUND", `${host} has no certificate of your own`);
   }
-  // Set the certificate on every node, because `managers` may prevent two nodes from sharing it.
+  // Send the certificate to every public node, because their `managers` settings may prevent them from passing it to
+  // each other.
   for (const { agent } of new Set([first, ...nodes.nodes])) await agent.setCertificate(host, pem);
   if (!await nodes.untilOrdered([], LOAD_MS_MAX)) {
     warn(["a gateway has not loaded the change yet: see cell logs gateway"]);

@@ -48,7 +48,10 @@ export class PublicNodes implements AsyncDisposable {
     return found;
   }
 
-  /** The node to send changes to. Throws FAILED_PRECONDITION if there is no public node. */
+  /**
+   * The first public node by name, to which commands send certificate changes. Throws FAILED_PRECONDITION if there is
+   * no public node.
+   */
   get first(): PublicNode {
     if (this.nodes[0] !== undefined) return this.nodes[0];
     throw new CellError("FAILED_PRECONDITION", this.silent[0] ?? `no public gateway runs. ${this.offNote}${GO_PUBLIC}`);

@@ -57,7 +57,8 @@ export function waitReason(
   });
   if (!states.every((state) => state === "down" || state === "stopped" || state === "away")) return null;
   if (states.includes("down")) return "failing";
-  // A node also stops a kept service while it has no lease for it.
+  // Do not report "stopped" for a service that the cluster wants to run: a node also stops such a service while it has
+  // no lease for it.
   const isWanted = kept.some(({ name, isStopped }) => name === own[0]!.service && !isStopped);
   if (states.includes("stopped") && !isWanted) return "stopped";
   return states.includes("away") ? "node away" : null;

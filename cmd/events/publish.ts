@@ -89,7 +89,9 @@ async function publishStdin(
 
 let lastWarning: string | undefined;
 
-/** Prints a warning unless it repeats the last one, as it mostly would for the values from stdin. */
+/**
+ * Prints a warning unless it equals the previous one. Many events from stdin would otherwise repeat the same warning.
+ */
 function warnOnce(line: string): void {
   if (line !== lastWarning) warn([lastWarning = line]);
 }

@@ -1,4 +1,4 @@
-/** Runs while Cell is built, never in a built Cell: it is imported `with { type: "macro" }`. */
+/** This file runs only at build time, because it is imported as a Bun macro (`with { type: "macro" }`). */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 

@@ -10,7 +10,7 @@ import { stdoutWidth } from "../terminal/tty.ts";
 import { type GuidePage, guidePages, topicOf } from "./pages.ts";
 import { renderPage } from "./render_page.ts";
 
-/** Longer lines are hard to read, however wide the terminal is. */
+/** The maximum width of a guide page. Longer lines are hard to read, however wide the terminal is. */
 const COLUMNS_MAX = 120;
 const MENTIONS_MAX = 3;
 

@@ -1,2 +1,5 @@
-/** `cell __confine HOW COMMAND...`: becomes a worker under Landlock. */
+/**
+ * `cell __confine HOW COMMAND...`: restricts this process with Landlock, and then executes a worker's command in its
+ * place.
+ */
 export { launchConfined as main } from "../../lib/host/sandbox/mod.ts";

@@ -6,7 +6,10 @@ import { printJson } from "../terminal/stdout.ts";
 /** The output of `cell __expand`. */
 export type ExpandOutcome = { report: ExpandReport } | { code: Code; message: string };
 
-/** `cell __expand FILE`: expands a file for `cell run`. Standard input is a pipe that ends with the parent. */
+/**
+ * `cell __expand FILE`: expands a file's macros for `cell run`. It exits when its stdin closes, which happens when the
+ * parent exits.
+ */
 export async function main([file = ""]: string[]): Promise<void> {
   void Bun.stdin.text().then(() => process.exit(EXIT.failed));
   await printJson(await outcomeOf(file));

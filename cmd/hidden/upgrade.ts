@@ -29,7 +29,10 @@ import { printJson, printLines } from "../terminal/stdout.ts";
 import type { SshOutcome } from "../upgrade/over_ssh.ts";
 import { upgradeNotes } from "../upgrade/upgrade_notes.ts";
 
-/** `cell __upgrade STEP`: the agent runs "build" and "guard", and the script of `over_ssh.ts` runs the other steps. */
+/**
+ * `cell __upgrade STEP`: runs one step of a node's upgrade. The agent invokes the steps "build" and "guard", and the
+ * shell script of `over_ssh.ts` invokes the others.
+ */
 export async function main(args: string[], { version }: Program): Promise<void> {
   const [step, file = "", allowsDowngrade] = args;
   try {
@@ -46,15 +49,16 @@ export async function main(args: string[], { version }: Program): Promise<void> 
     else if (step === "back") await putBack(COMMAND_BINARY, say);
     else throw new CellError("INVALID_ARGUMENT", `an upgrade has no step "${step}"`);
   } catch (error) {
-    // Only the last line of a script's errors reaches the user.
+    // Print the error on one line, because only the last line of an ssh script's stderr reaches the user.
     say(toCellError(error).message.replaceAll("\n", ". "));
     process.exitCode = EXIT.failed;
   }
 }
 
 /**
- * Runs the upgrade guard. An empty `binary` means that the agent started the guard from the new binary without saving
- * the previous one.
+ * Runs the upgrade guard: the process that restarts the agent with the new binary, and restores the previous one on
+ * failure. An empty `binary` means that the agent started the guard from the new binary without saving the previous
+ * one.
  */
 async function guard(binary: string): Promise<void> {
   if (binary === "") keepPrevious(process.execPath, agentBinary()?.running ?? process.execPath);
@@ -63,7 +67,8 @@ async function guard(binary: string): Promise<void> {
 
 async function install(file: string, allowsDowngrade: boolean): Promise<SshOutcome> {
   await (await connectToAgent()).close();
-  // The kernel hides the binary of an agent that has a capability from its unit.
+  // Fall back to the installed path. The kernel hides `/proc/PID/exe` of an agent to which its systemd unit grants a
+  // capability.
   const { path, running } = agentBinary() ?? { path: COMMAND_BINARY, running: undefined };
   if (running !== undefined && await hashOf(running) === await hashOf(file)) return "current";
   await checkBuild(file, running ?? path, allowsDowngrade);

@@ -11,7 +11,10 @@ import { refusedText, tooOldText } from "../observe/fleet_status_lines.ts";
 /** The timeout for the agent's answer. Another check reports an unresponsive agent. */
 const AGENT_MS_MAX = 2 * SECOND;
 
-/** The checks of `cell doctor` that compare the nodes of the cluster. `roles` differ between versions, and are not compared. */
+/**
+ * Returns the checks of `cell doctor` that compare the nodes of the cluster. The code of the built-in `roles` differs
+ * between versions of Cell, so it is not compared.
+ */
 export function fleetChecks(roles: readonly string[]): Check[] {
   return [
     { name: "presets", run: () => withFleet(({ nodes }) => examinePresets(nodes)) },
@@ -32,7 +35,10 @@ async function withFleet(
   }
 }
 
-/** Checks that all nodes use the same preset. Nodes with shorter timeouts would declare slower nodes dead. */
+/**
+ * Checks that all nodes use the same preset of network timeouts. Nodes with shorter timeouts would declare slower nodes
+ * dead.
+ */
 function examinePresets(nodes: readonly FleetNode[]): Finding {
   const groups = [...Map.groupBy(nodes.filter(({ canKeep }) => canKeep), ({ preset }) => preset)];
   if (groups.length <= 1) return ok(groups.length === 0 ? "none is published" : `"${groups[0]![0]}" on every node`);

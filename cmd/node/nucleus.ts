@@ -13,8 +13,9 @@ export const DETACHED = "--detached";
 /** The flag with which `cell dev` makes the agent exit together with its parent. */
 export const WITH_PARENT = "--with-parent";
 /**
- * `cell worker` sets this variable to "off" and continues as `cell nucleus`, because other programs, including older
- * versions, recognize an agent by that command. The variable survives a re-exec of the binary.
+ * The environment variable that disables an agent's built-in roles. `cell worker` sets it to "off" and continues as
+ * `cell nucleus`, because other programs, including older versions, recognize an agent by that command. The variable
+ * survives a re-exec of the binary.
  */
 const ROLES_VARIABLE = "CELL_AGENT_ROLES";
 

@@ -28,7 +28,8 @@ export async function startAgent(location: NodeLocation = {}): Promise<Started> 
   const running = await runningAgent();
   sayUnread(result, running !== undefined);
   if (running !== undefined) return { status: running, isNew: false };
-  // Outside of its unit, the agent would lack its control group and its ports, and keep systemd's agent from starting.
+  // Refuse to start an agent that `cell setup` installed. Outside its systemd unit it would lack its cgroup and its
+  // ports, and would keep systemd's agent from starting.
   if (process.execPath === AGENT_BINARY && result.home === AGENT_HOME) {
     throw new CellError(
       "FAILED_PRECONDITION",

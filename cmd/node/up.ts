@@ -53,7 +53,10 @@ function sayUp(status: NodeStatus, isNew: boolean): void {
   );
 }
 
-/** An agent that has just started lists no kept service before it has heard the other nodes. */
+/**
+ * Prints the cluster-managed services that this node will help to run, or else an example deploy. An agent that has
+ * just started lists no such service until it has heard from the other nodes.
+ */
 async function sayWhatComes(): Promise<void> {
   await using agent = await connectToAgent();
   const kept = await keptNames(agent);

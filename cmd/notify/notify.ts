@@ -13,7 +13,10 @@ import { warn } from "../terminal/warn.ts";
 const NO_URL = "no URL is set: cell notify add URL";
 const STATUS_JSON = "print { targets: [{ id, kind, domain, error }], sender, warnings }";
 
-/** `cell notify`. It refuses surplus arguments itself, because the parser's error would quote a URL. */
+/**
+ * Creates the command `cell notify`. It rejects surplus arguments itself, because the parser's error would print them,
+ * and a webhook's URL is a secret.
+ */
 export function command(): AnyCommand {
   const notify = createCommand("notify", {
     description: "Post the cluster's problems to Slack, Discord, ntfy or another webhook, when they begin and end.",

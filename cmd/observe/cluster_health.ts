@@ -21,8 +21,8 @@ export interface ClusterHealth extends Health {
 type NodeReport = NodeStatus & { readonly health: Health };
 
 /**
- * Collects every node's health and adds the cluster-wide checks. `roles` differ between versions, so their code is not
- * compared.
+ * Collects every node's health and adds the cluster-wide checks. The check that nodes run the same code skips the
+ * built-in `roles`, whose code differs between versions of Cell.
  */
 export async function clusterHealth(agent: AgentClient, roles: readonly string[]): Promise<ClusterHealth> {
   const [fleet, members] = await Promise.all([askFleet(agent), agent.members()]);

@@ -10,7 +10,10 @@ const SERVICE_COLUMNS: readonly Column[] = ["SERVICE", "KEEP", "UP", "RELEASE", 
 const NODE_COLUMNS: readonly Column[] = ["NODE", "CAPACITY", "REPLICAS", "LABELS", "NOTE"]
   .map((title) => ({ title, align: "left" }));
 
-/** The lines of `cell status --all`: kept services, their species, nodes, and dropped records if there are any. */
+/**
+ * Formats the output of `cell status --all`: the cluster-managed services, their API versions (species), the nodes, and
+ * the number of replicated records that this node has rejected, if any.
+ */
 export function fleetLines(fleet: FleetStatus & { services: ServiceWithSpecies[] }, style: Style): string[] {
   const { services, nodes } = fleet;
   const refused = refusedText(fleet);
@@ -24,15 +27,18 @@ export function fleetLines(fleet: FleetStatus & { services: ServiceWithSpecies[]
 }
 
 /**
- * Describes the records that this node has rejected: `this node has dropped records: 2 forged, 1 future`. Undefined if
- * there are none.
+ * Describes the replicated cluster records that this node has rejected: `this node has dropped records: 2 forged, 1
+ * future`. Undefined if there are none.
  */
 export function refusedText({ refused }: FleetStatus): string | undefined {
   const counts = Object.entries(refused).filter(([, count]) => count > 0).map(([why, count]) => `${count} ${why}`);
   return counts.length === 0 ? undefined : `this node has dropped records: ${counts.join(", ")}`;
 }
 
-/** Names the live nodes that are too old for kept services; undefined if there is none, or nothing is kept. */
+/**
+ * Returns a message that names the live nodes whose Cell is too old to run cluster-managed (kept) services. Undefined
+ * if there is no such node or no such service.
+ */
 export function tooOldText({ services, nodes }: FleetStatus): string | undefined {
   const names = nodes.filter(({ isLive, canKeep }) => isLive && !canKeep).map(({ name }) => name);
   if (names.length === 0 || services.length === 0) return undefined;

@@ -25,7 +25,7 @@ import { type LogNodes, namedNode, nodesFor } from "./merged_logs/log_nodes.ts";
 import { mergedLines } from "./merged_logs/merged_lines.ts";
 
 const LINES_DEFAULT = 100;
-/** The maximum number of nodes for which a hint shows a command. */
+/** The maximum number of other nodes for which `cell logs` suggests a command when the service is not on this node. */
 const NODES_SHOWN_MAX = 5;
 
 /** `cell logs` */

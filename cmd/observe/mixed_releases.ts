@@ -39,5 +39,5 @@ export function mixedText({ service, current, behind }: MixedRelease): string {
   return `${service} runs an older release on ${nameList(behind)} than on ${nameList(current)}`;
 }
 
-/** The remedy for mixed releases. */
+/** The advice for a service that runs different code on different nodes. */
 export const MIXED_ADVICE = "deploy it again; with --keep, nodes that return catch up by themselves";

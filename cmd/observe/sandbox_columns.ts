@@ -2,7 +2,10 @@ import type { InstanceLimit, InstanceSandbox } from "../../lib/service/agent_api
 import { counted, MIB } from "../../lib/base/mod.ts";
 import type { Column } from "../terminal/table.ts";
 
-/** A process in `cell ps --wide`. Its sandbox is null if it has none: it is a role, or `cell run` serves it, or it is down. */
+/**
+ * A process in `cell ps --wide`. `sandbox` is null for a built-in role, for a service under `cell run`, and for an
+ * instance that is down.
+ */
 export interface WithSandbox {
   readonly instance: string;
   readonly pid: number | null;

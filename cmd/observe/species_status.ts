@@ -1,4 +1,7 @@
-/** The species of kept services in `cell status --all`, and who still calls them. */
+/**
+ * The table in `cell status --all` of the API versions (species) of each cluster-managed service, and of their
+ * remaining callers.
+ */
 import type { KeptService, SpeciesUse } from "../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { SECOND } from "../../lib/base/mod.ts";
@@ -10,11 +13,15 @@ import { type Column, titledTable } from "../terminal/table.ts";
 const COLUMNS: readonly Column[] = ["SERVICE", "SPECIES", "RELEASE", "UP", "CALLERS"]
   .map((title) => ({ title, align: "left" }));
 
-/** A kept service, with the usage of each species if it still has old species. */
+/**
+ * A cluster-managed service. If old versions of its API (species) are still deployed, `species` has the usage of each
+ * version.
+ */
 export type ServiceWithSpecies = KeptService & { species?: SpeciesUse[] };
 
 /**
- * Adds species usage to each service that has old species. A service that was removed meanwhile is returned unchanged.
+ * Adds the usage of each API version (species) to the services that still have old versions deployed. A service that
+ * was removed meanwhile is returned unchanged.
  */
 export function withSpecies(agent: AgentClient, services: readonly KeptService[]): Promise<ServiceWithSpecies[]> {
   return Promise.all(services.map(async (kept) => {
@@ -23,7 +30,10 @@ export function withSpecies(agent: AgentClient, services: readonly KeptService[]
   }));
 }
 
-/** The table of species; no lines if every service has only one. */
+/**
+ * Formats the table of API versions (species) and their callers. Returns no lines if every service has only one
+ * version.
+ */
 export function speciesLines(services: readonly ServiceWithSpecies[], nowMs: number, style: Style): string[] {
   const rows = services.flatMap(({ name, species = [], isStopped }) =>
     species.map((use) => [

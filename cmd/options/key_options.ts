@@ -20,7 +20,7 @@ export function addKeyOptions<Command extends AnyCommand>(command: Command, grou
       try {
         return flag.parse ? flag.parse(text, before as never) : parseValue(type, text);
       } catch (error) {
-        // A command line needs no quotes.
+        // The message was written for TOML. Drop its "in quotes", which does not apply to a command line.
         throw new UsageError(toCellError(error).message.replace(" in quotes", ""));
       }
     };

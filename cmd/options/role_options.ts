@@ -27,7 +27,7 @@ export function addRoleOptions(command: AnyCommand, { options = [] }: RoleEntry,
   }
 }
 
-/** The flag that turns a guard off: `--no-tokens`. */
+/** Returns the flag that turns a role's option off, such as `--no-tokens` for `--tokens`. */
 export function negatedFlag({ flags }: RoleOption): string {
   return flags.replace("--", "--no-");
 }

@@ -22,7 +22,8 @@ export function parseObservedName(name: string): string {
 }
 
 /**
- * Whether lists include this service or event: always without a stage, and otherwise only if it belongs to the stage.
+ * Whether commands list the service or event `name`. Without `--stage` or CELL_STAGE they list all, and otherwise only
+ * those of that stage.
  */
 export function isListed(name: string): boolean {
   return stagedName(name, currentStage()) === name;
@@ -33,7 +34,7 @@ export function stagedHandler(handler: string): string {
   return handler.replace(/^[^.]+/, (service) => stagedName(service, currentStage()));
 }
 
-/** Like `isListed`, for a row whose `handler` is SERVICE.METHOD. */
+/** Whether commands list this row in the current stage, judged by the service in its `handler` (SERVICE.METHOD). */
 export function isHandlerListed({ handler }: { readonly handler: string }): boolean {
   return stagedHandler(handler) === handler;
 }

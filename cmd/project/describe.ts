@@ -36,7 +36,8 @@ export function command(): AnyCommand {
 }
 
 /**
- * Replaces NOT_FOUND for "codegen" with a list of the built-in macros, whose tags make that name look like a service.
+ * Replaces the NOT_FOUND error of `cell describe codegen` with one that lists the built-in macros. Tags such as
+ * `@expand codegen.NAME` make "codegen" look like a service.
  */
 async function withBuiltInMacros(error: unknown): Promise<unknown> {
   if (!(error instanceof CellError) || error.code !== "NOT_FOUND") return error;

@@ -31,7 +31,10 @@ export class ClientFile {
     return packageOf(this.#text ?? "");
   }
 
-  /** Throws if the file is the client's own source, which not even `--force` replaces. */
+  /**
+   * Throws if the output file is `source`, the file that the client is generated from. Not even `--force` overwrites
+   * that file.
+   */
   assertIsNot(source: string): void {
     if (this.#text === undefined || !existsSync(source) || realpathSync(source) !== realpathSync(this.#path)) return;
     throw refusal(`${this.#path} is the source of the client. Name another file with --output`);

@@ -7,8 +7,8 @@ import { selfCommand } from "../cli/self_exec_argv.ts";
 import { warn } from "../terminal/warn.ts";
 
 /**
- * Like `schemaOf`, but throws if a file's macro pins are outdated, since its types would lack the properties that
- * macros add.
+ * Like `schemaOf`, but throws if a file's saved macro expansions (pins) are outdated, since its types would lack the
+ * properties that macros add.
  */
 export async function readReference(reference: string): Promise<SchemaSource> {
   if (isFile(reference) && existsSync(reference)) {

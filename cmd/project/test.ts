@@ -72,7 +72,8 @@ export function command(): AnyCommand {
           MACRO_CHECK_AFTER_MS,
           () => true,
         );
-        // The runner drops the message of a macro that throws. If a test imports the calling file, it also never ends.
+        // Look for failed macros separately, because Bun's test runner drops the message of a macro that throws. If a
+        // test imports the file that calls the macro, the runner also hangs.
         const failures = isSlow || runner.exitCode === EXIT.failed
           ? await macroFailuresOfTests(
             places,

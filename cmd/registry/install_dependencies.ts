@@ -67,8 +67,8 @@ export async function dependenciesToCheck(file: string, name?: string): Promise<
 }
 
 /**
- * Like `dependenciesOfFile`, for the file or folder that `cell deploy` builds. A dry run writes only the types, which
- * its build needs.
+ * Installs the registry dependencies of the file or folder that `cell deploy` builds. A dry run writes only their
+ * types, which its build needs.
  */
 export async function dependenciesOfSource(
   path: string,

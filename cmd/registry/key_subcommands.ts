@@ -14,7 +14,7 @@ const LINE_COLUMNS: readonly Column[] = [
   ...["TIME", "RECORD", "PACKAGE"].map((title): Column => ({ title, align: "left" })),
 ];
 
-/** The options of the commands that need the authority's signature. */
+/** The options of the `cell registry key` subcommands that are signed with the author's root (authority) key. */
 interface AuthorityOptions extends AmendOptions {
   readonly authority?: string | undefined;
   readonly threshold?: number | undefined;
@@ -114,7 +114,10 @@ function changeKeys(
   });
 }
 
-/** Only the author knows which lines are the thief's, so a revocation without `--keep` lists them and fails. */
+/**
+ * Lists the lines of the author's signed history and then fails, for `cell registry key revoke` without `--keep`. Only
+ * the author knows which lines the thief of the key has signed.
+ */
 async function listLines(stolen: registry.PublicKey, { mirror = [] }: AmendOptions): Promise<never> {
   const signer = await registry.existingSigner("revoking a key");
   const mirrors = new Set([...signer.mirrors, ...mirror.map((text) => registry.mirrorText(text))]);

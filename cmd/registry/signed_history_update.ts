@@ -16,7 +16,7 @@ import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 import { shellWord } from "./install_command_line.ts";
 
-/** The options of every command that changes the author's own history. */
+/** The options of every `cell registry` command that appends to the user's own signed history of releases and keys. */
 export interface AmendOptions {
   readonly mirror?: readonly string[] | undefined;
   readonly json?: true | undefined;
@@ -54,8 +54,8 @@ export function sayLacking(updated: PushedHistory["updated"]): void {
 }
 
 /**
- * Runs `sign`. If the history line needs more signatures, writes it to a file in the working folder for the next
- * signer. The command then fails, since nothing is published yet.
+ * Runs `sign`, which appends a record to the author's history. If the record needs more signatures, writes it to a
+ * `.proposal` file in the working folder for the next signer. The command then fails, since nothing is published yet.
  */
 export async function withProposal<T>(sign: () => Promise<T>): Promise<T> {
   try {

@@ -6,11 +6,13 @@ export interface RemoteSession {
   readonly client: RpcClient;
   /** The user's own home. CELL_HOME names a temporary one during the command. */
   readonly ownHome: string;
-  /** The host, if a further command needs `--remote` to reach it. */
+  /**
+   * The value of `--remote` to put into suggested commands. Undefined if they reach the same host without that option.
+   */
   readonly hostOption: string | undefined;
   /** The user's CELL_REMOTE, which is no longer in the environment of this process. */
   readonly hostVariable: string | undefined;
-  /** Runs the whole command on the server after all, and sets the exit code. */
+  /** Runs the whole command on the server instead of this machine, and sets this process's exit code. */
   runOnServer(): Promise<void>;
 }
 

@@ -25,7 +25,7 @@ export function useServerNode(session: RpcClient, host: string): void {
       const { code, message } = toCellError(error);
       throw new CellError(code, `${host}: ${message}`, { data: { started: false }, retryable: false, cause: error });
     });
-    // The server chooses among the instances.
+    // Use one endpoint for the whole service, since the server chooses among its instances.
     const endpoint = { id: `${host}/${service}`, species: undefined, release: undefined, distance: 1 } as const;
     found.set(service, [{ ...endpoint, dial: () => Promise.resolve(dial(service)) }]);
     return found.get(service)!;

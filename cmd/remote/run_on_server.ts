@@ -26,7 +26,8 @@ export async function runOnServer(session: RpcClient, words: readonly string[], 
   relaySignals(session);
   // This call fails only if the connection is lost, which the output stream reports.
   screen.on("resize", () => void Promise.allSettled([session.call("resize", [screen.columns, screen.rows])]));
-  // The server's terminal echoes, edits lines and turns Ctrl-C into a signal.
+  // Put the local terminal into raw mode, because the server's terminal echoes, edits lines and turns Ctrl-C into a
+  // signal.
   if (isRaw) {
     process.stdin.setRawMode(true);
     process.on("exit", () => process.stdin.setRawMode(false));

@@ -7,7 +7,10 @@ import { lossReason } from "../../lib/net/mod.ts";
 
 /** The usual install folders of `cell`, which may be missing from the PATH of an ssh command. */
 const PLACES = ["$HOME/.local/bin", "$HOME/bin", "/usr/local/bin", "/opt/homebrew/bin"];
-/** The only text that the server's shell gets. It means the same in sh, fish and csh. */
+/**
+ * The fixed command that ssh runs on the server, which starts `cell ssh-server`. It contains no user input, and means
+ * the same in sh, fish and csh.
+ */
 const COMMAND = `exec /bin/sh -c 'PATH="$PATH:${PLACES.join(":")}"; exec cell ${SERVER_COMMAND}'`;
 /** Part of the error for a host whose Cell predates `--remote`. */
 export const TOO_OLD = "its cell is too old for --remote";

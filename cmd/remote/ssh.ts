@@ -23,7 +23,8 @@ export class Ssh {
 
   /** The login shell of `host` runs `command`, so it must contain no user input. Throws FAILED_PRECONDITION without ssh. */
   constructor(readonly host: string, command: string) {
-    // Ctrl-C signals the whole process group, and the connection has to outlive it to carry the command's last output.
+    // Make ssh ignore SIGINT and SIGQUIT. Ctrl-C signals the whole process group, and the connection must stay open for
+    // the command's last output.
     const shielded = ["/bin/sh", "-c", `trap '' INT QUIT; exec "$@"`, "sh"];
     this.process = Bun.spawn([...shielded, ...shellOf(host), command], {
       env: process.env,

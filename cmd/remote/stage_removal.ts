@@ -1,4 +1,7 @@
-/** `cell rm --stage NAME` runs on the server, which does not see the laptop's folder. */
+/**
+ * Under `--remote`, `cell rm --stage NAME` runs on the server, which cannot see the user's working folder. This file
+ * passes the name of that folder's application as `--app`.
+ */
 
 /** Whether a command line only removes a stage. */
 export function isStageRemoval([name, ...args]: readonly string[]): boolean {

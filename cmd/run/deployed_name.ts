@@ -6,7 +6,10 @@ import { nameList } from "../terminal/name_list.ts";
 /** The timeout for asking the agent. It is short because `cell run` also works without an agent. */
 const ANSWER_MS_MAX = 2 * SECOND;
 
-/** Throws ALREADY_EXISTS if the cluster keeps a service of this name, or another node has one deployed. */
+/**
+ * Throws ALREADY_EXISTS if the cluster manages a service of this name, or another node has one deployed. A process of
+ * `cell run` would get a share of that service's traffic.
+ */
 export async function assertNotDeployed(service: string): Promise<void> {
   const where = await answerWithin(deploymentOf(service), ANSWER_MS_MAX);
   if (where === undefined) return;

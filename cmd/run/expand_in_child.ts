@@ -7,8 +7,8 @@ import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 
 /**
- * Expands a file's macros unless its pins are up to date, and returns whether it did. A child process does the work, so
- * that the compiler's memory is freed. Throws the child's error.
+ * Expands a file's macros unless the saved expansions (pins) are up to date, and returns whether it did. A child
+ * process does the work, so that the compiler's memory is freed. Throws the child's error.
  */
 export async function expandInChild(file: string): Promise<boolean> {
   if (pinsFit([file])) return false;

@@ -1,5 +1,5 @@
 /**
- * The reader of `cell.toml`, for `import()`. An `import()` of the module's `mod.ts` would keep all its exports in one chunk, and
- * every worker would load the bundler's part of them.
+ * Re-exports the reader of `cell.toml` so that it can be loaded with `import()`. A dynamic import of its `mod.ts` would
+ * keep all of that module's exports in one chunk, and every worker would load the packaging code among them.
  */
 export { configIn, configOf, needsProgramFormat, releaseSettings } from "../../lib/project/package/mod.ts";

@@ -59,7 +59,7 @@ export function command(): AnyCommand {
         args,
         log: (line) => say(line),
         report: (error) => {
-          // A served child prints these warnings itself, so they are needed only after an error.
+          // The child process prints these warnings when it starts, so print them here only after an error.
           warnUntrustedFiles([file]);
           reportError(error);
         },

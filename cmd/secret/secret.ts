@@ -20,12 +20,17 @@ import { UsageError } from "../cli/usage_error.ts";
 import { readSecret, readSecretsFiles } from "./read_secret_value.ts";
 
 const COLUMNS: readonly Column[] = ["NAME", "SET", "BY", "READERS", "NOTE"].map((title) => ({ title, align: "left" }));
-/** The maximum number of readers that a row names. Beyond that, it shows a count. */
+/**
+ * The maximum number of node names in the READERS column of `cell secret ls`. Beyond that, the column shows a count.
+ */
 const NAMED_MAX = 5;
 const DETACH = "return when the release is recorded";
 const SERVICE = "a deployed, installed or kept service";
 
-/** Where the secrets of a service are: in a kept release, in a release of one node, or waiting for a first release. */
+/**
+ * Where a service's secrets are stored: in a release that the cluster manages, in a release on one node, or waiting for
+ * the service's first release.
+ */
 type Place = "cluster" | "node" | "waiting";
 
 /** `cell secret` */
@@ -61,7 +66,8 @@ function setCommand(): AnyCommand {
     .option("--json", "print the outcome, as cell deploy does")
     .option("--on <node>", ON_NODE)
     .action(async (service, name, options, { args }) => {
-      // The parser's own errors would print the secret value.
+      // Check the arguments here, because the parser's own errors would print a secret value that was passed as an
+      // argument.
       if (args.length > 2 || name?.includes("=")) {
         throw new UsageError(
           "the value is read from stdin, since arguments stay in the shell's history and other users see them: " +

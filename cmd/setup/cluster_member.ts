@@ -15,7 +15,10 @@ const TOKEN_MS = 10 * MINUTE;
 
 /** The node that `--join` names. */
 export interface ClusterMember {
-  /** The cluster's network preset. Undefined in a dry run if the member is still alone. */
+  /**
+   * The name of the cluster's preset of network timeouts, such as "wan". Undefined in a dry run if the `--join` node
+   * has no peers yet.
+   */
   readonly preset: string | undefined;
   /** Whether the node that has printed this `ClusterStatus` is in the same cluster. The text is empty if no agent runs. */
   sharesClusterWith(statusJson: string): boolean;

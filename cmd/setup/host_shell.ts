@@ -2,7 +2,10 @@ import { CellError } from "../../lib/base/mod.ts";
 import { Ssh, THIS_MACHINE } from "../remote/ssh.ts";
 import { askUnseen } from "../secret/read_secret_value.ts";
 
-/** The only text that the login shell gets. The script is the first line of stdin, and reads the rest itself. */
+/**
+ * The fixed command that the host's login shell runs. It reads the script from the first line of stdin, and leaves the
+ * rest of stdin as the script's input.
+ */
 const COMMAND = `exec /bin/sh -c 'IFS= read -r line && eval "$(printf %b "$line")"'`;
 /** Separates the output of a script from that of the login. */
 const MARKER = "--- cell script ---";

@@ -10,9 +10,9 @@ const INSTANCE_PORTS = "20000-20999";
 /** The requirements from which `configureNode` derives a node's settings. */
 export interface NodeRole {
   readonly isPublic: boolean;
-  /** The preset of the cluster that the node joins. */
+  /** The preset of network timeouts, such as "wan", of the cluster that the node joins. */
   readonly preset?: string | undefined;
-  /** Whether the node is in a cluster already, whose preset it has to keep. */
+  /** Whether the node is already in a cluster, and so must keep that cluster's preset of network timeouts. */
   readonly hasPeers?: boolean;
   /** The address to advertise to other nodes. */
   readonly address?: string | undefined;

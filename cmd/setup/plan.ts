@@ -71,7 +71,8 @@ export function planSetup(facts: HostFacts, binary: Binary, config: NodeConfig):
     add(
       `add to node.toml: ${config.added.join(", ")}`,
       markPending("node"),
-      // The probe cannot tell a missing file from one that the agent's user cannot read.
+      // Fail if `node.toml` exists but is unreadable. The earlier inspection cannot tell that from a missing file,
+      // which this step would overwrite.
       `[ ! -e ${NODE_FILE} ] || ${AS_AGENT} cat ${NODE_FILE} >/dev/null`,
       `printf %s ${quote(config.text)} | ${AS_AGENT} ${writeFile(`"$(realpath ${NODE_FILE})"`, "600")}`,
     );
@@ -99,7 +100,10 @@ export function planSetup(facts: HostFacts, binary: Binary, config: NodeConfig):
   return steps;
 }
 
-/** The steps of `--remove`. The user stays, because the next new account would get its id, and with that the data. */
+/**
+ * Returns the steps of `cell setup --remove`. The `cell` account stays, because the next new account would get its uid,
+ * and with it access to the data.
+ */
 export function planRemoval({ unit, agentHash }: HostFacts): Step[] {
   if (!unit && !agentHash) return [];
   const stop: Step = {

@@ -28,7 +28,7 @@ export async function routeToSystemNode(program: Program, words: string[]): Prom
   const uid = effectiveUserId();
   if (uid === owner) become([AGENT_BINARY, ...words], { ...process.env, CELL_HOME: AGENT_HOME });
   if (words[0] !== SERVER_COMMAND) return uid === 0 ? await routeForRoot(program, words, owner) : words;
-  // The login that `cell setup pi@attic` has used also serves for `--remote pi@attic`.
+  // Run `cell ssh-server` through sudo, so that the login of `cell setup pi@attic` also works for `--remote pi@attic`.
   const sudo = Bun.which("sudo");
   if (uid === 0 || sudo === null || ownerOf({ service: NUCLEUS, number: undefined }) !== undefined) return words;
   return become([sudo, "-n", COMMAND_BINARY, ...words], process.env);

@@ -7,8 +7,8 @@ import type { Binary } from "../setup/find_binary.ts";
 /** The timeout for an agent's upgrade status. The agent hashes its binary before its first answer. */
 export const STATUS_MS_MAX: number = 30 * SECOND;
 /**
- * The maximum time that a node may be unreachable during its upgrade. Its guard process waits for the new agent, and on
- * failure for the old one.
+ * The maximum time that a node may be unreachable during its upgrade. It allows for starting the new agent and, if that
+ * fails, the old one again.
  */
 const SILENCE_MS_MAX = 4 * MINUTE;
 const PIECE_BYTES = 256 * KIB;

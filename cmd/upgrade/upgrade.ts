@@ -43,7 +43,10 @@ export function command(program: Program): AnyCommand {
     });
 }
 
-/** The reason may be another node's text. It must not pass for the line of a further node. */
+/**
+ * Formats a node's upgrade result on one line. The reason may come from another node, so its newlines are escaped to
+ * keep it from forging further results.
+ */
 function lineOf({ node, result, reason }: NodeResult): string {
   return onOneLine(`${node}: ${result}${reason ? `: ${reason}` : ""}`);
 }

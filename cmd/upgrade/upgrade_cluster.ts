@@ -15,8 +15,8 @@ const RETRIES_MAX = 30;
 /** The maximum wait for the data copies on an upgraded node to catch up. */
 const CATCH_UP_MS_MAX = 5 * MINUTE;
 /**
- * The maximum wait for a copy that is already out of sync before the upgrade. It is short because the copy's node may
- * be off.
+ * How long `cell upgrade` waits at its start for copies of service data that are already out of sync. It is short
+ * because a copy's node may be off.
  */
 const FIRST_CATCH_UP_MS_MAX = 30 * SECOND;
 
@@ -70,8 +70,8 @@ async function upgradeOne({ member, value }: Survey, host: string, target: Targe
 }
 
 /**
- * Waits until the data copies are in sync again, since restarting a second copy too early could fail writes. Only a
- * service's owner knows that a copy lags.
+ * Waits until the copies of all services' data are in sync again, since restarting a second node too early could fail
+ * writes. It asks all nodes, because only the node that owns a service's data knows that a copy lags.
  */
 async function untilCopiesInSync(members: readonly Member[], before: readonly string[]): Promise<void> {
   const deadlineMs = performance.now() + CATCH_UP_MS_MAX;
@@ -89,8 +89,8 @@ async function untilCopiesInSync(members: readonly Member[], before: readonly st
 }
 
 /**
- * Returns the copies that are already out of sync before this run. It waits briefly, since a copy may still be catching
- * up after an interrupted run.
+ * Returns the health messages about copies of service data that are already out of sync before the upgrade. It waits
+ * briefly, since a copy may still be catching up after an interrupted upgrade.
  */
 async function lastingLacks(members: readonly Member[]): Promise<string[]> {
   const deadlineMs = performance.now() + FIRST_CATCH_UP_MS_MAX;

@@ -30,7 +30,10 @@ export function scopedName(app: string): string {
   return [app, currentStage() ?? []].flat().join("/");
 }
 
-/** Reads an application for the command's stage, and tells this process which services that stage shares. */
+/**
+ * Reads the application at `path` for the stage that `--stage` or CELL_STAGE selects. Also records in `process.env`
+ * which services that stage shares with production.
+ */
 export function enterApp(path: string): AppScope {
   const app = readApp(path);
   const stageName = currentStage();

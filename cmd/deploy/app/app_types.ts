@@ -42,7 +42,8 @@ export async function checkApp(path: string, options: CheckOptions): Promise<Che
       : (await options.dependenciesOf?.(importer))?.get(name) ?? await liveSchema(name, "start");
   const check = async (): Promise<CheckReport> =>
     await checkEntries(entries.values(), (await recordAppTypes(entries, outside)).schemas, options);
-  // A check expands outdated macros, which may change the types that the siblings have to see.
+  // If the macro expansions are outdated, check twice. The first check expands them again, which may change the types
+  // that the application's other services import.
   if (!options.offline && !pinsFit([...entries.values()])) await check();
   return await check();
 }

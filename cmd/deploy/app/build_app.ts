@@ -42,7 +42,8 @@ export async function buildApp(agent: AgentClient, scope: AppScope, options: Rel
   assertHostsDiffer(app, packages);
   await checkUses(agent, scope);
 
-  // A package holds the schemas that it imports, so it changes with the types of its callees.
+  // A package contains the schemas that it imports, so its hash also changes when the types of a service that it calls
+  // change.
   const running = new Set((await agent.fleet()).services.map(({ releases }) => releases[0]?.package));
   const changed = services.filter((_, index) => !running.has(packages[index]!.sha256));
   if (changed.length > 0) line.update(`${app}: checking the types of ${counted(changed.length, "service")}`);
@@ -68,7 +69,10 @@ function pathOf(folder: string): string {
   return relative(process.cwd(), folder) || ".";
 }
 
-/** Finds the types of services outside the application. The types of a dependency are those that its install has recorded. */
+/**
+ * Returns a function that looks up the schema of a service outside the application. For a registry dependency it uses
+ * the schema saved at installation; otherwise it asks the running service.
+ */
 function outsideSchemas({ services }: AppScope): (name: string, importer: string) => Promise<Schema | undefined> {
   const dependencies = services.flatMap(({ config }) => Object.keys(config.dependencies ?? {}));
   const asked = new Map<string, Schema | undefined>();

@@ -72,7 +72,11 @@ export async function deployApp(path: string, options: AppOptions): Promise<void
   }
 }
 
-/** Makes the preparatory changes, which replace no code and are not undone if the deploy fails. */
+/**
+ * Prepares the cluster for an application's deploy: creates the store if a service needs it, and puts services that
+ * were deployed to a single node under the cluster's management. These changes replace no code, and are not undone if
+ * the deploy fails.
+ */
 async function prepareCluster(agent: AgentClient, changed: readonly ServicePreview[]): Promise<void> {
   // Create the store here, or else two services of one step would both create it.
   const first = changed.find(({ prepared, kept }) => dataSettings(prepared.built.config) && kept?.copies === undefined);
@@ -96,7 +100,8 @@ async function applySteps(
   for (const [index, step] of plan.steps.entries()) {
     await lock.confirm();
     const begun = agent.beginAppStep(app, index, step);
-    // If recording the first step fails, the pending records belong to an earlier run and must not be rolled back.
+    // Let a failure to record the first step throw here, without a rollback. Any services that the agent has marked as
+    // pending then belong to an earlier, interrupted deploy.
     if (index === 0) await begun;
     const failures = await failuresOf(step, async (service) => {
       const { target, prepared, changes } = plan.services.get(service)!;

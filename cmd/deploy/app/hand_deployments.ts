@@ -9,7 +9,7 @@ import { say } from "../../terminal/stderr.ts";
 import { settleRelease } from "../kept/follow_rollout.ts";
 import { sizeOf } from "../kept/keep_options.ts";
 
-/** A service that is deployed on a node, and not kept. */
+/** A service that a user deployed to a specific node ("by hand"), and that the cluster does not manage. */
 export interface HandDeployment {
   /** The node that runs the service. Undefined means the node that the command talks to. */
   readonly node: string | undefined;
@@ -17,8 +17,8 @@ export interface HandDeployment {
 }
 
 /**
- * Finds a node on which a service was deployed by hand. The service must not be a kept one. Throws ALREADY_EXISTS if it
- * is installed from the registry.
+ * Finds a node to which a user deployed the service directly. Call it only for a service that the cluster does not
+ * manage. Throws ALREADY_EXISTS if the service is installed from the registry.
  */
 export async function findByHand(agent: AgentClient, service: string): Promise<HandDeployment | undefined> {
   for (const node of [undefined, ...(await agent.whereabouts(service)).deployedOn]) {
@@ -38,7 +38,10 @@ export async function findByHand(agent: AgentClient, service: string): Promise<H
   return undefined;
 }
 
-/** Turns the running code into a kept service, with the replica count and placement of the new `cell.toml`. */
+/**
+ * Puts a service that was deployed to a single node under the cluster's management. It keeps its running code, and gets
+ * the replica count and placement of the new `cell.toml`.
+ */
 export async function keepAsItRuns({ service, config }: BuiltPackage, found: HandDeployment): Promise<void> {
   say(`${service} was deployed by hand: the cluster keeps it from now on`);
   await using agent = await connectToAgent({ node: found.node });

@@ -119,7 +119,8 @@ async function previewService(
     return await preview(options);
   } catch (error) {
     const changes = error instanceof CellError ? refusalOf(error.cause)?.changes : undefined;
-    // Browsers and other clusters are callers that no manifest shows.
+    // Refuse the breaking change if browsers or other clusters may call the service, because no package manifest lists
+    // those callers.
     if (
       changes === undefined || built.config.isPublic ||
       changes.some(({ path, compatible }) => path === "[cell.http]" && !compatible)

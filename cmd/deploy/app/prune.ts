@@ -6,7 +6,10 @@ import { removalWarnings } from "../../events/release_warnings.ts";
 import { nameList } from "../../terminal/name_list.ts";
 import { warn } from "../../terminal/warn.ts";
 
-/** Throws FAILED_PRECONDITION if the folder shares no service and no host with `deployed`: two projects may have one name. */
+/**
+ * Guards `--prune` against two unrelated applications with the same name. Throws FAILED_PRECONDITION if the local
+ * `services` share no service name and no HTTP host with the `deployed` ones.
+ */
 export function assertSameApp(app: string, services: readonly ServiceLinks[], deployed: readonly string[]): void {
   const related = services.flatMap(({ name, hostOwners = [] }) => [name, ...hostOwners]);
   if (deployed.length === 0 || related.some((name) => deployed.includes(name))) return;

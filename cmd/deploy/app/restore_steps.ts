@@ -51,7 +51,8 @@ export async function restoreSteps(
 async function restore(agent: AgentClient, { app, service, releaseBefore, isPending }: AppMember): Promise<void> {
   const before = await agent.kept(service);
   const answer = await agent.restoreAppMember(app, service);
-  // For a pending deploy, `releaseBefore` may predate an earlier interrupted run, which this failure must not undo.
+  // For an unfinished deploy, take the restored release's number from the agent's answer. `releaseBefore` may date from
+  // before an earlier interrupted deploy, which this rollback does not undo.
   const release = !isPending ? releaseBefore : answer?.action === "swapping" ? answer.again : answer?.release;
   if (answer?.action === "unchanged") return say(`${service} has the code and the settings of release ${release}`);
   if (answer !== null) {

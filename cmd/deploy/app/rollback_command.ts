@@ -6,7 +6,7 @@ import { remoteSession } from "../../remote/current_session.ts";
 export function rollbackCommand(path: string, stage: string | undefined): string {
   const options = Object.entries({ stage, remote: remoteSession()?.hostOption })
     .flatMap(([name, value]) => value === undefined ? [] : [`--${name}`, value]);
-  // A plain word would name a service.
+  // Prefix a bare folder name with `./`, or else `cell rollback` would read it as a service name.
   return ["cell", "rollback", isServiceName(path) ? `./${path}` : path, ...options].map((word) => shellText(word)).join(
     " ",
   );

@@ -11,7 +11,10 @@ import { settleRelease } from "./follow_rollout.ts";
 
 type Built = Pick<BuiltPackage, "service" | "config">;
 
-/** Throws FAILED_PRECONDITION if the deploy would print a new key into a log. Some CI systems give their jobs a terminal. */
+/**
+ * Throws FAILED_PRECONDITION if the deploy would generate a backup encryption key and print it into a log: that is, if
+ * stderr is not a terminal or `CI` is set. Some CI systems give their jobs a terminal.
+ */
 export async function assertKeyCanBeShown(agent: AgentClient, built: Built): Promise<void> {
   if (!await needsKey(agent, built) || (process.stderr.isTTY && !process.env["CI"])) return;
   const { service } = built;

@@ -42,8 +42,8 @@ const ADVICE = "--parallel keeps the old species beside it, --force replaces it 
 type ClusterOptions = KeepOptions & ReleaseOptions & { leaveData?: true; takesHostsFrom?: string[] };
 
 /**
- * Whether a deploy targets the cluster: in a stage, with `--keep`, if the service is already kept, or if its cell.toml
- * asks for that.
+ * Whether the cluster is to place and manage the service's replicas, instead of the user choosing nodes. True in a
+ * stage, with `--keep`, if the cluster already manages the service, or if its cell.toml asks for that.
  */
 export async function isForCluster(release: Release, options: KeepOptions & ReleaseOptions): Promise<boolean> {
   if (stageOfSource(release.source) !== undefined) {
@@ -161,7 +161,8 @@ async function keep(
   const data = dataSettings(packageManifest(request.package));
   const store = data && await import("./data_store.ts");
   await store?.provideStore(agent, service).catch((error: unknown) => {
-    // After a takeover the service runs without a store, and may need a new release.
+    // For a service that already has copies of its data, a store failure is only a warning. After `cell data takeover`
+    // the service runs without a store, and may need a new release.
     if (before?.copies === undefined) throw error;
     warn([toCellError(error).message]);
   });

@@ -1,4 +1,6 @@
-/** The store that a service with `[cell.data]` needs. */
+/**
+ * Creates and checks the cluster's Raft store, which decides which node owns the data of a service with `[cell.data]`.
+ */
 import { counted, MINUTE, toCellError } from "../../../lib/base/mod.ts";
 import { type AgentClient, connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import { findRole } from "../../../lib/service/role/mod.ts";
@@ -12,7 +14,7 @@ import { remoteSession } from "../../remote/current_session.ts";
 
 const FOUNDING_MS_MAX = 5 * MINUTE;
 
-/** Founds the store if the cluster has none, and tells the user. */
+/** Creates the cluster's Raft store if there is none, and tells the user that `service` needs it. */
 export async function provideStore(agent: AgentClient, service: string): Promise<void> {
   const announce = (name: string): void =>
     say(`${service} needs the store, which decides who owns its data: founding it on ${name}`);

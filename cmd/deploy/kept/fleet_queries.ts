@@ -4,18 +4,22 @@ import { answerWithin, CellError, didYouMean, MS } from "../../../lib/base/mod.t
 import { UsageError } from "../../cli/usage_error.ts";
 
 /**
- * The timeout of a query for a hint. A newly started agent listens to gossip for seconds before it lists kept services.
+ * The timeout for listing the cluster-managed services when the list only improves a message. It is short, because a
+ * newly started agent listens to gossip for seconds before it answers.
  */
 const HINT_MS_MAX = 300 * MS;
 
-/** Returns the kept service of this name. Null if there is none, or if the agent is too old for kept services. */
+/**
+ * Returns the cluster-managed (kept) service of this name. Null if there is none, or if the agent is too old for kept
+ * services.
+ */
 export async function findKept(agent: AgentClient, service: string): Promise<KeptService | null> {
   return await unlessTooOld(agent.kept(service)) ?? null;
 }
 
 /**
- * Whether a command about `service` applies to the whole cluster, because the service is kept. Throws UsageError for a
- * kept service with `--on`: the command would act on all nodes although the user named one.
+ * Whether a command about `service` applies to all nodes, because the cluster manages the service. Throws UsageError
+ * for such a service with `--on`: the command would act on all nodes although the user named one.
  */
 export async function meansCluster(agent: AgentClient, service: string, on: string | undefined): Promise<boolean> {
   if (await findKept(agent, service) === null) return false;
@@ -27,8 +31,8 @@ export async function meansCluster(agent: AgentClient, service: string, on: stri
 }
 
 /**
- * Returns the kept service of this name. Throws NOT_FOUND with similar names or, for a service deployed by hand, with
- * advice on making it a kept service.
+ * Returns the cluster-managed (kept) service of this name. Throws NOT_FOUND with similar names or, for a service that
+ * was deployed to a single node, with advice on making it a kept service.
  */
 export async function requireKept(agent: AgentClient, service: string): Promise<KeptService> {
   const { services } = await askFleet(agent);
@@ -43,7 +47,10 @@ export async function requireKept(agent: AgentClient, service: string): Promise<
   throw new CellError("NOT_FOUND", `the cluster keeps no service named ${service}.${advice}`);
 }
 
-/** Returns all kept services and nodes. Throws FAILED_PRECONDITION if the agent is too old for kept services. */
+/**
+ * Returns the status of all cluster-managed (kept) services and of the nodes. Throws FAILED_PRECONDITION if the agent
+ * is too old for kept services.
+ */
 export async function askFleet(agent: AgentClient): Promise<FleetStatus> {
   try {
     return await agent.fleet();
@@ -52,12 +59,15 @@ export async function askFleet(agent: AgentClient): Promise<FleetStatus> {
   }
 }
 
-/** Returns the kept services for a hint, or none if the agent does not answer promptly. */
+/**
+ * Returns the cluster-managed (kept) services, or none if the agent does not answer promptly. Use it where the list
+ * only improves a message.
+ */
 export async function keptAtOnce(agent: AgentClient): Promise<KeptService[]> {
   return (await answerWithin(agent.fleet().catch(() => undefined), HINT_MS_MAX))?.services ?? [];
 }
 
-/** Returns the names of the services from `keptAtOnce`. */
+/** Returns the names of the cluster-managed (kept) services, or none if the agent does not answer promptly. */
 export async function keptNames(agent: AgentClient): Promise<string[]> {
   return (await keptAtOnce(agent)).map(({ name }) => name);
 }

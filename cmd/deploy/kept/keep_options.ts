@@ -3,7 +3,10 @@ import type { ClusterConfig } from "../../../lib/project/package/mod.ts";
 import type { ReleaseOptions } from "../deploy_options.ts";
 import { UsageError } from "../../cli/usage_error.ts";
 
-/** The options of `cell deploy` that say how the cluster keeps a service. */
+/**
+ * The options of `cell deploy` that control how the cluster places a service's replicas, such as `--keep` and
+ * `--where`.
+ */
 export type KeepOptions = ClusterConfig;
 
 /** Throws UsageError for options that contradict `--keep`. */
@@ -19,7 +22,10 @@ export function assertKeepable({ keep, on, instances }: KeepOptions & ReleaseOpt
   }
 }
 
-/** Throws UsageError for options that apply only to kept services. */
+/**
+ * Throws UsageError if `--where` or `--replace-after` is given. They apply only to a service that the cluster manages
+ * (`--keep`).
+ */
 export function assertNoKeepOptions({ where, replaceAfterMs }: KeepOptions): void {
   const stray = where !== undefined ? "--where" : replaceAfterMs !== undefined ? "--replace-after" : undefined;
   if (stray !== undefined) throw new UsageError(`${stray} is for a service that the cluster keeps: add --keep COUNT`);

@@ -27,7 +27,7 @@ export async function scaleKept(agent: AgentClient, service: string, count: numb
   say(`${service} is kept: ${upText(kept)}${nodes.length === 0 ? "" : `, on ${nameList(nodes)}`}`);
 }
 
-/** Stops all replicas. The service remains a kept service. */
+/** Stops a cluster-managed service's replicas on all nodes. The service stays deployed. */
 export async function stopKept(agent: AgentClient, service: string, detach?: true): Promise<void> {
   await agent.stop(service);
   if (detach) return say(`${service}: stopping on all nodes`);
@@ -47,7 +47,7 @@ export async function restartKept(agent: AgentClient, service: string, detach?: 
   say(`${service}: restarted, ${upText(await settleKept(agent, service))}`);
 }
 
-/** Removes the service, or one of its species, from all nodes. */
+/** Removes a cluster-managed service from all nodes. With `species`, removes only that version of the service's API. */
 export async function removeKept(agent: AgentClient, service: string, species?: string): Promise<void> {
   const before = await agent.kept(service);
   if (species !== undefined) await warnOfCallers(agent, service, species);
@@ -63,7 +63,9 @@ export async function removeKept(agent: AgentClient, service: string, species?: 
   if (nodes.length > 0) say(`its files stay on ${nameList(nodes)}, in data/${service}`);
 }
 
-/** Warns if a species that is about to be removed was called recently. */
+/**
+ * Warns if a species (one version of the service's API) that is about to be removed was called within the last hour.
+ */
 async function warnOfCallers(agent: AgentClient, service: string, species: string): Promise<void> {
   const uses = await unlessTooOld(agent.speciesUse(service));
   const callers = uses?.find((use) => use.species === species)?.callers

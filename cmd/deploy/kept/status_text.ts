@@ -68,8 +68,9 @@ export function survivorText(kept: KeptService): string {
 }
 
 /**
- * Describes the settings after an undone release. They differ from `before` if a command such as `cell scale` ran
- * during the roll-out, or if an older agent recorded the deploy.
+ * After a failed release was undone, describes whether the service's replica count and placement are back to those of
+ * `before`. They differ if a command such as `cell scale` ran during the roll-out, or if an older agent recorded the
+ * deploy.
  */
 export function resizedText(before: KeptService | null, kept: KeptService): string {
   if (before === null || before.release === null || before.isRollingOut) return "";

@@ -121,7 +121,10 @@ async function onEachNode<Answer>(
   return { answers: [...answers.flat() as Answer[], await work(agent)], missed };
 }
 
-/** The stage's services that were removed earlier, and still have events. */
+/**
+ * Returns the names of the current stage's services that were removed earlier, but whose handlers still have stored
+ * events.
+ */
 async function removedHandlers(agent: AgentClient): Promise<string[]> {
   const names = (await agent.eventsStatus()).handlers.map(({ handler }) => handler.split(".")[0]!).filter(isListed);
   // A service outside of the stage may have such a name, too.
@@ -130,8 +133,8 @@ async function removedHandlers(agent: AgentClient): Promise<string[]> {
 }
 
 /**
- * Deletes the stage's keys, which are all that the store's client sees, and returns their number. If the store may be
- * down, adds a message to `missed` instead.
+ * Deletes the current stage's keys from the store, and returns their number. The store's client sees only that stage's
+ * keys. If the store may be down, adds a message to `missed` instead.
  */
 async function deleteKeys(program: Program, missed: string[]): Promise<number | undefined> {
   try {

@@ -6,8 +6,8 @@ import { UsageError } from "../../cli/usage_error.ts";
 import type { DeploySource } from "../deploy_source.ts";
 
 /**
- * Returns the command's stage for a source, with the settings of the application that contains the source. Throws
- * UsageError for a role.
+ * Returns the stage that `--stage` or CELL_STAGE selects, with its settings from the application that contains
+ * `source`. Undefined in production. Throws UsageError for a built-in role.
  */
 export function stageOfSource(source: DeploySource): BuildStage | undefined {
   const name = currentStage();

@@ -6,8 +6,9 @@ import { warn } from "../../terminal/warn.ts";
 import { whereaboutsOf } from "../kept/fleet_queries.ts";
 
 /**
- * Throws ALREADY_EXISTS if a package would move its service into a stage or out of one. Warns of the files that a new service of a
- * stage gets from elsewhere. `before` is the kept service of the package's name.
+ * Throws ALREADY_EXISTS if deploying the package `sha256` would move an existing service into a stage or out of one.
+ * For a new service in a stage, warns of files that it gets from elsewhere. `before` is the cluster's current service
+ * of the same name, if any.
  */
 export async function checkStage(agent: AgentClient, sha256: string, before: KeptService | null): Promise<void> {
   const { service, stage, capsid } = packageManifest(sha256);

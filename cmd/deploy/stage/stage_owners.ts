@@ -3,7 +3,10 @@ import type { AppMember } from "../../../lib/service/agent_api/mod.ts";
 import { UsageError } from "../../cli/usage_error.ts";
 import { nameList } from "../../terminal/name_list.ts";
 
-/** An application whose stage is to be removed. `services` are the plain names in its folder. */
+/**
+ * An application whose stage is to be removed. `services` are the names of the services in its folder, without the
+ * stage.
+ */
 export interface AskedApp {
   readonly name: string;
   readonly services: readonly string[];

@@ -25,8 +25,8 @@ export async function namedNode(name: string): Promise<LogNodes> {
 }
 
 /**
- * Returns the nodes to read: all nodes for `ALL_SERVICES` or a kept service, and otherwise this node. Local logs need
- * no agent.
+ * Returns the nodes whose logs to read: all nodes for `ALL_SERVICES` or a cluster-managed service, and otherwise this
+ * node. Local logs need no agent.
  */
 export async function nodesFor(service: string): Promise<LogNodes> {
   const name = orElse(() => readNodeFile(nodeFile())?.id, undefined) ?? nodeIdOfHost();

@@ -95,7 +95,8 @@ export class NodeLogs {
     }
     const cursor = new LogCursor(this.query.since?.getTime() ?? 0);
     for (const line of lines) cursor.advance(line);
-    // The count may have cut off earlier lines of the last millisecond.
+    // If all fetched lines have the same millisecond, the line limit may have cut off earlier lines of it. Resume at
+    // the next millisecond then.
     const isCut = lines.length === last && lines[0]!.time.getTime() === cursor.sinceMs;
     this.#cursors.set(service, isCut ? new LogCursor(cursor.sinceMs + 1) : cursor);
     return lines;
@@ -143,7 +144,7 @@ export class NodeLogs {
   }
 
   #disconnect(): void {
-    // `#fail` has reported a connection that could not be made.
+    // Ignore a failed connection here, since `#fail` has already reported it.
     void this.#agent?.then((agent) => agent.close()).catch(() => {});
     this.#agent = undefined;
   }

@@ -8,7 +8,10 @@ import { isStageRemoval } from "../stage_removal.ts";
 
 type AgentMethod = keyof AgentMethods;
 
-/** The agent's methods that a deploy needs, and that change no service. `secrets` gives names only. */
+/**
+ * The agent's methods that a deploy-only ssh key may call with any arguments, because they change no service. `secrets`
+ * returns only names.
+ */
 // deno-fmt-ignore
 const QUERIES: readonly AgentMethod[] = [
   "status", "health", "instances", "cluster", "members", "discover", "services", "speciesSchema", "capacity", "unfitFor",
@@ -18,14 +21,20 @@ const QUERIES: readonly AgentMethod[] = [
   "appMembers", "serviceImports", "lockApp",
 ];
 
-/** The agent's methods whose first argument is a service, or a request to deploy one. They are refused for roles. */
+/**
+ * The agent's methods that change a service, which their first argument names or requests to deploy. A deploy-only ssh
+ * key may call them, except on a built-in role.
+ */
 // deno-fmt-ignore
 const CHANGES = [
   "previewDeploy", "previewKeep", "previewRollback", "deploy", "deployCanary", "deployScaled", "keep", "rollback",
   "remove", "setSecrets",
 ] as const satisfies readonly AgentMethod[];
 
-/** The agent's methods whose last argument names one or more services of an application. They are refused for roles, too. */
+/**
+ * The agent's methods whose last argument names one or more services of an application. A deploy-only ssh key may call
+ * them, except on a built-in role.
+ */
 const APP_CHANGES = ["beginAppStep", "finishAppDeploy", "cancelAppDeploy", "restoreAppMember"] as const;
 
 /** All methods that a deploy-only ssh key may call, by service. */
@@ -67,7 +76,8 @@ export class DeployOnly {
     const checked = [...CHANGES.map((method) => check(method, 0)), ...APP_CHANGES.map((method) => check(method, -1))];
     return {
       ...Object.fromEntries(checked),
-      // A package for another node is stored here, too, because the check reads its manifest.
+      // Store a package for another node on this node too, because the check for built-in roles reads its manifest
+      // here.
       async storePackage(sha256, archive) {
         await using own = await connectToAgent();
         await own.storePackage(sha256, archive);

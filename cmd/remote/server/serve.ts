@@ -42,7 +42,10 @@ export async function main(args: string[], { roles }: Program): Promise<void> {
       },
       /** Whether the node has ever handled an event. */
       hasEvents: () => existsSync(eventsFolder()),
-      /** Founds the store if the cluster has none. Returns the node of its member, or "". */
+      /**
+       * Creates the cluster's Raft store if there is none. Returns the node of its first member, or "" if no store was
+       * created.
+       */
       async foundStore() {
         await using agent = await connectToAgent();
         const node = await (await import("../../deploy/kept/data_store.ts")).foundStore(agent);
@@ -51,7 +54,7 @@ export async function main(args: string[], { roles }: Program): Promise<void> {
       async *backup(keys: boolean, data: boolean) {
         yield* (await import("../backup_transfer.ts")).sendBackup(keys, data);
       },
-      /** Runs a command. `signal` and `resize` are for the latest one. */
+      /** Runs a `cell` command. The methods `signal` and `resize` act on the most recently started command. */
       run(request: RunRequest, input: AsyncIterable<Uint8Array>) {
         limit?.assertCommand(request);
         commands.push(new ChildCommand(request, input));

@@ -17,7 +17,7 @@ const CALL_MS_MAX = 24 * HOUR;
  * Throws if the service does not answer.
  */
 export function proxyOf(service: string, limit: DeployOnly | undefined): Promise<RpcServer> {
-  // The connection outlives the call that asks for it.
+  // Connect outside the current RPC call's context, because the connection outlives that call.
   return outsideCalls(async () =>
     service === NUCLEUS
       ? agentProxy(await connectToAgent({ timeoutMs: CALL_MS_MAX }), limit)

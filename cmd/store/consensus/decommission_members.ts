@@ -10,8 +10,8 @@ import { isOnNode } from "./resolve_member.ts";
 const OTHERS_MS = 1 * SECOND;
 
 /**
- * Prepares the store for the permanent removal of all but `remaining` of a node's members. Throws if the store needs
- * them.
+ * Prepares the Raft store for the permanent removal of its members on the node `nodeId`, except for `remaining` of
+ * them. Throws if the store needs those members.
  */
 export async function decommissionMembers(
   program: Pick<Program, "roles">,
@@ -20,7 +20,8 @@ export async function decommissionMembers(
 ): Promise<void> {
   await withStore(program, async (store) => {
     const status = await store.ask("status");
-    // Nobody uses a store that was replaced, and its data stays.
+    // If this node's member belongs to a store that another store has replaced, there is nothing to prepare: no client
+    // uses it, and its data stays on disk.
     const isReplaced = status.warnings.some((warning) => warning.startsWith(OWN_STORE));
     if (isReplaced && remaining === 0 && isOnNode(status.member ?? "", { id: nodeId })) return;
     const members = await membersOf(store, status);

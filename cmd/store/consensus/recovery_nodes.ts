@@ -12,8 +12,8 @@ import { STORE } from "../kv/open_store.ts";
 import { isOnNode, knownNodes } from "./resolve_member.ts";
 
 /**
- * Throws FAILED_PRECONDITION if a reachable node has a stopped member. That member is not lost, and may have the best
- * copy.
+ * Before the store is recovered, throws FAILED_PRECONDITION if a reachable node has a stopped Raft member. That member
+ * is not lost, and may have the most recent data.
  */
 export async function assertNoneStopped(): Promise<void> {
   const found = (await liveNodes()).find(({ store }) => store?.state === "stopped");
@@ -25,7 +25,10 @@ export async function assertNoneStopped(): Promise<void> {
   );
 }
 
-/** Throws FAILED_PRECONDITION if a node answers but its member does not, since that member may have the best copy. */
+/**
+ * Before the store is recovered, throws FAILED_PRECONDITION if a node answers but its Raft member does not. That member
+ * may have the most recent data.
+ */
 export async function assertAllAnswer({ answering }: Pick<StrandedStore, "answering">): Promise<void> {
   const found = (await liveNodes()).find(({ node, store }) =>
     store !== undefined && !answering.includes(node.isSelf ? undefined : node.id)
@@ -43,7 +46,10 @@ function onNodeOf({ isSelf, name }: Node): string {
   return isSelf ? "" : ` --on ${name}`;
 }
 
-/** Warns of the nodes that are off: one of them may have a copy that is newer than the snapshot. */
+/**
+ * Before the store is recovered from a snapshot file, warns of the nodes that are off. One of them may have newer data
+ * than the snapshot.
+ */
 export async function warnOfNodesOff(): Promise<void> {
   const off = (await knownNodes()).filter(({ state }) => state !== "alive").map(({ name }) => name).sort();
   if (off.length === 0) return;
@@ -65,8 +71,8 @@ export async function describeLoss({ members, nodeId }: StrandedStore, file: str
 }
 
 /**
- * Deploys a member on up to `count` nodes that have none, and returns how many it deployed. The members wait for the
- * store and then join it.
+ * Deploys a Raft member on up to `count` nodes that have none, and returns how many it deployed. The new members wait
+ * for the recovered store and then join it.
  */
 export async function startReplacements({ roles }: Pick<Program, "roles">, count: number): Promise<number> {
   let started = 0;

@@ -7,7 +7,8 @@ export async function removeMember(store: StoreClient, member: string): Promise<
   try {
     await store.ask("remove_member", { member });
   } catch (error) {
-    // The request was retried, and the first attempt had already removed the member.
+    // Ignore NOT_FOUND for a member that existed: the request was retried, and the first attempt had already removed
+    // it.
     if (!isKnown || toCellError(error).code !== "NOT_FOUND") throw error;
   }
 }

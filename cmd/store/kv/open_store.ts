@@ -47,7 +47,10 @@ async function isDeployedHere(): Promise<boolean> {
   return (await runningAgent())?.services.some(({ name }) => name === STORE) === true;
 }
 
-/** Runs `act` with a client of the cluster's store. The store's errors get the exit code of a method's own errors. */
+/**
+ * Runs `act` with a client of the cluster's store. Errors that the store returns count as thrown by a method
+ * (`markAnswered`), so that a NOT_FOUND among them exits with 1 and not 3.
+ */
 export async function withStore<T>(
   program: Pick<Program, "roles">,
   act: (store: StoreClient) => Promise<T>,

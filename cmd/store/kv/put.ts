@@ -51,7 +51,8 @@ export function putCommand(program: Program): AnyCommand {
       await withStore(program, async (store) => {
         const { lease, written } = await putWithLease(store, key, value, options);
         if (written === undefined) {
-          // The lease has no key. It may have ended already, and else ends by itself.
+          // Revoke the lease, since no key was written with it. A failure does no harm, because the lease expires by
+          // itself.
           if (options.ttl !== undefined) await store.ask("revoke", { lease: lease! }).catch(() => {});
           throw conditionFailed(
             `"${key}" ${options.ifAbsent ? "exists" : "has another revision"}: nothing was written`,
