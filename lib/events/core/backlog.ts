@@ -36,27 +36,39 @@ export class Backlog {
   /** The number of jobs in the state "sent", by `Consumer.id`. */
   readonly sent = new Map<string, number>();
   map = new ShardMap([], undefined);
-  /** The revisions that `map` was made from. */
+  /** The revisions of the handler registry and of the peer channels from which `map` was computed. */
   mapStamp = "";
   /** The handler's options; undefined while no node declares the handler. */
   options: Handling | undefined;
   orphanedMs: number | undefined;
-  /** Requests to wake the service since it last had an instance, and when the next is due. */
+  /**
+   * The number of requests to start the handler's sleeping service since it last had an instance. `wakeDueMs` is the
+   * time of the next request.
+   */
   wakes = 0;
   wakeDueMs = 0;
   /** By key: its jobs in order. Only the first may run. */
   readonly #lanes = new Map<string, Job[]>();
-  /** The jobs that wait at most for earlier jobs of their own key. All have the key rule `#keyRule`. */
+  /**
+   * The jobs that may run once the earlier jobs with the same key are done. All their keys were derived by the rule
+   * `#keyRule`.
+   */
   readonly #admitted = new Set<Job>();
   #keyRule = "";
-  /** The jobs since a change of the key rule, in order. Keys of two rules cannot be compared, so these wait for all admitted ones. */
+  /**
+   * The jobs queued since the handler changed how it derives keys (its key rule), in order. Old and new keys cannot be
+   * compared, so these jobs wait until `#admitted` is empty.
+   */
   readonly #held = new Set<Job>();
   /** The ready jobs by target: the `Consumer.id` of the shard's owner for a job with a key, or else the `Side`. */
   #ready = new Map<string, MinHeap<Job>>();
 
   constructor(readonly handler: string) {}
 
-  /** Queues a job after the jobs with the same key or another key rule. For an adopted job see `#insertAdopted`. */
+  /**
+   * Queues a job behind the jobs that have the same key, or whose keys were derived by another rule. For a job that
+   * another node has handed over, see `#insertAdopted`.
+   */
   enqueue(job: Job): void {
     job.state = "behind";
     if (this.#held.size === 0 && this.#fits(job)) this.#admit(job);
@@ -95,7 +107,10 @@ export class Backlog {
     for (const heap of heaps) for (const job of heap.items) if (job.state === "ready") this.#makeReady(job);
   }
 
-  /** The oldest ready job of each target. A job leaves its target's heap when its state changes. */
+  /**
+   * Yields the oldest ready job for each target: the instance, or group of instances, that may run the job. Discards
+   * queued jobs that are no longer ready.
+   */
   *firsts(): Generator<[target: string, job: Job]> {
     for (const [target, heap] of this.#ready) {
       while (heap.first !== undefined && heap.first.state !== "ready") heap.removeFirst();

@@ -4,7 +4,10 @@ import { AGING_MS } from "./event_limits.ts";
 import type { NodeResources } from "./peer_channel_messages.ts";
 import type { Consumer } from "./outbound_peer_channels.ts";
 
-/** The four parts of a score, each from 0 to 1. Greater is better. */
+/**
+ * The four parts of the score that rates how well an instance suits an event. Each is from 0 to 1, and greater is
+ * better.
+ */
 export interface ScoreParts {
   readonly load: number;
   readonly resources: number;
@@ -16,7 +19,7 @@ export interface ScoreParts {
 export interface PlacementRequest {
   readonly needs: Handling["needs"];
   readonly level: number;
-  /** The node of the shard's owner, or the publisher's node. */
+  /** The preferred node: the node of the shard's current owner, or the node that published the event. */
   readonly node: string;
   /** The `Consumer.id` of the shard's owner. */
   readonly owner?: string;
@@ -24,7 +27,10 @@ export interface PlacementRequest {
   busyOf?(consumer: Consumer): number;
 }
 
-/** The index of a priority in `LEVELS`, plus one for each `AGING_MS` of waiting. Not rounded. */
+/**
+ * Returns an event's urgency: the index of its priority in `LEVELS`, plus one for each `AGING_MS` that it has waited.
+ * Not rounded.
+ */
 export function urgencyOf(priority: Handling["priority"], waitedMs: number): number {
   return LEVELS.indexOf(priority) + Math.max(0, waitedMs) / AGING_MS;
 }
@@ -65,7 +71,10 @@ export function fittingConsumers(consumers: readonly Consumer[], needs: Handling
   return fitting.length > 0 ? fitting : consumers;
 }
 
-/** The better of two random consumers (Mitzenmacher 1996). Reports are seconds old, so all nodes would pick the same best one. */
+/**
+ * Picks two consumers at random, and returns the one with the better score (Mitzenmacher 1996). Load reports are
+ * seconds old, so picking the best of all would make every node overload the same consumer.
+ */
 export function betterOfTwo(
   consumers: readonly Consumer[],
   request: PlacementRequest,

@@ -10,7 +10,10 @@ export interface Demand {
   readonly events: number;
 }
 
-/** The ready jobs of a backlog, shared equally among its instances. A key has one ready job at most. */
+/**
+ * Returns a handler's demand for the autoscaler: the number of its ready jobs, divided equally among its instances. At
+ * most one job per key is ready.
+ */
 export function demandOf({ handler, jobs, map: { consumers } }: Backlog): Demand[] {
   if (consumers.length === 0) return [];
   let ready = 0;

@@ -111,7 +111,10 @@ export class Dispatcher {
     this.host.request(nodes[backlog.wakes++ % nodes.length]!, { kind: "wake", handler: handler.id });
   }
 
-  /** The match of the highest level. Within a level the handler with the fewest slots goes first, and then the oldest job. */
+  /**
+   * Returns the job to send next, with its instance. The highest priority level wins, then the handler with the fewest
+   * jobs in flight, then the oldest job.
+   */
   #best(backlogs: readonly Backlog[], wallMs: number): Match | undefined {
     let best: Match | undefined;
     for (const backlog of backlogs) {

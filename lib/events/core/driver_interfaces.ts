@@ -86,7 +86,7 @@ export interface EventHost {
   reply(node: string, reply: ChannelReply): void;
   /** Calls the handler on an instance of this node, and `then` exactly once. */
   run(delivery: Delivery, then: (outcome: Outcome) => void): void;
-  /** Starts a service of this node if it sleeps. */
+  /** Starts a service of this node if it is scaled to zero. */
   wake(service: string): void;
   log(line: string): void;
 }

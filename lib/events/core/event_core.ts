@@ -51,7 +51,7 @@ export class EventCore {
   #tickDueMs = 0;
   #ticks = 0;
 
-  /** `stored` is in the order of `sequence`. */
+  /** `stored` holds the unfinished events from disk, sorted by `sequence`. */
   constructor(
     private readonly outer: EventHost,
     private readonly registry: HandlerRegistry,
@@ -142,7 +142,7 @@ export class EventCore {
     });
   }
 
-  /** Adds a local instance that handles events, or updates its share or load. */
+  /** Adds a local instance that handles events, or updates its load and its canary share. */
   putInstance(instance: LocalInstance): void {
     this.#deliveryQueue.put(instance);
   }
@@ -171,7 +171,7 @@ export class EventCore {
     this.#channels.onLost(node);
   }
 
-  /** Another node has sent a sync message. */
+  /** Called when a sync message shows that another node is alive. Ends the back-off for reconnecting to that node. */
   onHeardOf(node: string): void {
     this.#channels.onHeardOf(node);
   }
@@ -189,7 +189,7 @@ export class EventCore {
     else this.#channels.onReport(node, reply);
   }
 
-  /** Does everything that can be done now. */
+  /** Runs the due timers and retries, sends the ready jobs to instances, and starts the queued deliveries. */
   advance(): void {
     if (this.outer.steadyMs() >= this.#tickDueMs) this.#tick();
     this.#tracker.resumeDue();

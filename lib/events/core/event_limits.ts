@@ -9,11 +9,14 @@ export const WINDOW = 64;
 /** Publishing fails while this many events, or this many bytes of them, wait on the node. */
 export const WAITING_EVENTS_MAX = 100_000;
 export const WAITING_BYTES_MAX = 1024 * MIB;
-/** One service may fill this share of the capacity that the other publishers leave. */
+/**
+ * Limits the waiting events of one publishing service to this fraction of the node's storage capacity that other
+ * publishers do not use.
+ */
 export const PUBLISHER_SHARE_MAX = 0.9;
 /** The maximum size of one event, encoded as MessagePack. */
 export const PAYLOAD_BYTES_MAX = 1 * MIB;
-/** The maximum number of characters in a key. A longer key is truncated and ends in its hash. */
+/** The maximum number of characters in an event's ordering key. A longer key is truncated and ends in its hash. */
 export const KEY_LENGTH_MAX = 256;
 /** The maximum number of characters of the error message in a dead letter. */
 export const ERROR_LENGTH_MAX = 2000;
@@ -35,9 +38,15 @@ export const ORPHAN_MS = 1 * MINUTE;
 
 /** The maximum number of entries in a node's demand report. There is one for each handler and instance. */
 export const DEMANDS_MAX = 10_000;
-/** A node reports its instances this often on each channel. */
+/**
+ * The interval at which a node reports its instances and their load to each node that has opened an event channel to
+ * it.
+ */
 export const REPORT_MS = 1 * SECOND;
-/** A channel without a report for this long is lost, and its events go elsewhere. */
+/**
+ * The timeout for a peer's next load report. After it, the channel to that peer counts as lost, and its events are sent
+ * to other instances.
+ */
 export const SILENCE_MS_MAX = 10 * SECOND;
 
 /** Throws INVALID_ARGUMENT for a name, an id or a value that no published event may have. */

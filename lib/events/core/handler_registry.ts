@@ -7,7 +7,7 @@ export interface Party {
   readonly service: string;
   /** The time at which the release was deployed or the process started. */
   readonly sinceMs: number;
-  /** Whether the release is still on trial, and may be rolled back. */
+  /** Whether the release is a candidate, such as a canary, that has not been promoted and may still be rolled back. */
   readonly isCandidate?: boolean;
   /** `ServiceEvents` as JSON. */
   readonly events: string;
@@ -38,8 +38,8 @@ export interface KnownHandler {
   readonly service: string;
   readonly method: string;
   /**
-   * The options of the newest release or process, preferring one that is not on trial. All but `only` apply to every
-   * instance.
+   * The handler's options from the newest release or process, preferring a promoted release to a candidate. They apply
+   * to the instances of all releases, except for the key filter `only`.
    */
   readonly options: Handling;
   /** The time at which the release or process that supplies `options` was deployed or started. */
@@ -60,8 +60,8 @@ export interface LiveMember {
 const AGAIN_MS_FIRST = SECOND / 4;
 const AGAIN_MS_MAX = MINUTE / 6;
 /**
- * The highest version that a node accepts from a third party, so that the owner can always count higher. Versions
- * derive from clocks, which never reach it.
+ * The highest version accepted for a declaration that another node relays, so that the declaring node can always
+ * publish a higher one. Real versions derive from clocks, and never reach it.
  */
 const RELAYED_VERSION_MAX = 2 ** 52;
 
@@ -89,7 +89,8 @@ export class HandlerRegistry {
   #byEvent = new Map<string, KnownHandler[]>();
 
   /**
-   * `handlesOf` returns a party's handlers by method. In `stored`, this node's own declaration has the node id `LOCAL`.
+   * `handlesOf` returns the handlers that a release or process declares, by method. In `stored`, this node's own
+   * declaration has the node id `LOCAL`.
    */
   constructor(
     stored: readonly Declaration[],

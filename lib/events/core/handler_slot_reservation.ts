@@ -1,6 +1,8 @@
 import { WINDOW } from "./event_limits.ts";
 
-/** An instance reserves at most this many of its slots for handlers that have none. */
+/**
+ * The maximum number of an instance's `WINDOW` concurrency slots that are reserved for handlers with no running event.
+ */
 export const RESERVED_SLOTS_MAX = WINDOW / 4;
 
 /**

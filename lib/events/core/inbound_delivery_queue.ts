@@ -48,7 +48,9 @@ interface InstanceQueue {
  * free slot and no event with the same key is running.
  */
 export class InboundDeliveryQueue {
-  /** Whether a report must be sent now, because more than the load has changed. */
+  /**
+   * Whether this node must report its instances to the publishing nodes now, because more than their load has changed.
+   */
   isReportStale = false;
   readonly #sources = new Map<string, Source>();
   readonly #queues = new Map<string, InstanceQueue>();
@@ -73,7 +75,7 @@ export class InboundDeliveryQueue {
       .map(({ delivery: { handler } }) => ({ node: LOCAL, handler, events: 1 }));
   }
 
-  /** Adds an instance, or updates its share and load. */
+  /** Adds an instance, or updates its load and its canary share. */
   put(instance: LocalInstance): void {
     const queue = this.#queues.get(instance.name);
     this.isReportStale ||= queue?.instance.share !== instance.share;
@@ -193,7 +195,10 @@ export class InboundDeliveryQueue {
     return nodes !== undefined && this.locks.enter(lock, key!, instance, nodes);
   }
 
-  /** The other reachable nodes of a handler; undefined until that is known. */
+  /**
+   * Returns the other reachable nodes that have a handler, and so compete for its shard locks. Returns undefined while
+   * it is unknown which are reachable.
+   */
   #contendersOf(handler: string): readonly string[] | undefined {
     const others = this.registry.handler(handler)?.nodes.filter((node) => node !== LOCAL) ?? [];
     return this.channels.need(others) ? others.filter((node) => this.channels.isOpen(node)) : undefined;

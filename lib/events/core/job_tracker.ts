@@ -59,8 +59,8 @@ export class JobTracker {
   #events = 0;
   #bytes = 0;
   /**
-   * While writes succeed, an event is delivered in parallel with its write. Otherwise delivery waits for the write, so
-   * that a refused event does not run.
+   * Whether disk writes are succeeding. If so, an event is delivered in parallel with its write. Otherwise delivery
+   * waits for the write, so that an event that cannot be stored does not run.
    */
   #isDiskSound = false;
   #heldEvents = 0;

@@ -10,7 +10,10 @@ import {
   type NodeResources,
 } from "./peer_channel_messages.ts";
 
-/** Events wait this long for the first report of a new channel, so that they go to the right instance at once. */
+/**
+ * How long events wait for a newly connected node to report its instances, so that they go to the right instance on the
+ * first try.
+ */
 const FIRST_REPORT_WAIT_MS = 2 * SECOND;
 /** The delay before a lost channel is reopened. It doubles up to `REDIAL_MS_MAX`. */
 const REDIAL_MS_FIRST = SECOND / 4;
@@ -39,7 +42,10 @@ interface Channel {
   losses: number;
 }
 
-/** The channels that this node has opened, with the last report on each. A channel exists only while something needs it. */
+/**
+ * Manages the event channels that this node has opened to other nodes, and keeps each node's latest report of its
+ * instances. Closes unused channels.
+ */
 export class OutboundPeerChannels {
   /** A counter that increases with every report and every lost channel. */
   revision = 0;

@@ -16,7 +16,7 @@ export interface Delivery {
   /** The number of this attempt, starting at 1. */
   readonly attempt: number;
   readonly publishedAtMs: number;
-  /** See `urgencyOf`. */
+  /** The event's priority level, raised by the time that it has waited. See `urgencyOf`. */
   readonly urgency: number;
   /**
    * Whether instances have crashed more than once while running this event. An instance runs one such event at a time.
@@ -44,7 +44,10 @@ export function plainOutcome(result: Outcome["result"]): Outcome {
   return { result, code: "", message: "" };
 }
 
-/** The agent ended the instance while the handler ran. An older publisher's node treats this as a plain "returned". */
+/**
+ * The outcome of a delivery whose instance the agent stopped while the handler ran. A publishing node with an older
+ * Cell version treats it as a plain "returned".
+ */
 export const INTERRUPTED: Outcome = { result: "returned", code: "ABORTED", message: "the agent ended the instance" };
 
 /** The cores and the memory of a node. */
@@ -82,7 +85,7 @@ export interface NodeReport {
   readonly instances: readonly InstanceReport[];
 }
 
-/** Asks for a shard, or grants it: see `ShardLocks`. */
+/** A message that requests ("claim") or grants the lock on one shard of a handler's keys. See `ShardLocks`. */
 export interface ShardMessage<Kind> {
   readonly kind: Kind;
   readonly ticket: number;

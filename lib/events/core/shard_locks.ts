@@ -5,7 +5,7 @@ import type { ShardMessage } from "./peer_channel_messages.ts";
 export interface ShardLock {
   readonly handler: string;
   readonly shard: number;
-  /** The keys that run, and the instance that runs them. */
+  /** The keys of the shard's running events. `instance` names the instance that runs them. */
   readonly keys: Set<string>;
   instance: string;
   /** The number of deliveries on this node that wait for the shard. */
@@ -76,7 +76,10 @@ export class ShardLocks {
     if (claims?.get(node) === ticket) claims.set(node, true);
   }
 
-  /** Grants the claims that need not wait. True if a waiting delivery has to claim its shard back. */
+  /**
+   * Grants other nodes' requests for the shard locks that this node can give up now. Returns true if a local delivery
+   * waits for one of those shards, and so must request the lock again.
+   */
   grant(): boolean {
     let isWanted = false;
     for (const lock of this.#asked) {

@@ -10,19 +10,22 @@ import { ShardMap } from "./shard_map.ts";
 
 /** The interval at which instances are checked for slowness, based on their calls of the last minute. */
 export const REVIEW_MS = 10 * SECOND;
-/** The minimum number of calls in a minute to decide whether an instance is slow. */
+/** The minimum number of calls in the last minute that is needed to judge whether an instance is slow. */
 const CALLS_MIN = 20;
 /** An instance counts as slow above this multiple of the expected duration, until it falls below `SLOW_UNTIL`. */
 const SLOW_FROM = 1.5;
 const SLOW_UNTIL = 1.2;
-/** The share of an instance's shards that moves at one review. */
+/** The fraction of a slow instance's shards that is moved to other instances every `REVIEW_MS`. */
 const MOVED_SHARE = 0.1;
 /**
- * Shards begin to return to an instance that has not been slow for this long. Without calls, its recovery could not be
- * measured.
+ * How long an instance must not have been slow before its moved shards begin to return. They return on a timer, because
+ * an instance without shards gets no calls that could show its recovery.
  */
 export const RETURN_MS = 5 * MINUTE;
-/** The lower bound for the day's median duration. Shorter calls vary by half with the machine's load. */
+/**
+ * The lower bound for a handler's usual duration (the last day's median), against which slowness is judged. Shorter
+ * calls vary by half with the machine's load.
+ */
 const USUAL_MS_MIN = 10;
 
 /** The latency state of one handler in one local instance. */
@@ -34,7 +37,10 @@ interface HandlerLatency {
   readonly moved: Map<number, string>;
 }
 
-/** Moves shards away from slow instances of this node. This node alone picks their new owners, so all publishers agree. */
+/**
+ * Moves shards of event keys away from slow instances of this node. This node alone picks the shards' new owners, so
+ * all publishing nodes agree on them.
+ */
 export class SlowConsumerRebalancer {
   /** By instance, then by handler. */
   readonly #latencies = new Map<string, Map<string, HandlerLatency>>();
@@ -49,7 +55,9 @@ export class SlowConsumerRebalancer {
     private readonly channels: OutboundPeerChannels,
   ) {}
 
-  /** Whether a review may change something although no event runs. */
+  /**
+   * Whether any instance is slow or has moved shards. The periodic check must then continue, even while no event runs.
+   */
   get isWatching(): boolean {
     return this.#latencies.values().some((latencies) =>
       latencies.values().some(({ isSlow, moved }) => isSlow || moved.size > 0)

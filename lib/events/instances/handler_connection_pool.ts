@@ -14,7 +14,7 @@ export interface LocalParty {
   readonly events: ServiceEvents;
   /** See `InstanceReport.share`. */
   readonly share: number | null;
-  /** The party's instances that are ready for calls. */
+  /** The instances of this release or process that are ready for calls. */
   readonly instances: readonly { readonly name: string; readonly pid: number; readonly cpuShare: number }[];
 }
 
@@ -30,7 +30,7 @@ interface TrackedInstance {
 
 /** The dependencies of `HandlerConnectionPool`. */
 export interface HandlerConnectionPoolOptions {
-  /** Runs `action` on the core, then lets the core advance. */
+  /** Runs `action` on the `EventCore`, and then schedules its `advance`. */
   tell(action: (core: EventCore) => void): void;
   /** Called when a connection opens or closes. The owner must then call `follow` again. */
   onChange(): void;
@@ -42,7 +42,7 @@ export interface HandlerConnectionPoolOptions {
  * connected.
  */
 export class HandlerConnectionPool {
-  /** By name and pid. */
+  /** The tracked instances, keyed by name and pid. */
   readonly #connections = new Map<string, TrackedInstance>();
   /** The connections that are registered with the core, by instance name. */
   readonly #taking = new Map<string, TrackedInstance>();
@@ -53,7 +53,10 @@ export class HandlerConnectionPool {
     this.#guard = new PoisonEventGuard(options.supervisor);
   }
 
-  /** The parties of the connected instances. Other nodes must know of an instance until its last event is done. */
+  /**
+   * The event declarations of the connected instances, including draining ones. Other nodes must know of an instance
+   * until its last event is done.
+   */
   get parties(): Party[] {
     return [...this.#connections.values()].flatMap(({ party, client }) => (client === undefined ? [] : [party]));
   }

@@ -11,7 +11,7 @@ import { SYNC_MESSAGE } from "./message_codecs.ts";
  * The maximum time that a deploy, or a node's first event, waits for the sync of handler declarations with the members.
  */
 const SPREAD_MS_MAX = 3 * SECOND;
-/** The maximum number of log lines about one party's unreadable declarations. */
+/** The maximum number of warnings logged about the unreadable event declarations of one release or process. */
 const PROBLEMS_LOGGED_MAX = 10;
 
 /** The view of the cluster that the events module needs. */
@@ -56,7 +56,7 @@ export class HandlerSyncer {
     return typeof link === "string" ? undefined : link;
   }
 
-  /** Begins the exchanges that are due, and saves what has changed. */
+  /** Starts the due syncs of handler declarations with other nodes, and saves the registry if it has changed. */
   refresh(): void {
     if (this.#isClosed) return;
     const link = this.cluster.link();
@@ -87,7 +87,10 @@ export class HandlerSyncer {
     }
   }
 
-  /** Answers the exchange that another node has begun. Throws UNAVAILABLE. */
+  /**
+   * Merges another node's handler declarations from its sync request, and returns the reply. Throws UNAVAILABLE while
+   * the network is off.
+   */
   answer(requester: string, sync: SyncMessage): SyncMessage {
     const selfId = this.link?.selfId;
     if (selfId === undefined) throw new CellError("UNAVAILABLE", "the network of this node is not on yet");

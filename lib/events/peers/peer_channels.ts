@@ -41,7 +41,7 @@ class ChannelEnd<Message extends ChannelRequest | ChannelReply> {
 /** The dependencies of `PeerChannels`. */
 export interface PeerChannelsOptions {
   link(): EventTransport | undefined;
-  /** Runs `action` on the core, then lets the core advance. */
+  /** Runs `action` on the `EventCore`, and then schedules its `advance`. */
   tell(action: (core: EventCore) => void): void;
   log(line: string): void;
 }

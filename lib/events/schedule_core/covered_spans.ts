@@ -12,9 +12,15 @@ export interface Span {
 /** Returns a schedule's first occurrence after a time. */
 export type Occurrences = (afterMs: number) => number;
 
-/** The maximum number of spans. Beyond it, the two closest spans are merged. */
+/**
+ * The maximum number of time spans in which a schedule's record remembers past runs. Beyond it, the two closest spans
+ * are merged.
+ */
 export const SPANS_MAX = 8;
-/** A clock that is at most this far behind the start of a span counts as inside it. */
+/**
+ * The tolerance for a slow clock: a time that is at most this far before the start of a `Span` counts as inside the
+ * span.
+ */
 export const SLOW_MS_MAX = 30 * SECOND;
 
 /** Whether `wallMs` lies before all spans, which means that they were recorded by a clock that was ahead. */
@@ -27,7 +33,8 @@ export function nextUncoveredMs(spans: readonly Span[], next: Occurrences, wallM
   const index = spans.findLastIndex(({ fromMs }) => fromMs <= wallMs + SLOW_MS_MAX);
   const later = spans[index + 1];
   let atMs = next(spans[index]?.toMs ?? wallMs);
-  // The clock has stepped back to just before a run or a deploy, which has superseded the missed occurrences.
+  // Skip the missed occurrences if the clock has stepped back to just before a run or a deploy, which has superseded
+  // them.
   if (later && atMs < wallMs - SLOW_MS_MAX && later.fromMs <= next(wallMs)) atMs = next(wallMs - SLOW_MS_MAX);
   for (const { fromMs, toMs } of spans) if (fromMs <= atMs && atMs <= toMs) atMs = next(toMs);
   return atMs;

@@ -10,7 +10,10 @@ import {
   withRun,
 } from "./schedule_record.ts";
 
-/** An attempt starts within this time after its node began to write the record, or not at all. */
+/**
+ * The maximum time between starting to write a node's claim on a scheduled run and calling the handler. If the write
+ * takes longer, the attempt does not start.
+ */
 export const ADMIT_MS_MAX = 8 * SECOND;
 /**
  * A run counts as lost this long after its timeout. The margin over `ADMIT_MS_MAX` lets a program exit after its
@@ -18,8 +21,8 @@ export const ADMIT_MS_MAX = 8 * SECOND;
  */
 const LOST_MS = ADMIT_MS_MAX + 7 * SECOND;
 /**
- * How long a restarted agent keeps the runs of its predecessor. They may still be running, and their instances need
- * time to reconnect.
+ * How long a restarted agent keeps its claim on the scheduled runs that the previous agent started. They may still be
+ * running, and their instances need time to reconnect.
  */
 const INHERITED_MS = 10 * SECOND;
 /** A clock before this time has not been set. */
@@ -91,8 +94,8 @@ export class ScheduleCore {
   }
 
   /**
-   * Returns the record to write before this node starts an attempt; "wait" if another attempt is running; "needless" if
-   * the event should be deleted.
+   * Decides whether this node may start the scheduled run `id`. Returns the record to write first if so, "wait" if
+   * another attempt is running, and "needless" if the run's event should be deleted.
    */
   admit(record: ScheduleRecord, id: string, results: readonly RunResult[]): ScheduleRecord | "wait" | "needless" {
     const run = record.runs.find((one) => one.id === id);
@@ -111,8 +114,8 @@ export class ScheduleCore {
   }
 
   /**
-   * Returns the wall-clock time of the next review; 0 while a run is open. Also review whenever the record or the
-   * members change.
+   * Returns the wall-clock time at which to call `review` next; 0 while a run is unfinished. Also call `review`
+   * whenever the record or the members change.
    */
   reviewAtMs(record: ScheduleRecord | undefined, schedule: Schedule, { hosts, wallMs }: ScheduleView): number {
     const isHost = hosts.includes(this.self);
@@ -162,10 +165,14 @@ export class ScheduleCore {
   }
 }
 
-/** Creates a record, or applies a changed rule. Occurrences before the deploy do not count as missed. */
+/**
+ * Creates a schedule's record, or updates it for a changed cron expression or time zone. Occurrences before the deploy
+ * do not count as missed.
+ */
 function withRule(record: ScheduleRecord | undefined, { rule, sinceMs }: Schedule, wallMs: number): ScheduleRecord {
   if (record?.rule === rule && !isBeforeAll(record.covered, wallMs)) return record;
-  // A rollback brings a release with an old `sinceMs`.
+  // Trust the deploy time `sinceMs` only for a new record, because a rollback restores a release that was deployed long
+  // ago.
   const isTrusted = record === undefined && sinceMs >= CLOCK_SET_MS;
   const startMs = Math.min(wallMs, isTrusted ? sinceMs : Math.max(sinceMs, wallMs - MINUTE));
   return {

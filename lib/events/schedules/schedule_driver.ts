@@ -15,10 +15,16 @@ import {
 import type { ScheduleFile } from "./schedule_file.ts";
 import type { SharedRecords } from "./shared_records.ts";
 
-/** The interval between reviews while a run is open or due. `CHANGED_MS` is the delay of the review after a change. */
+/**
+ * The interval at which a schedule's record is checked while a run is unfinished or due. `CHANGED_MS` is the delay of
+ * the check after a change.
+ */
 const POLL_MS = 2 * SECOND;
 const CHANGED_MS = 100 * MS;
-/** An event that may not start yet goes back to its publisher after this time. */
+/**
+ * The delay before a delivery is refused because its scheduled run may not start yet. The publishing node then sends it
+ * again.
+ */
 const REFUSED_MS = 500 * MS;
 /** The processes of an interrupted run have this long to end before the next attempt. */
 const ENDING_MS = 2 * SECOND;
@@ -47,7 +53,7 @@ export function runError({ code, message }: Pick<Outcome, "code" | "message">): 
 
 /** Drives the core of one schedule on this node. */
 export class ScheduleDriver {
-  /** Why the last review has failed, or has held a run back. */
+  /** Why the last check of the schedule failed or delayed a run; undefined if it did neither. */
   problem: string | undefined;
   readonly #core: ScheduleCore;
   readonly #timer = new DeadlineTimer(() => performance.now(), () => void this.#onTimer());
@@ -80,7 +86,10 @@ export class ScheduleDriver {
     this.#timer.stop();
   }
 
-  /** Runs `call` if the record lets this node start the run of a delivery. `pid` is that of its instance. */
+  /**
+   * Runs `call`, which invokes the scheduled handler, if the schedule's record lets this node start the run. `pid`
+   * identifies the process of the instance that will run it.
+   */
   async deliver(
     { id, publishedAtMs }: Pick<Delivery, "id" | "publishedAtMs">,
     pid: number | undefined,
@@ -96,7 +105,8 @@ export class ScheduleDriver {
     // A stopping agent closes its connections, so this outcome does not mean that the run failed.
     if (this.#isClosed && outcome.result !== "done") return outcome;
     if (this.#failures.id !== id) this.#failures = { id, count: 0 };
-    // The runner ends a failed run, because a second node may have an event for it, as after a hand-over.
+    // The node that ran the handler decides when to give up, not the publisher, because two nodes may store an event
+    // for the same run, as after a hand-over.
     const isGivenUp = outcome.result === "rejected" ||
       (outcome.result === "failed" && ++this.#failures.count > retries());
     if (isGivenUp) this.#failures.count = 0;
@@ -137,7 +147,10 @@ export class ScheduleDriver {
     });
   }
 
-  /** Tries once to replace a run that has not started. */
+  /**
+   * Replaces the run `id` in the schedule's record with the result of `replace`, unless a node has claimed the run.
+   * Does not retry after a conflict.
+   */
   async #replaceWaiting(id: string, replace: (run: OpenRun) => OpenRun[]): Promise<void> {
     const { record, swap } = await this.ports.records.read(this.schedule.handler);
     if (record === undefined) return;
@@ -179,7 +192,8 @@ export class ScheduleDriver {
     if (typeof next === "string") return next;
     if ((this.#survivorPid() ?? pid) !== pid) return "wait";
     const beganMs = performance.now();
-    // A swap that fails may still have made this node the runner.
+    // Check the record again in any case: a compare-and-swap that reports failure may still have claimed the run for
+    // this node.
     this.reviewSoon();
     if (!await swap(next) || performance.now() - beganMs > ADMIT_MS_MAX) return "wait";
     this.#core.running = id;

@@ -5,7 +5,9 @@ import { replaceFile } from "../../host/sys/mod.ts";
 import { type RecordCopy, SCHEDULE_FILE, type StartedAttempt } from "../peers/mod.ts";
 import { DROPPED, type RunResult } from "../schedule_core/mod.ts";
 
-/** Beyond this many schedules, a node forgets the copy that has not changed for the longest time. */
+/**
+ * The maximum number of schedule records that a node caches. Beyond it, the least recently changed record is evicted.
+ */
 const COPIES_MAX = 1024;
 
 /**

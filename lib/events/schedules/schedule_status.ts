@@ -4,7 +4,7 @@ import type { KnownHandler } from "../core/mod.ts";
 import { DROPPED, nextUncoveredMs } from "../schedule_core/mod.ts";
 import type { ScheduleDriver } from "./schedule_driver.ts";
 
-/** A run that is neither running nor over this long after its time is overdue. */
+/** How long after its scheduled time a run is reported as overdue, if it is neither running nor finished. */
 const OVERDUE_MS = 2 * MINUTE;
 const ERROR_LENGTH_MAX = 200;
 

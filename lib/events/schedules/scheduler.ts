@@ -12,7 +12,7 @@ import { ScheduleFile } from "./schedule_file.ts";
 import { scheduleStatus } from "./schedule_status.ts";
 import { hasValidVersion, SharedRecords } from "./shared_records.ts";
 
-/** MessagePack's nil: a run has no value. */
+/** The payload of a scheduled run's event: MessagePack's nil, because a scheduled method takes no argument. */
 const NO_VALUE = Uint8Array.of(0xc0);
 
 /** The dependencies of `Scheduler`. */
@@ -37,7 +37,7 @@ export class Scheduler {
   readonly #startedMs = performance.now();
   readonly #file: ScheduleFile;
   readonly #records: SharedRecords;
-  /** By handler. */
+  /** The driver of each schedule, by handler id. */
   readonly #drivers = new Map<string, ScheduleDriver>();
   /** A fingerprint of the registry and the members at the last refresh of the drivers. */
   #stamp = "";
@@ -78,7 +78,10 @@ export class Scheduler {
     return this.#drivers.get(delivery.handler)?.deliver(delivery, this.ports.pidOf(delivery.instance), call) ?? call();
   }
 
-  /** Opens the runs of retried dead letters again, and stores their events. Returns the events that belong to no schedule. */
+  /**
+   * Retries the dead letters of scheduled runs: adds each run to its schedule's record again, and stores its event.
+   * Returns the events that belong to no schedule.
+   */
   async revive(events: readonly NewEvent[]): Promise<NewEvent[]> {
     const others: NewEvent[] = [];
     for (const event of events) {

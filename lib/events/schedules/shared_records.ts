@@ -6,14 +6,20 @@ import { type ScheduleRecord } from "../schedule_core/mod.ts";
 import type { ScheduleFile } from "./schedule_file.ts";
 
 const REQUEST_MS_MAX = 4 * SECOND;
-/** A record is copied to the nodes of its service, and to this many live members with the lowest ids. */
+/**
+ * The number of live members, chosen by lowest id, that get a copy of each schedule's record in addition to the nodes
+ * of its service.
+ */
 const WITNESSES = 5;
-/** Without a store, an agent that starts waits this long for absent members, whose copies may be newer. */
+/**
+ * How long a newly started agent waits for absent members in a cluster without a Raft store. Their copies of the
+ * schedule records may be newer than its own.
+ */
 const ARRIVAL_MS = 20 * SECOND;
 /** The Raft store counts as removed when all members have been alive for this long and none runs it. */
 const REMOVED_MS = 1 * MINUTE;
 
-/** No schedule reaches this version, and adding 1 to it is still exact. */
+/** The highest valid version of a schedule's record. No real record reaches it, and adding 1 to it is still exact. */
 const VERSION_MAX = 2 ** 48;
 
 /** Whether the version in another node's copy is an integer within range. */
@@ -61,7 +67,7 @@ export class SharedRecords {
     return await this.#readCopies(handler);
   }
 
-  /** Deletes this node's copy, and the store's key. Throws like `read`. */
+  /** Deletes a schedule's record from this node's cache and from the Raft store. Throws like `read`. */
   async delete(handler: string): Promise<void> {
     try {
       const { client, prefix } = await connect();
@@ -90,7 +96,7 @@ export class SharedRecords {
     const item = await client.ask("read", { key }, REQUEST_MS_MAX);
     const stored = item === null ? await this.#newestCopy(handler) : parseCopy(key, item.value);
     const own = this.file.confirmedCopyOf(handler);
-    // A store that was restored from a snapshot is behind the copies.
+    // Prefer this node's copy if it is newer, which happens after the Raft store was restored from a snapshot.
     const copy = own && own.version > (stored?.version ?? 0) ? own : stored;
     if (copy !== undefined) this.file.put({ ...copy, isInStore: true }, item !== null);
     const swap = async (record: ScheduleRecord): Promise<boolean> => {

@@ -4,13 +4,19 @@ import { type Questions, requireAnswer } from "../peers/mod.ts";
 import type { StoredTotals } from "../storage/mod.ts";
 import type { EventHub } from "./event_hub.ts";
 
-/** The interval between reports while events are being processed. It equals the autoscaler's interval. */
+/**
+ * The interval at which this node reports its event backlog to other nodes while events are being processed. It equals
+ * the autoscaler's interval.
+ */
 const REPORT_MS = 2 * SECOND;
-/** A reported demand expires after this time. */
+/** How long a node's reported number of waiting events counts for the autoscaler. */
 const DEMAND_MS_MAX = 3 * REPORT_MS;
-/** The maximum number of members that get new totals in one round, besides those for which this node has demand. */
+/**
+ * The maximum number of members that are sent this node's changed event counts in one round. Members whose instances
+ * have events waiting here get a report in addition.
+ */
 const TOLD_MAX = 8;
-/** An ending agent waits this long for its last report. */
+/** How long a stopping agent waits for its last backlog report to reach the other nodes. */
 const CLOSE_MS_MAX = 1 * SECOND;
 
 type Report = Questions["backlog"][0];
@@ -67,7 +73,10 @@ export class BacklogReporter {
     clearTimeout(this.#timer);
   }
 
-  /** Forgets former members when a table is about to grow, and no sooner: `cell members remove` reads their last report. */
+  /**
+   * Deletes former members from `table` if `node` is about to be added. They are not deleted sooner, because `cell
+   * members remove` reads their last report.
+   */
   #makeRoomFor(node: string, table: Map<string, unknown>): void {
     const members = table.has(node) ? undefined : this.hub.syncer.link?.memberIds();
     if (members === undefined) return;
@@ -88,7 +97,7 @@ export class BacklogReporter {
       }
     );
     this.onReport(LOCAL, reportFor(LOCAL));
-    // A cluster without events must not load this module on every node.
+    // Send no reports if events are unused, because a report makes the receiving agent load the events module.
     const isUnused = this.#told.size + totals.waiting + totals.dead + this.hub.syncer.registry.handlers().length === 0;
     const outdated = (isUnused ? [] : link?.liveMembers() ?? [])
       .map(({ id, startedAtMs }) => ({ id, stamp: JSON.stringify([startedAtMs, totals]), last: this.#told.get(id) }))

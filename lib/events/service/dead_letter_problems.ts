@@ -3,8 +3,8 @@ import { handlerParts } from "../core/mod.ts";
 import type { EventStore } from "../storage/mod.ts";
 
 /**
- * The maximum wait for a new count, since gateways give the agent only one second to answer. After it, the previous
- * lines are returned.
+ * The maximum wait for the database to count the dead letters, since gateways give the agent only one second to report
+ * its health. After it, the previous warnings are returned.
  */
 const ANSWER_MS_MAX = 300 * MS;
 

@@ -22,7 +22,10 @@ const AGAIN_MS = 1 * SECOND;
  * The timeout for a member's comparison of delayed events, so that a slow member does not hold up this node's events.
  */
 const COMPARE_MS_MAX = 500 * MS;
-/** After its start, a node waits this long for absent members, which may have released its events meanwhile. */
+/**
+ * How long a newly started node waits for absent members before it delivers delayed events that they may also have.
+ * They may have delivered those events while this node was down.
+ */
 const REJOIN_MS = 15 * SECOND;
 const ANY_VALUE = unknownCodec("event");
 
@@ -35,7 +38,7 @@ const ANY_VALUE = unknownCodec("event");
  */
 export class DelayedEvents {
   readonly #timer = new DeadlineTimer(() => performance.now(), () => this.#onTimer());
-  /** An event must not be dropped while it is being released. */
+  /** Keeps a delayed event from being dropped while it is being turned into an ordinary event. */
   readonly #mutex = new KeyedMutex();
   /** A wall-clock time before which no stored event is due. */
   #nextDueMs = 0;
@@ -97,8 +100,8 @@ export class DelayedEvents {
   }
 
   /**
-   * Runs `move`. Meanwhile no event is released, and comparisons get an empty reply, because the requester may have
-   * just received the same events.
+   * Runs `move`, which hands events over to another node. Meanwhile no delayed event is delivered, and other nodes'
+   * checks for duplicates get an empty reply, because the requester may have just received the same events.
    */
   whilePaused(move: () => Promise<void>): Promise<void> {
     return this.#mutex.run("", () => {
@@ -113,7 +116,10 @@ export class DelayedEvents {
     return await this.hub.store.delayed("compare", comparison) ?? [];
   }
 
-  /** Replaces the events of the same keys on other nodes. A replayed event may turn out to be replaced itself. */
+  /**
+   * Sends newly stored delayed events to the other nodes, which delete their older events with the same keys. An event
+   * replayed from a journal may turn out to be the older one, and is then cancelled here.
+   */
   async #announce(rows: readonly ArrivingRow[]): Promise<void> {
     const { store } = this.hub;
     const { superseded } = await this.#compare(rows, () => "both");
@@ -148,14 +154,14 @@ export class DelayedEvents {
     });
   }
 
-  /** Releases one page, and returns when the next event is due. */
+  /** Turns one page of due delayed events into ordinary events, and returns when the next one is due. */
   async #releaseDue(): Promise<number> {
     const { store, syncer } = this.hub;
     const held = this.#heldUntilMs;
     for (const [publisher, untilMs] of held) if (untilMs <= performance.now()) held.delete(publisher);
     const rows = await store.delayed("due", Date.now(), [...held.keys()]) ?? [];
     if (rows.length > 0) {
-      // After a start, the members and their handlers are not known yet.
+      // Sync with the members once first: a newly started agent does not know them or their handlers yet.
       await (this.#informed ??= syncer.spread());
       await this.#releaseAll(await this.#claim(rows));
     }
@@ -230,7 +236,10 @@ export class DelayedEvents {
     return jobsFor(this.hub.syncer.registry, event, () => value);
   }
 
-  /** Asks the live members: see `DelayedTable.compare`. `isComplete` tells whether all members have answered. */
+  /**
+   * Asks the live members whether they have duplicates or replacements of these delayed events (see
+   * `DelayedTable.compare`). `isComplete` is true if all members answered.
+   */
   async #compare(
     rows: readonly DelayedHead[],
     keeperOf: (self: string, other: string) => Comparison["keeper"],

@@ -4,7 +4,10 @@ import type { Questions } from "../peers/mod.ts";
 import type { DeadRow, DelayedRow } from "../storage/mod.ts";
 import type { EventHub } from "./event_hub.ts";
 
-/** The number of remembered page ids. A sender repeats only its last page. */
+/**
+ * The number of received pages of events whose ids are remembered, to detect a resent page. A sender resends only its
+ * last page.
+ */
 const PAGE_IDS_MAX = 1024;
 
 /** Receives and stores the events that another node's `EventHandOver` sends, page by page. */
@@ -47,7 +50,7 @@ export class EventAdopter {
       const isRevived = !ids.delete(event.id) || this.hub.core.has(event.id);
       return jobs.length === 0 ? [] : [{ ...event, jobs, isRevived, isAdopted: true }];
     }));
-    // A known job may not be on disk yet.
+    // Flush before acknowledging: a job that was skipped as a duplicate may not be on disk yet.
     if (known.size > 0) await this.hub.store.flushed();
   }
 

@@ -19,9 +19,12 @@ const ATTEMPTS_MAX = 3;
 
 /** The cluster functions that `EventHandOver` depends on. */
 export interface HandOverPorts {
-  /** Returns the live members that may receive this node's events: its managers that are not drained. */
+  /**
+   * Returns the live members that may take over this node's events: the nodes that its `managers` setting allows,
+   * unless they are drained.
+   */
   successors(): Promise<string[]>;
-  /** Whether the cluster keeps a service, so that it can start on another node. */
+  /** Whether a service is a kept service, which the cluster places itself and so can start on another node. */
   isKept(service: string): boolean;
 }
 
@@ -37,9 +40,15 @@ export class EventHandOver {
   #running: Promise<HandOverResult> | undefined;
   /** The receiver of the last hand-over. A retry prefers it, to keep the events of each key on one node. */
   #receiver: string | undefined;
-  /** The handlers whose events have moved in part. They stay paused after a failure, or the rest would overtake that part. */
+  /**
+   * The handlers for which only some events have moved to the receiver. They stay paused after a failed hand-over, or
+   * the remaining events could run before the moved ones.
+   */
   readonly #split = new Set<string>();
-  /** Part of each page's id, because the next agent uses the same sequence numbers again. */
+  /**
+   * A random part of the id of each page of events sent. It keeps ids unique, because a restarted agent reuses sequence
+   * numbers.
+   */
   #epoch = crypto.randomUUID();
 
   constructor(private readonly hub: EventHub, private readonly ports: HandOverPorts) {}
@@ -60,7 +69,10 @@ export class EventHandOver {
     this.#pause([]);
   }
 
-  /** Gives all pages new ids. A receiver that hands events back to this node no longer has the pages that it remembers. */
+  /**
+   * Gives future pages of events new ids. Call it when events are handed back to this node: their earlier receiver
+   * would otherwise ignore them as duplicates in the next hand-over.
+   */
   forgetSentPages(): void {
     this.#epoch = crypto.randomUUID();
   }
@@ -171,7 +183,7 @@ export class EventHandOver {
     return Math.max(0, ...variants.map(({ options }) => options.timeoutMs ?? DEFAULT_TIMEOUT_MS));
   }
 
-  /** Yields each job that has moved. */
+  /** Sends waiting jobs to `node` in pages, oldest first, and yields each job that has moved. */
   async *#moveWaiting(node: string, jobs: Job[]): AsyncGenerator<Job, void, void> {
     jobs.sort((a, b) => a.event.sequence - b.event.sequence);
     const queue = [...Map.groupBy(jobs, ({ event }) => event).values()];
@@ -192,11 +204,11 @@ export class EventHandOver {
 
   async *#moveDelayed(node: string): AsyncGenerator<number, void, void> {
     const lists = await this.#delayedLists();
-    // The bound ends the loop on a node that keeps publishing.
+    // Stop after the initial number of events, so that the loop ends even if services keep publishing.
     for (let left = (await this.hub.store.totals()).delayed; left > 0;) {
       const rows = await this.hub.store.delayed("ofHandlers", lists) ?? [];
       if (rows.length === 0) return;
-      // If the answer is lost, both nodes keep these events.
+      // Mark the events as copied first: if the receiver's reply is lost, both nodes keep them.
       await this.hub.store.delayed("markCopied", rows.map(({ id }) => id));
       await this.#send(node, "adoptDelayed", rows);
       await this.hub.store.delayed("remove", rows.map(({ id }) => id));
@@ -254,7 +266,8 @@ function freeJobs(jobs: readonly Job[], waitedMs: number, timeoutMsOf: (handler:
   return [...Map.groupBy(jobs, ({ backlog }) => backlog.handler)].flatMap(([handler, own]) => {
     const running = own.filter(({ state }) => state === "sent");
     if (running.length === 0 || waitedMs > timeoutMsOf(handler) + OUTCOME_MS_MAX) return own;
-    // Keys of two rules cannot be compared.
+    // Move nothing if the jobs' keys were derived by different rules, because it is then unknown which jobs must wait
+    // for the running ones.
     if (own.some(({ keyRule }) => keyRule !== running[0]!.keyRule)) return [];
     const keys = new Set(running.map(({ key }) => key));
     return own.filter(({ key, state }) => key === null ? state !== "sent" : !keys.has(key));

@@ -12,9 +12,9 @@ import { CpuMemoryMeter } from "./cpu_memory_meter.ts";
 import { HandlerConnectionPool, type InstanceSupervisor, type LocalParty } from "../instances/mod.ts";
 import { type EventCluster, HandlerSyncer, PeerChannels } from "../peers/mod.ts";
 
-/** After the agent's start, processes of `cell run` have this long to offer their events again. */
+/** How long `cell run` processes have to register their event declarations again after the agent restarts. */
 const OFFER_AGAIN_MS = 5 * SECOND;
-/** An ending agent waits this long for its disk. */
+/** How long a stopping agent waits for pending event writes to reach the disk. */
 const CLOSE_MS_MAX = 5 * SECOND;
 
 /** The settings and agent functions that `EventHub` depends on. */
@@ -27,7 +27,7 @@ export interface EventHubOptions extends InstanceSupervisor, HandOverPorts {
   deployed(): LocalParty[];
   /** Returns the processes that the agent has asked to stop. */
   drainingPids(): number[];
-  /** Starts a deployed service that sleeps. */
+  /** Starts a deployed service that is scaled to zero. */
   wake(service: string): void;
 }
 
@@ -43,7 +43,10 @@ export class EventHub {
   #core!: EventCore;
   readonly #handlers: HandlerConnectionPool;
   readonly #offered = new Set<LocalParty>();
-  /** The `cell run` parties that the previous agent declared. They are expected to register again. */
+  /**
+   * The event declarations of `cell run` processes from before the agent's restart. Those processes are expected to
+   * register again.
+   */
   #expected: readonly Party[] = [];
   readonly #timer = new DeadlineTimer(() => performance.now(), () => this.#advanceSoon());
   readonly #ending = new AbortController();
@@ -66,7 +69,7 @@ export class EventHub {
         store: this.store,
         log,
       },
-      // The core does not know a retried dead letter by its id.
+      // Search the jobs too, because `EventCore.has` does not find retried dead letters.
       has: (id) => this.#core.has(id) || [...this.#core.jobs()].some(({ event }) => event.id === id),
       pidOf: (instance) => this.#handlers.pidOf(instance),
       add: (event) => this.add(event),
@@ -103,7 +106,7 @@ export class EventHub {
     const local = [...this.options.deployed(), ...this.#offered];
     this.#handlers.follow(local, this.options.drainingPids());
     const all = [...local.map(({ party }) => party), ...this.#handlers.parties, ...this.#expected];
-    // Of duplicate parties keep the first, because a connection still has its release as it was before a promotion.
+    // If a release appears twice, keep the first declaration. A connection's copy may predate the release's promotion.
     const parties = [...Map.groupBy(all, (party) => `${party.service} ${party.sinceMs}`).values()].map(([one]) => one!);
     const { registry } = this.syncer;
     const { revision } = registry;

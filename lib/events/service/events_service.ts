@@ -248,7 +248,10 @@ export class EventsService implements EventsApi {
   }
 }
 
-/** Keeps the events of a stage's process in that stage, also when its client knows nothing of stages. */
+/**
+ * Qualifies the event names with the calling process's stage (a separate deployment of an application), if it has one.
+ * So the events stay in that stage, even if the client library does not support stages.
+ */
 function inCallerStage<Event extends OutgoingEvent>(events: Event[]): Event[] {
   const stage = stageOfPeer(currentCall()?.peer)?.name;
   return stage === undefined ? events : events.map((one) => ({ ...one, event: stagedEvent(one.event, stage) }));

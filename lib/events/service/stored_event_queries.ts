@@ -12,7 +12,10 @@ const ANY_VALUE = unknownCodec("event");
 /** The names of the requests about this node's stored events. */
 export type StoreQuestion = Exclude<keyof Questions, "news" | "backlog">;
 
-/** The requests that any member may send. The others are only for this node's managers. */
+/**
+ * The requests about stored events that any member may send. The others are only for the nodes in this node's
+ * `managers` setting.
+ */
 const FOR_MEMBERS = ["counts", "totals", "delayedCounts", "compareDelayed", "readSchedule", "offerSchedule"];
 
 type Answers = { [Name in StoreQuestion]: (argument: Questions[Name][0]) => Promise<Questions[Name][1]> };
@@ -87,7 +90,7 @@ export class StoredEventQueries implements Answers {
 
   async adopt(page: Questions["adopt"][0]): Promise<null> {
     await this.#adopter.adopt(page);
-    // This node may never have asked the others for their handlers.
+    // Sync the handler declarations, which this node needs to deliver the adopted events and may never have fetched.
     void this.hub.syncer.spread();
     return null;
   }
@@ -139,7 +142,10 @@ export class StoredEventQueries implements Answers {
     return (this as Answers)[question](argument);
   }
 
-  /** Answers another agent. Dead letters hold users' data, so they are for the managers of this node. */
+  /**
+   * Answers another agent's request about events. Dead letters hold users' data, so only the nodes in this node's
+   * `managers` setting may read them.
+   */
   async answer(requester: PeerCaller, question: string, bytes: Uint8Array): Promise<Uint8Array> {
     if (!Object.hasOwn(QUESTIONS, question)) {
       throw new CellError("UNIMPLEMENTED", `asking about events: this agent has no answer to ${question}`);

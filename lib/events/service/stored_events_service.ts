@@ -15,7 +15,10 @@ import { type DeadRow, PAGE_ROWS_MAX } from "../storage/mod.ts";
 import type { EventHub } from "./event_hub.ts";
 import type { StoredEventQueries, StoreQuestion } from "./stored_event_queries.ts";
 
-/** The timeout for fetching a node's totals, so that the removal of a stolen node is not delayed. */
+/**
+ * The timeout for asking a node how many events it stores. It is short, so that the question does not delay removing a
+ * stolen node from the cluster.
+ */
 const TOTALS_MS_MAX = 2 * SECOND;
 /** The delay before a drained node retries a failed hand-over. It doubles up to `AGAIN_MS_MAX`. */
 const AGAIN_MS_FIRST = 5 * SECOND;
@@ -25,7 +28,10 @@ const AGAIN_MS_MAX = 60 * SECOND;
 export interface StoredEventsPorts {
   /** The name of this node. */
   name(): string;
-  /** True once the kept services have left this drained node and `afterMs` have passed; false as soon as it is not drained. */
+  /**
+   * Resolves to true once the cluster has moved its services off this drained node and `afterMs` have passed. Resolves
+   * to false as soon as the node is not drained.
+   */
   untilDrained(afterMs: number): Promise<boolean>;
   log(line: string): void;
 }
@@ -71,7 +77,7 @@ export class StoredEventsService implements StoredEventsApi {
     yield* this.#ofEachNode<{ retried: string[] }>((node, name) => this.#retryOn(node, name, ids), { retried: [] });
   }
 
-  /** Repeats the hand-over until it succeeds, or the node is not drained any more. */
+  /** Tries to move this drained node's events to another node until that succeeds, or the node is no longer drained. */
   async #followDrain(failures: number): Promise<void> {
     if (this.#isFollowingDrain) return;
     this.#isFollowingDrain = true;

@@ -9,12 +9,18 @@ const PAGE_EVENTS_MAX = 1000;
 const PAGE_BYTES_MAX = 2 * MIB;
 /** The number of dropped or replaced events that are remembered for the journals of services with replicated data. */
 const DROPPED_MAX = 1000;
-/** A node remembers this many released or cancelled events, because a journal or another node may still have a copy. */
+/**
+ * The number of delivered or cancelled delayed events whose ids a node remembers, so that it can ignore a copy from a
+ * service's journal or from another node.
+ */
 export const ENDED_MAX = 100_000;
-/** The most events in one `Comparison`. */
+/** The maximum number of delayed events in one `Comparison`, the request that checks another node for duplicates. */
 export const COMPARED_MAX = 1024;
 
-/** The tables of delayed events. `delayed_released` moves a due event from one table to the other in one transaction. */
+/**
+ * The SQL schema for delayed events. The trigger `delayed_released` deletes a delayed event in the transaction that
+ * stores it as an ordinary event.
+ */
 export const DELAYED_TABLES = `
   CREATE TABLE delayed (
     id TEXT NOT NULL UNIQUE, event TEXT NOT NULL, key TEXT, dueAtMs REAL NOT NULL, publishedAtMs REAL NOT NULL,
@@ -56,7 +62,7 @@ export interface DelayedRow extends DelayedHead {
   readonly publisher: string;
   /** The ids of its handlers when it was published, separated by commas. */
   readonly handlers: string;
-  /** Whether a journal or another node may have the same event. */
+  /** Whether another node, or the publishing service's replicated journal, may have a copy of this event. */
   readonly hasCopies: boolean;
   readonly payload: Uint8Array;
 }
@@ -127,7 +133,7 @@ export class DelayedTable {
     return this.#all<{ handlers: string }>("SELECT DISTINCT handlers FROM delayed").map(({ handlers }) => handlers);
   }
 
-  /** The first page of the events that have one of these `handlerLists`. */
+  /** Returns the first page of the delayed events whose `handlers` column equals one of `lists`. */
   ofHandlers(lists: readonly string[]): DelayedRow[] {
     return this.#page("handlers IN (SELECT value FROM json_each(?))", JSON.stringify(lists));
   }
@@ -269,7 +275,10 @@ export class DelayedTable {
       this.#all<DelayedHead>(`SELECT ${HEAD} FROM delayed WHERE event = ? AND key = ?`, event, key)[0];
   }
 
-  /** A publisher may fill its share of the capacity that the others leave. */
+  /**
+   * Whether a delayed event fits within the node's limits. One publisher may use `PUBLISHER_SHARE_MAX` of the capacity
+   * that other publishers do not use.
+   */
   #hasHeadroom({ publisher, payload }: DelayedRow): boolean {
     const sql = `SELECT total(events / share) AS events, total(bytes / share) AS bytes
       FROM (SELECT *, iif(publisher = ?, ?, 1) AS share FROM delayed_totals)`;
@@ -282,7 +291,9 @@ export class DelayedTable {
   }
 }
 
-/** Whether `later` was published while `earlier` waited. */
+/**
+ * Whether the delayed event `later` replaces `earlier`: it was published after `earlier`, and before `earlier` was due.
+ */
 function replaces(later: DelayedHead, earlier: DelayedHead): boolean {
   const isLater = later.publishedAtMs === earlier.publishedAtMs
     ? later.id > earlier.id

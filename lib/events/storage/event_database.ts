@@ -28,7 +28,10 @@ const TABLES = `
   CREATE INDEX dead_by_handler ON dead (handler);
 `;
 const DEAD_BY_TIME = "CREATE INDEX dead_by_time ON dead (publishedAtMs);";
-/** The migrations from each database format to the next. A job of format 1 gets a key rule that no handler has. */
+/**
+ * The migrations from each database format to the next. Jobs stored in format 1 get an empty `keyRule`, which differs
+ * from that of every handler.
+ */
 const UPGRADES = [
   TABLES,
   "ALTER TABLE jobs ADD COLUMN keyRule TEXT NOT NULL DEFAULT '';",
@@ -39,7 +42,7 @@ const FORMAT = UPGRADES.length;
  * refuses a higher format.
  */
 const ADDITIONS = DELAYED_TABLES + DEAD_BY_TIME;
-/** Format 3 is format 2 with the additions. */
+/** The highest database format that this version opens. Format 3 is format 2 plus the tables in `ADDITIONS`. */
 const FORMAT_MAX = 3;
 
 /** A dead letter: an event whose delivery to one handler has failed permanently. */

@@ -5,8 +5,9 @@ import { refusal } from "../http_mapping/mod.ts";
 import { recordedStage } from "../../host/home/mod.ts";
 
 /**
- * Throws PERMISSION_DENIED unless the access list of `service` admits `caller`. The instance sees only the gateway, so the
- * gateway checks in its place. It can read the lists of this node's deployed services, and refuses all others.
+ * Throws PERMISSION_DENIED unless the access list of `service` admits `caller`. The called instance sees only the
+ * gateway as its caller, so the gateway must do this check. It can read the lists only of services deployed on this
+ * node, and refuses calls to all others.
  */
 export async function assertListAdmits(
   caller: string,

@@ -15,12 +15,17 @@ import { quoted, refusal } from "../http_mapping/mod.ts";
 const CATALOG_NAME = /^(.+)\.(service|node)\.(?:[^.]+\.)?(?:cell|consul)$/;
 /** The labels before `.service`: `_NAME._TAG`, `TAG.NAME` or `NAME`. */
 const CATALOG_SERVICE = /^(?:_([^.]+)\._[^.]+|(?:.+\.)?([^.]+))$/;
-/** The service that stands for the gateways in the catalog. */
+/** The service name under which the Consul and DNS catalog lists the gateways themselves. */
 const GATEWAYS = "cell";
-/** The extension of the empty file which records that a service has used one of the gateway's names. */
+/**
+ * The extension of an empty marker file. The file records that one of the gateway's host names has also been a
+ * service's name, and so no longer addresses the gateway.
+ */
 const EXTENSION = ".service-host";
 
-/** The names that a gateway has beside those of its machine and node. */
+/**
+ * The options of `AllowedHosts`: the host names that address the gateway in addition to its machine's and node's names.
+ */
 export interface HostOptions {
   /** The names in `[gateway] hosts`. */
   readonly listed: readonly string[];
@@ -34,8 +39,8 @@ export interface HostOptions {
 export class AllowedHosts {
   readonly #machine = hostname().toLowerCase().split(".")[0]!;
   /**
-   * The gateway's names that a service has ever had. They stay the service's, because a proxy that published it may
-   * still send them.
+   * The gateway's host names that have ever been a service's name too. They never address the whole gateway again,
+   * because a proxy set up for that service may still send them as Host.
    */
   readonly #ceded: Set<string>;
   /** Caches the last Host header that always means the gateway. Most requests repeat it. */
@@ -79,7 +84,8 @@ export class AllowedHosts {
     if (isServiceName(label)) return label;
     if (this.services.exists(name) || this.#ceded.has(name)) return name;
     if (this.options.listed.includes(name) || this.#ownNames().includes(name.replace(/\.local$/, ""))) return undefined;
-    // A proxy may publish one service under the node's public name. The catalog lists a gateway on loopback by its IP address.
+    // Accept the node's public names only if tokens are required, because a proxy may publish a single service under
+    // such a name. The catalog does not need them for a loopback gateway, which it lists by IP address.
     if (needsToken && this.#addresses().includes(name)) return undefined;
     throw unknownHost(header ?? "", needsToken);
   }

@@ -11,11 +11,17 @@ import { EMPTY_GRANT, type Grant } from "./request_permissions.ts";
 
 /** A folder's mtime is trusted only after this long. Timestamps are coarse, so a second change may not alter it. */
 const SETTLED_MS = 50 * MS;
-/** The folder is checked at most this often. A worker needs far longer from its record to its first request. */
+/**
+ * The minimum interval between checks of the folder of sandbox records. A new worker takes far longer than this to send
+ * its first request after its record is written.
+ */
 const CHECK_EVERY_MS = 1 * MS;
-/** The maximum number of connections whose process is cached. */
+/** The maximum number of loopback connections for which the gateway caches which service opened them. */
 const CONNECTIONS_MAX = 4096;
-/** Before Linux 5.15, every socket reports the root control group once `net_cls` is in use. */
+/**
+ * The id of the root control group. It does not identify a socket's process: before Linux 5.15, every socket reports it
+ * once `net_cls` is in use.
+ */
 const ROOT_GROUP_ID = 1n;
 
 /**
@@ -43,7 +49,7 @@ export class LocalServices {
     const socket = client &&
       clientSocketOf({ host: client.address, port: client.port }, { host: server.hostname!, port: server.port! });
     if (!socket) throw unknownClient();
-    // Workers run as the gateway's user.
+    // Another user's socket cannot belong to a service, because workers run as the gateway's user.
     if (socket.uid !== effectiveUserId()) return undefined;
     const key = `${socket.inode} ${client.port}`;
     const service = this.#services.get(key) ?? this.#serviceOf(socket, confined);
@@ -77,7 +83,7 @@ export class LocalServices {
     for (const pid of this.#candidates()) {
       if (!socketsOf(pid).includes(String(inode))) continue;
       const service = serviceOfProcess(pid);
-      // Workers pass sockets to the agent.
+      // Keep searching: the agent may hold a socket only because a worker has passed it on.
       if (service === NUCLEUS) continue;
       if (service === undefined) break;
       this.#lastPid = pid;
@@ -94,7 +100,8 @@ export class LocalServices {
 }
 
 /**
- * Whether a service is confined. The owner's service with `sandbox = "off"` is not, although it has the view "own" too.
+ * Whether a service is confined: its sandbox shows only its own files, or it was installed from elsewhere. The user's
+ * own service with `sandbox = "off"` is not confined, even if its `plan.view` is "own".
  */
 function isConfined({ plan, launcher }: StoredSandbox): boolean {
   if (plan.view !== "own") return false;

@@ -5,12 +5,18 @@ const FORWARDING = ["x-forwarded-for", "x-forwarded-proto", "x-forwarded-host", 
 
 /** Notices a proxy that publishes the whole gateway without tokens. */
 export class ProxyWarning {
-  /** The warning, from the first proxied request until the process ends. */
+  /**
+   * Empty until a proxy forwards a request without a token. From then on it holds the warning about that, until the
+   * process ends.
+   */
   readonly warnings: string[] = [];
 
   constructor(private readonly log: (line: string) => void) {}
 
-  /** Looks at a request that was admitted without a token, and whose Host names no service. */
+  /**
+   * Warns once if a request came through a proxy. Call it for requests that were admitted without a token, and whose
+   * Host names no service.
+   */
   onOpenRequest({ headers }: Request): void {
     if (this.warnings.length > 0 || !isForwarded(headers)) return;
     const warning =

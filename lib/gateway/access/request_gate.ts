@@ -7,7 +7,10 @@ import type { LocalServices } from "./local_services.ts";
 import type { ProxyWarning } from "./proxy_warning.ts";
 import type { TokenGrants } from "./token_grants.ts";
 
-/** The rights of a page with a listed origin and no token: it may call, but not read logs. */
+/**
+ * The rights of a web page that sends no token, but whose origin the gateway's settings allow: it may call services,
+ * but not read logs.
+ */
 const PAGE_GRANT: Grant = { ...OPEN_GRANT, observes: false, maySee: () => false };
 /**
  * The rights of a link from another site: it may open the dashboard or metrics, which that site cannot read, but not
@@ -107,7 +110,10 @@ export class Gate {
     throw refusal("PERMISSION_DENIED", "a page of another site made this request");
   }
 
-  /** A visitor may call the one service, and its errors carry no details. */
+  /**
+   * Returns the rights of an anonymous visitor of a service's site. The visitor may call only that service, and gets
+   * errors without details.
+   */
   #visitorGrant(service: string): Grant {
     const grants = this.#visitorGrants;
     return grants.get(service) ??

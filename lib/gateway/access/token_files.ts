@@ -13,7 +13,10 @@ const FILE = /^gateway-([0-9a-f]{8})\.token$/;
 export interface TokenTerms {
   /** The services that it may call; "*" stands for all. */
   readonly services: readonly string[];
-  /** Whether it may read the dashboard, logs, metrics and the catalog: of its services, or of all if it has none. */
+  /**
+   * Whether the token may read the dashboard, logs, metrics and the catalog. It sees only the services in `services`,
+   * or all services if that list is empty.
+   */
   readonly observes: boolean;
   /** The rate limit in requests per second, which is also the largest burst. */
   readonly rate: number;

@@ -25,7 +25,10 @@ export class TokenGrants {
     repeatAligned(SWEEP_MS, stopping, () => this.#used.forEach((token) => this.#holds(token)));
   }
 
-  /** Counts one request. Throws UNAUTHENTICATED, and RESOURCE_EXHAUSTED above the token's rate. */
+  /**
+   * Validates a token, counts one request against its rate limit, and returns its rights. Throws UNAUTHENTICATED, and
+   * RESOURCE_EXHAUSTED above the limit.
+   */
   use(text: string): Grant {
     const token = this.#find(text);
     if (token === undefined) {
@@ -43,7 +46,7 @@ export class TokenGrants {
     const known = this.#used.get(id);
     if (known !== undefined && this.#holds(known)) return known.record.sha256 === hashOfToken(text) ? known : undefined;
     const path = tokenPath(id);
-    // The stamp comes first: a file that is replaced in between is read again at the next request.
+    // Stat the file before reading it, so that a file replaced in between is read again at the next request.
     const stamp = stampOf(path);
     const record = readToken(id);
     if (record?.sha256 !== hashOfToken(text)) return undefined;

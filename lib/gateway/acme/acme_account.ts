@@ -41,7 +41,8 @@ export class AcmeAccount {
     if (location === undefined) throw new Error("its answer lacks the account's URL");
     account.#url = location;
     if (wanted.contact && !Bun.deepEquals(json.contact, wanted.contact)) {
-      // Let's Encrypt stores no contact, so this happens before each of its orders. No order depends on it.
+      // Update the contact address, and ignore a failure, since no order depends on it. Let's Encrypt stores no
+      // contact, so there this runs before every order.
       await account.post(location, wanted).catch(() => {});
     }
     return account;

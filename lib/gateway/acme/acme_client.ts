@@ -114,7 +114,8 @@ class AcmeOrders implements Orders {
       if (location === undefined) throw new Error("its answer lacks the order's URL");
       return location;
     } catch (error) {
-      // Another account may have ordered the old certificate, or a lost order replaces it already. Some authorities answer 500.
+      // Retry without `replaces`. The authority refuses it if another account ordered the old certificate, or if a lost
+      // order already replaces it. Some authorities then answer 500.
       const mayDropReplaces = error instanceof AcmeError && (!error.isTemporary || error.status === 500);
       if (replaces === undefined || !mayDropReplaces) throw error;
       return await this.create(host, undefined);

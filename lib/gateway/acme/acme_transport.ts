@@ -58,7 +58,8 @@ export class AcmeTransport {
 
   #note(headers: Headers): void {
     const dateMs = Date.parse(headers.get("date") ?? "");
-    // The header has whole seconds. Following it within that precision would make the time step back and forth.
+    // Adjust the clock offset only for a difference above 2 s. The `Date` header has whole seconds, so following it
+    // exactly would make the time step back and forth.
     if (Math.abs(dateMs - (this.nowMs ?? Infinity)) > 2 * SECOND) this.#offsetMs = dateMs - performance.now();
     const nonce = headers.get("replay-nonce");
     if (nonce !== null && this.nonces.push(nonce) > NONCES_MAX) this.nonces.shift();

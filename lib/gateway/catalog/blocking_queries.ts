@@ -1,13 +1,16 @@
 import { CellError, type Notifier } from "../../base/mod.ts";
 
-/** The maximum number of answers whose index is remembered while no client waits for them. */
+/** The maximum number of distinct Consul queries whose `X-Consul-Index` is remembered while no client waits on them. */
 export const REMEMBERED_MAX = 4096;
-/** How long answers are compared before yielding to the event loop. */
+/** How long the gateway checks blocking queries for changed answers before it yields to the event loop. */
 const SLICE_MS = 2;
-/** A pause between two slices, so that comparing takes a third of the processor at most. */
+/**
+ * The pause after each `SLICE_MS` of checking blocking queries for changes, so that the checks use at most a third of a
+ * core.
+ */
 const PAUSE_MS = 4;
 
-/** A body and its index. */
+/** A response body and its `X-Consul-Index`, which rises when the body changes. */
 export interface Indexed {
   readonly body: string;
   readonly index: number;
@@ -30,7 +33,7 @@ interface Watch {
  * the clients that it concerns. Indexes follow the wall clock and rise across restarts too.
  */
 export class BlockingQueries {
-  /** The marks of recent answers, least recently used first. */
+  /** The digest and index of recent answers, by query key, least recently used first. */
   readonly #remembered = new Map<string, Mark>();
   readonly #watches = new Map<string, Watch>();
   #held = 0;
@@ -46,7 +49,7 @@ export class BlockingQueries {
     void this.#follow();
   }
 
-  /** How many requests are held. */
+  /** The number of blocking queries that are waiting for a change. */
   get held(): number {
     return this.#held;
   }
@@ -136,7 +139,10 @@ export class BlockingQueries {
     return this.#lastIndex = Math.max(this.#lastIndex + 1, Date.now());
   }
 
-  /** Caches a mark. An evicted answer gets a new index, which wakes its client once without a change. */
+  /**
+   * Caches an answer's digest and index. An evicted answer later gets a new index, which wakes its client once without
+   * a change.
+   */
   #remember(key: string, mark: Mark): void {
     this.#remembered.delete(key);
     this.#remembered.set(key, mark);

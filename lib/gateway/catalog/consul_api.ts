@@ -107,7 +107,10 @@ function decoded(path: string): string {
   }
 }
 
-/** Without X-Consul-LastContact the Go client does not read the other headers. */
+/**
+ * Returns a JSON response with Consul's query headers. It includes X-Consul-LastContact, without which Consul's Go
+ * client does not read the other headers.
+ */
 function indexedResponse({ body, index }: Indexed): Response {
   return new Response(body, {
     headers: {

@@ -50,7 +50,9 @@ export interface Query {
   readonly question?: Question;
   /** The largest datagram that the client takes; absent without EDNS. */
   readonly payloadBytes?: number;
-  /** The response code, if the message itself decides it. */
+  /**
+   * The error code to reply with if the query is malformed or unsupported; absent if the question should be looked up.
+   */
   readonly refusal?: number;
 }
 
@@ -146,7 +148,7 @@ class MessageReader {
  */
 export function writeReply(query: Query, reply: Reply, bytesMax: number): Uint8Array {
   const total = reply.answers?.length ?? 0;
-  // No answer has fewer bytes than a header.
+  // An upper bound for the number of answers that fit: each answer record takes at least `HEADER_BYTES`.
   let tooMany = Math.min(total, Math.floor(bytesMax / HEADER_BYTES));
   const whole = writeMessage(query, reply, tooMany);
   if (whole.length <= bytesMax) return whole;

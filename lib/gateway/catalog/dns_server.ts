@@ -31,7 +31,10 @@ const QUERIES_PER_TURN = 32;
  * empty, so without a limit a fast client would starve calls.
  */
 export const DATAGRAMS_PER_TURN = 256;
-/** Further datagrams that wait for the next turn; the rest is dropped. A client that waits for its answers loses none. */
+/**
+ * The maximum number of DNS datagrams queued for the next event-loop turn. Further ones are dropped. A client that
+ * waits for its answers loses none.
+ */
 const DATAGRAMS_WAITING_MAX = 128;
 /** The attempts to find an ephemeral port that is free for both UDP and TCP. */
 const PORT_TRIES = 16;
@@ -84,7 +87,7 @@ async function listenUdp({ host, port }: ListenAddress, resolve: Resolve): Promi
   const listener = await openDatagramSocket({
     host,
     port,
-    // `receive` has a limit of its own.
+    // Turn off the socket's flood protection, because `receive` limits the datagrams itself.
     floodMin: Infinity,
     onDatagram: (bytes, fromPort, from) => receive({ bytes, from, fromPort }),
   });

@@ -22,7 +22,10 @@ type Records = readonly Answer[] | undefined;
 export class DnsZone {
   /** The nodes by id, and by lower-case name if that is a valid DNS name and unique. */
   readonly #nodes = new Map<string, ListedNode>();
-  /** The records that were asked for. Only names that exist are kept, so the listing bounds their number. */
+  /**
+   * A cache of the DNS records of queried service names. Only names that exist are cached, so the listing bounds its
+   * size.
+   */
   readonly #ofServices = new Map<string, Records>();
 
   /** `serial` is that of the SOA record; `random` gives numbers from 0 to below 1. */

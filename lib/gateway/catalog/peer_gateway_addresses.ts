@@ -42,7 +42,7 @@ export class PeerGateways {
     return new Map(known.flatMap(({ instance, address }) => address === undefined ? [] : [[instance.nodeId, address]]));
   }
 
-  /** Forgets the gateways that are gone, and asks the new ones. */
+  /** Forgets the gateways that are gone, and asks each new gateway for its HTTP address. */
   update({ instances, self }: ClusterState): void {
     const before = this.#known;
     this.#known = new Map();
@@ -69,7 +69,7 @@ export class PeerGateways {
         other.address = await this.#ask(other.instance);
         this.onLearned();
       } catch {
-        // Meanwhile its node's services are listed under this gateway.
+        // Ask that gateway again later. Meanwhile its node's services are listed under this gateway.
         setTimeout(() => this.#schedule(key), backoffMs(++other.failures, RETRY_MS_MIN, RETRY_MS_MAX)).unref();
       }
     }

@@ -35,7 +35,7 @@ export interface ListedNode {
   readonly check: Check;
 }
 
-/** One service at one gateway. */
+/** An entry of the catalog: a service, and the gateway through which HTTP clients reach its instances. */
 export interface Entry {
   readonly service: string;
   readonly node: ListedNode;

@@ -57,7 +57,10 @@ export function readCertificate(host: string, pem: CertificatePem): Certificate 
   };
 }
 
-/** As `readCertificate`, for one that is about to replace a working one: it also has to be valid now. */
+/**
+ * Like `readCertificate`, but also throws unless the certificate is valid now. It checks a user's certificate before
+ * that replaces a working one.
+ */
 export function checkOwnCertificate(host: string, pem: CertificatePem, nowMs: number): Certificate {
   const certificate = readCertificate(host, pem);
   const { notBeforeMs, notAfterMs } = certificate;

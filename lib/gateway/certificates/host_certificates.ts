@@ -7,7 +7,10 @@ import type { Renewer } from "./renewer.ts";
 
 /** The maximum number of hosts for which a node orders certificates. */
 export const ORDERED_HOSTS_MAX = 1000;
-/** A user's own certificate is reported this long before it expires, or in the last third of a shorter lifetime. */
+/**
+ * How long before its expiry a user-supplied certificate causes a warning. For a short-lived certificate, the warning
+ * starts in the last third of its lifetime.
+ */
 const OWN_WARNING_MS = 21 * DAY;
 
 /** A host, and the certificate that it is served with. */

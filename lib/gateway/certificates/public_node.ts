@@ -19,10 +19,16 @@ import { type PeerGateway, RecordExchange } from "./record_exchange.ts";
 import { type RecordFiles, RecordStore } from "./record_store.ts";
 import { Renewer, type RenewerOptions } from "./renewer.ts";
 
-/** The node counts as public for this long after its gateway's last poll, which covers a restart of the gateway. */
+/**
+ * How long the agent treats its node as public (serving HTTPS to the internet) after the gateway last polled for
+ * certificates. It covers a restart of the gateway.
+ */
 const POLL_GAP_MS_MAX = 5 * SECOND;
 const HOSTS_AT_ONCE = 4;
-/** How long the failures of an unpublished host are kept. It matches the authority's longest rate limit. */
+/**
+ * How long the record of failed certificate orders is kept for a host that is no longer published. It matches the
+ * authority's longest rate limit.
+ */
 const ATTEMPT_KEPT_MS = 7 * DAY;
 
 /** The dependencies of a `PublicNode`. */
@@ -119,7 +125,8 @@ export class PublicNode {
   /** See `DomainsApi.setCertificate`. */
   async setOwn(host: string, pem: CertificatePem | null): Promise<void> {
     const certificate = pem && checkOwnCertificate(host, pem, this.#nowMs());
-    // The new version has to follow the latest one of any node, whatever the clocks say.
+    // Fetch the other nodes' records first, so that the new record's version is higher than theirs even if the clocks
+    // differ.
     await this.exchange.run();
     await this.#store.put("own", host, "", certificate, this.#nowMs());
     await this.exchange.run();

@@ -3,7 +3,10 @@ import { CERTIFICATE_BATCH_MAX, type PeerApi } from "../../cluster/peer_api/mod.
 import type { RecordStore } from "./record_store.ts";
 import type { RecordText } from "./records.ts";
 
-/** The interval of the periodic exchange. Changes are sent at once, so it only repairs the effects of a partition. */
+/**
+ * The interval at which public nodes sync their certificate records. Changes are sent at once, so the periodic sync
+ * only repairs the effects of a partition.
+ */
 const EXCHANGE_MS = 1 * MINUTE;
 const RETRY_MS = 3 * SECOND;
 const PEERS_AT_ONCE = 16;
@@ -12,7 +15,7 @@ const PEERS_AT_ONCE = 16;
 export interface PeerGateway {
   readonly id: string;
   readonly name: string;
-  /** Whether it is among the managers of this node. */
+  /** Whether this node's `managers` setting allows the peer to manage it. Only such peers get certificate records. */
   readonly isManager: boolean;
   agent(): Pick<PeerApi, "certificateVersions" | "exchangeCertificates">;
 }
@@ -21,7 +24,7 @@ export interface PeerGateway {
 export class RecordExchange {
   /** The ids of the other public nodes that answered the last exchange. */
   peers: readonly string[] = [];
-  /** The names of the public nodes with which `managers` forbids an exchange. */
+  /** The names of the public nodes with which no certificates are shared, because a `managers` setting forbids it. */
   excluded: readonly string[] = [];
   #asked = "";
   #dueAtMs = -Infinity;

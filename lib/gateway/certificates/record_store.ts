@@ -16,7 +16,10 @@ export interface RecordFiles {
   remove(key: string): void;
 }
 
-/** The records of this node. A disk that fails stops no renewal: the records stay in memory, and `flush` tries again. */
+/**
+ * Holds this node's certificate records. A disk failure stops no renewal: the records stay in memory, and `flush` tries
+ * again.
+ */
 export class RecordStore {
   /** Counts the changes. */
   revision = 0;
@@ -56,7 +59,7 @@ export class RecordStore {
     return this.flush();
   }
 
-  /** Whether this node lacks a version of a record, and all later ones. */
+  /** Whether this node's copy of a record is missing, or older than `version`. */
   lacks({ key, version }: Pick<RecordText, "key" | "version">): boolean {
     return version > (this.#records.get(key)?.version ?? "");
   }

@@ -47,9 +47,12 @@ export interface RecordValues {
   account: Account;
   issued: Certificate;
   attempt: Attempt;
-  /** The answer to a node's last challenge. Its scope is the node's id, so two orders can be open. */
+  /**
+   * The key authorization for a node's latest HTTP-01 challenge. The record's key includes the node's id, so two nodes
+   * can each have an open order.
+   */
   challenge: string;
-  /** The user's own certificate; null after its removal. Its scope is empty. */
+  /** The certificate that the user supplied; null after its removal. The SCOPE part of its record key is empty. */
   own: Certificate | null;
 }
 

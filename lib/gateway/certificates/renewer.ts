@@ -7,7 +7,10 @@ import type { RecordStore } from "./record_store.ts";
 import type { Attempt, OpenOrder, RecordKind, RecordValues } from "./records.ts";
 import { afterFailure, currentAttempt, limitEndMs, orderTimeMs, scaledMs } from "./schedule.ts";
 
-/** How long a node waits for each public node that is ranked before it. An order takes a few seconds. */
+/**
+ * How long a node delays a due certificate order for each public node ranked before it by id, so that normally only the
+ * first node orders. An order takes a few seconds.
+ */
 const TURN_MS = 15 * SECOND;
 /** How often the authority is asked for renewal information, within these bounds on its `Retry-After`. */
 const INFO_MS_MIN = 1 * MINUTE;
@@ -38,7 +41,10 @@ export interface RenewerOptions {
 /** Gets and renews the certificate of one host. Its own fields are only timers and caches; the progress is in the records. */
 export class Renewer {
   #info: { serial: string; value: RenewalInfo | undefined; askAtMs: number } | undefined;
-  /** Since when, by the steady clock, the order is due and no node has changed the records. */
+  /**
+   * The last seen state of the host's records, and the monotonic time since which an order has been due without any
+   * node changing them.
+   */
   #waiting = { state: "", sinceMs: 0 };
   #outage: { replaces: string; count: number; error: string; untilMs: number } | undefined;
 
@@ -123,7 +129,7 @@ export class Renewer {
       value = await authority.renewalInfo(chain);
       waitMs = value?.retryAfterMs ?? INFO_MS_MAX;
     } catch (error) {
-      // A renewal needs no such information, and reports its own failure.
+      // Do not report this error: a renewal works without renewal information, and reports its own failures.
       waitMs = error instanceof AcmeError ? error.retryAfterMs ?? HOUR : OUTAGE_MS_MAX;
     }
     const askAtMs = steadyMs() + scaledMs(Math.min(Math.max(waitMs, INFO_MS_MIN), INFO_MS_MAX), certificate);
@@ -140,7 +146,7 @@ export class Renewer {
     try {
       const accountKey = resumed?.accountKey ?? await this.#accountKey();
       orders = await this.options.authority.signIn(accountKey);
-      // The authority's answer has corrected a wrong clock.
+      // Check again that the order is due, because the authority's response may have corrected a wrong clock.
       if (!this.#isOwnTurn() || (resumed === undefined && !await this.#claim())) return void (this.#outage = undefined);
       const certificate = await this.#complete(orders, attempt, resumed ?? await this.#create(orders, accountKey));
       await this.#share("issued", certificate);
@@ -163,8 +169,8 @@ export class Renewer {
   }
 
   /**
-   * Claims the order by rewriting the attempt, and returns whether this version stayed the latest. After an outage, all
-   * nodes try at once.
+   * Claims the certificate order for this node by rewriting the shared attempt record. Returns false if another node's
+   * write won. This picks one node when all retry at once after an outage.
    */
   async #claim(): Promise<boolean> {
     const shared = this.#share("attempt", this.#attempt);

@@ -22,7 +22,7 @@ export interface ClusterState {
   readonly instances: readonly CatalogInstance[];
   /** Services that are deployed on this node and not stopped. They may have no instance until a call starts one. */
   readonly deployed: readonly string[];
-  /** The deployed services that have no instance because nobody calls them. */
+  /** The deployed services that are scaled to zero because they get no calls. */
   readonly sleeping: readonly string[];
   /** Services of this node that `cell stop` has stopped. */
   readonly stopped: readonly string[];
@@ -35,7 +35,7 @@ export class ClusterView {
   #state: ClusterState;
   #text = "";
   #agent: AgentClient | undefined;
-  /** The last list of the agent's stream. */
+  /** The latest list of the cluster's instances that the agent has streamed. */
   #watched: readonly CatalogInstance[] | undefined;
   readonly #wake = new Notifier();
 
@@ -71,7 +71,7 @@ export class ClusterView {
       const agent = this.#agent ??= await this.#connect();
       this.#publish(agent === undefined ? this.#alone() : await this.#ask(agent));
     } catch {
-      // An agent that restarts or hangs leaves the last state standing; the next poll tells whether it has ended.
+      // Keep the last state if the agent restarts or hangs. The next poll finds out whether the agent has exited.
       void this.#agent?.close();
       this.#agent = undefined;
     }
@@ -101,7 +101,8 @@ export class ClusterView {
   async #ask(agent: AgentClient): Promise<ClusterState> {
     const [members, { services }] = await Promise.all([agent.members(), agent.status()]);
     const self = members.find(({ isSelf }) => isSelf)!;
-    // While the network is off, instances tell the agent nothing, and its stream is up to five seconds late.
+    // Ignore the streamed list while the network is off. Instances then do not announce themselves to the agent, so the
+    // stream is up to five seconds late.
     const watched = self.address === "" ? undefined : this.#watched;
     return {
       hasAgent: true,

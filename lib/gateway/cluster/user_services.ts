@@ -3,8 +3,8 @@ import type { RoleEntry } from "../../service/role/mod.ts";
 import type { ClusterState, ClusterView } from "./cluster_view.ts";
 
 /**
- * Lists the cluster's services other than roles, which it recognizes by name or species. Calls do not rely on this:
- * they check the schema of the instance itself.
+ * Lists the cluster's services other than Cell's built-in roles, which it recognizes by name or by species (schema
+ * hash). Calls do not rely on this: they check the schema of the instance itself.
  */
 export class UserServices {
   #last: { readonly state: ClusterState; readonly names: ReadonlySet<string> } | undefined;

@@ -13,11 +13,11 @@ export interface RouteEnv {
 
 /** The shared context that each part of the gateway receives. */
 export interface Gateway {
-  /** The service's name under which the gateway calls. */
+  /** The gateway's own service name, which the services that it calls see as their caller. */
   readonly name: string;
   readonly env: RoleHost["env"];
   readonly view: ClusterView;
-  /** The services in the view that are not roles. */
+  /** The cluster's services, without Cell's built-in roles. */
   readonly services: UserServices;
   /**
    * The routes of the HTTP listener, beside the calls. A path has one segment, or begins with `/_cell/`, which is no service's
@@ -29,14 +29,14 @@ export interface Gateway {
   readonly settings: GatewaySettings;
   /** Aborts when the gateway begins to stop: timers end, and requests that are held get their answer. */
   readonly stopping: AbortSignal;
-  /** The gate for an HTTP server at this address. */
+  /** Returns the `Gate` that checks the Host, origin and token of requests to an HTTP server at this address. */
   gateAt(address: ListenAddress): Gate;
   log(line: string): void;
 }
 
 /** The result of starting a part. */
 export interface StartedPart {
-  /** Answers the part's methods in `role_api.ts`. */
+  /** The part's implementations of the gateway's RPC methods, which `role_api.ts` declares. */
   readonly methods?: object;
   /** Called after the listeners have closed. Must enforce its own timeout. */
   stop?(): Promise<void> | void;

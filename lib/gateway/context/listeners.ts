@@ -5,7 +5,10 @@ import { lowPortAdvice } from "./low_port_advice.ts";
 
 /** A listener that could not be opened is tried again this often. */
 const RETRY_MS = 2 * SECOND;
-/** The retry interval while the old gateway stops. It frees its ports before it drains. */
+/**
+ * The interval at which a new gateway retries opening its ports while the gateway that it replaces stops. The old
+ * gateway frees its ports before it drains.
+ */
 const TAKEOVER_RETRY_MS = 50 * MS;
 const UNPRIVILEGED_PORT_MIN = 1024;
 
@@ -26,7 +29,10 @@ export interface Listener {
 export class Listeners {
   readonly #warnings = new Map<ListenerName, string>();
   readonly #open = new Map<ListenerName, { address: ListenAddress; listener: Listener }>();
-  /** Attempts that have failed beside the old gateway, which probably has their ports. */
+  /**
+   * Retries for the listeners that failed to open while the previous gateway process was running, and probably held
+   * their ports.
+   */
   readonly #postponed: (() => Promise<void>)[] = [];
   #isClosed = false;
 

@@ -1,6 +1,9 @@
 import type { UserServices } from "../cluster/mod.ts";
 
-/** The maximum number of missed services that are remembered. The names come from error data, so they need a bound. */
+/**
+ * The maximum number of services remembered as not running when a request needed them. The names come from error data,
+ * so they need a bound.
+ */
 const MISSES_MAX = 256;
 
 /** The requests for one service that got one HTTP status. */
@@ -25,7 +28,7 @@ export class RequestCounter {
   }
 
   onAnswer(name: string, status: number): void {
-    // The view may not have a service yet that has just answered.
+    // A successful response proves that the service exists, even if the cluster view does not list it yet.
     const service = this.#counts.has(name) || status < 300 || this.services.names.has(name) ? name : "";
     const own = this.#counts.get(service) ?? this.#counts.set(service, new Map()).get(service)!;
     own.set(status, (own.get(status) ?? 0) + 1);
@@ -38,7 +41,7 @@ export class RequestCounter {
     if (this.#missedAtMs.size > MISSES_MAX) this.#missedAtMs.delete(this.#missedAtMs.keys().next().value!);
   }
 
-  /** The services that requests have missed within the last `spanMs`. */
+  /** Returns the services that were not running when a request needed them within the last `spanMs`. */
   missed(spanMs: number): Set<string> {
     const sinceMs = performance.now() - spanMs;
     return new Set([...this.#missedAtMs].flatMap(([service, atMs]) => atMs >= sinceMs ? [service] : []));

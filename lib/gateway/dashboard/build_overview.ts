@@ -115,7 +115,10 @@ function serviceRow(name: string, { rows, places: reported, work, kept, troubles
   };
 }
 
-/** The nodes that should run a kept service and have nothing of it. */
+/**
+ * Returns a row for each node on which the cluster wants the service `kept` to run, but which does not report that
+ * service.
+ */
 function emptyPlaces(kept: KeptService | undefined, reported: readonly Place[]): Place[] {
   const nodeStatuses = kept?.holders.filter(({ node, wanted }) =>
     wanted > 0 && reported.every((place) => place.node !== node)

@@ -38,7 +38,7 @@ function traceOf(root: CollectedSpan, children: ReadonlyMap<string | null, reado
     isCut ||= rows.length === ROWS_MAX;
     if (isCut) return;
     const below = children.get(span.id) ?? [];
-    // Both sides of a call share a row.
+    // The caller's span and the handler's span of one call are shown as one row.
     const handler = below.length === 1 && below[0]!.kind === "handler" ? below[0] : undefined;
     const inner = handler ?? span;
     const innerMs = offsetMs + delayMs(span, inner);

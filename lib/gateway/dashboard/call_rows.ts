@@ -39,8 +39,8 @@ export function methodRows(work: readonly Work[]): MethodRow[] {
 }
 
 /**
- * Returns one row for each pair of services in `calls` whose called service is in `levels`. A row whose calls fail gets
- * the called service's level from `levels`. Callers that the viewer may not see are anonymized.
+ * Returns one row for each caller and callee in `calls`, if the callee is in `levels`, the health of each service. A
+ * row whose calls fail gets the callee's health. Callers that the viewer may not see are anonymized.
  */
 export function callRows(
   calls: readonly Call[],

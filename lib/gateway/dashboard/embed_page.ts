@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** The files of `page/` by name, the modules without their types. */
+/** Returns the name and text of each file in `page/`, with TypeScript transpiled to JavaScript. */
 export function pageFiles(): [name: string, text: string][] {
   const folder = join(import.meta.dir, "page");
   const transpiler = new Bun.Transpiler({ loader: "ts", target: "browser" });

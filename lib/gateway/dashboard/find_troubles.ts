@@ -9,9 +9,14 @@ import { countText, durationText } from "./page/number_format.ts";
 const RESTART_SHOWN_MS = 1 * MINUTE;
 /** Matches the warning about dead letters, which a node can have for a service that it does not run. */
 const DEAD_LETTERS = /^[a-z0-9-]+: \S+ has dead letters: /;
-/** Matches the warning about files that were set aside, which stay after their service has left the node. */
+/**
+ * Matches the warning about a service's data files that were set aside because they differed from the owner's copy. A
+ * node can have it after the service has left.
+ */
 const SET_ASIDE = /^[a-z0-9-]+: files that differed from the owner's /;
-/** The start of the data warning that means an outage. */
+/**
+ * The start of the health warning that a service cannot write its replicated data. The dashboard shows it as an outage.
+ */
 const WRITES_FAIL = "writes fail,";
 /** The start of a warning that is hidden, because it only repeats a setting and would never end. */
 const CHOSEN_RISK = "with min_copies = 1";
@@ -23,8 +28,8 @@ const HEADLINES: { readonly [state: string]: string } = {
 };
 
 /**
- * The troubles of a node as a whole. `places` are the services there that the viewer may see. `kept` are the names of the kept
- * services: the node may have a copy of their data without running them.
+ * Returns the problems of a node as a whole. `places` are the node's services that the viewer may see. `kept` names the
+ * services that the cluster places itself: the node may have a copy of their data without running them.
  */
 export function nodeTroubles(facts: NodeFacts, places: readonly Place[], kept: Iterable<string>): Trouble[] {
   const { member: { name, state, sinceMs }, report, error, isSilent } = facts;
@@ -97,7 +102,10 @@ export function instanceTroubles(
   return troubles;
 }
 
-/** Returns the trouble of a kept service that differs from its desired state. */
+/**
+ * Returns the problem to show if a kept service, which the cluster places on nodes itself, differs from its desired
+ * state.
+ */
 export function keptTroubles(kept: KeptService): Trouble[] {
   const { name, up, wanted, isStopped, isRollingOut, holders, problems } = kept;
   // A roll-out in progress is the first entry of `problems`, and is not a trouble by itself.
@@ -114,8 +122,8 @@ export function keptTroubles(kept: KeptService): Trouble[] {
 }
 
 /**
- * Returns a trouble if requests need a service that is stopped. Other causes of missed requests have their own
- * troubles.
+ * Returns the problem to show for a service that requests failed to reach, if the service is stopped. Other causes are
+ * reported elsewhere.
  */
 export function stopTroubles(service: string, places: readonly Place[], kept: KeptService | undefined): Trouble[] {
   if (!(kept?.isStopped ?? places.every(({ state }) => state === "stopped"))) return [];

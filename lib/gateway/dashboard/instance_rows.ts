@@ -17,10 +17,13 @@ const NO_WORK = { callsPerSecond: 0, errorsPerSecond: 0, p50Micros: null, p99Mic
 
 /** The row of an instance, and its service. */
 export type PlacedInstance = InstanceRow & { readonly service: string };
-/** A `PlaceRow` with its service, and the agent's reason for its state. */
+/** The state of one service on one node, with the service's name and the agent's reason for that state. */
 export type Place = PlaceRow & { readonly service: string; readonly reason: string | null };
 
-/** The instances of one node. Without a report they are those of `catalog`, which has all nodes. */
+/**
+ * Returns a row for each instance on one node. If the node has sent no report, its instances are taken from the
+ * cluster-wide `catalog`.
+ */
 export function instanceRows(facts: NodeFacts, catalog: readonly CatalogInstance[]): PlacedInstance[] {
   const { member: { id, name: node, state }, report } = facts;
   if (state === "left") return [];
@@ -76,9 +79,10 @@ function reportedRows(facts: NodeFacts, { readings, instances, problems }: NodeR
     const told = status?.state ?? "up";
     const state = told === "up" && facts.silentInstances.has(instance) ? "silent" : told;
     const { cpuShare, ...rates } = figuresOf(work.get(instance) ?? []);
-    // A worker of commit 5e40779 has no buckets. Its heartbeat has the percentiles since its start.
+    // A worker of commit 5e40779 reports no latency histogram, so use the percentiles since its start from its
+    // heartbeat.
     const load = reading?.counters?.totals === null && rates.callsPerSecond > 0 ? status?.load : undefined;
-    // The line of `cell health` has the error from the instance's log, too.
+    // Prefer the reason in the node's `cell health` line, which also includes the error from the instance's log.
     const lead = `${instance} is ${told}: `;
     return {
       ...unmeasured((status ?? reading)!.service, instance, facts.member.name, state),

@@ -4,7 +4,7 @@ import { NUCLEUS } from "../../host/home/mod.ts";
 import type { NodeFacts } from "../poller/mod.ts";
 import type { LogBatch, LogRow } from "./overview_types.ts";
 
-/** Lines are sent this often. */
+/** The interval at which batches of log lines are sent to the dashboard. */
 export const BATCH_MS = 250 * MS;
 /** The maximum number of lines in a batch, since more would stall the page. The newest are kept. */
 export const BATCH_ROWS_MAX = 250;
@@ -107,7 +107,8 @@ export class LogFeed implements Disposable {
         this.#add(member.name, line);
       }
     } catch (error) {
-      // A node that does not answer is among the troubles, and a service without a log has no lines yet.
+      // Other errors need no report: the dashboard already shows a node that does not answer, and a missing log only
+      // means that there are no lines yet.
       followed.isRefused = toCellError(error).code === "RESOURCE_EXHAUSTED";
     }
     followed.retryAtMs = nowMs + RETRY_MS;

@@ -28,7 +28,7 @@ export interface Trouble {
   detail: string | null;
 }
 
-/** An instance, or the place of one that is missing. */
+/** The dashboard's row for an instance, or for an instance that should run but is missing. */
 export interface InstanceRow extends Rates {
   instance: string;
   node: string;
@@ -52,7 +52,7 @@ export interface PlaceRow {
   up: number;
   wanted: number;
   releases: number[];
-  /** For a near replica, describes the calls that it was started for. */
+  /** If the cluster started this replica to be near its callers, describes the calls that caused it. */
   near?: string | undefined;
 }
 
@@ -69,7 +69,10 @@ export interface ServiceRow extends Rates {
   level: Level;
   up: number;
   wanted: number;
-  /** How the cluster keeps it: "3", "every-node". Null for a service that was deployed or run by hand. */
+  /**
+   * The service's `--keep` value, the replicas that the cluster maintains: "3", "every-node". Null for a service that
+   * was deployed or run by hand.
+   */
   keep: string | null;
   notes: string[];
   places: PlaceRow[];
@@ -91,7 +94,7 @@ export interface NodeRow {
   /** The total CPU use of the instances that are shown. */
   cpuShare: number;
   memoryBytes: number;
-  /** Why the node has no metrics, if the cause is not a trouble. */
+  /** Why the node has no metrics, unless `Overview.troubles` already reports the cause. */
   note: string | null;
 }
 

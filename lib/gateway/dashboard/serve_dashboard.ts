@@ -81,9 +81,9 @@ export function serveDashboard({ routes, view, requests, stopping }: Gateway, po
   routes.get("/_cell/page/:name", (c) => pageFile(files, c.req.param("name")));
   routes.get("/_cell/live", async ({ env: { grant }, req }) => {
     assertObserves(grant);
-    // The body of an answer to HEAD is never read, and never cancelled.
+    // Open no stream for HEAD: the runtime would neither read nor cancel its body, so it would stay open.
     if (req.raw.method === "HEAD") return new Response();
-    // The last poll may be seconds old. A poll that fails is among the troubles.
+    // Poll now, since the last poll may be seconds old. Ignore a failure, which the dashboard shows as a problem.
     await poller.pollHere().catch(() => {});
     if (req.raw.signal.aborted) return new Response();
     return stream(grant, SECOND, () => live(grant));

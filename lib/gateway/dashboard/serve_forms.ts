@@ -4,7 +4,10 @@ import { ServiceClients } from "../http/mod.ts";
 import { JSON_HEADERS, quoted, refusal } from "../http_mapping/mod.ts";
 import { methodForms } from "./method_forms.ts";
 
-/** Adds `/_cell/forms/SERVICE`. It takes POST, because it starts a service that sleeps. */
+/**
+ * Adds the route `/_cell/forms/SERVICE`, which describes the dashboard's forms for calling the service's methods. It
+ * requires POST, because it starts a service that is scaled to zero.
+ */
 export function serveForms(gateway: Gateway): StartedPart {
   const clients = new ServiceClients(gateway);
   gateway.routes.post("/_cell/forms/:service", async ({ env: { grant }, req }) => {

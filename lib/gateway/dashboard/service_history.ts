@@ -2,14 +2,17 @@ import { MINUTE, SECOND } from "../../base/mod.ts";
 import { figuresOf, type Work } from "../../service/inspect/mod.ts";
 import type { HistoryPart, Point } from "./overview_types.ts";
 
-/** The time that one point stands for. */
+/** The time span of one point in the dashboard's graphs. */
 export const STEP_MS = 10 * SECOND;
 /** The number of points kept: one hour. */
 export const POINTS_MAX = 60 * MINUTE / STEP_MS;
 /** The minimum number of points with calls from which a usual latency is computed. */
 const USUAL_POINTS_MIN = 6;
 
-/** The last hour of every service, in memory: about 20 KB each. */
+/**
+ * Keeps the last hour of call rates, error rates and latencies for the dashboard's graphs. It takes about 20 KB of
+ * memory per service.
+ */
 export class ServiceHistory {
   readonly #points = new Map<string, Point[]>();
   #steps = 0;

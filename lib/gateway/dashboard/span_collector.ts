@@ -20,7 +20,7 @@ interface NodeState {
   cursors: SpanCursors;
   /** When the node may be read next; Infinity while a read is in flight. */
   dueAtMs: number;
-  /** Why the last reading has failed. */
+  /** The error code of the last attempt to fetch the node's spans, if it failed. */
   failure?: Code | undefined;
 }
 

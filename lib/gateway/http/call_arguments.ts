@@ -64,7 +64,7 @@ export function argumentsOfQuery(query: string, method: Method, types: Definitio
     else if (at !== -1) json[at] = jsonOfTexts(name, texts, wholeType(params[at]!), types);
     else throw unknownName(name, method, fieldsType && namesWithin(fieldsType, types));
   }
-  // Without any field the codec can still say which are missing.
+  // Pass a required object even if it is empty, so that the codec's error names the missing fields.
   if (fieldsType !== undefined && (Object.keys(fields).length > 0 || !params[fieldsAt]!.optional)) {
     json[fieldsAt] ??= fields;
   }

@@ -25,7 +25,10 @@ import { STREAMS_PER_SOCKET, webSocketCall } from "./websocket_call.ts";
 import { itemsOf } from "./stream_input_parser.ts";
 import { END_ID, JSON_LINES, serverSentEvents, streamResponse } from "./stream_response.ts";
 
-/** Copying these is faster than reading an object for each answer. */
+/**
+ * The headers of a JSON result. The runtime copies a `Headers` instance faster than it converts a plain object for each
+ * response.
+ */
 const RESULT_HEADERS = new Headers(JSON_HEADERS);
 
 /** A request for `/SERVICE/METHOD` that has passed the gate. */
@@ -109,7 +112,8 @@ export class CallHandler {
     }
     const asking = this.clients.schemaOf(service, grant);
     const schema = await (http === undefined ? asking : asking.catch((error) => throwSiteOutage(error, service)));
-    // Only the proxy calls a proxy method: a client would choose its own address and Host.
+    // Hide the internal methods that carry proxied HTTP requests. A client that called one directly could forge its
+    // address and Host.
     if (Object.hasOwn(schema.methods, name) && !isProxyMethod(name)) {
       return { service, name, method: schema.methods[name]!, schema, grant, http };
     }

@@ -33,7 +33,10 @@ export function resultText(value: unknown, { method, schema }: Target): string {
   return jsonText(toJson(value, method.result, schema.types));
 }
 
-/** Throws INVALID_ARGUMENT unless the arguments fit. A stream's status is sent before its call could say so. */
+/**
+ * Throws INVALID_ARGUMENT unless the arguments match the method's types. Streaming calls need this early check, because
+ * their HTTP status may be sent before the call fails.
+ */
 export function assertArguments(args: readonly unknown[], { name, method, schema }: Target): void {
   const codec = codecs.get(method) ?? codecs.set(method, compileMethod(schema, name)).get(method)!;
   codec.args.encode(args as unknown[], new GrowableBuffer());

@@ -15,7 +15,7 @@ import { SiteHandler } from "./site_handler.ts";
 /** The allowed Host values. Other names are refused to prevent DNS rebinding. */
 const LOCAL_HOST = /^(?:(?:[\w-]+\.)*localhost|127\.0\.0\.1)(?::\d+)?$/i;
 
-/** Which service a local site shows, and where. */
+/** The options of `serveLocalSite`: the service to serve over HTTP on loopback, and the port. */
 export interface LocalSiteOptions {
   /** The service to serve. The calls to it are made under its own name. */
   readonly service: string;
@@ -31,8 +31,8 @@ export interface LocalSiteOptions {
  */
 export function serveLocalSite({ service, settings, port, log }: LocalSiteOptions): string {
   const stopping = new AbortController().signal;
-  // This view never follows the cluster. Only requests of sandboxed services need that, and this gate does not detect
-  // them.
+  // This view is never updated. Only the access check for sandboxed callers needs the cluster's state, and this
+  // listener does not detect such callers.
   const view = new ClusterView(parseNodeFile("node.toml", '[node]\nid = "local"'), stopping);
   const gate = new Gate({
     hosts: { serviceIn: () => undefined },

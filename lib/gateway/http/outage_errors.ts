@@ -21,8 +21,8 @@ export class Outage extends CellError {
 }
 
 /**
- * Converts the error of a call that no instance accepted. Only observers get the reason, which may contain nodes, paths
- * and log lines.
+ * Converts the error of a call that no instance accepted, for an HTTP client. Only a client that may see the service's
+ * logs gets the reason, which may contain nodes, paths and log lines.
  */
 export function unstartedError(error: CellError, service: string, grant: Grant): CellError {
   const { code, message, data } = grant.maySee(service) ? error : refusal(

@@ -15,7 +15,7 @@ import { NestingGauge } from "../../schema/json/mod.ts";
 import { HttpError, quoted, refusal } from "../http_mapping/mod.ts";
 import { ClientWaits } from "../proxy/mod.ts";
 
-/** The longest body, or line of a stream. */
+/** The maximum size of a request body, or of one line of a streamed request. */
 export const BODY_BYTES_MAX = 16 * MIB;
 /** The maximum total size of all long bodies that are being received. */
 export const RECEIVING_BYTES_MAX = 4 * BODY_BYTES_MAX;
@@ -95,7 +95,8 @@ export class RequestBodies {
     };
     const chunks = encodingOf(request) === "gzip" ? unpacked(chunksOf(request)) : chunksOf(request);
     const read = async (): Promise<Uint8Array | void> => {
-      // A stream of lines may be silent for any time, and the number of streams has its own limit.
+      // Wait for the next line without a timeout: a stream may be idle for any time, and the number of streams has its
+      // own limit.
       if (countedBytes === 0 && kind === "lines") return (await chunks.next()).value;
       if (countedBytes === 0) return (await this.#shortBodies.during(chunks.next(), heldBytes) ?? crowdedOut()).value;
       const leftMs = Math.max(0, beganAtMs + this.receiveMsMax - performance.now());
@@ -152,7 +153,7 @@ async function* chunksOf({ body }: Request): AsyncGenerator<Uint8Array, void, vo
 /** Decompresses gzip in the thread pool, only as far as the result is read. */
 async function* unpacked(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void> {
   try {
-    // A failure of either stream reaches the reader of the last one.
+    // The callback can ignore errors, because `pipeline` passes them on to the reader of its last stream.
     yield* pipeline(Readable.from(chunks, { highWaterMark: 1 }), createGunzip(), () => {});
   } catch (error) {
     if (!errorCode(error)?.startsWith("Z_")) throw error;

@@ -42,7 +42,8 @@ export async function serveHttp(gateway: Gateway): Promise<Required<Pick<Started
   const proxy = new HttpProxy({ name, trustedProxies: settings.trustedProxies, tracer, recorder, stopping, log });
   const sites = new SiteDirectory(view);
   await sites.follow(stopping);
-  // Anybody may visit a site. Visitors have their own budget for bodies, so that they cannot use up that of tokens.
+  // Anonymous visitors of sites get their own memory budget for request bodies, so that they cannot use up the budget
+  // of clients with tokens.
   const visitorCalls = new CallHandler(clients, stopping, tracer, recorder);
   const handlerFor = (gate: Gate): SiteHandler => new SiteHandler(view, gate, visitorCalls, proxy);
   const dispatcherAt = (address: ListenAddress): Dispatcher => {
@@ -52,7 +53,7 @@ export async function serveHttp(gateway: Gateway): Promise<Required<Pick<Started
   };
   let made: Dispatcher | undefined;
   await gateway.listeners.open("http", (address) => {
-    // The routes are added once, however often the port is tried.
+    // Create the dispatcher only once, because that adds routes, and opening the port may be retried.
     const dispatcher = made ??= dispatcherAt(address);
     const server = Bun.serve({
       hostname: address.host,
@@ -60,7 +61,8 @@ export async function serveHttp(gateway: Gateway): Promise<Required<Pick<Started
       development: false,
       reusePort: false,
       idleTimeout: IDLE_SECONDS,
-      // A stream of JSON lines has no end; `request_body.ts` has the limits.
+      // Disable the runtime's body limit, because a stream of JSON lines may be endless. `request_body.ts` enforces the
+      // limits.
       maxRequestBodySize: Number.MAX_SAFE_INTEGER,
       fetch: (request, server) => dispatcher.answer(request, server),
       websocket: SOCKET_HANDLER,
@@ -76,7 +78,7 @@ export async function serveHttp(gateway: Gateway): Promise<Required<Pick<Started
   };
 }
 
-/** Gives each request to a site, the probes, the calls or the routes. */
+/** Routes each HTTP request to a service's site, a health probe, a method call, or one of the gateway's own routes. */
 class Dispatcher {
   /** The paths of the routes, which take precedence over calls. */
   readonly #routed: ReadonlySet<string>;
@@ -114,7 +116,8 @@ class Dispatcher {
     const match = this.sites.find(host, target.path) ??
       this.sites.ofService(orElse(() => this.gate.serviceInHost(request), undefined) ?? hostName(host));
     if (match) return await this.#answerSite(request, server, target, match);
-    // Under `cell dev` such a name is meant for a service, which may have failed before its first release.
+    // Under `cell dev`, an unknown `*.localhost` name is meant for a service, which may have failed before its first
+    // release.
     if (DEV_VARIABLE in process.env && hostName(host).endsWith(".localhost")) {
       const why = `no service answers at ${quoted(hostName(host))}. The output of cell dev has the errors and the URLs`;
       return errorResponse(refusal("UNAVAILABLE", why));
@@ -155,7 +158,10 @@ class Dispatcher {
     return origin === undefined || response === undefined ? response : allowOrigin(response, origin);
   }
 
-  /** Notes the service of a call in `asked`, before the gate can refuse it. */
+  /**
+   * Answers a request that is for no site. For a method call it stores the service's name in `asked` before the access
+   * check, so that refused calls are counted too.
+   */
   #dispatch(
     request: Request,
     server: Server,
@@ -163,10 +169,11 @@ class Dispatcher {
     asked: { service?: string },
   ): Response | Promise<Response | undefined> {
     const { gate, gateway, calls } = this;
-    // Health checks of proxies have no token, and often no Host.
+    // Answer probes before any access check, because the health checks of proxies have no token, and often no Host.
     if (path === "/healthz" || path === "/readyz") return probeResponse(path, gateway);
     const inHost = gate.serviceInHost(request);
-    // A proxy that publishes one service publishes nothing else.
+    // If Host names a service, only that service's methods are reachable, so a proxy for one service exposes nothing
+    // else. The path may repeat the service's name.
     const isRepeated = inHost === undefined || path.startsWith(`/${inHost}/`);
     const [, name, method] = CALL_PATH.exec(isRepeated ? path : `/${inHost}${path}`) ?? [];
     if (name !== undefined && method !== undefined && (inHost !== undefined || !this.#routed.has(path))) {

@@ -8,9 +8,15 @@ import { assertListAdmits, type Grant } from "../access/mod.ts";
 import type { ClusterView, UserServices } from "../cluster/mod.ts";
 import { unstartedError } from "./outage_errors.ts";
 
-/** The maximum number of concurrent lookups of unknown names. Each asks the whole cluster. */
+/**
+ * The maximum number of concurrent lookups of service names that the gateway does not know. Each asks the whole
+ * cluster.
+ */
 export const SEARCHES_MAX = 16;
-/** The maximum number of streams per client. A connection carries 1,024 calls at once, and more would have to wait. */
+/**
+ * The maximum number of streams on one of the gateway's RPC clients. A connection carries 1,024 calls at once, and more
+ * would have to wait.
+ */
 const STREAMS_PER_CLIENT = 1000;
 /** The maximum number of open streams: half of the calls that one instance accepts. */
 export const STREAMS_MAX = 8000;
@@ -40,7 +46,10 @@ export class ServiceClients {
     },
   ) {}
 
-  /** The schema of a user's service; one that sleeps is started. Throws PERMISSION_DENIED for a role, and NOT_FOUND. */
+  /**
+   * Returns the schema of a user's service, and starts the service if it is scaled to zero. Throws PERMISSION_DENIED
+   * for a built-in role, and NOT_FOUND.
+   */
   async schemaOf(service: string, grant: Grant): Promise<Schema> {
     if (service === NUCLEUS) throw notForHttp(service);
     if (grant.caller !== undefined) await assertListAdmits(grant.caller, service, this.gateway.view);
@@ -100,7 +109,7 @@ export class ServiceClients {
     if (searches >= SEARCHES_MAX && !names.has(service)) throw refusal("NOT_FOUND", "the view does not have it");
     const client = this.clientOf(service);
     const connecting = client.schema().catch((error: unknown) => {
-      // Calls may still run on an instance that drains.
+      // Close the client only if it has no connections, because calls may still run on a draining instance.
       if (client.route().counters.connections === 0) {
         this.#clients.delete(service);
         void client.close();

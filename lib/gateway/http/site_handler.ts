@@ -10,7 +10,10 @@ import type { CallHandler, CallRequest } from "./call_handler.ts";
 import { allowOrigin, preflightResponse } from "./cors.ts";
 import { decodedSegment, type RequestTarget } from "./request_target.ts";
 
-/** Answers the requests for a service with `[cell.http]`: a call of a typed method below `methods`, and else by the proxy. */
+/**
+ * Answers the requests for a service with `[cell.http]`. A path below the prefix in its `methods` setting calls a typed
+ * method. Other requests go through the reverse proxy.
+ */
 export class SiteHandler {
   constructor(
     private readonly view: Gateway["view"],

@@ -1,8 +1,8 @@
 import { CellError, MINUTE } from "../../base/mod.ts";
 
 /**
- * How long a method may stop reading its input. A client's disconnect is queued behind unread data, and would never be
- * noticed.
+ * How long a method may leave its input stream unread before the call is cancelled. Without this limit, a client's
+ * disconnect would never be noticed, because it is queued behind the unread data.
  */
 const STALL_MS_MAX = 5 * MINUTE;
 

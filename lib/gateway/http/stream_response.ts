@@ -25,7 +25,10 @@ export interface StreamFormat {
   failure(error: CellError): string;
 }
 
-/** One value a line. The heartbeat is a blank before the next value, since many readers fail at an empty line. */
+/**
+ * The stream format with one JSON value per line. Its heartbeat is a space before the next value, since many readers
+ * fail on an empty line.
+ */
 export const JSON_LINES: StreamFormat = {
   type: "application/x-ndjson",
   opening: "",
@@ -68,7 +71,8 @@ export async function streamResponse(
       if (opening !== "") controller.enqueue(Buffer.from(opening));
     },
     async pull(controller): Promise<void> {
-      // The timer begins here: an answer that is never sent is neither read nor cancelled.
+      // Start the heartbeat only at the first read. A response that is never sent is neither read nor cancelled, so its
+      // timer would leak.
       heartbeat ??= setInterval(() => {
         if (controller.desiredSize! >= 0) controller.enqueue(Buffer.from(format.heartbeat));
       }, heartbeatMs);

@@ -5,10 +5,10 @@ import type { StreamingCall } from "./call_steps.ts";
 
 /** The maximum size of a message. Parsing takes many times its length in memory. */
 const MESSAGE_BYTES_MAX = 1 * MIB;
-/** A socket counts as this many streams. */
+/** The weight of one WebSocket call against the gateway's limits on open streams. */
 export const STREAMS_PER_SOCKET = 4;
 const NORMAL_CLOSURE = 1000;
-/** A failed call closes with this plus the HTTP status of its code. */
+/** The base of the WebSocket close code for a failed call. The error's HTTP status is added to it. */
 const FAILURE_CLOSURE = 4000;
 
 /**

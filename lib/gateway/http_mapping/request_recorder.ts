@@ -4,7 +4,10 @@ import { OpenSpan, SPAN_ID, TraceSampler } from "../../rpc/recording/mod.ts";
 const PLAIN_SEGMENT = /^(?:(?=.{0,24}$)[a-z]{0,15}(?:[._-][a-z]{1,15})*|v\d)$/;
 const PATH_LENGTH_MAX = 100;
 
-/** Begins the dashboard's traces of HTTP requests. Each service has its own sample, so a busy one hides no other. */
+/**
+ * Starts the dashboard's traces of HTTP requests. Each service is sampled separately, so a busy service does not crowd
+ * out the traces of others.
+ */
 export class RequestRecorder {
   readonly #samplers = new Map<string, TraceSampler>();
 

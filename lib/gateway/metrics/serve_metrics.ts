@@ -43,7 +43,7 @@ export function serveMetrics(
     const kept = poller.kept.filter(({ name }) => grant.maySee(name));
     const format = formatFor(c.req.header("accept"));
     const answered = requests.counts.filter(({ service }) => grant.maySee(service));
-    // `cell_agent_up` tells of an agent that does not answer.
+    // Ignore an error here: the metric `cell_agent_up` reports an agent that does not answer.
     const status = settings.isPublic ? await view.agent?.publicNode().catch(() => null) : null;
     const domains = (status?.domains ?? []).filter(({ services }) => services.some((service) => grant.maySee(service)));
     const text = exposition(metricFamilies({ accounts, kept, answered, domains, report, cluster: view.state }), format);

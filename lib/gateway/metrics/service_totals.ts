@@ -3,7 +3,7 @@ import { MINUTE } from "../../base/mod.ts";
 import { type Increase, Increases } from "../../service/inspect/mod.ts";
 import type { NodeReport } from "../poller/mod.ts";
 
-/** The upper bounds of the buckets: from 1 µs to 67 s. One more bucket has the rest. */
+/** The upper bounds of the latency histogram's buckets, from 1 µs to 67 s. One more bucket counts longer calls. */
 export const BOUNDS_MICROS: readonly number[] = Array.from({ length: 14 }, (_, step) => 4 ** step);
 /** A service that neither runs nor is deployed keeps its series for this long. */
 export const FORGET_MS = 60 * MINUTE;
@@ -31,7 +31,10 @@ export interface ServiceCounters {
 /** The totals in a form that JSON can carry. */
 export interface TotalsState {
   readonly accounts: readonly ServiceCounters[];
-  /** The readings and the restarts by instance that the accounts have counted. */
+  /**
+   * The last counter readings of each process, which `accounts` already includes. `restarts` has the same for restart
+   * counts.
+   */
   readonly readings: readonly ProcessReading[];
   readonly restarts: readonly (readonly [instance: string, count: number])[];
 }
@@ -97,7 +100,8 @@ function add(account: ServiceCounters, { calls, errors, cpuMs, outcomes }: Incre
     };
     outcome.sumMicros += durations.sumMicros;
     for (const [bucket, upper] of durations.upperMicros.entries()) {
-      // A worker counts whole microseconds: its bucket that ends at 3 has the calls below 4.
+      // Compare with `<`, because a worker counts whole microseconds: its bucket that ends at 3 has all calls below 4
+      // µs.
       const at = BOUNDS_MICROS.findIndex((bound) => upper < bound);
       outcome.counts[at === -1 ? BOUNDS_MICROS.length : at]! += durations.counts[bucket]!;
     }

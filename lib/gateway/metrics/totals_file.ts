@@ -10,7 +10,7 @@ export function readTotals(path: string, nowMs: number): ServiceTotals {
     format === FORMAT && hash === Bun.hash.crc32(text)
       ? new ServiceTotals(nowMs, JSON.parse(text) as TotalsState)
       : undefined;
-  // Prometheus sees counters that begin again, as after the restart of any program.
+  // Starting from zero is safe: Prometheus treats it as a counter reset, as after the restart of any program.
   return readJson(path, read) ?? new ServiceTotals(nowMs);
 }
 

@@ -31,7 +31,10 @@ export interface NotifyNodeOptions extends NotifyEnvironment {
   readonly path: string;
   readonly ended: AbortSignal;
   peers(): NotifyPeer[];
-  /** Whether this node has left its cluster or was removed. Its heartbeat would then hide the cluster's failure. */
+  /**
+   * Whether this node has left its cluster or was removed. It must then stop calling the heartbeat URL, or its calls
+   * would hide a failure of the cluster.
+   */
   isOut(): boolean;
   log(line: string): void;
 }

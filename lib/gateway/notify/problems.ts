@@ -5,17 +5,28 @@ import type { Problem } from "./core/mod.ts";
 /** The maximum number of problems. With `TITLE_LENGTH_MAX`, it bounds the state that the nodes exchange. */
 export const PROBLEMS_MAX = 128;
 const TITLE_LENGTH_MAX = 160;
-/** The headline of a line of `cell health`. A node or a service can have several of them, for unrelated reasons. */
+/**
+ * The generic headline that the dashboard gives every warning from `cell health`. A node or a service can have several
+ * such warnings, for unrelated reasons.
+ */
 const HEALTH_LINE = "has a problem";
 const FAILED_CALLS = /^(?:fails |had failed calls)/;
 const NO_SPARE_NODE = "no other node can take one";
-/** A trouble that does not name a node counts as an effect of its outage only if it begins this soon after the outage. */
+/**
+ * How soon after a node's outage a problem must begin to count as its effect, if the problem does not name that node.
+ */
 const ONSET_MS_MAX = 3 * MINUTE;
-/** An outage or an effect that is absent for longer is a new one when it returns. */
+/**
+ * How long a node's outage, or a problem attributed to it, is remembered after it disappears. If it returns later, it
+ * counts as new.
+ */
 const GAP_MS_MAX = 1 * MINUTE;
 const LEVELS: readonly Problem["level"][] = ["outage", "bad", "warn", "past"];
 
-/** Turns the dashboard's troubles into problems. It remembers which troubles began with an outage. */
+/**
+ * Groups the dashboard's `Trouble` entries into the problems that notifications report. It remembers which entries
+ * began with a node's outage.
+ */
 export class ProblemFinder {
   /** When each node's outage was first and last seen. */
   readonly #outages = new Map<string, { readonly firstMs: number; readonly lastMs: number }>();
@@ -38,7 +49,7 @@ export class ProblemFinder {
     return problemsByCause(byCause);
   }
 
-  /** The node of `away` that explains a trouble. */
+  /** Returns the unreachable node, from `away`, whose outage explains a trouble; undefined if none does. */
   #causeOf(trouble: Trouble, away: readonly string[], nowMs: number): string | undefined {
     const [key, missing] = [effectKeyOf(trouble), Number(/^misses (\d+)/.exec(trouble.headline)?.[1] ?? 0)];
     let node = evidentCause(trouble, away);
@@ -53,7 +64,10 @@ export class ProblemFinder {
   }
 }
 
-/** `byCause` has the troubles that are problems of their own under undefined, and the others under the node that is away. */
+/**
+ * Builds the problems to report. `byCause` groups the troubles by the unreachable node that caused them; independent
+ * troubles are under `undefined`.
+ */
 function problemsByCause(byCause: ReadonlyMap<string | undefined, readonly Trouble[]>): Problem[] {
   const problems = (byCause.get(undefined) ?? []).map((trouble): Problem => {
     const { nodes, headline, detail } = trouble;
@@ -78,21 +92,22 @@ function isOutage({ service, headline }: Trouble): boolean {
   return service === null && headline !== HEALTH_LINE;
 }
 
-/** The node of `away` that a trouble itself points to. */
+/** Returns the unreachable node, from `away`, that a trouble's own nodes or text identify as its cause. */
 function evidentCause({ nodes, instances, detail }: Trouble, away: readonly string[]): string | undefined {
   if (nodes.length > 0 && nodes.every((node) => away.includes(node))) return nodes[0];
   if (instances.length > 0) return undefined;
   if (detail?.includes(NO_SPARE_NODE)) return away[0];
-  // The owner of a service's data reports a missing copy by the name of its node.
+  // Look for a node's name in the text, because a warning about a missing data replica names its node only there.
   const words = detail?.split(/[.,:;]?(?:\s|$)/) ?? [];
   return away.find((node) => words.includes(node));
 }
 
 /** Whether an outage can cause such a trouble, as can other faults. */
 function mayFollowOutage({ level, service, nodes, instances, headline }: Trouble): boolean {
-  // The remaining nodes carry more load, and the store now waits for its slowest member.
+  // An outage can make calls fail: the remaining nodes carry more load, and the Raft store now waits for its slowest
+  // member.
   if (FAILED_CALLS.test(headline) && (level === "warn" || service === "consensus")) return true;
-  // A kept service lacks a replica that no other node can take.
+  // An outage can also leave a service short of a replica that the cluster cannot place on any other node.
   return instances.length === 0 && nodes.length === 0 && level === "bad";
 }
 

@@ -9,8 +9,9 @@ import { mergeStates, NO_STATE, type SharedState } from "./core/mod.ts";
 const FILE_BYTES_MAX = 1 * MIB;
 
 /**
- * The state in an envelope that is sealed for this node. The file at `path` exists only while a URL is set, which tells a starting
- * agent to load this code. Without a URL, a second file keeps the removed ids for nodes that were off.
+ * Stores the notification state, encrypted for this node. The file at `path` exists only while a webhook URL is set,
+ * which tells a starting agent to load this module. Otherwise a second file keeps the ids of removed URLs, for nodes
+ * that were down during the removal.
  */
 export class StateFile {
   readonly #key: SealKey;

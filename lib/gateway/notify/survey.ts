@@ -26,7 +26,8 @@ export class Survey {
     const nodes = members.map((member) =>
       (this.#nodes.get(member.id)?.tracker ?? new NodeReportTracker()).facts(member, performance.now())
     );
-    // Without a usual latency, no service "is slow". Slowness that makes calls fail is reported as those failures.
+    // Supply no baseline latency, so that slowness alone causes no notification. Slowness that makes calls fail is
+    // reported as those failures.
     const usualP99Micros = (): undefined => undefined;
     const sources = { nodes, catalog, kept, missed: new Set<string>(), rttMs: new Map(), usualP99Micros };
     return this.#finder.problemsOf(buildOverview(sources, () => true).troubles, performance.now());

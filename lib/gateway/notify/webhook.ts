@@ -6,7 +6,7 @@ import { BODY_HEADERS, bodyOf } from "./message_body.ts";
 
 const REQUEST_MS_MAX = 10 * SECOND;
 const URL_LENGTH_MAX = 2048;
-/** A login whose password has one of the characters that end the host. */
+/** Matches a URL whose password contains an unescaped `/`, `?` or `#`, at which a URL parser would end the host. */
 const UNESCAPED_LOGIN = /^https?:\/\/[^/?#@]*:[^/?#]*[/?#].*@/i;
 
 /** The URL in its normal form. Throws INVALID_ARGUMENT, without quoting it. */
@@ -42,7 +42,10 @@ export function domainOf(url: string): string {
   return isIP(hostname) ? hostname : hostname.split(".").slice(-2).join(".");
 }
 
-/** Posts the lines, or calls a heartbeat. The outcome quotes neither the answer nor the runtime, as both may repeat the URL. */
+/**
+ * Posts `lines` to a webhook, or calls a heartbeat URL. The outcome quotes neither the response nor the runtime's
+ * error, because both may contain the secret URL.
+ */
 export async function callWebhook(
   { kind, url }: Pick<Destination, "kind" | "url">,
   lines: readonly string[],

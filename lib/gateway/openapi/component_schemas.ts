@@ -15,7 +15,8 @@ export class ComponentSchemas extends JsonSchemas {
   }
 
   override of(type: Type): JsonSchema {
-    // Generators cannot resolve such a reference. Hide it in `then`, which they ignore and validators obey.
+    // Client generators cannot resolve a reference by which a list contains itself. Hide it in `then`, which they
+    // ignore and validators obey.
     if (this.#listCycleRefs.has(type)) return { if: {}, then: super.of(type) };
     // Generators require an item type even for the empty tuple.
     if (type.kind === "tuple" && type.items.length === 0 && !type.rest) return { ...super.of(type), items: {} };
@@ -28,7 +29,7 @@ export class ComponentSchemas extends JsonSchemas {
     if (objects === undefined || objects.members.some(({ values }) => values.some((tag) => typeof tag !== "string"))) {
       return undefined;
     }
-    // In `Shape | null` the discriminator belongs to `Shape`.
+    // Add a discriminator only if two or more members contain objects. In `Shape | null`, it belongs to `Shape` itself.
     if (union.members.filter((member) => this.#hasObject(member)).length < 2) return undefined;
     const refOf = (type: Type): JsonSchema => this.of({ kind: "ref", name: this.#names.get(type)! });
     const mapping = objects.members.flatMap(({ type, values }) => values.map((tag) => [tag, refOf(type)["$ref"]]));

@@ -31,7 +31,10 @@ export interface DocumentOptions {
   readonly silent: readonly string[];
 }
 
-/** The OpenAPI 3.1 document of these services. Its version changes when one of their species does. */
+/**
+ * Returns the OpenAPI 3.1 document of these services. Its version changes whenever a service's species (schema hash)
+ * does.
+ */
 export function openApiDocument(services: readonly Schema[], { needsToken, silent }: DocumentOptions): object {
   const written = services.map((schema) => {
     const { methods, types } = nameUnionMembers(withoutProxyMethods(schema));

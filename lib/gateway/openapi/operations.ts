@@ -90,7 +90,10 @@ function itemsBody({ params }: Method, schemas: JsonSchemas): object {
   };
 }
 
-/** The fields of the only parameter if that is one plain object, else the parameters. */
+/**
+ * Returns a method's OpenAPI query parameters: the fields of its only parameter if that is a plain object, or else its
+ * parameters.
+ */
 function queryParameters(method: Method, schemas: JsonSchemas): object[] {
   const { types } = schemas;
   const only = method.params[fieldsParam(method, types)];

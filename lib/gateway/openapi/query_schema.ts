@@ -15,7 +15,7 @@ export function querySchema(type: Type, schemas: JsonSchemas): JsonSchema {
   const json = { type: "string", contentMediaType: "application/json", contentSchema: schemas.of(type) };
   if (words.length === 0) return json;
   const word = schemas.of({ kind: "union", members: words });
-  // Where a string fits, the gateway reads no JSON.
+  // If the type allows any string, omit the JSON form, because the gateway then never parses the value as JSON.
   return words.some(({ kind }) => kind === "string") ? word : { anyOf: [word, json] };
 }
 

@@ -5,7 +5,7 @@ import type { Gateway } from "../context/mod.ts";
 import type { Grant } from "../access/mod.ts";
 import { openApiDocument } from "./openapi_document.ts";
 
-/** A service that does not answer within this is left out. */
+/** The timeout for fetching a service's schema. A service that takes longer is left out of the OpenAPI document. */
 const SCHEMA_MS_MAX = 10 * SECOND;
 
 /** Adds `/openapi.json`. `?service=NAME`, which may be repeated, chooses services; each of these has to answer. */

@@ -60,7 +60,7 @@ interface Other {
 
 /** Polls all nodes again and again until the gateway stops. */
 export class ClusterPoller {
-  /** The services that the cluster keeps. */
+  /** The kept services: those that the cluster places on nodes and keeps running. */
   kept: readonly KeptService[] = [];
   /** By node id, the estimated round trip from this node. */
   rttMs: ReadonlyMap<string, number> = new Map();
@@ -95,7 +95,7 @@ export class ClusterPoller {
   /** Every member, sorted by name. */
   nodes(): NodeFacts[] {
     const nowMs = performance.now();
-    // The view keeps the age that a member's state had when it changed.
+    // Prefer the polled members, because the cluster view updates `sinceMs` only when a member's state changes.
     const fresh = new Map(this.#members.map((member) => [`${member.id} ${member.state}`, member]));
     return this.view.state.members.map((member) => {
       const tracker = member.isSelf ? this.#here : this.#others.get(member.id)?.tracker ?? new NodeReportTracker();
@@ -103,7 +103,10 @@ export class ClusterPoller {
     });
   }
 
-  /** A report of this node that begins after this call. Callers share it, so any number of them costs two polls at most. */
+  /**
+   * Returns a report of this node from a poll that starts after this call. Concurrent callers share polls, so they
+   * cause at most two.
+   */
   pollHere(detail: ReportDetail = "full"): Promise<NodeReport> {
     if (this.#polling === undefined) {
       return this.#polling = this.#pollHere(detail).finally(() => this.#polling = undefined);
@@ -139,7 +142,7 @@ export class ClusterPoller {
       const nowMs = performance.now();
       const isWatched = this.#watchers > 0;
       const detail = isWatched ? "full" : "counts";
-      // Timers come a little early or late.
+      // Allow half a tick of tolerance, because timers fire a little early or late.
       const isDue = (atMs: number, everyMs: number) =>
         nowMs - atMs > (isWatched ? WATCHED_MS : everyMs) - WATCHED_MS / 2;
       if (isDue(hereAtMs, HERE_MS)) {
@@ -213,7 +216,7 @@ export class ClusterPoller {
     if (detail === "counts") return await askDeployed(agent, detail);
     const [deployed] = await Promise.all([
       askDeployed(agent, detail),
-      // An older agent lacks the last two.
+      // Ignore failures, because an older agent lacks the methods `fleet` and `coordinates`.
       Promise.allSettled([
         agent.members().then((members) => this.#members = members),
         agent.fleet().then(({ services }) => this.kept = services),

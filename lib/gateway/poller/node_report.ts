@@ -11,7 +11,7 @@ export interface Deployed {
   readonly problems: readonly string[];
 }
 
-/** One node at one moment. */
+/** The result of polling one node: its services, instances, health warnings and process counters. */
 export interface NodeReport extends Deployed {
   readonly readings: readonly ProcessReading[];
 }
@@ -19,7 +19,10 @@ export interface NodeReport extends Deployed {
 /** The `Deployed` of a node without an agent. */
 export const NOTHING_DEPLOYED: Deployed = { services: [], instances: [], problems: [] };
 
-/** "counts" is what the graphs and the totals need. It leaves out `problems`, for which an agent has to call its roles. */
+/**
+ * How much to ask a node for. "counts" is enough for graphs and metrics. It omits the health warnings, for which the
+ * agent must call its built-in services.
+ */
 export type ReportDetail = "full" | "counts";
 
 /** Asks an agent for its services, instances and problems, using only methods that every version has. */
@@ -36,7 +39,8 @@ export async function askDeployed(agent: AgentMethods, detail: ReportDetail): Pr
 export async function readHere(): Promise<{ live: ProcessReading[]; ended: ProcessReading[] }> {
   const live = await readProcesses();
   const ended = takeFinalCounters();
-  // A restarted in-process role has the same name and pid as its predecessor, so it is skipped until the next poll.
+  // Skip a live reading until the next poll if an ended process has the same name and pid. That happens when a built-in
+  // service restarts inside the agent's process.
   const hasEnded = (one: ProcessReading) =>
     ended.some(({ instance, pid }) => instance === one.instance && pid === one.pid);
   return { live: live.filter((one) => !hasEnded(one)), ended };

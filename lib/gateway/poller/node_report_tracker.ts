@@ -32,9 +32,9 @@ export interface NodeFacts {
   /** By instance, the time since its agent had to start it again. */
   readonly restartedMs: ReadonlyMap<string, number>;
   readonly calls: readonly Call[];
-  /** The work of about the last `spanMs` before the report. */
+  /** Returns the call statistics of the node's processes for about the last `spanMs` before the report. */
   work(spanMs?: number): Work[];
-  /** The work of the last `RECENT_MS_MAX`, of the instances that had errors in it. */
+  /** Returns the call statistics for the last `RECENT_MS_MAX`, for the instances that had errors in that time. */
   failingWork(): Work[];
 }
 

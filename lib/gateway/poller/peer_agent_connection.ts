@@ -55,7 +55,7 @@ export class PeerAgentConnection {
   close(): void {
     void this.#agent?.then((agent) => agent.close()).catch(() => {});
     this.#agent = undefined;
-    // The node may come back with a newer version.
+    // Try the method `readings` again after reconnecting, because the node may have been upgraded.
     this.#hasReadings = true;
   }
 

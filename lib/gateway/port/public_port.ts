@@ -62,8 +62,9 @@ export class PublicPort {
   }
 
   /**
-   * Opens the port, or joins the gateway that this process replaces. Clients come at once, so `certificates` has to be
-   * complete. The host "::" takes IPv4, too. Throws the runtime's error, such as EADDRINUSE or EACCES.
+   * Opens the port, or shares the listening socket of the gateway that this process replaces. Clients connect at once,
+   * so `certificates` must be complete. The host "::" accepts IPv4 too. Throws the runtime's error, such as EADDRINUSE
+   * or EACCES.
    */
   static async open(
     wanted: ListenAddress,
@@ -140,7 +141,8 @@ export class PublicPort {
       ...this.handlers,
       fetch: async (request, server) => {
         const response = await this.handlers.fetch(request, server);
-        // The runtime leaves this header out on HTTP/2.
+        // Ask clients to reconnect while the port is closing. This is safe on HTTP/2, where the runtime omits the
+        // header.
         if (this.#accepting === undefined) response?.headers.set("Connection", "close");
         return response;
       },

@@ -6,7 +6,10 @@ const POLL_MS = 20 * MS;
 
 type Server = Pick<Bun.Server<unknown>, "stop">;
 
-/** Servers that accept no more. Each is stopped, which frees its certificates, when its last connection has ended. */
+/**
+ * Holds the HTTP servers that no longer accept connections. Each is stopped, which frees its certificates, when its
+ * last connection has ended.
+ */
 export class RetiredServers {
   /** The connections of each server, as the kernel lists them, since the runtime does not count them. */
   readonly #connections = new Map<Server, OwnSocket[]>();

@@ -53,7 +53,8 @@ export class SocketHandover {
   async #requestAt(path: string): Promise<ListeningSocket | undefined> {
     const mailbox = new DescriptorMailbox(this.#pathOf(process.pid, "mailbox"));
     try {
-      // Dialling also fails if the owner is so quick that it has hung up already.
+      // Ignore a connection error and check the mailbox anyway: the old gateway may already have sent the socket and
+      // hung up.
       await untilHungUp(path).catch(() => {});
       let socket: ListeningSocket | undefined;
       mailbox.empty(({ descriptors: [fd] }) => {

@@ -1,33 +1,43 @@
 /**
- * Keeps a browser on one release while a site has a canary. A page names scripts and styles that only its own release has, so
- * the gateway draws a lot for each visitor at the first page, and stores it in a cookie. Other clients are split by request.
+ * Keeps a browser on one release while a site has a canary, because a page refers to scripts and styles that only its
+ * own release has. At a visitor's first page, the gateway stores a number (the visitor's "lot") in a cookie, and that
+ * number selects the release. Other clients are split by request.
  */
 import type { KeptCanary } from "../../rpc/routing/mod.ts";
 
 const LOTS = 10_000;
-/** Steps of the golden ratio spread the lots evenly, so that the canary of a site with few visitors gets its share too. */
+/**
+ * The step between the numbers ("lots") that assign successive visitors to a release. The golden ratio spreads them
+ * evenly, so that a canary gets its share even of a few visitors.
+ */
 const LOT_STEP = 6_181;
 const PREVIOUS_RELEASE_LOT = 0;
 const CANARY_LOT = (LOTS - 1) / LOTS;
 
-/** The release of a browser's request. See `RemoteCallOptions.trialLot`. */
+/**
+ * Selects the release that serves a browser's request during a canary. For `lot`, a number from 0 to 1, see
+ * `RemoteCallOptions.trialLot`.
+ */
 export interface Visit {
   readonly lot: number;
   /** Whether the request asks for a page during a canary. */
   readonly isPage?: boolean;
-  /** For a script, a style or an image: the lot of the other release, which is asked after a 404. */
+  /** For a script, a style or an image: a value of `lot` that selects the other release, which is tried after a 404. */
   readonly otherLot?: number;
-  /** The `Set-Cookie` header for a lot that has just been drawn. */
+  /** The `Set-Cookie` header that keeps a new visitor on the selected release. */
   readonly setCookie?: string;
 }
 
-/** Draws the visitors' lots, and reads them from their cookies. */
+/** Assigns each browser to a site's canary or to its previous release, and remembers the choice in a cookie. */
 export class CanaryCookies {
   #lastLot = Math.floor(Math.random() * LOTS);
 
   constructor(private readonly canaryOf: (service: string) => Pick<KeptCanary, "release" | "share"> | undefined) {}
 
-  /** Returns undefined for a request that may go to any release. */
+  /**
+   * Selects the release for a request from its canary cookie, or assigns one to a new visitor. Returns undefined if the
+   * request may go to any release.
+   */
   visitOf(service: string, request: Request): Visit | undefined {
     const { headers } = request;
     const name = `cell-canary-${service}`;
@@ -35,7 +45,7 @@ export class CanaryCookies {
     const isPage = headers.get("accept")?.startsWith("text/html") === true;
     const isAsset = !isPage && asksForAsset(request);
     const canary = isPage || isAsset || cookie !== undefined ? this.canaryOf(service) : undefined;
-    // Both releases still run during the roll-out that follows a canary.
+    // Keep following the cookie after the canary has ended, because both releases still run during the roll-out.
     if (canary === undefined) return cookie && { lot: cookie.lot };
     const stored = cookie?.release === canary.release ? cookie.lot : undefined;
     if (isAsset) {
@@ -69,7 +79,10 @@ function asksForAsset({ method, headers, url }: Request): boolean {
   return destination === null ? /^[^?]*\.\w{2,5}(?:\?|$)/.test(url) : destination !== "empty";
 }
 
-/** The cookie has the canary's release number beside the lot, so that each canary draws other visitors. */
+/**
+ * Parses the canary cookie: the number that selects the visitor's release, and the canary for which it was assigned.
+ * Each new canary assigns visitors afresh.
+ */
 function readCookie(name: string, headers: Headers): { release: number; lot: number } | undefined {
   const cookies = headers.get("cookie");
   if (!cookies?.includes(name)) return undefined;

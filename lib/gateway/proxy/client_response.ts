@@ -21,7 +21,7 @@ const SILENT_EVENTS_MS = 100 * MS;
 const EMPTY_LINE = Uint8Array.of(0x0a);
 const WITHOUT_BODY: ReadonlySet<number> = new Set([204, 205, 304]);
 
-/** The items of a call that answers a request. */
+/** The parts of a service's HTTP response, as they arrive over the proxy's RPC stream. */
 export interface ResponseSource {
   next(): Promise<ResponsePart | undefined>;
   finish(): void;
@@ -39,7 +39,7 @@ export interface ResponseTarget {
   onBroken(error: unknown): void;
 }
 
-/** Turns the items of calls into the responses for clients. */
+/** Builds HTTP responses for clients from the response parts that services stream to the proxy. */
 export class ClientResponses {
   /** The function that ends each waiting response, the longest wait first. */
   readonly #waiting = new Set<() => void>();

@@ -7,12 +7,12 @@ export const REQUEST_BYTES = 8 * KIB;
 /** The memory that a long waiting response holds: its buffered body, or the flow-control window of its call. */
 const RESPONSE_BYTES = 256 * KIB;
 /**
- * Garbage is collected after evicting waits of this total size. The runtime would let it grow to four times the live
- * heap.
+ * Garbage collection is forced after evicting stalled requests of this total size. The runtime would let the garbage
+ * grow to four times the live heap.
  */
 const GARBAGE_BYTES_MAX = 16 * MIB;
 
-/** The waits of one client. */
+/** The requests and responses that are waiting for one client to send or read. */
 interface Client {
   readonly name: string;
   /** The bytes of each wait, by the function that ends it. The longest wait is first. */
@@ -21,9 +21,9 @@ interface Client {
 }
 
 /**
- * Bounds the memory of requests that wait for their clients. Beyond the bound, the client that holds the most loses its longest
- * wait. The runtime's timeout cannot do this. It applies to a whole HTTP/2 connection, where a ping keeps 256 stalled requests
- * alive.
+ * Bounds the memory of requests that wait for slow clients. Above the bound, it aborts the oldest waiting request of
+ * the client that holds the most memory. The runtime's idle timeout cannot do this: it applies to a whole HTTP/2
+ * connection, where a ping keeps 256 stalled requests alive.
  */
 export class ClientWaits {
   readonly #clients = new Map<string, Client>();
@@ -31,7 +31,8 @@ export class ClientWaits {
   #garbageBytes = 0;
 
   /**
-   * Registers a wait that holds `bytes`. `end` is called if it is evicted. Waits without a name count as one client's.
+   * Registers a request that holds `bytes` while it waits for the client `name`. `end` is called to abort it if memory
+   * runs short. All requests without a name count as one client's.
    */
   add(end: () => void, bytes: number, name: string = ""): void {
     const heldBytes = bytes + REQUEST_BYTES;
@@ -72,7 +73,10 @@ export class ClientWaits {
     });
   }
 
-  /** Wraps a response so that it is reset if it is evicted. It becomes a stream, and so loses its Content-Length. */
+  /**
+   * Wraps a response so that it can be aborted if its client reads too slowly and memory runs short. It becomes a
+   * stream, and so loses its Content-Length.
+   */
   watched(response: Response, left: AbortSignal, client: string): Response {
     const { status, headers, body } = response;
     if (body === null || left.aborted) return response;
@@ -100,7 +104,8 @@ export class ClientWaits {
         cancel();
       }
     };
-    // While a client does not read, the runtime notices the failure of a direct stream only.
+    // Use Bun's "direct" stream type. It is the only one whose failure the runtime notices while the client is not
+    // reading.
     return new Response(new ReadableStream({ type: "direct", pull, cancel } as never), { status, headers });
   }
 }

@@ -33,7 +33,7 @@ export const RETRY_AFTER: Record<string, string> = { "Retry-After": "5" };
 /** The maximum number of log lines about failed requests per minute. */
 const LOG_LINES_MAX = 20;
 const UPGRADED = 101;
-/** The client has left, so only the counters see this status. */
+/** The status recorded for a request whose client has disconnected. No client receives it. */
 const CLIENT_CLOSED = 499;
 
 /** The settings of a proxy. */
@@ -59,7 +59,7 @@ export interface SiteRequest {
   readonly signal: AbortSignal;
   /** Whether text is compressed for a client that accepts it. @default false */
   readonly compresses?: boolean;
-  /** The visitor's lot during a canary. `answer` sets it. */
+  /** The number that assigns the visitor to the canary or to the previous release. `HttpProxy.answer` sets it. */
   readonly trialLot?: number;
 }
 
@@ -123,7 +123,10 @@ export class HttpProxy {
     return await this.#respond(asked, first, call);
   }
 
-  /** Returns `notFound` unless the other release has the file, so that a failing canary does not turn a 404 into its error. */
+  /**
+   * Retries a request that got a 404 on the other release during a canary. Returns `notFound` unless that succeeds, so
+   * that a failing canary does not turn a 404 into another error.
+   */
   async #askOtherRelease(asked: SiteRequest, notFound: Response): Promise<Response> {
     const other = await this.#request(asked).catch((error: unknown) => void this.#logFailure(asked, error));
     asked.server.timeout(asked.request, IDLE_SECONDS);
@@ -158,7 +161,8 @@ export class HttpProxy {
       if (this.options.stopping.aborted) return statusResponse(503, RETRY_AFTER);
       const headers = headersOf(response.head);
       for (const name of ["sec-websocket-accept", "sec-websocket-extensions", "content-length"]) headers.delete(name);
-      // The runtime would choose the first subprotocol that the client offers, where the service has chosen none.
+      // Remove the client's offer. Otherwise the runtime would accept its first subprotocol if the service has chosen
+      // none.
       request.headers.delete("sec-websocket-protocol");
       isUpgraded = server.upgrade(request, { data: socket.client, headers });
       if (!isUpgraded) return statusResponse(400, { "Sec-WebSocket-Version": "13" });

@@ -1,7 +1,10 @@
 import type { RemoteService } from "../../rpc/routing/mod.ts";
 import { refusal } from "../http_mapping/mod.ts";
 
-/** The maximum number of calls per lane. A connection carries 1,024 at once, and more would have to wait. */
+/**
+ * The maximum number of calls on one lane, an RPC client of the proxy. A connection carries 1,024 calls at once, and
+ * more would have to wait.
+ */
 const CALLS_PER_LANE = 1000;
 /** The maximum number of requests and WebSockets in flight at one gateway. */
 export const CALLS_MAX = 30_000;

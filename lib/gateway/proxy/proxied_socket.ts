@@ -67,7 +67,7 @@ export class ProxiedSocket implements ClientStream {
 
   #pass({ kind, bytes, code }: SocketMessage): Promise<void> | void {
     if (kind === "binary") return this.client.send(bytes);
-    // A TextDecoder would drop a leading U+FEFF.
+    // Decode with Buffer, because a TextDecoder would drop a leading U+FEFF.
     const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
     return kind === "text" ? this.client.send(text) : this.client.close(code, text);
   }

@@ -1,7 +1,10 @@
 import { type CellError, type Code, toCellError } from "../../base/mod.ts";
 import type { RemoteCallOptions, RemoteService } from "../../rpc/routing/mod.ts";
 
-/** The maximum attempts of a call. During a swap, several instances in a row may be draining. */
+/**
+ * The maximum number of attempts of a proxied call. While a release is replaced, several instances in a row may be
+ * draining.
+ */
 const ATTEMPTS_MAX = 5;
 
 /** The stream parameter of a call. */
@@ -58,7 +61,7 @@ export class ProxyCall<Item> {
    */
   finish(): void {
     this.next().then(() => this.cancel(), () => {
-      // The call of a response with a status of 500 or more ends with an error.
+      // Ignore the error: the RPC call ends with one whenever the HTTP status is 500 or more.
     });
   }
 

@@ -20,7 +20,10 @@ export const HOP_BY_HOP: ReadonlySet<string> = new Set([
 const NOT_FORWARDED: ReadonlySet<string> = HOP_BY_HOP.union(
   new Set(["expect", "proxy", "sec-websocket-extensions", "sec-websocket-key", "sec-websocket-version"]),
 );
-/** Headers that only a proxy may send. Servers that follow CGI take an underscore for a dash. */
+/**
+ * Matches the forwarding headers that only a trusted proxy may send. It matches underscores too, because CGI-style
+ * servers treat them as dashes.
+ */
 const FROM_PROXY = /^(?:x[-_]forwarded[-_].*|x[-_]real[-_]ip|forwarded)$/;
 
 /** The head that a service gets for a request. `peer` is the address at the other end of the connection. */
@@ -36,7 +39,7 @@ export function requestHead(
   const forwarded: string[] = [];
   headers.forEach((value, name) => {
     if (NOT_FORWARDED.has(name) || name === "x-forwarded-for" || ofConnection?.includes(name)) return;
-    // The runtime drops the body of such a request.
+    // Omit Content-Length for GET, HEAD and TRACE, because the runtime drops their bodies.
     if (name === "content-length" && !mayHaveBody(method)) return;
     if (FROM_PROXY.test(name) && (!isTrusted || name.includes("_"))) return;
     forwarded.push(name, value);

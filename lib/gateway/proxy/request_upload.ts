@@ -3,10 +3,16 @@ import type { ClientWaits } from "./client_waits.ts";
 
 /** The maximum size of one body item. Larger items would delay the other calls on their connection. */
 const ITEM_BYTES_MAX = 64 * KIB;
-/** The bytes kept for a retry. An instance that refuses a call grants no credit, so it has received fewer than these. */
+/**
+ * How much of the start of an upload is buffered for a retry on another instance. An instance that refuses a call
+ * grants no flow-control credit, so less than this has been sent to it.
+ */
 const REPLAY_BYTES_MAX = 512 * KIB;
 
-/** The body of a request as the items of a call. Its beginning can be sent again, to another instance. */
+/**
+ * Streams a request body to a service in chunks. It buffers the first chunks, so that the request can be retried on
+ * another instance.
+ */
 export class RequestUpload {
   /** Why the body is incomplete: its client has left or fallen silent. */
   failure: CellError | undefined;

@@ -4,12 +4,18 @@ import type { ClusterView } from "../cluster/mod.ts";
 import { hostName, type SiteMatch, SiteTable } from "./site_table.ts";
 
 const POLL_MS = 1 * SECOND;
-/** The minimum interval between the refreshes that an unknown host causes, whose site may have just been deployed. */
+/**
+ * The minimum interval between reloads of the site list. A request for an unknown host triggers a reload, because its
+ * site may have just been deployed.
+ */
 const REFRESH_MS = 100 * MS;
-/** How long a request waits for a refresh. */
+/** How long a request for an unknown host waits for the site list to be reloaded from the agent. */
 const REFRESH_WAIT_MS = 250 * MS;
 
-/** The sites as the agent lists them. While no agent answers, the last list stands. */
+/**
+ * Caches the agent's list of sites, the services with `[cell.http]`. While no agent answers, the last list stays in
+ * use.
+ */
 export class SiteDirectory {
   #table = new SiteTable([]);
   #text = "[]";
@@ -38,7 +44,7 @@ export class SiteDirectory {
   async refresh(): Promise<void> {
     const ageMs = performance.now() - this.#askedAtMs;
     const asking = ageMs < REFRESH_MS ? this.#asking : this.#ask();
-    // An agent that hangs delays the first requests only.
+    // Measure the wait from the start of the reload, so that a hanging agent delays only the first requests.
     const leftMs = this.#askedAtMs + REFRESH_WAIT_MS - performance.now();
     if (asking !== undefined && leftMs > 0) await answerWithin(asking, leftMs);
   }
@@ -51,7 +57,7 @@ export class SiteDirectory {
       const text = JSON.stringify(sites);
       if (text !== this.#text) [this.#table, this.#text] = [new SiteTable(sites), text];
     }, () => {
-      // The view connects again.
+      // Keep the last list. `ClusterView` reconnects to the agent.
     }).finally(() => this.#asking = undefined);
   }
 }

@@ -7,7 +7,10 @@ import type { ServedCertificate } from "../port/mod.ts";
 
 const POLL_MS = 1 * SECOND;
 const LOAD_MS_MAX = 5 * SECOND;
-/** The minimum interval between polls. Any client can trigger a poll by requesting an unknown challenge. */
+/**
+ * The minimum interval between the gateway's polls of the agent for certificates. Any client can trigger a poll by
+ * requesting an unknown ACME challenge.
+ */
 const POLL_MS_MIN = 50 * MS;
 /** How long a request for an unknown challenge waits for the agent. */
 const CHALLENGE_WAIT_MS = 3 * SECOND;

@@ -8,7 +8,10 @@ import {
 import type { Gateway } from "../context/mod.ts";
 
 const CHECK_MS = 250 * MS;
-/** The share of the open files that is kept free, and the share of the connections that is closed to free it. */
+/**
+ * The fraction of the open-file limit that the gateway keeps free. When less is free, it closes this fraction of its
+ * public connections.
+ */
 const RESERVE = 1 / 8;
 
 /**

@@ -26,7 +26,10 @@ const UPGRADED = 101;
  * client does not read.
  */
 const UNWATCHED_RESPONSES_MAX = 512;
-/** A long response also counts against that limit if its size times the number of pending responses exceeds this. */
+/**
+ * A large response counts against the memory limit for slow clients if its size times the number of pending responses
+ * exceeds this.
+ */
 const UNWATCHED_BYTES_MAX = 16 * MIB;
 
 type Server = Bun.Server<ClientSocket>;
@@ -127,7 +130,8 @@ export class PublicRequests {
   }
 
   #redirect({ authority, target }: Visit): Response {
-    // A client that has named no port came through port 80, so a router forwards port 443, too.
+    // Name the HTTPS port only if the client named a port other than 80. Otherwise assume that port 443 is forwarded
+    // here, as port 80 is.
     const port = /:(?!80$)\d+$/.test(authority) ? this.gateway.listeners.addressOf("public_https")?.port : undefined;
     const path = target.text.startsWith("/") ? target.text : "/";
     return statusResponse(308, { Location: `https://${hostName(authority)}${port ? `:${port}` : ""}${path}` });

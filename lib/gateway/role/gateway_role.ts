@@ -55,9 +55,10 @@ export class GatewayRole implements Role {
       const why = "other nodes find a public gateway by the name gateway. Leave out --name, or add --no-public.";
       throw new CellError("INVALID_ARGUMENT", `starting ${claim.name}: ${why}`);
     }
-    // A public gateway serves its public ports before the old one ends, so that they never close.
+    // Only a private gateway stops its predecessor first. A public gateway first takes over the public ports, so that
+    // they never close.
     if (!settings.isPublic) await endPredecessor?.();
-    // Other nodes know a caller by the service in its certificate.
+    // Register the gateway's service name, because other nodes identify a caller by the service in its certificate.
     setOwnService(claim.name, claim.instance);
     const stopping = this.#stopping.signal;
     const listeners = this.#listeners = new Listeners(settings, log, settings.isPublic ? endPredecessor : undefined);

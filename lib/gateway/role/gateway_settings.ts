@@ -21,7 +21,7 @@ export function gatewaySettings(env: RoleHost["env"], inFile: GatewaySettings = 
   };
   const last = (words: string[]): string => words.at(-1)!;
   const acmeEmail = setting("acmeEmail", last);
-  // A path may have blanks and commas.
+  // Read this variable whole, not split into words, because a path may contain spaces and commas.
   const acmeCa = setting("acmeCa", () => env["GATEWAY_ACME_CA"]);
   return checked({
     http: setting("http", last),
@@ -49,7 +49,8 @@ function checked(settings: GatewaySettings): GatewaySettings {
       `starting the gateway: public_http and public_https both have the port ${publicHttp.port}. Change one of them.`,
     );
   }
-  // A proxy passes on any Host that its client sends, also `localhost`, and comes from loopback itself.
+  // Require tokens behind a proxy. The proxy connects from loopback and forwards any Host, even `localhost`, so its
+  // clients would pass for local users.
   if (trustedProxies.length === 0 || tokens || http === false || !isLoopback(http.host)) return settings;
   throw new CellError(
     "INVALID_ARGUMENT",

@@ -5,7 +5,7 @@ import { KIB, MIB, Notifier } from "../../base/mod.ts";
  * memory.
  */
 const MESSAGE_BYTES_MAX = 16 * MIB;
-/** Above this many waiting bytes the socket is not read. */
+/** The size of the buffered incoming messages above which the gateway stops reading from a WebSocket. */
 const WAITING_BYTES_MAX = 256 * KIB;
 /** The overhead that is counted for each buffered message. */
 const MESSAGE_COST = 64;

@@ -36,7 +36,10 @@ export class CallPanel {
     return `${this.service}/${encodeURIComponent(this.#form!.name)}`;
   }
 
-  /** Follows the page's selection, unless that would start a service that sleeps. */
+  /**
+   * Switches the call form to the service selected on the page, if it has a running instance. Loading the form would
+   * otherwise start a service that is scaled to zero.
+   */
   onSelected(service: string | undefined, { services }: Overview): void {
     if (service !== this.service && services.some(({ name, up }) => name === service && up > 0)) this.#choose(service!);
   }
@@ -119,7 +122,7 @@ export class CallPanel {
       shown.map((field) => fieldView(field, this.#path, this.#drafts)),
       body !== undefined && h("textarea", { id: "call-body", "aria-label": "Body as JSON", spellcheck: "false" }, body),
       this.#problem && h("p", { key: "problem", class: "failure", role: "alert" }, this.#problem),
-      // A button that is disabled or removed would lose the focus.
+      // Use `aria-disabled`, because a button that is disabled or removed would lose the keyboard focus.
       h(
         "div",
         { class: "controls" },

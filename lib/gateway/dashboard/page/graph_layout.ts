@@ -4,7 +4,7 @@
  * no label covers a box, a label or another arrow.
  */
 
-/** Sweeps that sort the layers, and sweeps that straighten the arrows. */
+/** The number of layout passes that reorder the boxes within layers. As many further passes straighten the arrows. */
 const SWEEPS = 8;
 /** The width reserved for an arrow that only crosses a layer. */
 const PASSING = 8;
@@ -106,7 +106,7 @@ function ranksOf(names: readonly string[], arrows: Graph["arrows"]): Map<string,
     const neighbours = arrows.flatMap(({ from, to }) => to === name ? [from] : from === name ? [to] : []);
     ranks.set(name, Math.max(-1, ...neighbours.map((other) => ranks.get(other) ?? -1)) + 1);
   }
-  // A box that nobody calls moves up to the first one that it calls.
+  // Move a box without callers to the rank just before its nearest callee, to keep its arrows short.
   for (const name of order.filter((one) => ranks.get(one) === 0 && called.has(one))) {
     const neighbours = arrows.flatMap(({ from, to }) => to === name ? [from] : from === name ? [to] : []);
     ranks.set(name, Math.min(...neighbours.map((other) => ranks.get(other)!)) - 1);

@@ -93,7 +93,7 @@ function connect(given?: string | null): void {
   // Strip the characters that a header cannot hold, which pasted tokens often contain.
   token = stored("sessionStorage", TOKEN_KEY, given && given.replace(/[^!-~]/g, ""));
   state.hasToken = token !== undefined;
-  // Another token must not see the results of this one.
+  // Reset the panels, so that results fetched with the previous token are not shown under the new one.
   panels.call.stop();
   panels = newPanels();
   stopLive();

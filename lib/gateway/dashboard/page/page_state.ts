@@ -19,7 +19,7 @@ export interface PageState {
   graphs: Graphs;
   /** Where the pointer is on the graphs, from 0 (oldest) to 1 (now). */
   pointer: number | undefined;
-  /** The service that the address names after its `#`. */
+  /** The selected service, from the fragment of the page's URL. */
   selected: string | undefined;
   showsAllTroubles: boolean;
   /** The available width for the call graph, in pixels. */

@@ -1,7 +1,10 @@
 import type { Level } from "../overview_types.ts";
 import { h, type Shape } from "./virtual_dom.ts";
 
-/** Each level has a shape of its own, so that nobody has to tell red from green. Drawn in 12 by 12. */
+/**
+ * The SVG path of each health level's icon, on a 12 by 12 grid. The shapes differ, so that users need not tell red from
+ * green.
+ */
 const OUTLINES: { readonly [level in Level]: string } = {
   ok: "M6 1.5a4.5 4.5 0 1 0 0 9a4.5 4.5 0 0 0 0-9z",
   off: "M6 1.5a4.5 4.5 0 1 0 0 9a4.5 4.5 0 0 0 0-9zm0 1.5a3 3 0 1 1 0 6a3 3 0 0 1 0-6z",
@@ -25,7 +28,7 @@ export function mark(level: Level, title: string = WORDS[level]): Shape {
   return h("svg", { class: "mark", viewBox: "0 0 12 12", role: "img" }, h("title", {}, title), outline(level));
 }
 
-/** The icon of the browser's tab, which shows a trouble while the page is behind others. */
+/** Returns the favicon for a health level as a data URL, so that a background tab still shows a problem. */
 export function iconUrl(level: Level): string {
   const fill = { ok: "#1f9d55", off: "#888", warn: "#e09b00", bad: "#e5383b" }[level];
   const path = `<path fill="${fill}" fill-rule="evenodd" d="${OUTLINES[level]}"/>`;

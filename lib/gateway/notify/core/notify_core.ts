@@ -2,19 +2,25 @@ import { backoffMs, HOUR, MINUTE, SECOND } from "../../../base/mod.ts";
 import { type Message, type Problem, ProblemWatch, toldBy } from "./problem_watch.ts";
 import { type Destination, mergeStates, nextClock, type SharedState, type Told } from "./shared_state.ts";
 
-/** The pause between two rounds. */
+/** The pause between two rounds of checking the cluster for problems and sending notifications. */
 export const ROUND_MS: number = 10 * SECOND;
-/** A node becomes a sender after this long without a claim from another node. */
+/** A node takes over sending notifications if no other node has announced itself as the sender for this long. */
 const TAKEOVER_MS = 3 * ROUND_MS;
-/** A longer gap between two observations, as after a suspension, resets the sender's watch. */
+/**
+ * The maximum time between two checks for problems. After a longer gap, as when the machine was suspended, the sender
+ * forgets how long each problem has lasted.
+ */
 const GAP_MS_MAX = 3 * ROUND_MS;
-/** The minimum time between heartbeats, chosen so that they fall on the round nearest to a minute. */
+/**
+ * The minimum time between requests to a heartbeat URL. It is half a round short of a minute, so that they fall on the
+ * round nearest to a minute.
+ */
 const HEARTBEAT_MS = MINUTE - ROUND_MS / 2;
 const RETRY_MS_MAX = 5 * MINUTE;
 const RETRY_AFTER_MS_MAX = 1 * HOUR;
 /**
- * After this many unanswered requests, a sender ranks below the other nodes for `DEMOTED_MS`, since they may reach the
- * URL.
+ * After this many unanswered webhook requests, the sending node lowers its rank for `DEMOTED_MS`, so that another node,
+ * which may reach the URL, takes over.
  */
 const DEMOTING_FAILURES = 3;
 const DEMOTED_MS = 1 * HOUR;
@@ -27,20 +33,23 @@ export interface NotifyEnvironment {
   wallMs(): number;
 }
 
-/** The request and the answer between two nodes. */
+/**
+ * The message with which two nodes sync their notification state and agree on the sender. Request and reply have this
+ * same form.
+ */
 export interface Exchange {
   readonly state: SharedState;
-  /** The node's claim to be the sender; null if it is not. */
+  /** The node's claim to be the one that sends notifications; null if it is not the sender. */
   readonly claim: { readonly id: string; readonly name: string; readonly rank: number } | null;
 }
 
-/** A request that is due. A heartbeat has no message. */
+/** A webhook request that is due. A request to a heartbeat URL has no `message`. */
 export interface Post {
   readonly destination: Destination;
   readonly message?: Message;
 }
 
-/** The result of a request. */
+/** The result of a webhook request. */
 export interface Outcome {
   readonly error: string | null;
   readonly isAnswered: boolean;
@@ -69,7 +78,7 @@ export class NotifyCore {
     return this.#state;
   }
 
-  /** The name of the sender; null before this node has heard of one. */
+  /** The name of the node that sends the notifications; null until this node knows of one. */
   get sender(): string | null {
     return this.#isSender ? this.environment.self().name : this.#heard.name;
   }
@@ -79,7 +88,10 @@ export class NotifyCore {
     return { state: this.#state, claim: this.#isSender ? { id, name, rank: this.#rank() } : null };
   }
 
-  /** Returns whether this node sends. With `isFirst` no other sender can exist, so it does not wait for a claim. */
+  /**
+   * Makes this node the sender of notifications if no other has claimed that for `TAKEOVER_MS`, and returns whether it
+   * is the sender. `isFirst` skips the wait, because no other sender can exist.
+   */
   elect(isFirst: boolean): boolean {
     return this.#isSender ||= isFirst || this.environment.steadyMs() - this.#heard.atMs >= TAKEOVER_MS;
   }

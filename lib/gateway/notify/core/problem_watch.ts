@@ -1,16 +1,16 @@
 import { MINUTE, SECOND } from "../../../base/mod.ts";
 import { nextClock, type Told } from "./shared_state.ts";
 
-/** A problem begins when it has been present for this long, and ends when it has been absent for this long. */
+/** How long a problem must be present before it is reported, and absent before it is reported as resolved. */
 const PATIENCE_MS = 30 * SECOND;
 /**
- * Past crashes or failed calls count as recurring if they show for this long. The dashboard shows a single one for a
- * minute.
+ * How long the dashboard must keep showing past crashes or failed calls before they count as recurring and cause a
+ * notification. It shows a single one for only a minute.
  */
 const RECURRING_MS = 3 * MINUTE;
 /**
- * The delay before reporting a problem that appears, on any node, while an outage ends. The returning node's services
- * must start, and its copies must catch up.
+ * The delay before reporting a problem that appears, on any node, while a failed node returns. That node's services
+ * must start, and its data replicas must catch up.
  */
 const RECOVERY_MS = 3 * MINUTE;
 /** How long a message may wait to include other pending changes. A message that only resolves problems waits longer. */
@@ -36,7 +36,7 @@ export interface Problem {
   readonly hides: readonly string[];
 }
 
-/** The changes that one request reports. */
+/** The content of one notification: the problems that have begun and ended. */
 export interface Message {
   readonly began: readonly Problem[];
   readonly ended: readonly Told[];
@@ -47,14 +47,17 @@ interface Sighting {
   readonly patienceMs: number;
   readonly firstMs: number;
   readonly lastMs: number;
-  /** How long the problem was seen above the level "past". `badMs` is the time above "warn". */
+  /** How long the problem has been active, at the level "warn" or worse. `badMs` is the time at "bad" or worse. */
   readonly seenMs: number;
   readonly badMs: number;
   /** When it was last seen as more than a warning; `firstMs` if never. */
   readonly lastBadMs: number;
 }
 
-/** The problems that one sender has seen since it took the role. Times are monotonic. */
+/**
+ * Tracks how long each problem has lasted since this node began to send notifications, and decides when a message is
+ * due. Times are monotonic.
+ */
 export class ProblemWatch {
   readonly #sightings = new Map<string, Sighting>();
   /** By node, when its outage was last seen. */
@@ -67,7 +70,10 @@ export class ProblemWatch {
     this.#nowMs = sinceMs;
   }
 
-  /** Whether no problem has lasted, warnings aside. A problem in a new sender's first poll may be old, so it counts at once. */
+  /**
+   * Whether the cluster has no lasting problem worse than a warning. A problem found by this node's first poll may be
+   * old, so it counts as lasting at once.
+   */
   get isWell(): boolean {
     return !this.#recent().some((one) =>
       one.badMs >= PATIENCE_MS || (isBad(one.problem) && one.firstMs === this.sinceMs)
@@ -98,7 +104,10 @@ export class ProblemWatch {
     this.#nowMs = nowMs;
   }
 
-  /** The problems that began with an outage and have ended before it. Their end is not worth a message of its own. */
+  /**
+   * Returns the problems that were reported together with a node's outage, and have ended while that node is still
+   * down. Their end gets no notification of its own.
+   */
   outlasted(told: readonly Told[]): Told[] {
     const isAway = (node: string): boolean => this.#outageAtMs.get(node) === this.#nowMs;
     return told.filter((one) => isOpen(one) && this.#isOver(one) && one.causes.some(isAway));
@@ -143,7 +152,7 @@ export class ProblemWatch {
   }
 }
 
-/** The entries that change when a message was delivered. */
+/** Returns the updated entries for a URL's list of reported problems, after a message was delivered to that URL. */
 export function toldBy({ began, ended }: Message, told: readonly Told[], wallMs: number): Told[] {
   const outages = began.filter(({ level }) => level === "outage").flatMap(({ nodes }) => nodes);
   const opened = began.map((problem): Told => {

@@ -2,10 +2,16 @@ import { compareText, MINUTE } from "../../../base/mod.ts";
 
 /** The number of resolved problems remembered for each URL, so that a node that was off does not revive them. */
 export const RESOLVED_MAX = 64;
-/** Problems resolved within this time are kept beyond `RESOLVED_MAX`, because other nodes may not know of them yet. */
+/**
+ * Problems resolved within this time are remembered even beyond the limit `RESOLVED_MAX`, because other nodes may not
+ * know yet that they are resolved.
+ */
 const LATEST_MS = 10 * MINUTE;
 
-/** Of two versions of an entry, the one with the higher clock wins. A clock is wall time, and above the one that it replaces. */
+/**
+ * An entry that nodes merge by last-writer-wins: the higher `clock` wins. `clock` is the wall-clock time of the change,
+ * raised above the previous version's if necessary.
+ */
 interface Versioned {
   readonly clock: number;
 }
@@ -15,11 +21,14 @@ export interface Told extends Versioned {
   readonly key: string;
   readonly title: string;
   readonly nodes: readonly string[];
-  /** "ended": the problem is over, and the next message says so. */
+  /**
+   * "warn" or "bad" while the problem lasts. "ended" if it is over and the next message must say so; "resolved" after
+   * that message.
+   */
   readonly state: "warn" | "bad" | "ended" | "resolved";
-  /** The other nodes whose outage began in the same message. */
+  /** The other nodes whose outage was reported in the same message as this problem, and so may have caused it. */
   readonly causes: readonly string[];
-  /** How often in a row it came back soon after its end. */
+  /** How many times in a row the problem has returned soon after it ended. Used to detect flapping. */
   readonly repeats: number;
 }
 
@@ -40,7 +49,7 @@ export interface SharedState {
   readonly removed: readonly string[];
 }
 
-/** The state before the first URL. */
+/** The empty notification state, before any webhook URL is added. */
 export const NO_STATE: SharedState = { destinations: [], removed: [] };
 
 /** Merges two states, with the same result in either order. A URL that two nodes have added keeps the smaller id. */
