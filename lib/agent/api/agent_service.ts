@@ -135,7 +135,7 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
     ]);
     const ofPrograms = exposed.map(({ service, warning }) => `${service}: ${warning}`);
     const ofGateway = gatewayLines.map((line) => `gateway: ${line}`);
-    // These problems are only notes, because a reboot by a watchdog would fix none of them.
+    // Report these problems as notes, which do not fail the health check: a watchdog's reboot would fix none of them.
     const notes = [
       ...losses,
       ...lostHosts,
@@ -174,7 +174,7 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
       }
       assertTogether({ ...stored, replicas });
       this.local.store.adjust(service, (before) => ({
-        // The release before a trial may have a lower maximum.
+        // While a new release is on trial, the previous release's settings may have a lower `maxReplicas`.
         replicas: Math.min(replicas, before.maxReplicas ?? replicas),
         fixedAfter: scalingModeOf(before) === "auto" ? before.replicas : before.fixedAfter,
         stopped: staysStopped(stored),
@@ -208,8 +208,8 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
   async remove(service: string, species?: string): Promise<void> {
     await this.#change(`removing ${service}`, service, (stored) => {
       const { store } = this.local;
-      // Prune before the removal, so that draining instances keep their package. Otherwise a deploy of another service
-      // could delete it as long unused.
+      // Prune unused packages before the service is removed, so that its draining instances keep their package.
+      // Otherwise a deploy of another service could delete that package as long unused.
       this.local.prune();
       if (species === undefined) return store.remove(service);
       store.atomically(() => {
@@ -354,7 +354,10 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
     return id;
   }
 
-  /** Ends the stream if release `tried` has passed and a later one is on trial, whose failure must not count against it. */
+  /**
+   * Returns the final progress for a client that follows the deploy of release `tried`, if that release is active and a
+   * later release is now on trial. The later release's failure must not be reported to this client.
+   */
   #endOfTrial(service: string, tried: number | undefined): ServiceProgress | undefined {
     const hasPassed = this.#deployed.get(service)?.releases.some(({ number, role }) =>
       number === tried && role === "active"
@@ -370,7 +373,7 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
     if (this.local.isEnding) return { ...GONE, failure: () => endingError(`following ${service}`) };
     if (view === undefined) return GONE;
     const { arrived } = view;
-    // The instances may have to be replaced once more.
+    // Do not report "settled" while `lostPorts` may still restart the new instances.
     const phase = view.phase === "settled" && lostPorts.isUndecided(service) ? "draining" : view.phase;
     // Report a rollback only after the failed release has drained, so that the caller then finds only the previous
     // release.

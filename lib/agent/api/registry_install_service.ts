@@ -40,7 +40,10 @@ export interface RegistryInstallServiceOptions {
   isKept(service: string): Promise<boolean>;
 }
 
-/** Answers `RegistryApi`. A name belongs to one service of one author, and so do the files that it leaves in `data/`. */
+/**
+ * Implements the RPC methods that install services from the package registry. A local service name, and its folder in
+ * `data/`, stay reserved for one service of one author.
+ */
 export class RegistryInstallService implements RegistryApi, Pick<PreviewApi, "previewInstall"> {
   constructor(private readonly options: RegistryInstallServiceOptions) {
     options.cluster.answer({
@@ -131,7 +134,10 @@ export class RegistryInstallService implements RegistryApi, Pick<PreviewApi, "pr
     return answer;
   }
 
-  /** The hosts of the service so far, and whether an update would claim another path at them or publish other methods. */
+  /**
+   * Returns the HTTP hosts of the installed service. `areLost` is true if the update would claim a different path on
+   * those hosts or publish different methods.
+   */
   #hostsBefore({ name, package: sha256, origin }: InstallRequest): { hosts?: string[]; areLost?: boolean } {
     const before = this.options.local.supervisor.deployed.get(name)?.releases.at(-1);
     const hosts = before?.marks.origin?.hosts;
@@ -158,7 +164,10 @@ export class RegistryInstallService implements RegistryApi, Pick<PreviewApi, "pr
     };
   }
 
-  /** Callers without a schema reach the release with the highest number. That has to be the author's latest. */
+  /**
+   * Makes sure that the author's latest version has the highest local release number, because callers without a schema
+   * are routed to that release.
+   */
   #putLatestLast(name: string): void {
     const { store, supervisor } = this.options.local;
     const { releases } = supervisor.deployed.get(name)!;

@@ -17,7 +17,7 @@ import { nearNotesOf, nearReasonOf, NearReplicas } from "./near_replicas.ts";
 import { NodeDistances } from "./node_distances.ts";
 import type { LocalFacts, NodePosition, Scope } from "./scaling_scope.ts";
 
-/** A node that could not start its share takes no new instances for this long. */
+/** How long a node gets no new instances of a service after it failed to start the ones assigned to it. */
 const BLOCKED_MS = 1 * MINUTE;
 
 interface Own {
@@ -30,8 +30,8 @@ interface Own {
 }
 
 /**
- * Scales kept services across the cluster. Nodes gossip their demand as fleet notes, and each node runs its extra
- * instances in addition to those of the fleet's placement.
+ * Autoscales the services that the cluster places on nodes (kept services). Each node gossips its measured load, and
+ * runs extra instances in addition to those that the placement assigns to it.
  */
 export class ClusterScope implements Scope {
   /** This node's state for each autoscaled service. */
@@ -74,7 +74,10 @@ export class ClusterScope implements Scope {
     return this.fleet.desiredState(service)?.code.phase === "rolling";
   }
 
-  /** After a restart, and after `--auto`, the instances that run here beyond the placement are this node's extras. */
+  /**
+   * Initializes this node's scaling state for a service, after an agent restart or `cell scale --auto`. Instances that
+   * run here beyond the placement's count become this node's extra instances.
+   */
   settle(service: string): void {
     const plan = this.fleet.plan(service);
     if (plan === undefined || plan.size.isFixed) return this.#dropExtras(service);
@@ -151,7 +154,10 @@ export class ClusterScope implements Scope {
     if (this.fleet.notes(service).some(({ node }) => node === this.self())) this.fleet.note(service, new Uint8Array());
   }
 
-  /** Starts or ends this node's near replica. Undefined for a service without `near`. */
+  /**
+   * Starts or stops this node's near replica, an extra instance close to distant callers. Returns the record to
+   * publish, or undefined for a service without the `near` setting.
+   */
   #followCallers(plan: Plan, own: Own, members: readonly Member[], room: number): NearRecord | undefined {
     const settings = this.settingsOf(plan.service)!;
     const { nearMs } = settings.rules;

@@ -12,7 +12,7 @@ export interface ScalingSettings {
   readonly maxReplicas: number | undefined;
 }
 
-/** Returns the minimum instance count when no entry of `minReplicasAt` applies. */
+/** Returns the minimum instance count when no entry of the timetable `minReplicasAt` applies. */
 export function baseMinimum({ replicas, minReplicas = replicas }: ScalingSettings): number {
   return Math.min(minReplicas, replicas);
 }

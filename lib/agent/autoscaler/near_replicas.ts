@@ -24,7 +24,10 @@ export interface NearFacts {
   readonly isBlocked: boolean;
 }
 
-/** Connects the planner and the controller of one kept service to its workers' reports and to the fleet's placement. */
+/**
+ * Runs this node's part of placing a service's replicas near their callers. It feeds the workers' call counts and the
+ * cluster's placement to `NearPlanner` and `NearController`.
+ */
 export class NearReplicas {
   /** The result of the last tick. */
   record: NearRecord | undefined;
@@ -61,10 +64,11 @@ export class NearReplicas {
     };
     const nearPlan = this.#planner.tick(input, nowMs);
     const isUnplacedMember = members.some(({ node, base }) => node === this.self && base === 0);
-    // Old files on this node would become the service's if a replica started on them.
+    // Start no near replica if the service has files: a replica here would treat stale local files as its data.
     const hasFiles = nodesWithWantedData(plan.reports).length > 0 ||
       plan.reports.get(this.self)?.status.hasData === true;
-    // The fleet ends a replica only when all chosen nodes are up, so one may stay for as long as a node is away.
+    // Count the replicas that are due to stop. They stop only when all chosen nodes are up, so they may keep running
+    // for as long as a node is down.
     const leaving = [...plan.reports].filter(([node, { isFresh, status }]) =>
       isFresh && status.up > 0 && !plan.shares.has(node)
     ).map(([node]) => node);

@@ -33,7 +33,7 @@ export interface ScalingHost {
  */
 const FRESH_MS = 10 * SECOND;
 
-/** The view of a kept service that this node does not hold. */
+/** The `ScalingView` of a cluster-wide service that is not deployed on this node. */
 const ABSENT: ScalingView = { target: 0, ceiling: Infinity, isChanging: false, isCrashLooping: false, serving: [] };
 
 /** The autoscalers of this node, one for each service with a target, and their common timer. */
@@ -124,7 +124,7 @@ export class ScaledServices {
     if (view.serving.length > 0 || view.isCrashLooping) return;
     this.#headroom!.measure();
     const policy = effectivePolicy(settings, new Date());
-    // A kept service wakes within this node's share: the other nodes have their own callers.
+    // A cluster-wide service starts at most this node's share of the instances: the other nodes have their own callers.
     const count = scope === this.#node
       ? autoscaler.wake(waiting, { policy, extra: view.target, ...this.#headroomFor(service, view) }, this.host.now())
       : burstOf(waiting, policy);

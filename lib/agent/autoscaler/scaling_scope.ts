@@ -3,10 +3,10 @@ import type { Member, NearRecord, Outcome } from "./core/mod.ts";
 import { ALWAYS_ALL, type DeployedServices, scalingModeOf } from "../deployed/mod.ts";
 import type { ScalingSettings } from "./effective_policy.ts";
 
-/** This node's position among the nodes of a service. */
+/** This node's state and its peers, as input to one service's autoscaler. */
 export interface NodePosition {
   readonly members: readonly Member[];
-  /** This node's instances beyond its base. */
+  /** The number of instances that this node runs beyond the placement's count (`Member.base`). */
   readonly extra: number;
   /** This node has failed to start instances lately, for reasons of its own. */
   readonly isBlocked: boolean;
@@ -35,7 +35,7 @@ export interface Scope {
   names(): readonly string[];
   /** Returns the scaling settings of a service; undefined if it belongs to another scope. */
   settingsOf(service: string): ScalingSettings | undefined;
-  /** Whether the service has rules, and may run. */
+  /** Whether the autoscaler should measure the service: it has scaling rules and is allowed to run. */
   isMeasured(service: string): boolean;
   /** Whether a deploy is in progress that a violated scaling rule can still fail. */
   isOnTrial(service: string): boolean;

@@ -14,10 +14,11 @@ export function adviceOf(
 ): Pick<ScalingAdvice, "count" | "least"> {
   if (settings.mode !== "auto") return { count: 0, least: settings.replicas };
   if (!isKept) {
-    // Without a minimum of its own, a service loses instances to the autoscaler only.
+    // Without `minReplicas`, idle instances keep running, and only the autoscaler scales the service in.
     return { count: share, least: isBusy || (settings.minReplicas === undefined && share > 1) ? share : min };
   }
-  // The fleet sets the number. Instances that have ended as idle come back for the load or the timetable.
+  // The cluster's placement sets the instance count. This advice only restarts instances that were stopped as idle,
+  // when the load or the timetable needs them.
   const isTimed = min > baseMinimum(settings);
   return { count: isShort || isTimed ? share : 0, least: isBusy || isTimed ? share : 0 };
 }

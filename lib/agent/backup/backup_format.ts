@@ -10,7 +10,7 @@ import { KIB, MIB } from "../../base/mod.ts";
  * The last 32 bytes are the SHA-256 of everything before them.
  */
 export const FIRST_LINE = "cell backup 1\n";
-/** The first line of any version. */
+/** Matches the first line of a backup file of any format version. */
 export const FIRST_LINE_PATTERN = /^cell backup (\d{1,9})\n/;
 export const DIGEST_BYTES = 32;
 export const HEAD_BYTES_MAX = 64 * KIB;

@@ -17,7 +17,9 @@ export interface RestoreOutcome {
   readonly replaced: string | undefined;
 }
 
-/** Makes an empty folder in `folder` for the files that shall be placed, and one for those that they replace. */
+/**
+ * Creates two subfolders of `folder`, for the restored files and for the files that they replace. Returns the first.
+ */
 export function stageIn(folder: string): string {
   for (const name of [NEW, OLD]) mkdirSync(join(folder, name), { mode: 0o700 });
   return join(folder, NEW);
@@ -60,7 +62,9 @@ export function recoverRestore(): RestoreOutcome | undefined {
   }
 }
 
-/** Throws FAILED_PRECONDITION while the home is part old and part new. */
+/**
+ * Throws FAILED_PRECONDITION if a restore is running or was interrupted, so that the home mixes old and restored files.
+ */
 export function assertNoPendingRestore(): void {
   if (!isThere(join(home(), PENDING))) return;
   throw new CellError(

@@ -53,7 +53,7 @@ export async function restoreBackup(path: string): Promise<RestoredBackup> {
       forgetRestoreBegun();
       return restored;
     } catch (error) {
-      // A backup that was refused leaves nothing to finish.
+      // Remove the marker of an unfinished restore if the backup itself was rejected.
       if (isFirst && error instanceof CellError && error.code !== "RESOURCE_EXHAUSTED") forgetRestoreBegun();
       throw error;
     } finally {
@@ -74,7 +74,8 @@ async function restore(file: string): Promise<RestoredBackup> {
   const { node, createdAt } = await unpackBackup(file, stage);
   for (const store of storesIn(readdirSync(stage))) store.check(stage);
   const [services, kept] = [servicesIn(stage), keptServicesIn(stage)];
-  // The Raft store may have been founded after the backup was made. A newly founded store must issue higher fences.
+  // The Raft store may have been founded after the backup was made. Note that it may have existed, so that a newly
+  // founded store issues higher fencing tokens.
   noteRevision(STORE, 0);
   const steps = replaceHome(folder.path);
   for (;;) {

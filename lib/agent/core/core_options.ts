@@ -22,7 +22,7 @@ export const DEFAULT_TIMEOUTS: ReleaseTimeouts = { startTimeoutMs: 30 * SECOND, 
 export const SETTLE_MS = 100 * MS;
 /** The timeout for pinging a silent instance. An event loop that is blocked for longer serves no calls. */
 export const PING_TIMEOUT_MS = 5 * SECOND;
-/** A worker ends by itself after its `drainTimeoutMs`. One that runs for this much longer hangs, and is killed. */
+/** How long a draining worker may run beyond its `drainTimeoutMs` before the agent kills it as hung. */
 export const EXIT_MS_MAX = 4 * SECOND;
 /** An instance is degraded if two heartbeats in a row are later than this. */
 export const EVENT_LOOP_LAG_MS_MAX = 1 * SECOND;

@@ -10,9 +10,15 @@ export class DesiredState {
   /** The number of instances that the autoscaler keeps even if they are idle. */
   #least = 0;
   #isClosed = false;
-  /** The release numbers of old species that sleep because they had no recent calls. */
+  /**
+   * The releases of old species (earlier, incompatible API versions) that were stopped because they had no recent
+   * calls.
+   */
   readonly asleep = new Set<number>();
-  /** The target from before a candidate that came with another number. The active releases keep it during the trial. */
+  /**
+   * The instance count from before the deploy of a candidate release with a different count. The active releases keep
+   * this count while the candidate is on trial.
+   */
   #targetBeforeTrial: number | undefined;
 
   /** Makes the desired state empty, regardless of the spec. */
@@ -39,7 +45,7 @@ export class DesiredState {
     return this.spec?.releases.filter(({ role }) => role === "active") ?? [];
   }
 
-  /** The active releases, without the old species that are asleep. */
+  /** The active releases, except those that were stopped for lack of calls (`asleep`). */
   get awake(): readonly ReleaseSpec[] {
     return this.active.filter(({ number }) => !this.asleep.has(number));
   }
@@ -83,7 +89,7 @@ export class DesiredState {
     const isResumed = before?.stopped === true && !spec.stopped;
     if (spec.isScaled !== true || isResumed) this.#least = 0;
     if (before?.releases.at(-1)?.number !== spec.releases.at(-1)?.number) this.ceiling = Infinity;
-    // Instances that the load has asked for end by the autoscaler's rules only.
+    // A new spec does not lower an autoscaled service's count: only the autoscaler stops the instances that it started.
     const isAnotherNumber = spec.isScaled === true
       ? before === undefined || spec.replicas > Math.max(before.replicas, this.target)
       : before?.replicas !== spec.replicas || before.isScaled === true;
@@ -94,7 +100,10 @@ export class DesiredState {
     );
   }
 
-  /** A scaled service keeps the instances that were found; `found` has their number for each active release. */
+  /**
+   * Raises an autoscaled service's target to the number of instances that already run. `found` has that number for each
+   * active release.
+   */
   keep(found: readonly number[]): void {
     if (this.spec?.isScaled === true) this.target = Math.max(this.target, ...found);
   }
@@ -140,7 +149,9 @@ export class DesiredState {
     return Math.max(1, this.heldCount ?? this.target);
   }
 
-  /** The number that the active releases keep during a trial; undefined where they follow the target. */
+  /**
+   * The instance count that the active releases keep while a candidate is on trial; undefined if they follow `target`.
+   */
   get heldCount(): number | undefined {
     return this.#targetBeforeTrial ?? this.spec?.replicasBeforeTrial;
   }

@@ -23,9 +23,9 @@ export type Effect =
   | { readonly kind: "promote"; readonly service: string; readonly release: number }
   /** A candidate has failed: forget it, durably, then call `setSpec`. */
   | { readonly kind: "abort"; readonly service: string; readonly release: number; readonly reason: string }
-  /** Instances of a service cannot run beside each other: remember, durably, to start new ones after the end of the old. */
+  /** A service's old and new instances cannot run together. Store durably that the old ones must stop first. */
   | { readonly kind: "remember"; readonly service: string; readonly swap: "after" }
-  /** No more instances than this can run beside each other: record it, durably, then call `setSpec`. */
+  /** At most `replicas` instances can run together. Store that limit durably, then call `setSpec`. */
   | { readonly kind: "limit"; readonly service: string; readonly replicas: number; readonly reason: string }
   /** A restart has failed and the old instances stay: notify the clients that wait for it. */
   | { readonly kind: "undone"; readonly service: string; readonly reason: string }

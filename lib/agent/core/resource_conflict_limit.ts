@@ -4,8 +4,8 @@ import type { SlotTable } from "./slot_table.ts";
 /** Determines how many instances of a release can run together when they compete for a resource, such as a port. */
 export class ResourceConflictLimit {
   /**
-   * The slots that were up at the last change. If that many can no longer run together, the code is at fault and not
-   * the count.
+   * The slots that were up at the last scaling, swap or restart. They prove that this many instances can run together,
+   * so a later conflict does not lower the limit below their number.
    */
   #proof: Slot[] = [];
 
@@ -29,7 +29,7 @@ export class ResourceConflictLimit {
   without(slot: Slot, slots: SlotTable): number {
     const others = slots.of(slot.release).filter((other) => other !== slot);
     if (others.length === 0) return Infinity;
-    // The owner may still be starting while another one is up that has not tried its port yet.
+    // Count the port's owner even while it is starting: a slot that is up may not have tried to bind the port yet.
     const able = others.filter((other) => other.isUp || (other.ownsResource && other.isPromising)).length;
     const proved = this.#proof.map(({ release }) => this.#proof.filter((other) => other.release === release).length);
     return Math.max(able === 0 ? others.length : able, ...proved);

@@ -161,7 +161,10 @@ function hanging(before: readonly Slot[], fresh: readonly Slot[]): string | unde
     `of the release before, ${usual.errors} of ${usual.calls}`;
 }
 
-/** How many calls the new release has had, if each has failed or still waits while the old one serves most of its own. */
+/**
+ * Returns the new release's call count if all those calls failed or are still pending, while the old release serves
+ * most of its calls. Otherwise returns 0.
+ */
 function unservedCalls(before: readonly Slot[], fresh: readonly Slot[], elsewhere: CallCounts | undefined): number {
   const waiting = (slots: readonly Slot[]): number =>
     slots.reduce((total, { load }) => total + (load?.inFlight ?? 0), 0);

@@ -17,7 +17,10 @@ export function scalingView({ desired, slots, downtime, trial }: ServiceReconcil
   };
 }
 
-/** True from the second quick failure in a row until a process has outlived the time of a quick failure. */
+/**
+ * Whether a slot has failed at least twice in a row soon after starting, and has not been up for `QUICK_FAILURE_MS`
+ * since.
+ */
 function keepsFailing({ failures, upSince }: Slot, now: number): boolean {
   return failures >= 2 && (upSince === undefined || now - upSince < QUICK_FAILURE_MS);
 }

@@ -42,8 +42,8 @@ export class ServiceReconciler {
   }
 
   /**
-   * Whether waiting callers may go on. A caller chooses among the species that are up, so the callers of a service that wakes
-   * with several species wait for the first start of each.
+   * Whether the callers that wait for the service may proceed. A caller chooses among the species (API versions) that
+   * are up, so callers wait for the first start of every species when the service wakes.
    */
   get isCallable(): boolean {
     // In a stop-first swap, the slots of the active release wait for the end of the candidate's trial.
@@ -107,7 +107,7 @@ export class ServiceReconciler {
   advise(advice: ScalingAdvice, context: StepContext): void {
     for (const slot of this.slots.values()) slot.latencyMs = advice.latenciesMs.get(slot.id.number) ?? 0;
     if (advice.count > this.desired.target && this.desired.spec?.isScaled) this.#replicaLimit.prove(this.slots);
-    // A caller that waits needs an instance, whatever the autoscaler has seen.
+    // Keep at least one instance while a caller waits, regardless of the autoscaler's advice.
     this.desired.advise({ ...advice, count: Math.max(advice.count, Number(this.isAwaited)) });
     this.reconcile(context);
   }
@@ -279,13 +279,13 @@ export class ServiceReconciler {
     this.#stopUncalled(spec.idleMs, context);
     if (desired.target <= minimum || slots.all().some(({ isStale }) => isStale)) return;
     const surplus = idleSurplus(desired.awake.map(({ number }) => slots.of(number)), spec.idleMs);
-    // The autoscaler would replace one idle instance among busy ones.
+    // Stop an autoscaled service's instances only if all are idle. The autoscaler would replace a single stopped one.
     if ((spec.isScaled === true && surplus < desired.target) || !desired.reduce(surplus)) return;
     context.tell("info", this.name, `idle: ${desired.target} of ${spec.replicas} instances stay`);
     this.reconcile(context);
   }
 
-  /** Puts each old species to sleep whose instances are all idle. */
+  /** Stops each old species (earlier API version) whose instances are all idle, until it is called again. */
   #stopUncalled(idleMs: number, context: StepContext): void {
     for (const { number, maySleep } of this.desired.spec!.releases) {
       const slots = maySleep ? this.slots.of(number) : [];
@@ -369,7 +369,7 @@ export class ServiceReconciler {
    * desired count.
    */
   #isTooMany(slot: Slot, reason: string, context: StepContext): boolean {
-    // A limit would not change the number that an old release keeps during a trial.
+    // An old release keeps its instance count while a candidate is on trial, so lowering the limit would not help it.
     if (!this.trial.isOf(slot) && this.desired.heldCount !== undefined) return false;
     const replicas = this.#replicaLimit.without(slot, this.slots);
     if (slot.isLeaving || replicas >= this.trial.wantedOfNumber(slot.release)) return false;

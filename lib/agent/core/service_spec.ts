@@ -40,7 +40,10 @@ export interface ScalingAdvice {
 export interface ReleaseSpec {
   readonly number: number;
   readonly role: "active" | "candidate";
-  /** An old species of a kept service. It does not count among the service's instances. @default false */
+  /**
+   * Whether the release only serves callers of an earlier API version (an old species) of a kept service. Its instances
+   * are left out of the service's instance count. @default false
+   */
   readonly isOld?: boolean;
   /**
    * Whether all instances of the release stop after `idleMs` without calls, regardless of the minimum. @default false

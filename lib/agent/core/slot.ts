@@ -60,7 +60,7 @@ export class Slot {
   latencyMs = 0;
   /** Whether the slot is removed when its process exits. */
   isLeaving = false;
-  /** When its drain last got more time. */
+  /** When the drain timeout of this slot's process was last extended. */
   prolongedAt = -Infinity;
   /** Whether a rolling restart will replace this slot. */
   isStale = false;
@@ -202,7 +202,7 @@ export class Slot {
     this.#enter("killing", now);
   }
 
-  /** Records an unexpected exit, and schedules the restart. */
+  /** Records an unexpected exit of the slot's process, and schedules the restart. */
   fail(reason: string, { now, random }: StepContext): void {
     this.reason = reason;
     // A start that times out is a quick failure, however long the release allows it to take.
@@ -211,7 +211,7 @@ export class Slot {
     this.failures = failuresAfter(this.failures, now - this.#startedAt - Math.min(startMs, extraStartMs));
     if (this.failures <= 1) this.#failingSince = this.#startedAt;
     const waitMs = restartWaitMs(Math.max(1, this.failures), random());
-    // The next attempt would take as long as this one.
+    // Check whether another attempt fits into the start timeout, assuming that it takes as long as this one.
     const isOutOfTime = this.timeouts.boundsAllAttempts === true && this.upSince === undefined &&
       now + waitMs + startMs >= this.#failingSince + this.timeouts.startTimeoutMs;
     this.#wait(waitMs, now);
@@ -228,7 +228,10 @@ export class Slot {
     this.#wait(restartWaitMs(this.#spawnFailures, random()), now);
   }
 
-  /** Why it will not be up soon, if so: it keeps failing, or the machine cannot start it. */
+  /**
+   * The reason why the instance will not be up soon: a resource conflict, a crash loop or repeated spawn failures.
+   * Otherwise undefined.
+   */
   get complaint(): string | undefined {
     if (this.hasConflict) return this.reason;
     if (this.phase === "crash-looping") return `is crash-looping: ${this.reason}`;
@@ -299,7 +302,10 @@ export class Slot {
     this.#unanswered = undefined;
   }
 
-  /** The requests since `observe` whose visitors have given up; undefined unless its worker counts them. */
+  /**
+   * Returns the number of requests since `observe` whose clients gave up waiting; undefined if the worker does not
+   * count them.
+   */
   unanswered(): number | undefined {
     return this.#unanswered && Math.max(0, this.#unanswered.last - this.#unanswered.first);
   }

@@ -1,10 +1,10 @@
 import type { ReleaseTimeouts } from "./core_options.ts";
 import { Slot } from "./slot.ts";
 
-/** A live process that was found. */
+/** A running worker process that this agent did not start and can adopt. */
 export interface FoundInstance {
   readonly release: number;
-  /** The species; undefined until the process has reported it. */
+  /** The species (API version) that the process serves; undefined until it has reported it. */
   readonly species: string | undefined;
   readonly pid: number;
   /** @default DEFAULT_TIMEOUTS */

@@ -14,7 +14,7 @@ export interface LoadReport {
 export interface InstanceView {
   readonly id: InstanceId;
   readonly release: number;
-  /** The species; empty until the process has reported it. */
+  /** The species (API version) that the process serves; empty until it has reported it. */
   readonly species: string;
   readonly pid: number | undefined;
   readonly state: "starting" | "up" | "degraded" | "draining" | "down" | "crash-looping";
@@ -61,7 +61,7 @@ export interface ScalingView {
     readonly number: number;
     readonly pid: number;
     readonly release: number;
-    /** A restart is going to replace it. */
+    /** Whether a rolling restart will replace this instance. */
     readonly isStale: boolean;
     readonly upMs: number;
   }[];

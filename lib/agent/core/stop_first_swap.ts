@@ -14,9 +14,9 @@ export function hasPredecessor(slot: Slot, slots: SlotTable, trial: CandidateTri
 }
 
 /**
- * The held slots that may run the service's code now: those whose predecessors have ended. None while any process of the
- * service is about to end, none beside a process of a release that it replaces or that replaces it, and of each release
- * no more than are wanted.
+ * Returns the held slots, whose processes wait to run the service's code, that may now proceed. A slot keeps waiting
+ * while any process of the service is about to exit, while a release that it replaces or that replaces it runs, or
+ * while its own release has enough instances.
  */
 export function slotsToProceed(slots: SlotTable, trial: CandidateTrial): Slot[] {
   const running = slots.all().filter(({ isRunning }) => isRunning);

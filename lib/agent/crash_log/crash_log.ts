@@ -18,7 +18,7 @@ const ENDS =
 /** Matches the core's reason for a process that exited with a non-zero code. */
 const EXITED = /exited with code [1-9]\d*$/;
 
-/** Whether the core's reason says that no process was started. The log then has only the lines of earlier ones. */
+/** Whether a failure reason means that no process was started. The log then has only the lines of earlier processes. */
 export function isSpawnFailure(reason: string): boolean {
   return reason.includes("could not be started: ");
 }
@@ -41,7 +41,10 @@ export function lastError(instance: string, reason: string): string[] {
 /** Matches the messages with which a worker gives up starting its program. */
 const PROGRAM_FAILURE = /^(?:the program |not ready within |a process that it has not started )/;
 
-/** The core's reason, with the worker's exit code replaced by why its program did not start; undefined for other failures. */
+/**
+ * Returns `reason` with the worker's exit code replaced by `headline`, if that log line explains why the service's
+ * program did not start. Otherwise returns undefined.
+ */
 export function programReason(reason: string, headline: string | undefined): string | undefined {
   return headline !== undefined && PROGRAM_FAILURE.test(headline) ? reason.replace(EXITED, () => headline) : undefined;
 }

@@ -106,7 +106,7 @@ export class Agent implements Role {
     });
     this.#services = new LocalServices(store, supervisor, roles, log);
     const parts = this.#parts(heldBack);
-    // This comes first: until `serving`, a tick of the supervisor would drain an adopted worker as unwanted.
+    // Await this before adopting the workers: a supervisor tick between the adoption and `serving` would drain them.
     await this.#kept!.leases.prepare();
     for (const worker of workers) supervisor.adopt(worker, sandboxes);
     this.#leaving = leaving;
@@ -190,7 +190,8 @@ export class Agent implements Role {
     const begun = this.#cluster!.begin();
     void begun.then(() => this.#kept!.begin());
     this.#notify!.begin();
-    // A gateway's port is closed while it is replaced, and an agent that is turning its network on would prolong that.
+    // Upgrade the built-in roles only after the network has started. A gateway's port is closed while it is replaced,
+    // and a busy agent would prolong that outage.
     this.#rolesRenewed = begun.then(async () => {
       if (this.services.isEnding) return;
       await roles.renew(supervisor, (request) => this.#service!.deploy(request), this.options.log);
@@ -215,7 +216,7 @@ export class Agent implements Role {
       ]);
       if (this.#leaving.length > 0) sweepSandboxes();
       await this.#kept!.fleet.handOver();
-      // After the workers, whose last calls may cross a bridge.
+      // Stop the bridges to other nodes after the workers, whose last calls may use them.
       await this.#bridges.end();
       await this.#events!.end();
       await this.#cluster!.end();

@@ -26,7 +26,7 @@ interface Opened {
   readonly stored: StoredEventsService;
 }
 
-/** A release that has events. */
+/** A release that declares events, with its release number. */
 interface EventRelease extends Omit<LocalParty, "instances"> {
   readonly number: number;
 }

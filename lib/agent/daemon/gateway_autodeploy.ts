@@ -10,7 +10,10 @@ import type { Supervisor } from "../supervisor/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
 
 const GATEWAY = "gateway";
-/** Marks a gateway that `node.toml` asked for. Its value is a hash of the table, so other settings make a new release. */
+/**
+ * The environment variable that marks a gateway as deployed from `[gateway]` in `node.toml`. Its value is a hash of
+ * that table, so changed settings cause a new release.
+ */
 const TABLE_VARIABLE = "GATEWAY_TABLE";
 
 /**

@@ -8,7 +8,10 @@ import { outsideCalls } from "../../rpc/mod.ts";
 import { isTooOld } from "../../service/agent_client/mod.ts";
 import { lazyPart } from "./lazy_part.ts";
 
-/** Connects `lib/gateway/notify` with this agent's network. A stored URL, a command or a manager's exchange loads it. */
+/**
+ * Connects the alerts of `lib/gateway/notify` with this agent's network. That module is loaded only when a URL is
+ * stored, a command needs it, or a manager node syncs with this node.
+ */
 export class NotifyAdapter {
   /** Answers `NotifyApi`. */
   readonly methods: object = lazyPart("NotifyApi", () => this.#load());

@@ -18,7 +18,7 @@ export class PeerAgentAdapter implements LocalNode {
   fleet: LocalNode["fleet"];
   #server: RpcServer | undefined;
 
-  /** `parts` answer the agent's methods; they are complete when the first connection comes. */
+  /** `parts` are the objects that handle the agent's RPC methods. The list is complete before the first connection. */
   constructor(
     private readonly services: LocalServices,
     private readonly parts: readonly object[],

@@ -6,13 +6,13 @@ import type { OwnedData } from "./data_node.ts";
 
 const BEHIND_MS_MAX = 10 * SECOND;
 /**
- * How long a stopping owner waits for its last upload. Callers are blocked meanwhile, so a longer upload finishes in
- * the background.
+ * How long a node that gives up a service's data waits for its last backup upload. Callers are blocked meanwhile, so a
+ * longer upload finishes in the background.
  */
 const END_MS_MAX = 200 * MS;
 const FLUSH_MS_MAX = 5 * SECOND;
 
-/** The backup of one `OwnedData`. It follows the settings and the secrets of the newest release. */
+/** Backs up a service's data while this node owns it. It uses the settings and secrets of the newest release. */
 export class OwnedBackup {
   /** Resolves when the uploads that `end` has left running are over. */
   lastUpload: Promise<void> | undefined;

@@ -7,14 +7,14 @@ import type { CopyMessage, CopyPeer, SessionHeader } from "../../data/replicatio
 /** The minimum size of a message that is compressed. Compressing a few pages would take longer than sending them. */
 const COMPRESSED_BYTES_MIN = 32 * KIB;
 const CHANGES_BYTES_MAX = 2 * MIB;
-/** Reading, encoding and compressing each leave a copy of a piece. */
+/** How many copies of a data chunk become garbage when it is sent: one each from reading, encoding and compressing. */
 const PIECE_COPIES = 3;
 
 /** Both ends of the methods `openCopy` and `sendChanges` between agents. */
 export class CopyPeers {
   constructor(private readonly cluster: Cluster, private readonly followerOf: (service: string) => CopyPeer) {}
 
-  /** The follower on another node. */
+  /** Returns a client for the follower that stores a copy of the service's data on `node`. */
   of(service: string, node: string): CopyPeer {
     const agent = () => this.cluster.networkFor("copying data").remoteNodes.agentOf(node);
     return {

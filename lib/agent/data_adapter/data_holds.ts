@@ -6,8 +6,8 @@ import type { DataOptions } from "./data_leases.ts";
 import type { Transfers } from "./transfers.ts";
 
 /**
- * How long a command waits for ownership, since a lost owner's lease may have to expire first. Verifying the copy does
- * not count.
+ * How long a command waits for this node to become the owner of a service's data. A lost owner's lease may have to
+ * expire first. The time to verify the local copy does not count.
  */
 const OWN_MS_MAX = 25 * SECOND;
 /** The maximum time for which a command that waits at a prompt keeps a failing service from moving. */
@@ -28,8 +28,9 @@ export class DataHolds {
   ) {}
 
   /**
-   * Whether this node is to own the data for a command. A hold gives way to a move, unless files are being replaced, or the service
-   * fails: placement would then try one node after the other, and no repair could finish.
+   * Whether a running command needs this node to own the service's data. False once the placement moves the service
+   * away, unless files are being replaced or the service is failing. A failing service moves from node to node, so no
+   * repair could finish.
    */
   has(service: string): boolean {
     const holds = [...this.#holds].filter((hold) => hold.service === service);
@@ -62,7 +63,7 @@ export class DataHolds {
     } finally {
       clearTimeout(timer);
       hold.wasFailing = false;
-      // A stopped service has no other owner that would back up the pushed files.
+      // Keep the hold until the pushed files are backed up: a stopped service has no other owner that would do it.
       outsideCalls(() =>
         void this.transfers.backedUp(service).then(() => {
           this.#holds.delete(hold);

@@ -9,19 +9,20 @@ import { outsideCalls } from "../../rpc/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 import type { DataNode } from "./data_node.ts";
 
-/** The parts of the agent that data needs. */
+/** The parts of the agent that data replication uses. */
 export interface DataOptions {
   readonly local: LocalServices;
   readonly cluster: Cluster;
   fleet(): Fleet;
-  /** The sealed variables and secrets of a release. */
+  /** Decrypts the variables and secrets of a release. `sealed` is the hash of the encrypted settings. */
   openSettings(service: string, sealed: string): Readonly<Record<string, string>>;
   log(line: string): void;
 }
 
 /**
- * The leases as the fleet sees them. For a service with `[cell.data]`, its `Replica` decides whether this node asks for the lease,
- * and the lease counts only once the node owns the data. Other services pass through.
+ * Wraps `LeaseManager` for services with replicated data (`[cell.data]`). Such a service's `Replica` decides whether
+ * this node requests the lease, and the lease counts as held only once the node owns the data. The leases of other
+ * services pass through unchanged.
  */
 export class DataLeases {
   readonly manager: LeaseManager;
@@ -49,7 +50,7 @@ export class DataLeases {
     });
   }
 
-  /** Loads the code if the home has copies. To be awaited before `begin`. */
+  /** Loads the replication code if this node stores copies of service data. Await it before `begin`. */
   async prepare(): Promise<void> {
     if (existsSync(copiesFolder())) await this.load();
   }
@@ -85,7 +86,7 @@ export class DataLeases {
     return this.fenceOf(service) !== undefined;
   }
 
-  /** The fence for a worker that starts now; undefined if none may. */
+  /** Returns the fencing token for a worker that starts now; undefined if no worker may start on this node. */
   fenceOf(service: string): number | undefined {
     const replica = this.#replica(service);
     const mayRun = this.#hasCopies(service) ? replica?.mayRun : replica?.owner === undefined;
@@ -132,7 +133,7 @@ export class DataLeases {
   }
 
   /**
-   * Whether a service has copies of its data. While this node has no fleet session, the replica's current state
+   * Whether a service's data is replicated. While the cluster's records are not loaded, the local replica's state
    * decides.
    */
   #hasCopies(service: string): boolean {
@@ -141,7 +142,10 @@ export class DataLeases {
     return hasCopies(fleet.desiredState(service)?.size.where ?? []);
   }
 
-  /** Passes placement on to the replica, and the result to the leases. */
+  /**
+   * Tells the service's replica whether the placement has chosen this node, then requests or releases the lease to
+   * match.
+   */
   #apply(service: string): void {
     const [isCopied, replica] = [this.#hasCopies(service), this.#replica(service)];
     const isChosen = (isCopied && this.node?.holds.has(service)) || this.#chosen.get(service);

@@ -67,7 +67,10 @@ export class DataNode implements DataApi {
     return this.#copies.get(service)?.replica;
   }
 
-  /** The fence of a copy that runs without the store, after a takeover by hand. */
+  /**
+   * Returns the fencing token of a data copy that runs without the Raft store after a forced takeover; otherwise
+   * undefined.
+   */
   forcedFence(service: string): number | undefined {
     const state = this.#copies.get(service)?.disk.state;
     return state?.isForced ? state.fence : undefined;
@@ -143,12 +146,12 @@ export class DataNode implements DataApi {
     return this.#required(service).replica.takeOver({ epoch, fence });
   }
 
-  /** The lines for `cell health`. */
+  /** Returns the warnings of `cell health` about this node's copies of service data. */
   problems(): string[] {
     return [...this.#copies.values()].flatMap((copy) => dataWarnings(copy).map((line) => `${copy.service}: ${line}`));
   }
 
-  /** Ends the workers of all owners, and sends their last writes. */
+  /** Stops the workers of all services whose data this node owns, and replicates their last writes. */
   async releaseAll(drain: (service: string) => void, timeoutMs: number): Promise<void> {
     await Promise.all([...this.#copies.values()].map(({ service, replica }) => {
       if (replica.owner !== undefined) drain(service);
@@ -173,7 +176,7 @@ export class DataNode implements DataApi {
     return {
       clock: CLOCK,
       store: this.#records.of(service),
-      // The fleet has no session while the agent starts and ends.
+      // Fall back to the last known id: `fleet().session` is undefined while the agent starts or stops.
       nodeId: () => nodeId = fleet().session?.core.self.id ?? nodeId,
       nodeName: (id) => this.#nodeName(id),
       peer: (node) => this.peers.of(service, node),

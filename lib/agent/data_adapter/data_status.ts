@@ -18,7 +18,7 @@ const NAMED_FILES_MAX = 3;
 /** A file listing yields to the event loop after this many entries. */
 const ENTRIES_PER_TURN = 500;
 
-/** One service's copy on this node. */
+/** This node's copy of one service's data. */
 export interface LocalCopy {
   readonly service: string;
   readonly folder: string;

@@ -49,7 +49,7 @@ export class RaftRecords {
     this.#client = undefined;
   }
 
-  /** Throws UNAVAILABLE whenever no store answers. */
+  /** Runs `work` with the Raft store's client. Throws UNAVAILABLE if the store does not answer. */
   async #ask<T>(work: (client: StoreClient) => Promise<T>): Promise<T> {
     const client = await (this.#client ??= connectStore()).catch((cause: unknown) => {
       this.#client = undefined;

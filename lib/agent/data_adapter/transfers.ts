@@ -36,7 +36,7 @@ interface Entry extends OwnedData {
 export class Transfers implements DataTransferApi {
   readonly #entries = new Map<string, Entry>();
   readonly #replacing = new Set<string>();
-  /** Resolves when the backups of all former owners have stopped. */
+  /** Resolves when the final backup uploads have ended for all data that this node no longer owns. */
   lastUploads: Promise<unknown> = Promise.resolve();
 
   constructor(private readonly options: DataOptions) {}
@@ -103,7 +103,7 @@ export class Transfers implements DataTransferApi {
       this.options.log(`warn: ${service}: its data is restored, and its backup fails: ${toCellError(error).message}`);
       return false;
     });
-    // The backup's status tells of a failure.
+    // Ignore a failed upload here: the backup's status reports it.
     await next?.backup.flushed().catch(() => {});
     yield { ...replaced, isAdopted };
   }

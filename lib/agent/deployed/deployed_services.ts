@@ -93,7 +93,8 @@ export class DeployedServices {
   #put(service: StoredService): void {
     const before = this.#services.has(service.name) ? this.#keptNumbers.get(service.name) ?? [] : [];
     const now = service.releases.map(({ number, marks }) => [number, marks.kept?.number ?? number] as const);
-    // An old species outlives many later releases, so the present ones come last.
+    // Put the current releases last, so that trimming keeps them. A release of an old API version may outlive many
+    // later ones.
     const ended = [...before].filter(([number]) => now.every(([present]) => present !== number));
     this.#keptNumbers.set(service.name, new Map([...ended, ...now].slice(-NUMBERS_KEPT)));
     this.#services.set(service.name, service);

@@ -14,7 +14,7 @@ import { PROCESSES, SESSIONS } from "./checks/process_sessions_check.ts";
 import { SHARED_MEMORY } from "./checks/shared_memory_check.ts";
 import { SERVICES, SOCKETS, STALE_SOCKETS } from "./checks/sockets_check.ts";
 
-/** In the order in which a person would look for a fault: what a later check needs comes earlier. */
+/** The checks of `cell doctor`, ordered so that each comes after the checks of its prerequisites. */
 const CHECKS: readonly Check[] = [
   KERNEL,
   CORES,

@@ -12,7 +12,10 @@ export const APP_LEASE_MS = 30 * SECOND;
 /** The maximum number of leases that one node grants at a time. */
 const LEASES_MAX = 1000;
 
-/** Takes, renews or gives up the lease on one node. Resolves like `AppLeases.claim`, and to "" if the node cannot be asked. */
+/**
+ * Takes, renews or releases an application's lease on one node. Resolves to the name of the node through which another
+ * command holds it, or else to "", also if the node is unreachable.
+ */
 export type LeaseClaim = (isWanted: boolean) => Promise<string>;
 
 /** The leases that this node has granted. */
@@ -54,7 +57,8 @@ export async function* holdLock(
         throw new CellError("ABORTED", `the command was silent for ${APP_LEASE_MS / SECOND} s`);
       }
       let owner = "";
-      // The owner ignores refusals: a node that has just come may grant its lease to a waiting command for a moment.
+      // Ignore refusals while renewing: a node that has just come online may briefly grant its lease to a waiting
+      // command.
       if (untilMs !== undefined) await claimAll(true);
       else for (const claim of nodes()) owner ||= await claim(true);
       if (owner === "") untilMs = startMs + APP_LEASE_MS;

@@ -86,7 +86,7 @@ export class AppsService implements AppsApi {
   async serviceImports(): Promise<ServiceImports[]> {
     const { fleet, artifacts } = this.parts;
     const kept = (await fleet.informed())?.core.names().flatMap((name) => fleet.current(name) ?? []) ?? [];
-    // The caller reports a service that runs and is missing from the answer.
+    // Ignore failed downloads. The caller reports any running service that is missing from the result.
     await Promise.allSettled(kept.map((release) => artifacts.obtain({ ...release, settings: undefined })));
     const byHand = this.local.store.services().filter(({ name }) => fleet.current(name) === undefined)
       .flatMap(({ name, releases }) => releases.map((release) => ({ service: name, package: release.package })));
@@ -109,7 +109,7 @@ export class AppsService implements AppsApi {
     const drafts = draft(new AppJournal(session.core, sha256OfText));
     if (drafts.length === 0) return;
     await session.commitDrafts(drafts);
-    // The next owner of the lock may be on another node, and come sooner than gossip.
+    // Sync the records with other nodes now: the lock's next owner may start on another node before gossip reaches it.
     await readRepair(session.core, "");
   }
 
@@ -121,7 +121,7 @@ export class AppsService implements AppsApi {
       if (id === self) return this.#leases.claim(app, token, this.cluster.name, isWanted);
       // The leases are given up after the command's call was cancelled, so they are no part of that call.
       const ask = async () => await this.cluster.network?.remoteNodes.agentOf(id).leaseApp(app, token, isWanted) ?? "";
-      // A node that is too old, is cut off or does not obey this one grants no lease and refuses none.
+      // Skip a node that is too old, is unreachable, or does not accept this node as a manager.
       return await outsideCalls(ask).catch(() => "");
     });
   }

@@ -63,7 +63,7 @@ export class DeployChecks implements DeployPort {
     const conditions = conditionsOfPackage(manifest, env);
     if (env !== undefined || programsIn(conditions).length === 0) return conditions;
     const kept = await this.local.sealed.variablesOf(service, { env: {}, marks: { sealed } });
-    // Variables that this node cannot read may have a PATH.
+    // If this node cannot decrypt the service's variables, assume that they set PATH.
     return conditionsOfPackage(manifest, Bun.deepEquals(kept, UNREADABLE) ? { PATH: "" } : kept);
   }
 
@@ -71,7 +71,10 @@ export class DeployChecks implements DeployPort {
     return this.local.sites.assertFree(service, sha256, undefined, takesFrom);
   }
 
-  /** `species` names the schema of a package that this node may not hold. */
+  /**
+   * Returns a function that validates scaling rules against a package's schema. If the package is not deployed here,
+   * the schema is fetched from the cluster by its hash, `species`.
+   */
   async ruleCheck(service: string, sha256: string, species?: string): Promise<RuleCheck> {
     const { deployed, scaled } = this.local.supervisor;
     const isHere = deployed.get(service)?.releases.at(-1)?.package === sha256;
@@ -134,7 +137,9 @@ export class DeployChecks implements DeployPort {
     return this.local.supervisor.deployed.all().map(({ name }) => name);
   }
 
-  /** The schema of an old species that has no instance. It may still have callers. */
+  /**
+   * Returns the schema of an old species (earlier API version) that has no running instance but may still have callers.
+   */
   async #sleepingSchema(service: string, species: string, kept: readonly Release[]): Promise<Schema | undefined> {
     const old = kept.slice(1).find((release) => release.species === species);
     if (old === undefined) return undefined;
@@ -143,7 +148,8 @@ export class DeployChecks implements DeployPort {
   }
 
   /**
-   * Throws if a store member is too old for stages. It would give production's keys to a client that does not map them.
+   * Throws if a member of the Raft store is too old to separate stages, such as staging, from production. It would
+   * serve production's keys to a stage's client that does not map the keys itself.
    */
   async #assertStoreKnowsStages(service: string): Promise<void> {
     await this.fleet.informed();

@@ -20,7 +20,7 @@ export class FailoverWait {
 
   constructor(private readonly options: FailoverWaitOptions) {}
 
-  /** Whether a service is to run exactly once, and not on this node now. */
+  /** Whether a service is `exactly-one` and should be running, but has no instance on this node. */
   isAway(service: string): boolean {
     const plan = this.options.fleet.plan(service);
     const isWanted = plan?.size.keep === "exactly-one" && !plan.size.isStopped && plan.releases.length > 0;

@@ -2,11 +2,11 @@ import { type FSWatcher, watch } from "node:fs";
 import { MS, orElse } from "../../base/mod.ts";
 import { hasData } from "./service_files.ts";
 
-/** The maximum number of watched folders per service. The fleet's poll finds files in the others. */
+/** The maximum number of watched folders per service. Files in further folders are found only by periodic polling. */
 const WATCHED_MAX = 64;
 /**
- * The result of a search that takes longer than this (thousands of packed files) is cached for `REST_FACTOR` times its
- * duration, or until a change.
+ * A search for a service's data files is slow if it takes longer than this, as with thousands of packaged files. A slow
+ * search's result is cached for `REST_FACTOR` times its duration, or until a folder changes.
  */
 const SLOW_MS = 5 * MS;
 const REST_FACTOR = 20;
@@ -17,7 +17,10 @@ interface Watch {
   restsUntilMs: number;
 }
 
-/** Notices the first file of a service at once, so that other nodes hear of it even if this one fails a moment later. */
+/**
+ * Detects at once when a service creates its first data file, so that other nodes learn of the data even if this node
+ * fails a moment later.
+ */
 export class FirstFileWatcher {
   readonly #watches = new Map<string, Watch>();
 

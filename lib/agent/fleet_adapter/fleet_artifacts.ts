@@ -30,7 +30,7 @@ import type { TakenSettings } from "./takeover_settings.ts";
 /** The maximum number of nodes whose reasons a warning lists. */
 const REASONS_MAX = 5;
 
-/** A member that has published its record. */
+/** A cluster member that has published its node spec, and so its encryption key. */
 export interface ArtifactNode extends Reader {
   readonly isLive: boolean;
   /** The node's labels, including the built-in ones. */
@@ -94,7 +94,7 @@ export class FleetArtifacts implements ArtifactsPort {
     return await this.change(release, { env, envOf, before: { ...release, settings: current.settings } });
   }
 
-  /** Seals a change of a release's settings, and stores the result on three nodes. */
+  /** Applies a change to a release's variables and secrets, encrypts the result, and stores it on three nodes. */
   async change(
     release: ReleaseArtifacts,
     change: Omit<SettingsChange, "service" | "readers">,
@@ -134,8 +134,8 @@ export class FleetArtifacts implements ArtifactsPort {
   }
 
   /**
-   * Assigns the secrets that waited for a deploy to `release`, or drops them. It only logs failures, because the
-   * records are already written.
+   * Assigns the secrets that were set before the service's first deploy to `release`, or drops them if it is undefined.
+   * Only logs failures, because the cluster's records are already written.
    */
   endWaiting(service: string, release?: string): void {
     try {
@@ -165,7 +165,10 @@ export class FleetArtifacts implements ArtifactsPort {
   }
 }
 
-/** A warning if fewer nodes hold a package than could in a cluster of this size, with the reason of each other node. */
+/**
+ * Returns a warning if a package is stored on fewer nodes than the cluster's size allows, with each other node's
+ * reason.
+ */
 function shortageOf(service: string, { sources, refusals }: Spread, nodes: readonly ArtifactNode[]): string[] {
   const wanted = Math.min(SOURCE_COUNT, nodes.length);
   if (sources.length >= wanted) return [];

@@ -45,7 +45,10 @@ export function heldBackOf(services: readonly StoredService[], running: readonly
   return new Set(kept.map(({ name }) => name).filter((name) => !running.includes(name)));
 }
 
-/** Puts the fleet together with this agent's supervisor, network, artifacts and leases. */
+/**
+ * Connects `Fleet`, which places services on the cluster's nodes, to this agent's supervisor, network, artifacts and
+ * leases.
+ */
 export class FleetWiring {
   readonly fleet: Fleet;
   readonly editor: DesiredStateEditor;
@@ -178,7 +181,10 @@ export class FleetWiring {
     local.sparedPackages = () => fleet.releaseArtifacts()?.map((one) => one.package);
   }
 
-  /** Created on first use, so that a single machine without secrets or kept services needs no sealing key. */
+  /**
+   * The store of packages and encrypted settings. Created on first use, so that a single machine without secrets or
+   * kept services needs no encryption key.
+   */
   get artifacts(): FleetArtifacts {
     const { local, cluster, log } = this.options;
     return this.#artifacts ??= new FleetArtifacts({

@@ -39,11 +39,12 @@ export interface LocalCommandRedirectOptions {
 }
 
 /**
- * Redirects the agent's single-node methods to the cluster when they name a kept service. The fleet would revert a
- * local change at once, so even old scripts and commands must act on the cluster.
+ * Redirects the agent's single-node methods, such as `scale`, to the cluster when they name a service that the cluster
+ * manages (a kept service). The cluster would revert a local change at once, so even old scripts must act on the
+ * cluster.
  */
 export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScaled"> {
-  /** `node` has these methods too, for this node alone. */
+  /** The RPC methods for which this class replaces the single-node handlers of `options.node`. */
   readonly overrides = ROUTED;
 
   constructor(private readonly options: LocalCommandRedirectOptions) {}
@@ -124,7 +125,7 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
     const { failover, fleet, others, isHere } = this.options;
     await failover.untilRunning(service);
     const instances = await others.lookup(service).catch((error: unknown) => {
-      // The error of the lookup advises --on, which a kept name refuses.
+      // For a stopped service, replace the lookup's error: it advises `--on`, which is refused for kept services.
       throw fleet.desiredState(service)?.size.isStopped ? stoppedError(service) : error;
     });
     if (instances.length > 0 || isHere(service)) return instances;
@@ -139,7 +140,10 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
     return answer;
   }
 
-  /** An undone first release stays listed until its name is removed from the last node that has it. */
+  /**
+   * Removes a service from this node. If its first cluster-wide deploy was rolled back, the cluster lists the service
+   * until it is removed from the last node that has it.
+   */
   async #removeHere(service: string, species: string | undefined): Promise<void> {
     const { fleet, node, editor, isHere } = this.options;
     const { changes, core } = fleet.session ?? {};
@@ -164,7 +168,10 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
     return absence && this.#errorOf(absence);
   }
 
-  /** Callers try again while an instance starts, and while this node has just started and not heard of the others. */
+  /**
+   * Returns the error for a service without a reachable instance. Callers keep retrying it while an instance starts,
+   * and while this node has just started and not heard from the other nodes.
+   */
   #errorOf({ message, isAway }: Absence): CellError {
     if (isAway && !this.options.fleet.session?.core.spreader.isListening) return serviceAway(message);
     return new CellError("UNAVAILABLE", message, { retryable: true, data: { started: false } });
@@ -175,7 +182,7 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
   }
 }
 
-/** Throws ABORTED as `follow` of one node does. */
+/** Throws ABORTED if a cluster-wide deploy was rolled back or failed on a node, as `follow` does for a single node. */
 function assertArrived({ name, undone, holders, problems }: KeptService, wasRollingOut: boolean): void {
   if (undone !== null && wasRollingOut) {
     const why = `It failed on ${undone.node}: ${undone.reason}. Its log: cell logs ${undone.node}/${name}`;

@@ -9,7 +9,10 @@ import type { FleetArtifacts } from "./fleet_artifacts.ts";
 /** The placeholder for variables that this node cannot decrypt. */
 export const UNREADABLE: Variables = { "*": "" };
 
-/** Seals settings for this node alone. The first use of `artifacts` makes the node's key, so it waits until there are settings. */
+/**
+ * Encrypts service settings for this node alone. It avoids `parts.artifacts` until there are settings, because the
+ * first access creates the node's encryption key.
+ */
 export class LocalSealedSettings implements SealedPort {
   constructor(private readonly parts: { readonly fleet: Fleet; readonly artifacts: FleetArtifacts }) {}
 

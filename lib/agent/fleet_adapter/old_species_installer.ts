@@ -1,6 +1,7 @@
 /**
- * The old species of a kept service in this node's store. They are active releases whose local numbers are below that of the
- * ordered release, because local callers and the rest of the agent take the highest number for the newest.
+ * Installs the old species of a kept service on this node: earlier, incompatible API versions that still serve their
+ * callers. They are stored as active releases with lower local numbers than the current release, because local callers
+ * and the agent treat the highest number as the newest.
  */
 import { CellError, toCellError } from "../../base/mod.ts";
 import type { Order } from "../../cluster/fleet/mod.ts";
@@ -9,16 +10,17 @@ import type { LocalServices } from "../services/mod.ts";
 import type { ReleaseCode, StoredRelease } from "../state/mod.ts";
 import type { FleetArtifacts } from "./fleet_artifacts.ts";
 
-/** The old species that a node can run now. */
+/** The result of fetching the releases of a service's old species (earlier API versions). */
 export interface ObtainedSpecies {
   readonly olds: ReleaseCode[];
-  /** Why each of the others could not be fetched. */
+  /** The reason for each release that could not be fetched. */
   readonly problems: string[];
 }
 
 /**
- * Fetches the old species of an order, and gives each the secrets of the ordered release. One that cannot be fetched stays as it
- * is in `stored`, or is left out: it must not keep the newest release from starting.
+ * Fetches the releases of the old species (earlier API versions) that this node must run, and gives each the current
+ * release's secrets. A release that cannot be fetched stays as in `stored`, or is omitted, so that it does not block
+ * the current release.
  */
 export async function obtainOldSpecies(
   service: string,
@@ -33,7 +35,7 @@ export async function obtainOldSpecies(
     try {
       const sealed = await artifacts.withVariablesOf({ ...release, service, where }, { ...old, service, where });
       await artifacts.obtain({ service, package: old.package, settings: sealed, where });
-      // An event does not wake a species.
+      // A release with event handlers must keep running when idle, because an event would not wake it.
       const hasHandlers = Object.keys(packageManifest(old.package).events?.handles ?? {}).length > 0;
       olds.push({ ...code, marks: { kept, sealed, maySleep: maySpeciesSleep && !hasHandlers ? true : undefined } });
     } catch (error) {
@@ -57,8 +59,9 @@ export function areOldSpeciesInPlace(stored: readonly StoredRelease[], wanted: r
 }
 
 /**
- * Makes `wanted` the only releases beside the newest one, which is active. A species with other secrets gets another number, so
- * the supervisor ends its instances even if the agent restarts now. The caller opens the transaction, and reloads the service.
+ * Stores `wanted` as the only releases beside the newest one, which must be active. A release whose secrets have
+ * changed gets a new number, so the supervisor replaces its instances even if the agent restarts now. The caller opens
+ * the transaction and reloads the service.
  */
 export function storeOldSpecies(
   { store, supervisor }: LocalServices,

@@ -24,10 +24,10 @@ import { beginTakeover, hasKeptActive, undoTakeover } from "./takeover.ts";
 /** Matches the supervisor's failure messages that blame the machine instead of the code. */
 const OF_NODE = /could not be started: |since memory was short|Instances wanted from now on/;
 
-/** The delay before pruning. Pruning reads all services, so one run covers many new releases. */
+/** The delay before unused packages are deleted. Pruning reads all services, so one run covers many new releases. */
 const PRUNE_AFTER_MS = 1 * MINUTE;
 
-/** How long a node waits before it tries again to fetch an old species. */
+/** The delay before retrying a failed download of an old species, an earlier API version that must keep running. */
 const REFETCH_AFTER_MS = 10 * SECOND;
 
 /** The dependencies of `OrderExecutor`. */
@@ -36,9 +36,11 @@ export interface OrderExecutorOptions {
   readonly artifacts: Pick<FleetArtifacts, "obtain" | "withVariablesOf">;
   /** The services that have not been passed to the supervisor since this agent started. */
   readonly heldBack: Set<string>;
-  /** Resolves when the records that led to an order are on the disk. */
+  /**
+   * Resolves when the cluster's records are on disk, so that a local change never precedes the records that caused it.
+   */
   flush(): Promise<void>;
-  /** The names of the secrets whose last change a release lacks. */
+  /** Returns the names of the secrets for which `release` has an outdated value. */
   outdatedSecrets(service: string, release: Release): Promise<string[]>;
   /** Called when the folder of a service without files changes. */
   onFiles(service: string): void;
@@ -48,8 +50,8 @@ export interface OrderExecutorOptions {
 }
 
 /**
- * Executes the fleet's orders with this node's store and supervisor. A kept service is stored as a deployed service
- * with the `kept` mark.
+ * Applies orders, the cluster's instructions on what this node should run, to `state.db` and the supervisor. A service
+ * from an order is stored like a locally deployed one, with the `kept` mark.
  */
 export class OrderExecutor implements SupervisorPort {
   readonly failures = new RecentFailures();
@@ -126,7 +128,9 @@ export class OrderExecutor implements SupervisorPort {
     this.#report(`${service}: the end of its take-over`, Promise.try(end), () => {});
   }
 
-  /** Turns all kept services into ones that were deployed by hand. Throws as the store does. */
+  /**
+   * Converts all cluster-managed (kept) services on this node into single-node deployments. Throws like `StateStore`.
+   */
   disown(): void {
     const { local: { store, supervisor }, heldBack } = this.options;
     for (const { name, releases, earlier } of store.services()) {
@@ -210,7 +214,7 @@ export class OrderExecutor implements SupervisorPort {
     await this.#change(service, () => {
       const { releases } = this.#stored(service) ?? { releases: [] };
       const newest = releases.at(-1);
-      // The order that follows a trial brings the old species of its outcome.
+      // Change nothing while a release is on trial: the next order lists the old species that its outcome requires.
       if (!isDue() || newest?.role !== "active" || newest.marks.kept?.id !== order.release.id) return;
       if (this.options.heldBack.has(service) || areOldSpeciesInPlace(releases, olds)) return;
       this.options.local.store.atomically(() => storeOldSpecies(this.options.local, service, olds));
@@ -219,8 +223,8 @@ export class OrderExecutor implements SupervisorPort {
   }
 
   /**
-   * Stores the ordered release. It goes on trial only if the old release is running; otherwise the old one must not
-   * start again.
+   * Stores the release that the cluster has assigned to this node. It becomes a candidate on trial only if the old
+   * release is running. Otherwise it becomes active at once, so that the old release does not start again.
    */
   #install(service: string, order: Order, code: Code, marks: ReleaseMarks, olds: readonly ReleaseCode[]): void {
     const { store } = this.options.local;
@@ -231,7 +235,7 @@ export class OrderExecutor implements SupervisorPort {
     const settings = { ...settingsOf(order), swap };
     const predatesSandbox = code.hasCapsid ? undefined : before?.releases.at(-1)?.marks.predatesSandbox;
     const active = before?.releases.filter(({ role }) => role === "active") ?? [];
-    // Leaves free numbers below the release for its old species.
+    // Leave free release numbers below the new release, for the earlier API versions (old species) that run beside it.
     const lacking = missingOldSpecies(active, olds).length + order.beside.length - olds.length;
     const numberMin = (before?.releases.at(-1)?.number ?? 0) + 1 + lacking;
     const parallel = olds.length > 0 && active.every(({ species }) => species !== code.species);
@@ -346,7 +350,10 @@ function beforeReleaseMark({ beforeRelease }: Order): ReleaseMarks["beforeReleas
   return beforeRelease === "done" ? undefined : beforeRelease;
 }
 
-/** The ordered release, if the node has it. One that is an old species here has to be installed again, as the newest. */
+/**
+ * Returns the stored release that `order` asks for, if it is this node's newest or its candidate. A release that is
+ * stored only as an old species must be installed again as the newest.
+ */
 function orderedOf({ releases }: StoredService, { release: { id }, isLeased }: Order): StoredRelease | undefined {
   const newest = releases.findLast(({ role }) => role === "active");
   return releases.filter((one) => one === newest || one.role === "candidate")

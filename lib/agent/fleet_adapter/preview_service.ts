@@ -48,7 +48,7 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
     const { size, sizing, tried } = await this.parts.editor.check(request);
     const current = await this.#keptRelease(service);
     const here = this.#deployedHere(service);
-    // The mark belongs to this node's copy of the service.
+    // Take `predatesSandbox` from this node's copy of the service, since the cluster's records do not have it.
     const marks = { predatesSandbox: here?.marks.predatesSandbox };
     const before: Current | undefined = current === undefined || size === undefined ? await this.#takenOver(request) : {
       ...describeSize(size),
@@ -67,7 +67,7 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
       dropsUntried: request.env === undefined && current !== undefined &&
         !Bun.deepEquals(env, await this.#variablesOf(current)),
     });
-    // Other nodes do not have the package yet, and this one may not get a replica.
+    // Check the sandbox only if the service runs here. Other nodes lack the package, and this node may get no replica.
     const sandbox = here && orElse(() => this.local.supervisor.sandboxes?.choose(after), undefined);
     return { ...preview, sandboxWarnings: [...sandbox?.warnings ?? []] };
   }
@@ -108,7 +108,7 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
       throw new CellError("NOT_FOUND", `rolling ${service} back: it has no release here or in the cluster`);
     }
     const earlier = { ...current, package: found.package, settings: found.settings };
-    // Without the package, the preview reports its guards as unknown.
+    // Ignore a failed download. The preview then shows the package's access and sandbox settings as unknown.
     await this.parts.artifacts.obtain({ ...earlier, settings: undefined }).catch(() => {});
     const describe = async (release: ReleaseArtifacts): Promise<ServiceDescription> => ({
       package: release.package,

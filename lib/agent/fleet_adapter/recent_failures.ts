@@ -2,8 +2,9 @@
 export const RECENT_FAILURES_MAX = 256;
 
 /**
- * The whole texts of this node's latest failures of kept services. They end with a worker's last lines, which may have
- * secrets, so only managers get them. They outlive the logs of a first release that was undone.
+ * Stores the full texts of this node's latest failures of kept services. They end with a worker's last log lines, which
+ * may contain secrets, so only nodes in the `managers` setting may read them. They outlive the logs of a first release
+ * that was rolled back.
  */
 export class RecentFailures {
   /** The texts, keyed by service and first line, oldest first. */
@@ -19,7 +20,7 @@ export class RecentFailures {
     return headline;
   }
 
-  /** The latest text whose first line begins with `reason`. A record may have cut the line short. */
+  /** Returns the latest failure text whose first line begins with `reason`. A gossiped reason may be truncated. */
   find(service: string, reason: string): string | undefined {
     return [...this.#texts].findLast(([key]) => key.startsWith(`${service} ${reason}`))?.[1];
   }

@@ -43,7 +43,8 @@ export class SecretsService implements SecretsApi {
   async secrets(service: string): Promise<SecretStatus[]> {
     assertUserServiceName(service);
     const { fleet } = this.parts;
-    // Names and readers are no secret, so the records of any writer count here.
+    // The names of secrets and their recipient nodes are not confidential, so accept a release that any node has
+    // written.
     const kept = (await fleet.informed())?.core.plan(service)?.releases[0];
     const own = (await deployedByHand(this.local, fleet, service))?.releases.at(-1);
     const release = own === undefined ? kept : { package: own.package, settings: own.marks.sealed };
@@ -51,7 +52,7 @@ export class SecretsService implements SecretsApi {
     const { manager, self } = this.parts.artifacts;
     const secrets = await manager.settings.secretsOf(service, release && { ...release, service });
     const nodes = [self, ...fleet.nodes().map(({ id, name, spec }) => ({ id, name, sealKey: spec?.sealKey }))];
-    // A machine keeps its key when it founds a cluster, and gets another id.
+    // Also match a node by its encryption key: a machine keeps that key, but gets a new id, when it founds a cluster.
     const memberOf = ({ id, sealKey }: Reader) =>
       nodes.find((node) =>
         (id !== "" && node.id === id) || (node.sealKey !== undefined && Buffer.compare(node.sealKey, sealKey) === 0)

@@ -23,7 +23,7 @@ const CACHE_FOLDER = ".cache";
 const PYTHON_CACHE = "__pycache__";
 /** The runtime's own cache, in a sandbox whose `HOME` is the folder. */
 const RUNTIME_CACHE = join(".bun", "install", "cache");
-/** A link or a list that `linkFiles` is about to rename. */
+/** Matches the temporary files that `linkFiles` creates and then renames. */
 const DRAFT_PATTERN = /^\.draft-\d+$/;
 /** The maximum number of folders searched, because the search blocks the agent. */
 export const FOLDERS_MAX = 2000;

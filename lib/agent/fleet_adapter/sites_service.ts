@@ -12,7 +12,7 @@ import { hasProgram } from "../../project/package/mod.ts";
 import type { HttpSite, SitesApi } from "../../service/agent_api/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 
-/** Publishes this node's HTTP hosts to the cluster, and answers with the hosts of all nodes. */
+/** Publishes the HTTP hosts that this node's services claim, and answers queries for the hosts of all nodes. */
 export class SitesService implements SitesApi {
   /** The fleet session in which this node's claims were last published. */
   #published: unknown;
@@ -45,15 +45,15 @@ export class SitesService implements SitesApi {
     return unmetText(conditions, ownMachineLabels(programs)) ?? null;
   }
 
-  /** Schedules a comparison of this node's records with its claims. */
+  /** Schedules republishing the HTTP hosts that this node's services claim. */
   review(): void {
     this.#published = undefined;
     setImmediate(() => this.#publish());
   }
 
   /**
-   * Drops each claim of a stopped service that a sibling which is not stopped also makes. A rollback stops a service
-   * that the deploy created, so its hosts return to the sibling that had them before.
+   * Drops a stopped service's claim to a host and path if a running service of the same application claims them too. A
+   * rollback stops a service that the deploy created, so its hosts return to the service that had them before.
    */
   #withoutYielded(claims: readonly SiteClaim[]): SiteClaim[] {
     const isStopped = (service: string): boolean => this.fleet.plan(service)?.size.isStopped === true;

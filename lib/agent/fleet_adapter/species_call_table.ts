@@ -14,7 +14,7 @@ export interface CallSample {
   readonly callers: readonly { readonly service: string; readonly calls: number }[];
 }
 
-/** The calls of one species on one node. */
+/** The call counts of one species (API version) of a service on one node. */
 export interface SpeciesCalls {
   readonly species: string;
   readonly calls: number;
@@ -49,7 +49,7 @@ export class SpeciesCallTable {
     const isOlder = nowMs - sample.uptimeMs < this.sinceMs;
     const before = this.#samples.get(sample.pid) ??
       (isOlder ? sample : { calls: 0, errors: 0, callers: [] });
-    // Two questions to one process may be answered out of order.
+    // Ignore an outdated sample: two requests to one process may be answered out of order.
     if (sample.calls < before.calls) return;
     this.#samples.set(sample.pid, sample);
     const entry = this.#entries.get(sample.species) ?? { calls: 0, errors: 0, callers: new Map() };

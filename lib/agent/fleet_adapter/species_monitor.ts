@@ -30,7 +30,9 @@ interface Watch {
   text: string;
   hasCanary: boolean;
   readonly table: SpeciesCallTable;
-  /** By node, the first and the latest counts of the release before the canary with this id. */
+  /**
+   * For each other node, the first and the latest call counts of the previous release while `canary` has been running.
+   */
   compared?: { readonly canary: string; readonly nodes: Map<string, [first: SpeciesCalls, last: SpeciesCalls]> };
 }
 
@@ -53,7 +55,7 @@ export class SpeciesMonitor {
   /** Re-evaluates a service whose records or local releases have changed, or all services. */
   review(service?: string): void {
     const core = this.fleet.session?.core;
-    // The files stay while an agent ends or starts, so that callers go on as they were.
+    // Leave the published files unchanged while the agent starts or stops, so that callers keep their current routing.
     if (core === undefined) return;
     for (const name of service === undefined ? new Set([...core.names(), ...namesWithFile()]) : [service]) {
       try {
@@ -104,7 +106,10 @@ export class SpeciesMonitor {
     if (watch.hasCanary && !lstatSync(link, { throwIfNoEntry: false })) symlinkSync(`${NUCLEUS}.sock`, link);
   }
 
-  /** The services that have a replica here, or a canary anywhere: only the nodes' reports tell where it runs, and its end. */
+  /**
+   * Returns the services to poll: those deployed on this node, and those with a canary on any node. Only the nodes'
+   * status reports show where a canary runs and when it ends.
+   */
   #polled(): [string, Watch][] {
     const { deployed } = this.local.supervisor;
     return [...this.#watches].filter(([service, { hasCanary }]) => hasCanary || deployed.get(service) !== undefined);

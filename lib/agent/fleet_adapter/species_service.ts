@@ -11,7 +11,10 @@ const WAKES_MAX = 3;
 /** How long an instance that was woken on another node may take to be in the catalog. */
 const ARRIVAL_MS_MAX = 5 * SECOND;
 
-/** Wakes the old species of kept services, and reports their callers. */
+/**
+ * Starts the sleeping instances of a service's old species (earlier API versions) on demand, and reports who calls
+ * them.
+ */
 export class SpeciesService implements SpeciesApi {
   constructor(
     private readonly local: LocalServices,

@@ -1,4 +1,4 @@
-/** The files that the services of a stage leave on this node. */
+/** Lists and deletes the data folders that the services of a deployment stage, such as staging, leave on this node. */
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";

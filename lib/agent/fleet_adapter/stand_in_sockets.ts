@@ -17,8 +17,9 @@ import { refuse } from "../socket_bridge/mod.ts";
 const PREFERRED_RELEASE = 2 ** 31 - 1;
 
 /**
- * A stand-in with a `target` is a link to that socket, and clients prefer it to every instance. A stand-in without one wakes
- * its species, and clients take it only if that species has no instance.
+ * A placeholder socket that steers generated clients. With a `target`, it is a link to that socket, and clients prefer
+ * it to every instance. Without one, connecting to it wakes its species (API version); clients use it only if that
+ * species has no instance.
  */
 interface StandIn {
   readonly species: string;
@@ -30,7 +31,10 @@ interface Placed {
   remove(): Promise<void> | void;
 }
 
-/** Creates and removes the stand-ins of this node's kept services to match their releases. */
+/**
+ * Creates and removes stand-ins, the placeholder sockets that steer generated clients to the right release of a
+ * service.
+ */
 export class StandInSockets {
   /** The existing stand-ins, by file name. */
   readonly #placed = new Map<string, Placed>();
@@ -42,7 +46,7 @@ export class StandInSockets {
     private readonly log: (line: string) => void,
   ) {}
 
-  /** Updates the stand-ins of a service whose releases or instances may have changed. */
+  /** Updates the placeholder sockets of a service whose releases or instances may have changed. */
   review(service: string): void {
     this.#queue = this.#queue.then(() => this.#place(service))
       .catch((error: unknown) =>
@@ -82,7 +86,8 @@ export class StandInSockets {
     const active = releases.filter(({ role }) => role === "active");
     const newest = active.at(-1);
     if (stopped || this.local.isEnding || newest?.marks.kept === undefined) return [];
-    // Without a stand-in of its own, a client of the sleeping newest species would take that of an old one.
+    // Give the newest species a placeholder too. Otherwise, while it sleeps, its clients would use an old species'
+    // placeholder.
     const sleepers = active.length > 1 ? active.map(({ species }) => ({ species })) : [];
     const hasCanary = releases.some(({ role, marks }) => role === "candidate" && marks.canary !== undefined);
     const usual = core.instances().filter(({ id, release, state }) =>
@@ -105,7 +110,7 @@ export class StandInSockets {
       symlinkSync(target, `${path}.sock`);
       return { key, remove: () => {} };
     }
-    // The client makes its call again, and finds the instance then.
+    // Wake the species, then refuse the connection. The client retries and finds the real instance.
     const onLink = (link: Link): void => {
       const sendAway = (): void => refuse(link, "draining", `the species ${species} of ${service} is starting`);
       void this.wake(service, species).then(sendAway, sendAway).catch(() => link.destroy());

@@ -1,6 +1,7 @@
 /**
- * A first kept release takes over a single-node deployment. It may pass here and fail on a later node, so the
- * deployment is remembered until the roll-out has ended. The functions throw as `StateStore` does.
+ * A service's first cluster-wide (kept) release replaces its single-node deployment. That release may pass here and
+ * fail on another node, so the deployment is remembered until the roll-out has ended. The functions throw like
+ * `StateStore`.
  */
 import type { Fleet } from "../../cluster/fleet/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
@@ -14,7 +15,7 @@ export function beginTakeover(store: StateStore, service: StoredService): void {
   const releases = activeOf(service).map(({ number, package: sha256, species, env, marks }) => (
     { number, package: sha256, species, env, marks }
   ));
-  // The kept release drops a candidate that was deployed by hand, so the settings of that candidate must not come back.
+  // Remember the settings from before any local candidate release, because the takeover drops that candidate.
   store.setBeforeTakeover(service.name, { settings: settingsOf(service.earlier.beforeTrial ?? service), releases });
 }
 
@@ -46,7 +47,7 @@ export async function deployedByHand(
   return service && (fleet.session === undefined || !hasKeptActive(service)) ? service : undefined;
 }
 
-/** Whether a kept release is active in a service. */
+/** Whether one of a service's active releases was placed by the cluster, and not deployed to this node alone. */
 export function hasKeptActive(service: StoredService): boolean {
   return activeOf(service).some(({ marks }) => marks.kept !== undefined);
 }

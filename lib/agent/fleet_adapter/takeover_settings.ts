@@ -1,6 +1,6 @@
 /**
- * When a first kept release is deployed through a node without the service, it gets its variables and secrets from the
- * nodes that have it.
+ * Transfers a service's variables and secrets when the cluster takes over its single-node deployments. If the deploying
+ * node does not have the service, it fetches them from the nodes that do.
  */
 import { CellError, toCellError } from "../../base/mod.ts";
 import { Envelope, type Variables } from "../../cluster/fleet/artifacts/mod.ts";
@@ -21,7 +21,7 @@ export interface HandedSettings {
   readonly secrets: Variables;
   /** The manifest, for the preview, since the package stays on its node. Undefined if that node cannot read it. */
   readonly manifest: ComparedManifest | undefined;
-  /** The marks that decide its sandbox. */
+  /** The release's metadata that determines its sandbox. */
   readonly marks: Pick<ReleaseMarks, "origin" | "predatesSandbox">;
 }
 

@@ -8,7 +8,7 @@ import { CellError } from "../../base/mod.ts";
 import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
 import type { ReleaseCode } from "../state/mod.ts";
 
-/** The sources of the variables that `state.db` does not have. */
+/** Supplies the worker variables that are not in `state.db`: decrypted settings, and the lease's fencing token. */
 export interface KeptSources {
   open(service: string, settings: string): Variables;
   fenceOf(service: string): number | undefined;

@@ -19,7 +19,7 @@ export function diskProblems(): string[] {
   const found = new Map<string, string>();
   for (const path of FOLDERS.map((folder) => join(home(), folder))) {
     const why = lackOf(path);
-    // The folders of one disk have the same figures.
+    // Report each disk once: folders on the same disk give the same text.
     if (why !== undefined && !found.has(why)) found.set(why, path);
   }
   return [...found].map(([why, path]) =>

@@ -18,7 +18,7 @@ export interface ProgramProblems {
   readonly exposed: { service: string; warning: string }[];
 }
 
-/** Asks the instances that have a program. */
+/** Collects the problems that instances report about the external programs that they run. */
 export async function programProblems(instances: readonly InstanceStatus[]): Promise<ProgramProblems> {
   // Only Linux shows which workers run a program. Elsewhere all instances are asked.
   const asked = instances.filter(({ pid }) =>

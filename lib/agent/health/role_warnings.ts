@@ -3,8 +3,8 @@ import { outsideCalls } from "../../rpc/mod.ts";
 import { openService } from "../../service/mod.ts";
 
 /**
- * The warnings in the `status` of the role that runs under its own name. Undefined if the role fails or is late: a health
- * check must answer without it.
+ * Returns the warnings from the `status` method of a built-in service (role), such as the gateway. Undefined if the
+ * call fails or times out, because a health check must still answer.
  */
 export function roleWarnings(role: string, timeoutMs: number): Promise<string[] | undefined> {
   return answerWithin(outsideCalls(() => askRole(role, timeoutMs)), timeoutMs).catch(() => undefined);
@@ -13,7 +13,7 @@ export function roleWarnings(role: string, timeoutMs: number): Promise<string[] 
 async function askRole(role: string, timeoutMs: number): Promise<string[]> {
   const client = openService(role, { timeoutMs });
   try {
-    // A user's service may have the name.
+    // Skip a user's service that only has the role's name.
     if ((await client.schema()).role !== role) return [];
     return (await client.call("status", []) as { warnings: string[] }).warnings;
   } finally {

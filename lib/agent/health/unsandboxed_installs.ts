@@ -7,7 +7,7 @@ export function unsandboxedInstalls({ deployed, sandboxes, core, processes }: Su
     const installed = releases.filter(({ marks }) => marks.origin !== undefined);
     if (installed.length === 0) return [];
     const found = `${name} is installed from elsewhere and runs without a sandbox, so it can read this node's keys`;
-    // A release whose settings this machine cannot keep does not start at all.
+    // `choose` throws if this machine cannot enforce the release's sandbox settings. Such a release never starts.
     if (installed.some((release) => orElse(() => sandboxes?.choose(release)?.level === "none", false))) {
       return [`${found}. cell doctor says what adds one`];
     }

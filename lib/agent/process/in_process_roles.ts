@@ -90,7 +90,7 @@ export class InProcessRoles {
   }
 
   async #run(id: InstanceId, role: string, code: WorkerCode): Promise<RunningService> {
-    // Nothing of this is loaded on a machine whose roles have processes of their own.
+    // Import lazily, so that a machine whose roles run in separate processes never loads this code.
     const { runRoleInProcess } = await import("../worker/mod.ts");
     const instance = formatInstanceId(id);
     const worker = { ...id, instance, release: code.release, package: code.package };

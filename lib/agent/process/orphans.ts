@@ -7,9 +7,9 @@ import { askToEnd, isPidReused, killGroup } from "./signal.ts";
 
 const POLL_MS = 100 * MS;
 
-/** The processes that a previous agent left behind, apart from the workers that hold a name. */
+/** The processes that a previous agent left behind, apart from the workers that hold an instance lock. */
 export interface Orphans {
-  /** Workers without a name: they have yet to take it, or have given it up and finish their calls. */
+  /** The workers without an instance lock: they have not taken it yet, or have released it and are draining. */
   readonly workers: readonly WorkerProcess[];
   /** Processes whose worker has died. */
   readonly orphans: readonly InstanceProcess[];
@@ -70,7 +70,7 @@ function abandonedTreeOf(pid: number): ProcessTree | undefined {
 
 /** Lets a worker finish its calls, then kills its process group. */
 export async function awaitDrain(worker: Pick<WorkerProcess, "pid" | "startTicks" | "hasLostName">): Promise<void> {
-  // Any other worker without a name is already draining.
+  // Signal only a worker whose lock file was lost. Any other worker without an instance lock is already draining.
   if (worker.hasLostName) askToEnd(worker);
   const killAtMs = performance.now() + timeoutsOf(commandOf(worker.pid).at(-1)).drainTimeoutMs + EXIT_MS_MAX;
   while (!isPidReused(worker) && (reapChild(worker.pid) === "running" || isRunning(worker.pid, worker.startTicks))) {

@@ -118,7 +118,7 @@ export class ProcessManager {
     );
   }
 
-  /** The instance, if `pid` is its sandboxed worker. From now on `pidOf` gives that pid. */
+  /** Returns the instance's processes if `pid` is its sandboxed worker. From then on, `pidOf` returns that pid. */
   identifyWorker(id: InstanceId, pid: number): Pick<WorkerProcesses, "claimNameFor"> | undefined {
     const started = this.#workerOf(id);
     if (started?.isConfined !== true || !started.meet(pid)) return undefined;

@@ -35,7 +35,10 @@ import type { InstanceId } from "../core/mod.ts";
 import type { WorkerCode } from "./process_manager.ts";
 import { collectorAuthorityFiles } from "./worker_environment.ts";
 
-/** All sandboxes share the copies of the resolver's files, so heartbeats renew them at most this often. */
+/**
+ * The minimum interval between refreshes of the DNS resolver files that are copied for sandboxes. All sandboxes share
+ * the copies, and each heartbeat may trigger a refresh.
+ */
 const RESOLVER_RENEWAL_MS = 1 * SECOND;
 
 /** The part of a release that decides its sandbox. */
@@ -131,7 +134,9 @@ export class ReleaseSandboxes {
     return this.#confiner(plan.level, plan.view).wrap(plan, { ...worker, env: { ...worker.env, ...told } });
   }
 
-  /** Passes changes of the resolver's files on to a running sandbox, or logs once that it cannot have them. */
+  /**
+   * Passes changes of the DNS resolver's files on to a running sandbox, or logs once that the sandbox cannot get them.
+   */
   followResolver(plan: SandboxPlan | undefined): void {
     if (plan === undefined) return;
     const problem = this.#resolverProblem(plan);

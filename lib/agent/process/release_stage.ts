@@ -3,8 +3,9 @@ import { recordStage, servicesBeforeStages, stageVariables } from "../../host/ho
 import { packageManifest } from "../../project/package/mod.ts";
 
 /**
- * Records the stage of a package that is about to run, and returns its variables. Its worker reports a damaged package.
- * Throws FAILED_PRECONDITION while a process of this node is too old to refuse the calls of a stage.
+ * Records the deployment stage of a package that is about to run, and returns the stage's environment variables.
+ * Ignores a damaged package, which its worker reports. Throws FAILED_PRECONDITION while a process of this node is too
+ * old to refuse calls from a stage.
  */
 export function prepareStage(service: string, sha256: string): Record<string, string> {
   const manifest = stageSuffix(service) === undefined ? undefined : orElse(() => packageManifest(sha256), undefined);

@@ -10,7 +10,7 @@ export function timeoutsOf(sha256: string | undefined): ReleaseTimeouts {
   return orElse(() => {
     const manifest = packageManifest(sha256 ?? "");
     const { startTimeoutMs, drainTimeoutMs } = releaseSettings(manifest);
-    // A foreign program is asked to end when its calls have drained.
+    // Add the time to stop the service's external program, which is signalled only after its calls have drained.
     const stopMs = programSettings(manifest).command === undefined ? 0 : stopTimeoutMs(drainTimeoutMs);
     const boundsAllAttempts = manifest.format === PROGRAM_FORMAT;
     return { startTimeoutMs, drainTimeoutMs: drainTimeoutMs + stopMs, ...boundsAllAttempts && { boundsAllAttempts } };
@@ -23,8 +23,8 @@ export function marksTree(sha256: string | undefined): boolean {
 }
 
 /**
- * How much longer than by default the slowest worker of this home may drain. A worker's command line ends in its package.
- * `packages` count too, because only Linux lists the processes.
+ * Returns by how much the longest drain timeout of this node's workers exceeds the default. It considers the running
+ * workers' packages and `packages`, because only Linux can list the processes.
  */
 export function extraDrainMs(packages: readonly string[] = []): number {
   const running = instanceProcesses(home()).map(({ command }) => command.at(-1));

@@ -20,8 +20,8 @@ const TRACE_SETTING =
   /^OTEL_(?:EXPORTER_OTLP_(?:TRACES_)?(?:ENDPOINT|PROTOCOL|COMPRESSION|TIMEOUT|CERTIFICATE|CLIENT_CERTIFICATE|CLIENT_KEY)|TRACES_\w+|BSP_SCHEDULE_DELAY|RESOURCE_ATTRIBUTES|SDK_DISABLED)$/;
 
 /**
- * Matches the variables that are inherited only if they are absolute paths, because a user may have put the key itself
- * there.
+ * Matches the tracing variables for certificate and key files. Workers inherit them only if they are absolute paths,
+ * because a user may have put the key itself there.
  */
 const PEM_SETTING = /^OTEL_\w+_(?:CERTIFICATE|KEY)$/;
 

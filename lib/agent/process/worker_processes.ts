@@ -82,7 +82,7 @@ export class WorkerProcesses {
     return (this.#worker ?? this.launcher).pid;
   }
 
-  /** Whether the worker depends on the agent for its files in `run/` and for the bound of its log. */
+  /** Whether the worker is sandboxed. The agent then publishes its files in `run/` and limits the size of its log. */
   get isConfined(): boolean {
     return this.plan !== undefined && this.plan.level !== "none";
   }
@@ -114,7 +114,7 @@ export class WorkerProcesses {
     return true;
   }
 
-  /** Makes the worker's lock that of the instance. Throws ALREADY_EXISTS like `claimInstance`. */
+  /** Publishes the sandboxed worker's lock file as the instance lock. Throws ALREADY_EXISTS like `claimInstance`. */
   async claimNameFor(origin: InstanceOrigin): Promise<void> {
     await publishName(this.id.service, this.id.number, origin, this.pid, this.plan!.ownFolder);
   }
@@ -148,7 +148,7 @@ export class WorkerProcesses {
   /** Kills the worker and its process group. The launcher then exits by itself with the worker's status. */
   kill(): void {
     const worker = this.#worker;
-    // It leaves the launcher's group only after it has got its name.
+    // Also kill the worker by pid: it leaves the launcher's process group only after it has its instance lock.
     if (worker !== undefined && !isPidReused(worker)) send(worker.pid, "SIGKILL");
     killGroup(worker ?? this.launcher);
   }

@@ -131,7 +131,10 @@ function textsOf(description: ServiceDescription): Map<string, string> {
   ]);
 }
 
-/** Names the files that a release sees. The package of an installed release cannot turn its sandbox off. */
+/**
+ * Describes which files a release's sandbox lets it see. A package installed from a registry cannot turn its sandbox
+ * off.
+ */
 function sandboxText(manifest: ComparedManifest | undefined, { origin, predatesSandbox }: ReleaseMarks): string {
   if (origin !== undefined) return "own files";
   if (manifest === undefined) return UNKNOWN_VALUE;

@@ -15,14 +15,14 @@ export interface Code {
   readonly swap?: "beside" | "after" | undefined;
   /** Whether its cell.toml has `[cell.capsid]`. */
   readonly hasCapsid?: boolean;
-  /** Whether a node runs at most one instance of it. */
+  /** Whether a node may run at most one instance of this package. */
   readonly isSingle?: boolean;
 }
 
 /** The request of `deploy` and `deployCanary`. */
 export interface ReleaseRequest extends ScaledDeployRequest {
   readonly canary?: number;
-  /** Marks the release as installed from elsewhere. */
+  /** The origin of a release that is installed from a package registry. */
   readonly origin?: Origin;
   /** Whether the release becomes active at once, without a trial. */
   readonly isUntried?: boolean;
@@ -35,7 +35,10 @@ export interface DeployPlan {
   /** The new release's variables. Used if `action` is "created" or "swapping". */
   readonly env: StoredRelease["env"];
   readonly marks: ReleaseMarks;
-  /** Whether the old species keep running beside the new release. Used if `action` is "swapping". */
+  /**
+   * Whether the releases of other API versions (species) keep running beside the new one. Used if `action` is
+   * "swapping".
+   */
   readonly parallel: boolean;
   readonly observeMs: number;
   /** The release that the new one succeeds. */

@@ -31,9 +31,10 @@ import { assertNotNear, assertRulesFit } from "../autoscaler/mod.ts";
 import type { StateStore, StoredRelease, StoredService } from "../state/mod.ts";
 
 /**
- * Opens and verifies the package of a request. With `use` "kept", a foreign program may be meant for other nodes. A
- * package with `[cell.data]` runs here only with "copied". Throws INVALID_ARGUMENT if the package is of another
- * service, FAILED_PRECONDITION if no code can be loaded from this home, and like `assertRunsHere`.
+ * Opens and verifies the package of a deploy request. With `use` "kept", the package is for the cluster, so its program
+ * need not run on this node. A package with `[cell.data]` runs here only with "copied". Throws INVALID_ARGUMENT if the
+ * package is of another service, FAILED_PRECONDITION if no code can be loaded from this home, and like
+ * `assertRunsHere`.
  */
 export async function codeOf(
   { service, package: sha256 }: DeployRequest,
@@ -50,7 +51,7 @@ export async function codeOf(
     );
   }
   if (use !== "kept" || programSettings(manifest).command === undefined) assertRunsHere(manifest);
-  // The code of a role is in the binary.
+  // Skip this check for a built-in role, whose code is in the binary and not in the home.
   const why = roleOf(sha256) === undefined ? whyUnloadable(home()) ?? whyUnloadable(realpathSync(home())) : undefined;
   if (why !== undefined) {
     throw new CellError("FAILED_PRECONDITION", `deploying ${service}: ${why}. Set CELL_HOME to another folder.`);
@@ -110,15 +111,16 @@ async function checkedPlan(
 ): Promise<{ before: StoredService | undefined; plan: DeployPlan; sandboxWarnings: readonly string[] }> {
   const { service } = request;
   refuseTaken(service);
-  // A version that has never answered has no callers that another one could break.
+  // Skip the compatibility check if the service has never answered a call, since it has no callers to break.
   const asked = supervisor.mayHaveCallers(service) ? request : { ...request, force: true };
   const before = supervisor.deployed.get(service);
   const plan = await planDeploy(before, asked, code, packageSchema, async (settings) => {
-    // Authors choose the names of their dependencies, so installed code takes no secret that waits for a name.
+    // A service from a registry gets no secrets that were set in advance for its name: package authors choose the names
+    // of their dependencies.
     if (before === undefined) return request.origin === undefined ? await sealed.waiting(service) : undefined;
     return request.env === undefined ? settings : await sealed.withVariables(service, settings, undefined);
   });
-  // Sealed settings may hold another PATH.
+  // Look for the program only if there are no encrypted variables, which may set a different PATH.
   if (plan.marks.sealed === undefined) assertHasProgram(packageManifest(code.sha256), plan.env);
   if (!request.force && plan.action === "swapping") {
     const running = orElse(() => packageManifest(plan.previous!.package), undefined);
@@ -175,7 +177,7 @@ function isMigrated({ env }: DeployPlan, before: StoredService | undefined): boo
     Bun.deepEquals(env, last?.env);
 }
 
-/** Makes a `before_release` that has failed due again. Only a user's command does this. */
+/** Schedules a release's failed `before_release` hook to run again. Only a user's command does this. */
 export function retryBeforeRelease(store: StateStore, service: string, { marks, number }: StoredRelease): void {
   if (marks.beforeRelease !== undefined) store.mark(service, { beforeRelease: "due" }, number);
 }

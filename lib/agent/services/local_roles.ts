@@ -8,7 +8,7 @@ import type { Supervisor } from "../supervisor/mod.ts";
 
 /** The minimum memory for running each role in its own process. With less, roles run inside the agent. */
 export const APART_BYTES_MIN = 1024 * MIB;
-/** An adopted process answers the agent's first ping within this time, unless it hangs. */
+/** How long `restartWhenUp` waits for an adopted process to answer its first ping. Only a hung process takes longer. */
 const ADOPTION_MS_MAX = 5 * SECOND;
 const POLL_MS = 10 * MS;
 
@@ -23,7 +23,7 @@ export interface RolesOptions {
 /** The agent's `deploy` method. */
 type Deploy = (request: DeployRequest) => Promise<unknown>;
 
-/** The roles that are, or may be, deployed on this node. */
+/** The built-in services (roles), such as the gateway, that are or may be deployed on this node. */
 export class LocalRoles {
   readonly #table: readonly RoleEntry[] | undefined;
   /** The roles that run in the agent's own process. */
@@ -116,7 +116,8 @@ export function runsOtherProgram(service: string, { core }: Supervisor): boolean
 /** Whether a process was started from the same file as this one, which may have been replaced since. */
 function runsThisProgram(pid: number): boolean {
   if (pid === process.pid) return true;
-  // The kernel may not tell, as of a process with more capabilities. A restart too many does no harm.
+  // `/proc/PID/exe` may be unreadable, as for a process with more capabilities. Then return false: an extra restart is
+  // harmless.
   const [own, other] = orElse(
     () => [process.pid, pid].map((one) => statSync(`/proc/${one}/exe`, { throwIfNoEntry: false })),
     [],

@@ -17,7 +17,7 @@ export class LocalServices {
   sparedPackages: () => readonly string[] | undefined = () => [];
   /** Resolves when the other nodes know the event handlers that are deployed here. */
   announce: () => Promise<void> = () => Promise.resolve();
-  /** Access to sealed settings. Set before the agent answers calls. */
+  /** Access to the services' encrypted variables and secrets. Set before the agent answers calls. */
   sealed!: SealedPort;
   readonly sites: LocalSites;
   readonly #changes = new KeyedMutex();

@@ -4,9 +4,9 @@ import { packageManifest, programSettings } from "../../project/package/mod.ts";
 import type { Origin } from "../../service/agent_api/mod.ts";
 import type { StateStore, StoredService } from "../state/mod.ts";
 
-/** The claims of the whole cluster. */
+/** Access to the HTTP hosts and paths that services claim across the cluster. */
 export interface ClusterSites {
-  /** Resolves when this node has heard the other nodes' claims. */
+  /** Resolves when this node has received the other nodes' claims to HTTP hosts. */
   informed(): Promise<unknown>;
   /** Returns the claims of all nodes, including this one; undefined on a single machine. */
   claims(): readonly SiteClaim[] | undefined;
@@ -18,7 +18,9 @@ export interface ClusterSites {
 export class LocalSites {
   /** Access to the cluster's claims. Set before the agent answers calls. */
   cluster: ClusterSites = { informed: () => Promise.resolve(), claims: () => undefined, areSiblings: () => false };
-  /** The claims by service. Read on first use, because that opens the manifest of every service. */
+  /**
+   * The HTTP hosts and paths that each service claims. Read on first use, because that opens every service's manifest.
+   */
   #claims: Map<string, readonly SiteClaim[]> | undefined;
 
   constructor(private readonly store: StateStore) {}

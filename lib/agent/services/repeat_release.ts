@@ -1,4 +1,7 @@
-/** Releases that repeat the code of another one: a rollback, and a change of secrets. For services that are not kept. */
+/**
+ * Creates releases that reuse another release's code, for a rollback or a change of secrets. Only for single-node
+ * deployments.
+ */
 import type { KeepAnswer } from "../../service/agent_api/mod.ts";
 import { isScaling } from "../../service/scaling_rules/mod.ts";
 import { CellError } from "../../base/mod.ts";
@@ -60,7 +63,7 @@ export function changeSecrets(local: LocalServices, name: string, secrets: Secre
 export function earlierRelease(service: StoredService, to: number | undefined): RememberedRelease {
   const history = historyOf(service);
   const [newest, ...older] = history;
-  // Where species run side by side, each has its own line of releases.
+  // If several API versions (species) run side by side, roll back only within the newest release's species.
   const isBeside = service.releases.filter(({ role, parallel }) => role === "active" || parallel).length > 1;
   const found = to === undefined
     ? older.find(({ species }) => !isBeside || species === newest!.species)

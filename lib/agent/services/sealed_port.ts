@@ -4,15 +4,19 @@ import type { ReleaseCode } from "../state/mod.ts";
 export type SecretValues = readonly { readonly name: string; readonly value: string | undefined }[];
 
 /**
- * The sealed settings of the releases that are deployed by hand: their secrets, and the variables of a service that was once
- * kept. Settings are named by their hash, as in `ReleaseMarks.sealed`; undefined stands for none.
+ * Manages the encrypted (sealed) settings of single-node deployments: their secrets, and the variables of a service
+ * that the cluster once managed. Settings are identified by their hash, as in `ReleaseMarks.sealed`; undefined means
+ * none.
  */
 export interface SealedPort {
-  /** The secrets that wait for the first release of a service. */
+  /** Returns the hash of the secrets that were set before the service's first deploy, if any. */
   waiting(service: string): Promise<string | undefined>;
   /** Clears the waiting secrets after a first release has received them. */
   endWaiting(service: string): void;
-  /** The secrets of `sealed` with the variables of `variablesOf`. Throws UNAVAILABLE if their files are lost. */
+  /**
+   * Combines the secrets of `sealed` with the variables of `variablesOf`, and returns the result's hash. Throws
+   * UNAVAILABLE if their files are lost.
+   */
   withVariables(
     service: string,
     sealed: string | undefined,

@@ -1,4 +1,7 @@
-/** Two databases must never share a folder, so a package that says `isSingle` has at most one instance on a node. */
+/**
+ * Limits a package with `isSingle` in its manifest to one instance per node, because two database processes must never
+ * share a data folder.
+ */
 import { CellError, ONE_PER_NODE_TEXT, orElse } from "../../base/mod.ts";
 import { packageManifest } from "../../project/package/mod.ts";
 import { isScaling } from "../../service/scaling_rules/mod.ts";

@@ -30,7 +30,7 @@ export function bestFirst(endpoints: readonly Endpoint[], species: string | unde
 export function dialBest(endpoints: readonly Endpoint[], species: string | undefined): Promise<DialedInstance> {
   let isDecided = false;
   const dial = async (endpoint: Endpoint): Promise<DialedInstance> => {
-    // Shared memory would gain nothing behind the client's socket.
+    // Use a Unix socket for a local instance: the client already uses a socket, so shared memory would gain nothing.
     const link = await endpoint.dial(endpoint.distance === 0 ? "uds" : "auto");
     if (isDecided) link.destroy();
     isDecided = true;

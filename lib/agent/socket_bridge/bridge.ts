@@ -19,7 +19,7 @@ export class Bridge {
   readonly #connections = new Map<BridgedConnection, Endpoint>();
   /** The release number of the service's canary. */
   #canary: number | undefined;
-  /** The proxy for that canary, once a client has needed it. */
+  /** The proxy that splits calls between the canary and the previous release. Created when a client first needs it. */
   #proxy: Promise<CanaryProxy> | undefined;
 
   constructor(private readonly target: BridgeTarget, private readonly directory: Directory) {
@@ -79,7 +79,7 @@ export class Bridge {
 
   #closeProxy(): void {
     void this.#proxy?.then((proxy) => proxy.close(), () => {
-      // The clients that waited for the proxy have got this error.
+      // Ignore a failure to open the proxy: the clients that waited for it have already received the error.
     });
     this.#proxy = undefined;
   }

@@ -7,10 +7,12 @@ import { bridgeArguments, bridgeSocket, type BridgeTarget, removeBridgeSockets }
 /** The maximum number of bridges per agent. Each is a separate process. */
 export const BRIDGES_MAX = 64;
 
-/** A bridge ends by itself when its time for draining is up. One that takes longer than this hangs. */
+/** How long a bridge process may take to drain and exit before it is killed as hung. */
 const END_MS_MAX = DRAIN_GRACE_MS + 2 * SECOND;
 
-/** The bridges that the agent has started, one for each target. */
+/**
+ * Manages the agent's bridges: processes that forward a local Unix socket to a service on another node, one per target.
+ */
 export class BridgeProcesses {
   /** The path of each bridge's socket, once it listens. */
   readonly #sockets = new Map<string, Promise<string>>();
@@ -45,7 +47,7 @@ export class BridgeProcesses {
         void child.stdin.write("drain\n");
         await child.stdin.end();
       } catch {
-        // It has just ended by itself.
+        // The bridge process has just exited by itself.
       }
       await answerWithin(child.exited, END_MS_MAX, () => child.kill("SIGKILL"));
     }));
@@ -81,7 +83,7 @@ export class BridgeProcesses {
         stdin: "pipe",
         stdout: "pipe",
         stderr: "pipe",
-        // Ctrl-C at an agent in the foreground must not break calls in flight.
+        // Detach the bridge, so that Ctrl-C on a foreground agent does not break calls in flight.
         detached: true,
       });
     } catch (error) {

@@ -10,7 +10,7 @@ export interface BridgeTarget {
   /** The service that the bridge's clients call as; "cell" for commands and scripts. */
   readonly caller: string;
   readonly service: string;
-  /** Instances of this species are preferred. */
+  /** The species (API version) whose instances the bridge prefers. */
   readonly species: string | undefined;
 }
 

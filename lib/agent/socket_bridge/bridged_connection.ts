@@ -6,7 +6,10 @@ import { beginFrame, endFrame, type Frame, type GoawayReason, Kind, writeGoaway 
 /** The marker "cellping" in bytes 12 to 19 of the bridge's own pings. Their pongs are not forwarded to the client. */
 const OWN_PING = { low: 0x6c6c6563, high: 0x676e6970 };
 
-/** How long the bridge answers pings for a client that does not: as long as an instance waits for a caller over QUIC. */
+/**
+ * How long the bridge answers an instance's pings on behalf of a silent client. It equals the time for which an
+ * instance tolerates a silent caller over QUIC.
+ */
 const STAND_IN_MS = DEFAULT_LIMITS.keepAliveIntervalMs + DEFAULT_LIMITS.keepAliveTimeoutMs;
 
 /** The frames with which an instance ends a call. */
@@ -142,7 +145,7 @@ export class BridgedConnection {
     if (LAST_KINDS.has(frame.kind)) this.#onCallEnded(frame.callId);
   }
 
-  /** The payload was dropped, so the call ends on both sides. */
+  /** Fails a call on both sides after one of its frames exceeded the size limit and was dropped. */
   #onOversized({ kind, callId }: Frame): void {
     const { messageBytesMax } = DEFAULT_LIMITS;
     const isRequest = kind === Kind.request;

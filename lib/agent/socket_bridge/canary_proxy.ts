@@ -6,7 +6,10 @@ import type { Method, Schema } from "../../schema/mod.ts";
 import { chooseDirectory } from "../../service/mod.ts";
 import type { BridgeTarget } from "./bridge_target.ts";
 
-/** The canary that gets a share of the calls of a client of `species`. The clients of an old species have none. */
+/**
+ * Returns the canary that should get a share of a client's calls. Undefined if the client's `species` is an old API
+ * version.
+ */
 export function canaryFor(kept: KeptSpecies | undefined, species: string | undefined): KeptCanary | undefined {
   const isOld = species !== undefined && kept?.species.includes(species) && !kept.newest?.includes(species);
   return isOld ? undefined : kept?.canary;
@@ -48,7 +51,10 @@ export class CanaryProxy {
   }
 }
 
-/** A nested call inherits the deadline, the priority, the trace and the cancellation of the client's call. */
+/**
+ * Returns a handler that forwards one method to `client`. The forwarded call inherits the deadline, priority, trace and
+ * cancellation of the incoming call.
+ */
 function forwarder(client: RemoteService, name: string, { resultStream, timeoutMs }: Method): Handler {
   const call = (...args: unknown[]): Promise<unknown> => client.call(name, args, { timeoutMs: Infinity }).catch(passOn);
   async function* stream(...args: unknown[]): AsyncGenerator<unknown> {
@@ -61,7 +67,10 @@ function forwarder(client: RemoteService, name: string, { resultStream, timeoutM
   return { fn: resultStream ? stream : call, options: timeoutMs === undefined ? {} : { timeoutMs } };
 }
 
-/** A server removes `started: false` from a handler's error. The proxy keeps that mark, because it only forwards the call. */
+/**
+ * Rethrows a forwarded call's error so that it keeps `started: false`, which a server normally removes from a handler's
+ * error.
+ */
 function passOn(thrown: unknown): never {
   const error = toCellError(thrown);
   throw (error.data as { started?: unknown } | null | undefined)?.started === false ? ownRefusal(error) : error;

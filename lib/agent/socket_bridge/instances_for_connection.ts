@@ -14,7 +14,7 @@ export async function instancesForConnection(
   const needed = speciesToReach(listed, species, kept);
   const own = listed.filter((endpoint) => needed.includes(endpoint.species!));
   if (needed.length > 0 && own.every(({ isSilent }) => isSilent)) {
-    // The instances of a silent node may still answer.
+    // Ignore a failed wake-up if instances are listed: those on a silent node may still answer.
     const woken = await directory.wake?.(service, needed.at(-1)!).catch((error) =>
       own.length > 0 ? [] : Promise.reject(error)
     ) ?? [];
@@ -27,7 +27,10 @@ export async function instancesForConnection(
   return others.length === 0 ? canaries : others;
 }
 
-/** The instances of the canary's species that run beside the release before, or are the newest on the canary's node. */
+/**
+ * Returns the canary's instances among `found`: those of its species that share a node with the previous release, or
+ * have the newest release on the canary's node.
+ */
 function canariesAmong(found: readonly Endpoint[], { species, replaces, release, node }: KeptCanary): Endpoint[] {
   return found.filter((endpoint) => {
     if (endpoint.species !== species) return false;

@@ -12,7 +12,7 @@ import { instancesForConnection } from "./instances_for_connection.ts";
 import { canaryFor } from "./canary_proxy.ts";
 import { bestFirst } from "./best_instance.ts";
 
-/** The agent's handler for `reach`. */
+/** Implements `reach`, which returns a local Unix socket through which a client can call any service of the cluster. */
 export class ReachRpcHandler implements Pick<AgentMethods, "reach"> {
   constructor(private readonly bridges: BridgeProcesses) {}
 
@@ -29,7 +29,8 @@ export class ReachRpcHandler implements Pick<AgentMethods, "reach"> {
     const bridge = (): Promise<string> => this.#bridgeFor(peer, service, species, found);
     if (here === undefined) return await bridge();
     const direct = join(runDirectory(), `${here.id}.sock`);
-    // A canary must not fail a caller that cannot have a bridge, such as a sandbox without a network.
+    // During a canary, use a bridge to split the calls. Fall back to the direct socket for a caller that cannot have a
+    // bridge, such as a sandbox without a network.
     if (canaryFor(readKeptSpecies(home(), service), species) !== undefined) return await bridge().catch(() => direct);
     return here === ranked[0] ? direct : await bridge();
   }
@@ -54,7 +55,7 @@ export class ReachRpcHandler implements Pick<AgentMethods, "reach"> {
           'Write "cluster" there to let it call them.',
       );
     }
-    // Species that no instance has all lead to the same instances, so they share a bridge.
+    // Clients whose species (API version) no instance serves all reach the same instances, so they share one bridge.
     const isServed = found.some((endpoint) => endpoint.species === species);
     return await this.bridges.socketOf({ caller, service, species: isServed ? species : undefined });
   }

@@ -28,7 +28,7 @@ export async function runBridge([caller = "", service = "", species]: readonly s
   setInterval(() => bridge.checkForCanary(), CANARY_POLL_MS).unref();
   console.log("listening");
   const agentEnded = new AbortController();
-  // Only an agent that goes down writes something before the pipe closes.
+  // The agent writes to stdin only in an orderly shutdown. Empty input means a crash or an upgrade, so keep serving.
   const finalInput = Bun.stdin.text().finally(() => agentEnded.abort());
   const drained = finalInput.then((input) => {
     if (input === "") return new Promise<never>(() => {});

@@ -1,6 +1,7 @@
 /**
- * Reads the state that the released commits 5e40779 and fdf4ef19 have stored. Format 1 has no place for several things, so
- * fdf4ef19 keeps them in JSON files beside the database, and the marks of a release among its variables.
+ * Reads format 1 of `state.db`, which the released commits 5e40779 and fdf4ef19 wrote. The format lacks several fields,
+ * so fdf4ef19 stores them in JSON files beside the database, and stores a release's marks among its environment
+ * variables.
  */
 import type { Database } from "bun:sqlite";
 import { readdirSync, readFileSync, statSync } from "node:fs";
@@ -17,8 +18,8 @@ import type { ReleaseRow } from "./tables.ts";
 export const SIDE_FILES = ["swaps.json", "scaling.json", "takeovers.json"] as const;
 
 /**
- * The `user_version` that marks a copy as older than the sandbox. Otherwise the home's logs show that, but backups omit
- * them.
+ * The SQLite `user_version` that marks a copy of `state.db` as written before Cell had a sandbox. Normally the home's
+ * logs show that, but backups omit them.
  */
 export const PREDATES_SANDBOX_MARK = 0x5e40779;
 
@@ -75,8 +76,8 @@ export function readFormat1(
 }
 
 /**
- * Whether no agent after 5e40779 has run the services of a home. Each later one marks the database when it changes it, and
- * makes an empty old log for a worker in a sandbox.
+ * Whether a home's services were only ever run by version 5e40779, which had no sandbox. Later agents set
+ * `user_version` when they change the database, and create an empty `.log.1` for each sandboxed worker.
  */
 export function predatesSandbox(database: Database, folder: string): boolean {
   const mark = database.query<{ user_version: number }, []>("PRAGMA user_version").get()!.user_version;
@@ -87,7 +88,10 @@ export function predatesSandbox(database: Database, folder: string): boolean {
   return !orElse(() => readdirSync(logs), []).some(isEmptyOldLog);
 }
 
-/** A CPU target without an entry was stored by 5e40779, which did not scale by load: the number that it ran stays fixed. */
+/**
+ * Returns a service's scaling settings from its row and its entry in `scaling.json`. A CPU target without an entry
+ * comes from version 5e40779, which did not autoscale, so the instance count stays fixed.
+ */
 function scalingOf({ cpu_target: cpuTarget, replicas }: ServiceRow, entry: Scaling | undefined): Scaling {
   if (cpuTarget === null) return entry ?? { rules: {} };
   if (entry === undefined) return { rules: { cpuTarget }, fixedAfter: Math.max(1, replicas) };

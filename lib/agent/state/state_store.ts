@@ -112,12 +112,18 @@ export class StateStore implements Disposable {
     });
   }
 
-  /** Changes the settings that are given; one that is given as undefined is unset. The change outlasts a candidate that fails. */
+  /**
+   * Changes the given settings of a service; undefined unsets one. The change stays even if the candidate release
+   * fails.
+   */
   configure(name: string, settings: Partial<StoredSettings>): void {
     this.adjust(name, () => settings);
   }
 
-  /** As `configure`, for a change that depends on the settings. During a trial, `change` also runs on those from before it. */
+  /**
+   * Like `configure`, but computes the change from the current settings. While a candidate is on trial, `change` is
+   * also applied to the settings that its failure would restore.
+   */
   adjust(name: string, change: (before: StoredSettings) => Partial<StoredSettings>): void {
     const changed = (before: StoredSettings): StoredSettings => settingsOf({ ...before, ...change(before) });
     this.#write(`configuring ${name}`, () =>
@@ -136,7 +142,10 @@ export class StateStore implements Disposable {
       })));
   }
 
-  /** Remembers the deployment by hand that the cluster takes over, or forgets it. */
+  /**
+   * Stores the single-node deployment to restore if the service's first cluster-wide release fails. Undefined clears
+   * it.
+   */
   setBeforeTakeover(name: string, beforeTakeover: Deployment | undefined): void {
     this.#write(
       `changing ${name}`,
@@ -144,7 +153,7 @@ export class StateStore implements Disposable {
     );
   }
 
-  /** Forgets all that was deployed by hand before the cluster took a service over. */
+  /** Deletes the single-node deployment and the rollback history from before the cluster took a service over. */
   forgetBeforeTakeover(name: string): void {
     this.#write(
       `changing ${name}`,
@@ -245,7 +254,10 @@ export class StateStore implements Disposable {
     });
   }
 
-  /** Changes the marks that are given in all releases of a service, or in one; one that is given as undefined is taken off. */
+  /**
+   * Sets the given metadata (`ReleaseMarks`) on release `number`, or on all releases of a service. Undefined removes a
+   * mark.
+   */
   mark(name: string, marks: ReleaseMarks, number?: number): void {
     this.#write(`changing ${name}`, () => {
       this.#known(name);
@@ -377,7 +389,7 @@ export class StateStore implements Disposable {
 
   #read<T>(attempt: string, work: () => T): T {
     try {
-      // One snapshot, whatever others write meanwhile.
+      // Read in one transaction, so that concurrent writes cannot give an inconsistent result.
       return this.#database.inTransaction ? work() : this.#database.transaction(work).deferred();
     } catch (error) {
       throw stateError(this.path, attempt, error);

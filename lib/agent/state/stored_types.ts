@@ -14,7 +14,10 @@ export interface StoredSettings {
    * fixed.
    */
   readonly fixedAfter?: number | undefined;
-  /** How its releases replace each other, as cell.toml has said or the supervisor has found out. */
+  /**
+   * Whether new instances start beside the old ones or after them, as set in cell.toml or learned from a resource
+   * conflict.
+   */
   readonly swap: SwapMode;
   readonly stopped: boolean;
 }
@@ -34,9 +37,15 @@ export interface StoredService extends StoredSettings {
 export interface EarlierStates {
   /** The settings that are restored if the candidate fails. */
   readonly beforeTrial?: StoredSettings | undefined;
-  /** The deployment by hand that a first kept release replaces, until that has passed on all nodes. */
+  /**
+   * The single-node deployment that the first cluster-wide release replaces. Stored until that release has passed on
+   * all nodes.
+   */
   readonly beforeTakeover?: Deployment | undefined;
-  /** The releases that `cell rollback` can bring back, the last replaced one first. The cluster remembers kept ones. */
+  /**
+   * The releases that `cell rollback` can restore, most recently replaced first. The history of a cluster-wide (kept)
+   * service is in the cluster's records instead.
+   */
   readonly replaced?: readonly RememberedRelease[] | undefined;
 }
 
@@ -65,8 +74,8 @@ export interface ReleaseCode {
 /** The facts that the agent stores with a release, beside its code and its variables. */
 export interface ReleaseMarks {
   /**
-   * The cluster's number and id of a kept release. The node's own numbers only grow, so they differ from the cluster's after an
-   * undone release and after a take-over.
+   * The cluster-wide number and id of a release that the cluster placed here. Local release numbers only grow, so they
+   * differ from the cluster's after a rollback or a takeover.
    */
   readonly kept?: { readonly number: number; readonly id: string } | undefined;
   /**
@@ -76,22 +85,30 @@ export interface ReleaseMarks {
   readonly beforeRelease?: "due" | "awaited" | { readonly failure: string } | undefined;
   /** Set if the service is kept as `exactly-one`: its worker runs only while the node has the lease. */
   readonly isLeased?: true | undefined;
-  /** The number of the release whose code and variables it repeats: after a rollback, or with other secrets. */
+  /**
+   * The number of the earlier release whose code and variables this one reuses, after a rollback or a change of
+   * secrets.
+   */
   readonly again?: number | undefined;
   /** The swap mode from before this kept release. It is restored if the cluster undoes the release. */
   readonly swapBefore?: SwapMode | undefined;
-  /** The hash of its sealed settings. The agent opens them for each worker that it starts. */
+  /**
+   * The hash of the release's encrypted variables and secrets. The agent decrypts them for each worker that it starts.
+   */
   readonly sealed?: string | undefined;
   /**
    * The origin of a release that was installed from a registry. It sees only its own files, and its package cannot
    * widen its sandbox.
    */
   readonly origin?: Origin | undefined;
-  /** The share of calls that it gets as a canary, and the releases that it replaces. A kept one also names their species. */
+  /**
+   * Set for a canary: its share of the calls, and the releases that it replaces. In a cluster-wide deploy, `species` is
+   * the API version of those releases.
+   */
   readonly canary?:
     | { readonly share: number; readonly replaces: readonly number[]; readonly species?: string }
     | undefined;
-  /** Set for an old species of a kept service that sleeps while it has no calls. */
+  /** Set for a release of an earlier API version (an old species) whose instances stop while it has no calls. */
   readonly maySleep?: true | undefined;
   /**
    * Set if the service was deployed before Cell had a sandbox. It runs without one until its package has
@@ -115,7 +132,7 @@ export interface StoredRelease extends ReleaseCode {
 
 /** The code of a first release. */
 export interface NewRelease extends ReleaseCode {
-  /** The release gets this number unless it has been given out before. @default 1 */
+  /** The lowest number that the new release may get. It gets a higher one if this number was used before. @default 1 */
   readonly numberMin?: number;
 }
 

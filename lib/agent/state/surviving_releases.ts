@@ -32,13 +32,16 @@ export function remembered(service: StoredService, release: StoredRelease): Reme
   return { number, package: sha256, species, env, marks, rules, swap, createdAtMs: createdAt.getTime() };
 }
 
-/** `EarlierStates.replaced` after a candidate has replaced these releases. A release that it only repeats is left out. */
+/**
+ * Returns the rollback history (`EarlierStates.replaced`) after a candidate has replaced the releases in `replaced`.
+ * Omits the release whose code the candidate reuses.
+ */
 export function replacedAfter(
   service: StoredService,
   { marks }: StoredRelease,
   replaced: readonly StoredRelease[],
 ): readonly RememberedRelease[] | undefined {
-  // The cluster remembers kept releases, and a take-over that is undone has left none to go back to.
+  // Omit releases that a cluster-wide release replaces, and the cluster's release when its takeover is undone.
   const isClusters = (one: StoredRelease) =>
     marks.kept !== undefined || (one.marks.kept !== undefined && service.earlier.beforeTakeover !== undefined);
   const added = replaced.filter((one) => !isClusters(one) && one.number !== marks.again);

@@ -1,4 +1,4 @@
-/** The version of the tables; a file with a higher one is not touched. */
+/** The format version of `state.db`. A file with a higher version is refused and left unchanged. */
 export const STATE_FORMAT = 2;
 
 /**

@@ -9,12 +9,21 @@ import { framesOf } from "./wal_frames.ts";
 const MARK_OFFSET = 60;
 const PREVIOUS_OFFSET = 68;
 const HEADER_BYTES = 100;
-/** How long a mismatch must persist to count. A concurrent writer can cause a brief one. */
+/**
+ * How long a mismatch between a database and its write-ahead log must persist to be an error. A concurrent writer can
+ * cause a brief one.
+ */
 const STRAY_MS_MIN = 300 * MS;
 const POLL_MS = 5 * MS;
-/** Files that change for longer than this are in use, so the log belongs to its database. */
+/**
+ * The time limit for checking a write-ahead log against its database. Files that keep changing for this long are in
+ * use, so they belong together.
+ */
 const CHECK_MS_MAX = 5 * SECOND;
-/** Change times within this distance count as equal, since a `chown` or `chmod` reaches both files that quickly. */
+/**
+ * The ctimes of a database and its log count as equal within this distance, since a `chown` or `chmod` reaches both
+ * files that quickly.
+ */
 const SAME_TIME_MS = 20 * MS;
 /** The maximum duration of a checkpoint, even on a slow SD card. */
 const MOVING_MS_MAX = 10 * SECOND;
@@ -25,7 +34,10 @@ interface Mark {
   readonly previous: number;
 }
 
-/** Writes a new mark. Call it inside the transaction of each change. */
+/**
+ * Writes a new random number, and the previous one, into the database header, so that a write-ahead log can be matched
+ * to its database. Call it inside the transaction of each change.
+ */
 export function markChange(database: Database): void {
   const before = database.query<{ user_version: number }, []>("PRAGMA user_version").get()?.user_version ?? 0;
   const [random = 0] = crypto.getRandomValues(new Int32Array(1));
@@ -57,9 +69,9 @@ export function assertOwnLog(path: string): void {
 }
 
 /**
- * Whether the database was put in place after its log was written. The marks cannot reveal a copy from just before the
- * log's first change, but the change time can: only a checkpoint touches the database, and it writes the marks first.
- * Only a power loss can lose the marks and keep the time.
+ * Whether the database file was replaced after its write-ahead log was written. The header's change marks cannot reveal
+ * a copy from just before the log's first change, but the ctime can: only a checkpoint touches the database, and it
+ * writes the marks first. Only a power loss can lose the marks and keep the ctime.
  */
 function isYoungerThanLog(path: string): boolean {
   const log = statSync(`${path}-wal`, { throwIfNoEntry: false });

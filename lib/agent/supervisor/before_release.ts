@@ -15,8 +15,9 @@ interface Supervision {
 }
 
 /**
- * Whether a `before_release` keeps the instances of a release from starting. An older release waits too while the working
- * directory shows the files of the new one: it would run those, or put its own in their place.
+ * Returns whether an unfinished or failed `before_release` hook blocks a release's instances from starting. An older
+ * release is blocked too while the working directory links to the new release's files: it would run those files, or
+ * replace them with its own.
  */
 export function blockOf({ releases }: StoredService, release: StoredRelease): ServiceSpec["releases"][0]["blocked"] {
   const [mark, newest] = [release.marks.beforeRelease, releases.at(-1)!];
@@ -24,7 +25,10 @@ export function blockOf({ releases }: StoredService, release: StoredRelease): Se
   return mark !== undefined || (newest.marks.beforeRelease === "due" && linksFiles(newest)) ? {} : undefined;
 }
 
-/** Connects the runs with the supervisor. A candidate whose run fails is given up; any other release keeps the failure. */
+/**
+ * Creates the runner of `before_release` hooks for a supervisor. If a hook fails, a candidate release is aborted; any
+ * other release stores the failure.
+ */
 export function beforeReleaseRunsOf(supervisor: Supervision, store: StateStore): BeforeReleaseRuns {
   const { core, deployed, tasks } = supervisor;
   return new BeforeReleaseRuns(tasks, deployed, {

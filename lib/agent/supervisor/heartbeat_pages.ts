@@ -3,7 +3,7 @@ import { formatInstanceId } from "../../host/home/mod.ts";
 import { effectiveUserId, openSharedMemory, type SharedMemory } from "../../host/sys/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
 
-/** With two readings in an interval, no heartbeat is overwritten before it was read. */
+/** How often the shared-memory pages are read per heartbeat interval. With two, no heartbeat is overwritten unread. */
 const READINGS_PER_INTERVAL = 2;
 
 /** Handles a heartbeat that was written `ageMs` ago. After "unknown", the worker sends its next heartbeat as a call. */
@@ -29,7 +29,7 @@ export class HeartbeatPages {
   /** Maps the page behind a worker's descriptor `fd`, and starts reading it. Throws like `openSharedMemory`. */
   open(id: InstanceId, pid: number, fd: number): void {
     const instance = formatInstanceId(id);
-    // A worker has one page for life, so offers cannot fill the agent with mappings.
+    // Reuse the worker's existing page, so that repeated requests cannot fill the agent with memory mappings.
     const open = this.#pages.get(instance) ?? openPage(id, pid, fd);
     this.#pages.set(instance, open);
     open.page.isRead = true;
@@ -41,7 +41,7 @@ export class HeartbeatPages {
     for (const { id, pid, page } of this.#pages.values()) {
       const heartbeat = page.take();
       if (heartbeat === undefined) continue;
-      // The wall clock may have been set in between.
+      // Clamp the heartbeat's age, because the wall clock may have been adjusted since it was written.
       const ageMs = Math.min(Math.max(0, Date.now() - heartbeat.writtenAtMs), this.#periodMs);
       if (this.onHeartbeat(id, pid, heartbeat.load, ageMs) === "unknown") page.isRead = false;
     }

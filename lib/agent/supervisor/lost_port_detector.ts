@@ -19,7 +19,7 @@ interface Change {
   readonly before: Set<number>;
   /** The process count of the largest replaced instance. */
   processesMax: number;
-  /** The instances were started again because of these ports. */
+  /** The lost ports that made the agent restart the instances. */
   readonly restartedFor: readonly number[];
   /** When the instances reached the desired state. */
   settledAt: number | undefined;
@@ -78,7 +78,10 @@ export class LostPortDetector {
     return change !== undefined && change.lost === undefined;
   }
 
-  /** The ports that a service has lost by its last change and that are still closed, in words. */
+  /**
+   * Returns a warning about the ports that a service had open before its last swap or restart and that are still
+   * closed.
+   */
   lossOf(service: string): string | undefined {
     const lost = closed(this.#changes.get(service)?.lost ?? []);
     if (lost.length === 0) return undefined;
@@ -117,7 +120,7 @@ export class LostPortDetector {
   }
 
   #restartStopFirst(service: string, lost: readonly number[], processesMax: number, now: number): void {
-    // The instances that end now do not have these ports, but their successors should.
+    // Keep tracking the lost ports through the restart: the current instances lack them, but the next should open them.
     this.#changes.set(service, begin(lost, processesMax));
     this.apply(this.core.restartStopFirst(service, restartMessage(lost), now));
   }
@@ -156,7 +159,10 @@ function lostPorts(before: ReadonlySet<number>, instances: readonly InstanceView
   return lost.slice(0, Math.max(0, lost.length - fresh.size));
 }
 
-/** Whether a port from before is open and not the instances' own: a process that was killed keeps its ports for a moment. */
+/**
+ * Whether a port of the replaced instances is still open outside the new instances. A killed process keeps its ports
+ * for a moment.
+ */
 function isClosing(before: ReadonlySet<number>, instances: readonly InstanceView[]): boolean {
   const shut = closed([...before]);
   const own = new Set(heldPorts(instances).map(({ port }) => port));

@@ -56,7 +56,7 @@ export class OomGuard {
     const before = this.#kills;
     this.#kills = outOfMemoryKills(this.root);
     this.#polledAtMs = performance.now();
-    // The count begins anew when the agent moves into a control group of its own.
+    // The kernel's counter restarts when the agent moves into its own cgroup, so the difference may be negative.
     return Math.max(0, this.#kills - before);
   }
 }

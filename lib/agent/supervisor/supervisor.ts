@@ -290,7 +290,7 @@ export class Supervisor {
       const env = this.options.environmentOf?.(id.service, code) ?? code.env;
       pid = this.processes.spawn(id, { release, package: code.package, env, marks: code.marks, isHeld });
     } catch (error) {
-      // In a hand-over, the node gives up its lease a moment before it stops the service.
+      // A missing lease is expected when the service moves to another node: the lease is released just before the stop.
       const lacksLease = code?.marks.isLeased === true && this.options.leases?.().fenceOf(id.service) === undefined;
       this.#queue.push(...this.core.onSpawnFailed(id, (error as Error).message, this.now(), lacksLease));
       return;
@@ -318,7 +318,8 @@ export class Supervisor {
       if (!recordRolloutResult(effect, this.deployed, this.options.store)) return;
       const undone = this.deployed.failureOf(service);
       this.reload(service);
-      // A release may take over with fewer instances than were asked for with it.
+      // Restore the failure that `reload` cleared: a release may be promoted with fewer instances than its deploy
+      // requested.
       if (undone !== undefined) this.deployed.failed(service, undone);
     } catch (error) {
       const seconds = STORE_RETRY_MS / SECOND;
@@ -343,7 +344,7 @@ export class Supervisor {
 
   #failure(code: Code, service: string, reason: string): CellError {
     const mark = this.deployed.get(service)?.releases.at(-1)?.marks.beforeRelease;
-    // Callers of the service get only the first line, because the output may hold secrets.
+    // Only the deploying client gets the hook's full output, which may hold secrets. Callers get the first line.
     if (typeof mark === "object" && code === "ABORTED" && mark.failure.startsWith(reason)) {
       return new CellError(code, `${service}: ${mark.failure}`);
     }

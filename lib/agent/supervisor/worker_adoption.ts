@@ -29,9 +29,9 @@ export function findWorkers(home: string): FoundWorkers {
   for (const worker of workers) {
     const id = parseInstanceId(worker.instance);
     if (id?.number === undefined) continue;
-    // A young worker without a name has yet to claim it. An older one has released it, as has one whose title shows
-    // that it drains. A worker claims its name before it loads the service's code, so a longer start timeout does not
-    // matter here.
+    // A recently started worker without an instance lock has yet to claim it. An older worker has released it, as has
+    // one whose process title shows that it drains. A worker claims the lock before it loads the service's code, so a
+    // longer start timeout does not matter here.
     const isStarting = worker.ageMs < DEFAULT_TIMEOUTS.startTimeoutMs && !worker.hasLostName &&
       worker.name !== DRAINING_NAME && !found.has(worker.instance);
     if (!isStarting) leaving.push(awaitDrain(worker));

@@ -35,7 +35,10 @@ export class WorkerStats {
   }
 }
 
-/** The key has both parts, because instances may share the agent's process, and an instance may get a new process. */
+/**
+ * Returns the map key of a worker. It has both the instance and the pid, because instances may share the agent's
+ * process, and an instance may get a new process.
+ */
 function keyOf(id: InstanceId, pid: number): string {
   return `${formatInstanceId(id)} ${pid}`;
 }

@@ -9,18 +9,20 @@ import type { StoredRelease } from "../state/mod.ts";
 import type { Task } from "./task.ts";
 import type { StartedTask, Tasks } from "./task_table.ts";
 
-/** The number of final output characters that are kept for the deploy's error. */
+/** How many characters from the end of a `before_release` hook's output are included in the deploy's error. */
 const TAIL_LENGTH_MAX = 4000;
 /** The retry delay after a result could not be stored, as on a full disk. */
 const STORE_RETRY_MS = 5 * SECOND;
 const INTERRUPTED = "was interrupted";
 
-/** The supervisor's side of the runs. */
+/** The operations of the supervisor that `BeforeReleaseRuns` uses. */
 export interface BeforeReleaseHost {
   /** Whether a worker has started that may still link its own files into the working directory. */
   mayLinkFiles(service: string, release: StoredRelease): boolean;
   tell(service: string, level: "info" | "error", message: string): void;
-  /** Stores the outcome, and lets the release start or gives it up. Throws as the store does. */
+  /**
+   * Stores the result of a `before_release` hook, and lets the release start or aborts it. Throws like `StateStore`.
+   */
   settle(service: string, release: StoredRelease, failure: string | undefined): void;
 }
 
@@ -35,7 +37,10 @@ export class BeforeReleaseRuns {
     private readonly host: BeforeReleaseHost,
   ) {}
 
-  /** Starts the runs that are due, and ends those that are not any more. Cheap enough for every heartbeat. */
+  /**
+   * Starts the `before_release` hooks that are due, and stops those that no longer are. Cheap enough for every
+   * heartbeat.
+   */
   review(): void {
     const { revision } = this.deployed;
     if (revision !== this.#marked.revision) {

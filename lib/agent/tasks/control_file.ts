@@ -1,6 +1,7 @@
 /**
- * The agent's channel to a runner: lines of JSON in the own folder of the sandbox. The agent locks the file, so the runner notices
- * when it dies. A further pipe would have to pass through each launcher of a sandbox.
+ * The agent's control channel to a runner, the process that runs a `cell exec` or `before_release` command. It is a
+ * file of JSON lines in the sandbox's private folder. The agent locks the file, so the runner notices when the agent
+ * dies. An extra pipe would have to pass through every sandbox launcher.
  */
 import { closeSync, openSync, readSync, writeSync } from "node:fs";
 import { KIB } from "../../base/mod.ts";
@@ -10,7 +11,7 @@ import type { ExecControl, ExecRequest } from "../../service/agent_api/mod.ts";
 /** The environment variable that holds a `TaskOrder` as JSON. */
 export const TASK_VARIABLE = "CELL_TASK";
 
-/** The instructions for a runner. */
+/** The instructions for the process that runs a `cell exec` or `before_release` command. */
 export interface TaskOrder extends Pick<ExecRequest, "service"> {
   readonly command: readonly string[];
   readonly terminal?: ExecRequest["terminal"] | undefined;
@@ -19,7 +20,7 @@ export interface TaskOrder extends Pick<ExecRequest, "service"> {
   readonly controlFile: string;
 }
 
-/** Makes the file and locks it. */
+/** Creates and locks the file through which the agent sends signals and terminal sizes to a running task. */
 export function createControlFile(path: string): { send(control: ExecControl): void } & Disposable {
   const fd = openSync(path, "ax", 0o600);
   tryLockExclusive(fd);

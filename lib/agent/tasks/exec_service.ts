@@ -44,7 +44,8 @@ export class ExecService implements ExecApi {
     await using task = started.task;
     const id = crypto.randomUUID();
     this.#running.set(id, task);
-    // Arguments may hold secrets, and so may a first word such as PASSWORD=x.
+    // Log only the program's name, if it looks like one. Arguments may hold secrets, as may a first word like
+    // PASSWORD=x.
     const name = `${service}: exec of ${/^[\w./+-]{1,100}$/.exec(command[0])?.[0] ?? "a program"} for ${caller}`;
     this.log(`${name} begins, with ${counted(command.length - 1, "argument")}`);
     void task.ended.then((exitCode) => {

@@ -18,14 +18,14 @@ import { enterPackage, openRelease, prepareTree, type WorkerOptions } from "../w
 import { followControlFile, TASK_VARIABLE, type TaskOrder } from "./control_file.ts";
 
 const POLL_MS = 50 * MS;
-/** The command is killed this long before the lease ends. */
+/** A task's command is killed this long before this node's lease on the service expires. */
 const LEASE_MARGIN_MS = 500 * MS;
 /** A shell's exit code for a command that it cannot start. */
 const NOT_STARTED = 127;
 
 type Runtime = Pick<WorkerOptions, "sdk" | "threadPreload">;
 
-/** Runs the task of this process's environment, and returns its exit code. `scriptCommand` calls `runScript`. */
+/** Runs the command that `TASK_VARIABLE` describes, and returns its exit code. `scriptCommand` calls `runScript`. */
 export async function runTask(runtime: Runtime, scriptCommand: readonly string[]): Promise<number> {
   const order = JSON.parse(process.env[TASK_VARIABLE]!) as TaskOrder;
   delete process.env[TASK_VARIABLE];
@@ -87,7 +87,7 @@ function spawn(
   scriptCommand: readonly string[],
 ): { child: Bun.Subprocess; drained?: Promise<void> } {
   const [{ folder }, cwd] = [serviceFiles(opened), dataDirectory(service)];
-  // The arguments of `cell exec` may be SQL or code, so they stay as they are.
+  // Expand `{data}` only for `before_release`. The arguments of `cell exec` may be SQL or code.
   const [word = "", ...args] = isBeforeRelease ? command.map((one) => one.replaceAll("{data}", () => cwd)) : command;
   const file = resolve(folder, word);
   const words = scriptOf(command) !== undefined && existsSync(file)
@@ -102,7 +102,7 @@ function spawn(
   const child = Bun.spawn(words, {
     cwd,
     env: { ...env, TERM: terminal.name },
-    // The write blocks while the caller is slow, and so the command does.
+    // The write blocks while the caller reads slowly, which applies backpressure to the command.
     terminal: { cols, rows, data: (_, bytes) => writeFileSync(1, bytes), exit: () => onEnd() },
   });
   process.stdin.on("data", (keys: Buffer) => child.terminal!.closed || child.terminal!.write(keys));

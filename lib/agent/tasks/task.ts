@@ -26,14 +26,17 @@ const KILLED = 137;
 /** The command of a task. */
 export type TaskCommand = Pick<TaskOrder, "command" | "terminal" | "isBeforeRelease">;
 
-/** How runners are started. */
+/** The command and sandboxes with which the process of a task is started. */
 export interface TaskLauncher {
   /** The worker command, which calls `runTask` if `--task` is appended. */
   readonly workerCommand: readonly string[];
   readonly sandboxes: ReleaseSandboxes | undefined;
 }
 
-/** The agent's side of one runner. Disposing of it ends the command and closes its pipes. */
+/**
+ * The agent's handle on one running `cell exec` or `before_release` command. Disposing of it stops the command and
+ * closes its pipes.
+ */
 export class Task implements AsyncDisposable {
   readonly stdin: PolledPipe;
   readonly hasTerminal: boolean;
@@ -57,7 +60,8 @@ export class Task implements AsyncDisposable {
     const folder = undo.adopt(plan?.ownFolder ?? makeOwnFolder(), removeSandbox);
     const controlFile = join(folder, "control");
     this.#control = undo.use(createControlFile(controlFile));
-    // Landlock could only allow all terminals of the user.
+    // A strict Landlock sandbox gets no terminal, because Landlock could only allow all of the user's terminals at
+    // once.
     this.hasTerminal = asked.terminal !== undefined && !(plan?.level === "landlock" && plan.view === "own");
     const terminal = this.hasTerminal ? asked.terminal : undefined;
     const order: TaskOrder = { ...asked, terminal, service, package: code.package, controlFile };
@@ -95,7 +99,7 @@ export class Task implements AsyncDisposable {
       this.#control[Symbol.dispose]();
       const overLimit = sandboxes?.limiter.end(instance, exitCode === KILLED);
       if (overLimit !== undefined) this.stopReason ??= `was ended: ${overLimit}`;
-      // The next agent removes, or reports, a folder that stays.
+      // Ignore a failure to remove the sandbox's folder. The next agent removes or reports it.
       succeeds(() => removeSandbox(folder));
       return exitCode;
     });

@@ -30,11 +30,11 @@ export interface StartedTask {
   readonly task: Task;
   /** Whether the node still has the lease under which the task began. True if it needs none. */
   hasLease(): boolean;
-  /** Resolves when the copies have the task's writes. Throws UNAVAILABLE otherwise. */
+  /** Resolves when the task's writes are replicated to the other nodes. Throws UNAVAILABLE otherwise. */
   copied(): Promise<void>;
 }
 
-/** The tasks of this node. */
+/** Tracks this node's tasks: the running commands of `cell exec` and `before_release`. */
 export class Tasks {
   isEnding = false;
   readonly #running = new Set<Task>();
@@ -46,7 +46,9 @@ export class Tasks {
     return this.#running.values().some(({ id }) => id.service === service);
   }
 
-  /** Returns a service's fence; undefined unless this node has its lease and owns its replicated data, if any. */
+  /**
+   * Returns a service's fencing token; undefined unless this node has its lease and owns its replicated data, if any.
+   */
   fenceOf(service: string): number | undefined {
     return this.options.leases()?.fenceOf(service);
   }
@@ -68,7 +70,8 @@ export class Tasks {
     }
     checkDataDisk(service);
     const id = { service, number: asked.isBeforeRelease ? INSTANCE_NUMBER_MAX : this.#freeNumber(service) };
-    // With `kept`, the data's owner notes the schemas at the start of a release. A command of `cell exec` starts none.
+    // Drop the `kept` mark for `cell exec`. The mark makes this node record the database schemas as the start of a
+    // release.
     const kept = asked.isBeforeRelease ? release.marks.kept : undefined;
     const marks = { ...release.marks, kept, isLeased: fence !== undefined || undefined };
     const task = new Task(id, { ...release, env: environmentOf(service, { ...release, marks }) }, asked, this.options);

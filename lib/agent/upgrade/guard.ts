@@ -15,7 +15,10 @@ const MANAGER_MS_MAX = 20 * SECOND;
 /** An agent gets this long to drain the calls that it relays, and to restart. */
 const RESTART_MS_MAX = 30 * SECOND;
 
-/** The node before the upgrade. It is in a file, because root's script runs each step in a process of its own. */
+/**
+ * The node's condition before an upgrade. It is stored in a file, because the upgrade script for root runs each step in
+ * a separate process.
+ */
 interface Before extends Condition {
   /** The command that starts the agent's systemd unit, if it has one. */
   readonly unitStart?: string | undefined;
@@ -55,7 +58,7 @@ export async function upgradeNode(binary: string): Promise<void> {
   rmSync(previous);
 }
 
-/** The step before the swap: records the node's condition, and backs up its state. */
+/** Records the node's health and backs up its state, before the binary is replaced. */
 export async function beginAttempt(): Promise<void> {
   const condition = await readCondition();
   const pid = agentPid()!;
@@ -72,7 +75,9 @@ export function failingBefore(): string[] {
   return jsonIfReadable(upgradeFile("before.json"), ({ failing }: Before) => [...failing]) ?? [];
 }
 
-/** The step after the swap: restarts the agent, the roles and the services. Throws unless the node is healthy then. */
+/**
+ * Restarts the agent, the roles and the services after the binary was replaced. Throws unless the node is healthy then.
+ */
 export async function switchOver(): Promise<void> {
   await untilHealthy(before(), await restartAgent());
   await renewWorkers();
@@ -83,7 +88,7 @@ export async function switchOver(): Promise<void> {
  * changes that were undone.
  */
 export async function putBack(binary: string, tell: (sentence: string) => void): Promise<void> {
-  // An orderly restart cuts no call, so an agent that still works gets one chance.
+  // If the new agent still works, try an orderly restart once before killing it, because that fails no calls.
   if (isStateMigrated() || agentPid() === undefined) await replaceAgent(binary, tell);
   else await restartAgent().then(untilRestarted).catch(() => replaceAgent(binary, tell));
   await renewWorkers();
@@ -124,7 +129,7 @@ async function replaceAgent(binary: string, tell: (sentence: string) => void): P
   if (undone !== undefined) tell(undone);
   const { isDetached, unitStart } = before();
   const isStarted = !isDetached && await holdsWithin(MANAGER_MS_MAX, () => agentPid() !== undefined);
-  // Outside of its unit, the agent would lack its limits and ports, and would keep the unit from starting.
+  // Do not start the agent outside its systemd unit: it would lack the unit's limits and ports, and block the unit.
   if (!isStarted && unitStart !== undefined) {
     throw new CellError("ABORTED", `the old binary is back, but systemd has not started the agent. Run: ${unitStart}`);
   }

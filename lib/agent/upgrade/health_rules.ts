@@ -5,14 +5,14 @@ import { type InstanceStatus, isClusterFault, type ServiceStatus } from "../../s
 /** An instance with this many restarts that is younger than `STABLE_MS` counts as failing. */
 const CRASHES_MIN = 3;
 const STABLE_MS = 1 * MINUTE;
-/** A line of `cell health` about the state of a service or an instance. The group is the service. */
+/** Matches a line of `cell health` about the state of a service or an instance, and captures the service's name. */
 const SERVICE_LINE = /^([^\s:@]+)(?: is (?:starting|degraded|down)\b|@\d+ (?:is|fails) )/;
 /**
- * The notes of `cell health` that a binary can cause: a listener or a certificate of the gateway, and a lost port. Others, such as
- * dead letters, come and go with the users' traffic.
+ * Matches the notes of `cell health` that a bad upgrade can cause: a gateway listener or certificate problem, or a lost
+ * port. Other notes, such as dead letters, depend on the users' traffic.
  */
 const SERIOUS_NOTE = /^gateway: |, is open no more\./;
-/** The note of an owner whose copies are out of sync. */
+/** Matches the note of `cell health` that a service's data copies are out of sync. */
 const COPIES_NOTE = /^\S+: (?:writes fail|its data has \d+ of)/;
 
 /** The problems that a node had before its upgrade. */
@@ -53,7 +53,9 @@ export function lacksCopies(line: string): boolean {
   return COPIES_NOTE.test(line);
 }
 
-/** A line's subject and first clause. The reasons and the advice behind them change. */
+/**
+ * Returns the subject and first clause of a `cell health` line, which identify a problem. The rest of the line varies.
+ */
 function topicOf(line: string): string {
   return line.split(/[.,:;]\s/, 2).join(": ").replace(/\d+ (?:ms|s|min|h|d)\w*/g, "");
 }

@@ -4,7 +4,7 @@ import { type AgentClient, connectToAgent } from "../../service/agent_client/mod
 import { type Baseline, failingServices, newProblems } from "./health_rules.ts";
 import { StoreMemberCheck } from "./store_member_check.ts";
 
-/** A node gets this long to become healthy, also a board with a busy SD card. */
+/** How long a node may take to become healthy after an upgrade. It allows for a board with a busy SD card. */
 const HEALTHY_MS_MAX = 1 * MINUTE;
 /** How long to wait before an upgrade for services to start and network problems to clear. */
 const SETTLE_MS_MAX = 15 * SECOND;
@@ -18,7 +18,7 @@ const PASSES_MIN = 4;
 export interface Condition extends Baseline {
   /** Whether the node saw another node. */
   readonly hasPeers: boolean;
-  /** Whether the node had a member of the store that was in touch with a leader. */
+  /** Whether the node ran a member of the Raft store that was connected to a leader. */
   readonly isInStore: boolean;
 }
 
@@ -27,7 +27,10 @@ export function agentPid(): number | undefined {
   return ownerOf({ service: NUCLEUS, number: undefined })?.pid;
 }
 
-/** Watches the node for a moment. Throws FAILED_PRECONDITION if its network has a problem. */
+/**
+ * Polls the node's health briefly, and returns it as the baseline for an upgrade. Throws FAILED_PRECONDITION if its
+ * network has a problem.
+ */
 export async function readCondition(): Promise<Condition> {
   await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
   const deadlineMs = performance.now() + SETTLE_MS_MAX;

@@ -1,4 +1,7 @@
-/** The backup of the files that a new agent migrates. Users' data, events and the store keep their formats, and are never put back. */
+/**
+ * Backs up the files that an upgraded agent may migrate, so that the upgrade can be rolled back. Service data, events
+ * and the Raft store keep their formats, and are never restored.
+ */
 import { Database } from "bun:sqlite";
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -10,7 +13,7 @@ import { scalingModeOf } from "../deployed/mod.ts";
 import { formatOf, SIDE_FILES, StateStore, type StoredService } from "../state/mod.ts";
 import { upgradeFile } from "./upgrade_files.ts";
 
-/** Replaces the backup of the last upgrade. */
+/** Backs up the agent's state before an upgrade, replacing the previous upgrade's backup. */
 export function backUpState(): void {
   try {
     copyState(upgradeFile("backup"));

@@ -9,9 +9,15 @@ import type { MemberStatus } from "../../store/client/mod.ts";
 const STORE = "consensus";
 const ANSWER_MS_MAX = 2 * SECOND;
 
-/** Tells whether this node's member has rejoined the store. Until then, the restart of another voter can cost the majority. */
+/**
+ * Checks whether this node has rejoined the Raft store after a restart. Until then, restarting another voter can lose
+ * the quorum.
+ */
 export class StoreMemberCheck {
-  /** The length of the leader's log when it first answered. The log grows, so a member is measured against this. */
+  /**
+   * The Raft leader's log index at its first answer. The log keeps growing, so the member must only catch up to this
+   * index.
+   */
   #wantedIndex: number | undefined;
 
   /** Returns why the member has not rejoined; undefined if it has a leader and has caught up. Never throws. */
@@ -35,7 +41,10 @@ export class StoreMemberCheck {
   }
 }
 
-/** The member's id, and the members as its leader sees them. A call by the service's name could reach another node. */
+/**
+ * Asks the local Raft member for its id and for the leader's view of all members. It dials the instance's socket,
+ * because a call by service name could reach another node.
+ */
 async function askMember(instance: string): Promise<[string | undefined, MemberStatus[]]> {
   const client = createClient(await dialUnix(join(runDirectory(), `${instance}.sock`)), { service: STORE });
   try {

@@ -50,7 +50,7 @@ export function assertSpace(binary: string, running: string, sizeBytes: number):
   if (blocks > 0 && freeBytes < neededBytes(binary, running, sizeBytes)) throw noSpace(binary, running, sizeBytes);
 }
 
-/** `error`, or the refusal of `assertSpace` if the disk has become full since. */
+/** Returns the "not enough space" error of `assertSpace` if `error` means a full disk; otherwise returns `error`. */
 export function explainedIfFull(error: unknown, binary: string, running: string, sizeBytes: number): unknown {
   return isDiskFull(error) ? noSpace(binary, running, sizeBytes) : error;
 }

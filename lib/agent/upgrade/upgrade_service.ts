@@ -36,7 +36,7 @@ export interface UpgradeDependencies extends Pick<AgentApi, "follow"> {
   holdsLease(service: string): boolean;
   /** See `UpgradeStatus.rememberedNodes`. */
   rememberedNodes(): readonly { readonly id: string; readonly name: string }[];
-  /** Resolves when the agent has begun to replace the roles' workers of another binary. */
+  /** Resolves when the agent has begun to restart the built-in services (roles) that still run the old binary. */
   rolesRenewed(): Promise<void>;
 }
 
@@ -68,7 +68,7 @@ export class UpgradeService implements UpgradeApi {
     const [staged, previous] = [stagedPath(this.binary), previousPath(this.binary)];
     using cleanup = new DisposableStack();
     cleanup.defer(() => rmSync(staged, { force: true }));
-    // These refusals come before the transfer, which can take minutes.
+    // Check the disk space and the node's health before the binary's transfer, which can take minutes.
     rmSync(staged, { force: true });
     assertSpace(this.binary, this.#running, sizeBytes);
     await readCondition().catch((error: unknown) => {
@@ -89,7 +89,7 @@ export class UpgradeService implements UpgradeApi {
     }
     await checkBuild(staged, previous, allowsDowngrade);
     recordFailure({ sha256, reason: "the upgrade was interrupted on the node. Run cell upgrade again" });
-    // The guard holds the lock as its stdin.
+    // Start the process that supervises the upgrade. It inherits the upgrade lock as its stdin.
     Bun.spawn([previous, "__upgrade", "guard", this.binary], {
       cwd: "/",
       env: { ...process.env, CELL_HOME: home() },
@@ -104,7 +104,7 @@ export class UpgradeService implements UpgradeApi {
     await rolesRenewed();
     const release = supervisor.deployed.get(service)?.releases.at(-1);
     if (release === undefined) return;
-    // A new agent can start such a worker only after the store has confirmed the lease.
+    // A restarted agent can start an `exactly-one` service's worker only after the Raft store has confirmed the lease.
     const isReady = (): boolean =>
       !release.marks.isLeased || holdsLease(service) || !runsOtherProgram(service, supervisor);
     if (!await holdsWithin(MINUTE, isReady)) throw new CellError("ABORTED", `the agent gets no lease for ${service}`);

@@ -4,7 +4,7 @@ import type { Handler } from "../../rpc/mod.ts";
 import type { RunningService } from "../../service/mod.ts";
 import { ownUsage } from "../../host/sys/mod.ts";
 
-/** A busy instance reports this often. */
+/** The interval at which a busy instance reports its load to the autoscaler. */
 const REPORT_MS = 1 * SECOND;
 /** An idle instance repeats its report after this many intervals. */
 const QUIET_REPORTS = 5;
@@ -54,7 +54,8 @@ export class LoadSampler {
       const added = calls - (before.buckets.get(micros) ?? 0);
       return added > 0 ? [[micros, added]] : [];
     });
-    // Polls miss handlers that compute. Little's law misses streams, and calls that are longer than the interval.
+    // Also estimate the calls in flight from their durations (Little's law), because polling misses CPU-bound handlers.
+    // Polling in turn covers streams and calls that outlast the interval.
     const busyMs = Math.min(
       (now.busyMicros - before.busyMicros) / 1000,
       latencies.reduce((sum, [micros, calls]) => sum + Math.min(micros / 1000, spanMs) * calls, 0),

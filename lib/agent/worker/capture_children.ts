@@ -14,7 +14,10 @@ interface SpawnOptions {
  * the worker's process group with the worker. Pipes and watcher are made for the first child.
  */
 export class WorkerChildren {
-  /** Whether to start the watcher. False if it would count against a process limit that does not allow for it. */
+  /**
+   * Whether to start the process that kills the children when the worker dies. False if the sandbox's process limit has
+   * no allowance for it.
+   */
   isWatched = true;
   /** Called with the children's output after it is logged. */
   onLines: ((text: string) => void) | undefined;
@@ -36,7 +39,7 @@ export class WorkerChildren {
     };
   }
 
-  /** The watcher, which is started if there is none. */
+  /** Returns the process that kills the worker's children when the worker dies, and starts it if necessary. */
   watcher(): TreeWatcher {
     if (this.#watcher !== undefined) return this.#watcher;
     const { stdout, stderr } = this.#pipes();

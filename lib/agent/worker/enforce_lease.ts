@@ -2,18 +2,22 @@ import { CellError, MS, SECOND } from "../../base/mod.ts";
 import { PermitFile } from "../../host/home/mod.ts";
 import { bootMs, dieAt } from "../../host/sys/mod.ts";
 
-/** The worker reads its permit this often, and more often while it waits for the worker before it. */
+/**
+ * How often the worker reads its permit, the file with the lease's expiry. `WAIT_MS` applies while it waits for the
+ * previous worker to exit.
+ */
 const POLL_MS = 250 * MS;
 const WAIT_MS = 20 * MS;
-/** The worker drains this long before its permit expires. A running agent requests the drain a second earlier. */
+/** The worker drains this long before its lease permit expires. A running agent requests the drain a second earlier. */
 const DRAIN_BEFORE_MS = 3 * SECOND;
 /**
- * A program gets its `stop_signal` this long before the permit expires. An idle connection would otherwise block the
- * drain until the kill.
+ * The service's program gets its `stop_signal` this long before the lease permit expires. An idle connection would
+ * otherwise block the drain until the worker is killed.
  */
 const LAST_CHANCE_BEFORE_MS = 2500 * MS;
 /**
- * The worker kills its process group this long before the permit expires. The kernel's timer would spare the children.
+ * The worker kills its process group this long before its lease permit expires. The kernel timer that fires at the
+ * expiry would kill only the worker, not its children.
  */
 const KILL_BEFORE_MS = 2 * POLL_MS;
 
@@ -23,16 +27,16 @@ export interface EnforceLeaseOptions {
   readonly fence: number;
   /** Whether the worker has been asked to stop. */
   isEnding(): boolean;
-  /** Called, and again at each poll, when the kill is near. */
+  /** Called at each poll once the lease is about to expire and the worker is about to be killed. */
   onLastChance(): void;
   /** Writes a line into the log at once. */
   note(line: string): void;
 }
 
 /**
- * Resolves when this process is the service's only worker on this node and is certain to die before its permit expires,
- * even without an agent or with a blocked event loop. Returns a function that checks whether the permit still holds.
- * Throws FAILED_PRECONDITION without a permit for this fence.
+ * Resolves when this process is the service's only worker on this node and is certain to die before the node's lease on
+ * the service expires, even without an agent or with a blocked event loop. Returns a function that checks whether the
+ * lease still holds. Throws FAILED_PRECONDITION if the agent has written no permit for this fencing token.
  */
 export async function enforceLease(
   { service, fence, isEnding, onLastChance, note }: EnforceLeaseOptions,

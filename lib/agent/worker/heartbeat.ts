@@ -99,7 +99,7 @@ class Beat implements Heartbeat {
     this.#sampler = new LoadSampler(this.service, handler, (...report) => void this.#agent.send(...report));
   }
 
-  /** A generated client notices a canary only when it connects, and it would keep its connection for good. */
+  /** Makes socket clients reconnect when a canary begins. A generated client notices a canary only when it connects. */
   #checkForCanary(): void {
     const hadCanary = this.#hasCanary;
     this.#hasCanary = existsSync(this.#canaryLink);

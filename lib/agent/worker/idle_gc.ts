@@ -4,7 +4,8 @@ import { MIB } from "../../base/mod.ts";
 /** An idle instance collects garbage after this many heartbeats. That costs 2 ms every 5 minutes. */
 const GC_BEATS = 60;
 /**
- * The heartbeat of the first collection. Start-up is over by then, and leaves more garbage than hours of heartbeats.
+ * The number of the heartbeat at which an idle worker first collects garbage. Start-up is over by then, and leaves more
+ * garbage than hours of heartbeats.
  */
 const FIRST_GC_BEAT = 2;
 /**
@@ -13,7 +14,8 @@ const FIRST_GC_BEAT = 2;
  */
 const IDLE_CALLS_PER_SECOND_MAX = 10;
 /**
- * An instance with more memory skips the collection. It would gain little, and pause calls for long: 0.3 s at 400 MB.
+ * An instance with more memory skips the idle garbage collection, which would gain little and pause calls: 0.3 s at 400
+ * MB.
  */
 const GC_BYTES_MAX = 64 * MIB;
 

@@ -1,2 +1,5 @@
-/** The parser of a manifest's `settings`, for `import()`: the table of keys costs memory, and most packages have no settings. */
+/**
+ * Re-exports the parser of a manifest's `settings`, so that a worker can import it lazily. The parser's table of keys
+ * costs memory, and most packages have no settings.
+ */
 export { dataSettings, releaseSettings } from "../../project/package/mod.ts";

@@ -6,7 +6,7 @@ import type { WorkerArguments } from "./worker_arguments.ts";
 
 /** How an instance of a role is run. */
 export interface RunRoleOptions {
-  /** The roles that this program has. */
+  /** The built-in services (roles) of this binary. */
   readonly roles: readonly RoleEntry[];
   readonly env: RoleHost["env"];
   /**

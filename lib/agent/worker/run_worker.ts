@@ -63,7 +63,7 @@ export interface WorkerOptions {
   readonly sdk: object;
   /** See `passModulesToThreads`. */
   readonly threadPreload: string;
-  /** The roles that this program has. */
+  /** The built-in services (roles) of this binary. */
   readonly roles: readonly RoleEntry[];
   /** Runs just before the service's code, and returns the file to load. @default the package's entry */
   readonly prepare?: ((opened: Package) => Promise<string>) | undefined;
@@ -170,7 +170,8 @@ async function start(
   const claim = folder === undefined
     ? await claimInstance(service, number, origin)
     : await claimThroughAgent(worker, origin, folder, note);
-  // The level Landlock scopes signals already, and a second layer would forbid moving files between folders.
+  // Restrict signals only under bubblewrap. A Landlock sandbox already does, and a second Landlock layer would forbid
+  // moving files between folders.
   if (folder !== undefined && process.env[SANDBOX_VARIABLE] === "bubblewrap") scopeOwnSignals();
   // Release the name however the process exits, even if user code ends it.
   process.on("exit", () => claim.release());
@@ -201,7 +202,7 @@ async function start(
     return await runProgram({ ...opened, entry }, { claim, serving, children, startedAtMs, leaseEnding, note });
   }
   if (Object.keys(schema.methods).length === 0) {
-    // A program may await at its top level for as long as it runs.
+    // Wait only briefly for the import: a program's top-level `await` may last for as long as it runs.
     const loaded = importFile(entry, { log: () => {}, name: manifest.entry });
     await answerWithin(
       loaded.then((exports) => serveDefaultExport(exports, note)).catch(fail),
@@ -249,7 +250,10 @@ export function enterPackage(opened: Package, instance: string, sdk: object): vo
   });
 }
 
-/** Has the runtime treat the files of a tree as `cell run` treats a project. A bundle is compiled, and starts no threads. */
+/**
+ * Configures the runtime for a package of unbundled source files (a tree), as `cell run` does for a project. A bundled
+ * package needs nothing: it is already compiled, and starts no threads.
+ */
 export function prepareTree({ path, manifest }: Package, threadPreload: string): void {
   if (manifest.tree === undefined) return;
   setRuntimeOptions(withPaths(manifest.tree.options, (name) => join(path, name)));

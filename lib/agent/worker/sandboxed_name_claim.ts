@@ -14,12 +14,12 @@ import { leadSession } from "../../host/sys/mod.ts";
 import { AgentLink } from "./agent_link.ts";
 import type { WorkerArguments } from "./worker_arguments.ts";
 
-/** How long a worker waits for a new agent if its agent dies before granting the name. */
+/** How long a sandboxed worker waits for a new agent if its agent dies before granting the instance lock. */
 const AGENT_MS_MAX = 30 * SECOND;
 
 /**
- * Has the agent take the instance's name for this sandboxed worker, which then leads a session as every worker does. `folder`
- * is its own folder. Throws like `claimInstance`, and UNAVAILABLE when no agent answers.
+ * Asks the agent to take the instance lock for this sandboxed worker, then makes the worker a session leader. `folder`
+ * is the sandbox's private folder. Throws like `claimInstance`, and UNAVAILABLE if no agent answers.
  */
 export async function claimThroughAgent(
   worker: WorkerArguments,
@@ -91,7 +91,7 @@ class SandboxedClaim implements Claim {
    */
   state(): ClaimState {
     if (this.#isTaken) return "taken";
-    // A sandbox sees the folders that it was started with, never new ones in their place.
+    // A missing socket is permanent: a sandbox cannot see folders that were recreated after it started.
     if (!existsSync(this.socket)) return isRemoved(this.#data) ? "gone" : "cut off";
     if (!isNameShown(this.instance, this.lockFd)) void this.#askAgain();
     return "held";

@@ -2,16 +2,19 @@ import { HEARTBEAT_PAGE_BYTES, HeartbeatPage, type InstanceLoad } from "../../se
 import { CellError, MS } from "../../base/mod.ts";
 import { createMemfd, type SharedMemory } from "../../host/sys/mod.ts";
 
-/** The page's name in `/proc`. */
+/** The name of the heartbeats' shared memory, as shown in `/proc`. */
 const LABEL = "cell-heartbeats";
-/** A heartbeat that is later than this counts as a change. */
+/**
+ * The maximum event-loop lag of an idle heartbeat. With more, the heartbeat is sent as a call instead of through shared
+ * memory.
+ */
 const IDLE_LAG_MS_MAX = 100 * MS;
 
 /** Writes unchanged heartbeats to a shared `HeartbeatPage`, which successive agents read. */
 export class SharedMemoryHeartbeats {
   #memory: SharedMemory | undefined;
   #page: HeartbeatPage | undefined;
-  /** The load of the last call that this agent has answered. */
+  /** The load in the last heartbeat call that the current agent has answered. */
   #told: InstanceLoad | undefined;
   #isRefused = false;
 

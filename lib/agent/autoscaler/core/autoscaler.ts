@@ -12,7 +12,10 @@ import { type Member, runningOn, sharesOf } from "./node_shares.ts";
 /** The maximum length of the decision history. */
 export const DECISIONS_MAX = 10;
 
-/** A node asks for a missing record for this long. An older node sends none for a service whose only rule is `near`. */
+/**
+ * How long a node keeps asking for another node's missing demand record. The limit is needed because an older version
+ * sends no record for a service whose only scaling rule is `near`.
+ */
 const ASKING_MS_MAX = 2 * MINUTE;
 
 const STARVED = "calls wait, and the machine has no CPU left to measure them by: add an in_flight_target";
@@ -33,14 +36,14 @@ export interface TickInput
 
 /** The result of a tick. */
 export interface Outcome {
-  /** The number of instances that this node should run. `extra` is the part beyond its base. */
+  /** The number of instances that this node should run. `extra` is the part beyond what the placement assigns to it. */
   readonly share: number;
   readonly extra: number;
   /** The service has work, so instances without calls must not end as idle. */
   readonly isBusy: boolean;
   /** The instances that serve are too few for the load. */
   readonly isShort: boolean;
-  /** The record to send now, if any. */
+  /** The demand record to gossip to the other nodes now, if any. */
   readonly record: Demand | undefined;
   /** The change of the cluster-wide instance count, if any. */
   readonly decision: Decision | undefined;
@@ -52,7 +55,7 @@ export class Autoscaler {
   readonly #controller: ReplicaController;
   /** The desired instance count of the whole cluster. */
   #wanted = 0;
-  /** This node's instances beyond its base after the last tick. */
+  /** The number of instances that this node ran beyond the placement's count after the last tick. */
   #extra: number | undefined;
   readonly #resends = new DemandResendSchedule();
   #record: Demand | undefined;
@@ -78,7 +81,7 @@ export class Autoscaler {
     const placed = input.members.map((one) => one.node === this.node ? { ...one, demand: own } : one);
     // A near replica counts as its node's base, so that scaling by load neither ends it nor replaces it.
     const members = placed.map((one) => hasNearReplica(one) ? { ...one, base: 1 } : one);
-    // A node that was out of reach has missed records.
+    // Detect a node that has just become reachable: it has missed this node's demand records.
     const isMeeting = members.some(({ node, demand }) => demand !== undefined && !this.#heard.has(node));
     this.#followNearReplicas(placed, sumOf(members, runningOn), input, now);
     this.#follow(members, input, now);
@@ -125,8 +128,8 @@ export class Autoscaler {
   }
 
   /**
-   * Returns how many instances to start, at least `extra`, for `waiting` callers of a sleeping service that this node
-   * scales alone.
+   * Returns how many instances to start, at least `extra`, when `waiting` callers wake a service that has no instances.
+   * Only for a service that is deployed on this node alone.
    */
   wake(waiting: number, { policy, extra, room }: Pick<TickInput, "policy" | "extra" | "room">, now: number): number {
     const count = this.#extra = Math.max(extra, Math.min(burstOf(waiting, policy), extra + room));
@@ -217,7 +220,7 @@ export class Autoscaler {
   }
 }
 
-/** Whether a node runs or claims a replica for its callers, where the placement gives it none. */
+/** Whether a node that the placement did not choose runs, or has announced, a replica to be close to callers. */
 function hasNearReplica({ base, demand }: Member): boolean {
   return base === 0 && demand?.near?.replica !== undefined;
 }

@@ -10,7 +10,7 @@ export function groupedCallers(
   rttMs: (from: ShortId, to: ShortId) => number,
 ): readonly CallerRate[] {
   if (callers.length <= CALLERS_MAX) return callers;
-  // Each further group begins at the caller that the groups so far describe worst, in calls times milliseconds.
+  // Start each further group at the caller with the largest call rate times distance to its nearest group.
   const places = callers.map((caller) => ({ caller, group: 0, distanceMs: Number.MAX_SAFE_INTEGER }));
   for (let group = 0; group < CALLERS_MAX; group++) {
     const first = lowestOf(places, ({ caller, distanceMs }) => -caller.rate * distanceMs).caller;

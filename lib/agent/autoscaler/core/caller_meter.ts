@@ -58,7 +58,7 @@ export class CallerMeter {
       if (isSteady(history, rate, nowMs)) steady.push({ node, rate });
       else if (nowMs - history.lastCallAtMs >= WINDOW_MS) this.#histories.delete(node);
     }
-    // A caller began at some moment of its first tick, so that tick says nothing of its rate.
+    // Ignore the calls of a new caller's first tick: it began partway through, so the count would understate its rate.
     for (const [node, calls] of counts) {
       if (calls > 0 && !this.#histories.has(node)) this.#histories.set(node, { ticks: [], lastCallAtMs: nowMs });
     }

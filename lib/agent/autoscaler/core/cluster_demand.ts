@@ -28,13 +28,19 @@ export interface Gauge {
 /** The demand of all nodes together, in instances. */
 export interface ClusterDemand {
   readonly gauges: readonly Gauge[];
-  /** The greatest demand of any metric but memory, in either window. */
+  /**
+   * The number of instances that the load needs: the maximum over the short and the long window, and over all metrics
+   * except memory.
+   */
   readonly load: number;
-  /** Like `load`, but only from the alarm window. */
+  /** Like `load`, but only from the short window (`ALARM_MS`). */
   readonly alarm: number;
   /** The display text of the gauge that determines `load`. */
   readonly cause: string;
-  /** The instances that answer calls, at least 1, and their calls a second in the higher window. */
+  /**
+   * The number of instances that answer calls, at least 1. `rps` is their calls per second, from the averaging window
+   * with the higher value.
+   */
   readonly serving: number;
   readonly rps: number;
   /** "slow": the latency is over its target while the instances are busy. "waiting": over it while they are not. */
@@ -46,7 +52,7 @@ export interface ClusterDemand {
   readonly isCrashLooping: boolean;
 }
 
-/** Adds up the records of the nodes. */
+/** Sums the demand records of all nodes, and converts the load into a number of instances. */
 export function clusterDemandOf(demands: readonly Demand[], policy: Policy): ClusterDemand {
   const up = sumOf(demands, (demand) => demand.serving);
   const serving = Math.max(1, up);

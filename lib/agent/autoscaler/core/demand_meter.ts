@@ -18,7 +18,7 @@ export interface Sample extends Omit<Amounts, "custom"> {
 export interface MeteredInstance {
   /** Identifies the process. A restarted instance has a new key. */
   readonly key: string;
-  /** Instances of one release have one group, except during a restart: then the old ones have their own. */
+  /** A key that the instances of one release share. During a restart, the old instances have a separate key. */
   readonly group: string;
   readonly upMs: number;
 }
@@ -29,7 +29,7 @@ interface Reports {
   last: Sample;
   /** Whether no tick has processed a report of this instance yet. */
   isNew: boolean;
-  /** Moving sums of durations and calls, which fade within the calm window. */
+  /** Exponentially decaying sums of call durations and call counts, with the time constant `CALM_MS`. */
   busyMicros: number;
   calls: number;
 }
@@ -46,7 +46,7 @@ const FRESH_MAX = 8;
 /** The cap on a custom metric, so that sums stay finite as 32-bit floats. */
 const CUSTOM_MAX = 1e30;
 
-/** Turns the reports of one service's instances on one node into that node's sums over both windows. */
+/** Sums the load reports of one service's instances on one node, and averages them over a short and a long window. */
 export class DemandMeter {
   /** The number of events queued in the agents, which no instance can measure. They count as calls in flight. */
   waitingEvents = 0;
@@ -117,7 +117,7 @@ export class DemandMeter {
     if (reports === undefined || (metric === "cpu" && upMs < WARM_UP_MS)) return 0;
     const samples = reports.fresh.length > 0 ? reports.fresh : [reports.last];
     const spanMs = sumOf(samples, (one) => one.spanMs);
-    // Before a new instance's first report the others did its work, and have reported that.
+    // Average a new instance's first report over a whole tick. Other instances did its work before, and reported that.
     return sumOf(samples, (one) => (one[metric] ?? 0) * one.spanMs) /
       (reports.isNew ? Math.max(spanMs, TICK_MS) : spanMs);
   }

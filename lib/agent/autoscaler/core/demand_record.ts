@@ -3,13 +3,15 @@ import { type Amounts, amounts, METRICS, type Policy } from "./scaling_policy.ts
 
 /** The load that one node has measured of one service. */
 export interface Measured {
-  /** Sums over the node's instances, as means over each window. */
+  /**
+   * Each metric summed over the node's instances, and averaged over the long (`calm`) and the short (`alarm`) window.
+   */
   readonly calm: Amounts;
   readonly alarm: Amounts;
-  /** Over the alarm window: the 99th percentile, and the calls a second that took longer than the latency target. */
+  /** The 99th percentile of the latency, and the calls per second that exceeded the latency target, over `ALARM_MS`. */
   readonly p99Ms: number;
   readonly slowPerSecond: number;
-  /** The mean latency over the calm window; 0 without calls. */
+  /** The mean latency over the long window (`CALM_MS`); 0 without calls. */
   readonly latencyMs: number;
   /** Instances that answer calls. */
   readonly serving: number;
@@ -30,7 +32,7 @@ export interface Demand extends Measured {
   /** Whether a swap or a restart is in progress. */
   readonly isChanging: boolean;
   readonly isCrashLooping: boolean;
-  /** The node lacks the record of another one, and asks all to send theirs again. */
+  /** Whether this node lacks another node's demand record, and so asks all nodes to resend theirs. */
   readonly isAsking: boolean;
   /** The node's callers and near replica. Set only for a service with `near`. */
   readonly near?: NearRecord | undefined;
@@ -52,7 +54,10 @@ export function beyondPlacement({ extra, near }: Pick<Demand, "extra" | "near">)
   return extra + Number(near?.replica?.state === "running");
 }
 
-/** The bytes of a record, little-endian. A near replica counts in `extra` there, so that older nodes see it too. */
+/**
+ * Encodes a demand record, little-endian. The encoded `extra` includes a near replica, so that older versions, which
+ * ignore `near`, count that instance too.
+ */
 export function encodeDemand(record: Demand): Uint8Array {
   const demand = { ...record, extra: beyondPlacement(record) };
   const near = record.near === undefined ? new Uint8Array() : encodeNear(record.near);
@@ -99,9 +104,14 @@ export function decodeDemand(bytes: Uint8Array): Demand | undefined {
   };
 }
 
-/** A sum is published again when it has moved by this share of itself, or of one instance's target. */
+/**
+ * The demand record is republished when a metric has changed by this fraction of its old value or of its per-instance
+ * target, whichever is larger.
+ */
 const REPUBLISH_SHARE = 0.02;
-/** The figures that order the nodes are published again when they have moved by this factor. */
+/**
+ * A node's weight, latency and headroom, which rank the nodes, are republished when they have changed by this factor.
+ */
 const ORDER_FACTOR = 1.5;
 
 /**

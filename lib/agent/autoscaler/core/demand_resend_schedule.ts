@@ -1,13 +1,13 @@
 import { MINUTE, SECOND } from "../../../base/mod.ts";
 
-/** A record is sent again after this time, if it is new or a node asks for it. */
+/** The delay before a demand record is resent, if it changed recently or another node has asked for it. */
 const SOON_MS = 6 * SECOND;
-/** A new record is sent again this many times. */
+/** How many times a changed demand record is resent at intervals of `SOON_MS`. */
 const EARLY_RESENDS = 2;
-/** A record that has not changed is sent this often. */
+/** The interval at which an unchanged demand record is resent. */
 const LATE_MS = 1 * MINUTE;
 
-/** Decides when a node sends its record. Gossip may lose one, and nothing else repairs that. */
+/** Decides when a node gossips its demand record. Resending is the only repair for a record that gossip has lost. */
 export class DemandResendSchedule {
   #sentAt = -Infinity;
   #left = 0;

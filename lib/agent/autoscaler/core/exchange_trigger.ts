@@ -2,12 +2,15 @@ import { MINUTE, SECOND } from "../../../base/mod.ts";
 import { type Addition, bestExchange, type CallerMap, costOf, routesOf } from "./near_placement.ts";
 import type { CallerRate, ShortId } from "./near_record.ts";
 
-/** The replicas settle for this long after one has started or ended. */
+/** For this long after a near replica has started or stopped, even a small latency saving moves a replica. */
 const SETTLING_MS = 3 * MINUTE;
-/** The interval between checks. A check costs callers × nodes steps, which is too much for every tick. */
+/**
+ * The interval between searches for a better node for a replica. A search costs callers × nodes steps, which is too
+ * much for every tick.
+ */
 const CHECK_MS = 10 * SECOND;
 
-/** The share of all callers' waiting that the best move would save. */
+/** The fraction of all callers' network latency that the best move of a replica would save. */
 interface Saving {
   readonly share: number;
   /** The part of `share` caused by changes in demand since the replicas settled. Changed coordinates cause the rest. */
@@ -15,11 +18,11 @@ interface Saving {
   readonly isSettling: boolean;
 }
 
-/** A replica moves when one of these conditions has held at every check in its time. */
+/** The conditions for moving a near replica to another node. One of them must hold at every check for `forMs`. */
 const RULES: readonly { readonly forMs: number; holds(saving: Saving): boolean }[] = [
   { forMs: 1 * MINUTE, holds: ({ share, isSettling }) => isSettling && share > 0.02 },
   { forMs: 3 * MINUTE, holds: ({ shareOfDemand }) => shareOfDemand > 0.04 },
-  // Noise in the coordinates stays far below this share. A changed route need not.
+  // Noise in the network coordinates saves far less than 20 %, but a real change of a network route can save more.
   { forMs: 1 * MINUTE, holds: ({ share }) => share > 0.2 },
 ];
 
@@ -36,7 +39,7 @@ export class ExchangeTrigger {
   #checkAtMs = 0;
   /** Since when each of `RULES` holds. */
   #heldSinceMs: (number | undefined)[] = [];
-  /** The callers at the end of the settling. */
+  /** The callers' rates at the end of the first `SETTLING_MS`, as the baseline for later changes in demand. */
   #settledCallers: readonly CallerRate[] | undefined;
 
   constructor(private readonly sinceMs: number) {}

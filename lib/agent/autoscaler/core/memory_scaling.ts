@@ -2,13 +2,19 @@ import { MINUTE } from "../../../base/mod.ts";
 import type { Gauge } from "./cluster_demand.ts";
 import { STEP_MS } from "./timing_constants.ts";
 
-/** New instances have this long to fill their caches before a step is judged. */
+/** How long new instances may fill their caches before the autoscaler checks whether they lowered the mean memory. */
 const TRIAL_MS = 2 * STEP_MS;
-/** A step has helped if the mean fell by this share of the fall that an even split gives. */
+/**
+ * A scale-out has helped if the mean memory per instance fell by at least this fraction of the ideal drop, which
+ * assumes that the same total is split evenly.
+ */
 const HELP_SHARE = 1 / 3;
 /** After a scale-out that lowered the mean memory, the instance count is held for this long. */
 const HOLD_MS = 30 * MINUTE;
-/** After a step that has not helped, the next one is tried when the mean has risen by this factor. */
+/**
+ * After a scale-out that did not lower the mean memory per instance, the next is tried when that mean has risen by this
+ * factor.
+ */
 const RETRY_FACTOR = 1.25;
 
 interface Step {
@@ -28,7 +34,7 @@ interface Step {
 export class MemoryScaling {
   #step: Step | undefined;
 
-  /** The last step has not lowered the mean. */
+  /** Whether the last scale-out failed to lower the mean memory per instance. */
   get isFutile(): boolean {
     return this.#step?.hasHelped === false;
   }

@@ -22,7 +22,7 @@ export interface OwnFacts {
    * replica.
    */
   readonly hasInstance: boolean;
-  /** Whether the maximum is reached by replicas that have yet to end. A claim waits for them. */
+  /** Whether replicas that are about to stop still fill the service's maximum. A new near replica waits for them. */
   readonly isFull: boolean;
   /** The replica ends when no caller has needed it for this long. */
   readonly idleMs: number;

@@ -35,7 +35,7 @@ export interface Addition {
   readonly cause: NearCause;
 }
 
-/** The route of each caller to the nodes with instances, the `sites`. */
+/** Returns the route from each caller to the nearest of `sites`, the nodes that have an instance. */
 export function routesOf(map: CallerMap, sites: readonly ShortId[]): Route[] {
   return map.callers.map(({ node, rate }) => {
     let [to, rttMs, secondMs] = [sites[0]!, Infinity, Infinity];

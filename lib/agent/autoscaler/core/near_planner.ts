@@ -2,9 +2,14 @@ import { ExchangeTrigger } from "./exchange_trigger.ts";
 import { type Addition, bestAdditions, type CallerMap, mostUseful, routesOf } from "./near_placement.ts";
 import type { NearRecord, ShortId } from "./near_record.ts";
 
-/** A caller that was within `near` counts as near up to this multiple of it, so that noise starts nothing. */
+/**
+ * A caller whose round trip was within the `near` setting still counts as near up to this multiple of the setting, so
+ * that measurement noise starts no replica.
+ */
 const NEAR_MARGIN = 1.25;
-/** A caller needs no near replica if a replica of the placement is within this share of `near`. */
+/**
+ * A caller needs no extra replica if its round trip to a regular replica is within this fraction of the `near` setting.
+ */
 const NEEDLESS_SHARE = 0.5;
 
 /** A live node that may run the service. All nodes list the members in one order. */
@@ -38,7 +43,10 @@ export interface NearPlan {
   readonly additions: readonly Addition[];
   /** The nodes whose replica or claim has to end, because there are more than the maximum. */
   readonly surplus: readonly ShortId[];
-  /** Whether some caller, steady or in `others`, has this node as its nearest instance, and no kept replica within half of `near`. */
+  /**
+   * Whether a caller needs the replica on `node`: it is the caller's nearest instance, and no regular replica is within
+   * half of the `near` setting. Considers the steady callers and `others`.
+   */
   isNeeded(node: ShortId, others: readonly ShortId[]): boolean;
   /** The nodes that have the nearest instance of a steady caller. Such an instance must not sleep, or the calls go farther. */
   readonly inUse: readonly ShortId[];
@@ -59,7 +67,8 @@ export class NearPlanner {
     const near = nodesWith(({ isPlaced, record }) => !isPlaced && record?.replica !== undefined);
     const sites = [...placed, ...near];
     if (near.join() !== this.#current?.near) this.#current = { near: near.join(), trigger: new ExchangeTrigger(nowMs) };
-    // An instance without a coordinate may be next to any caller. A node publishes one within seconds of its start.
+    // Add no replica while an instance's node lacks a network coordinate, because it may be next to any caller. A node
+    // publishes its coordinate within seconds of its start.
     if (sites.length === 0 || !sites.every(hasCoordinate)) {
       const surplus = near.slice(Math.max(0, replicasMax));
       return { additions: [], surplus, inUse: [], isNeeded: (_, others) => others.length > 0 };

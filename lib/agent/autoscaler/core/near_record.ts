@@ -35,7 +35,9 @@ export interface NearRecord {
   readonly callers: readonly CallerRate[];
 }
 
-/** The maximum length of `NearRecord.callers`. The whole demand record has to fit into a note of 200 bytes. */
+/**
+ * The maximum length of `NearRecord.callers`. The whole demand record has to fit into a gossip message of 200 bytes.
+ */
 export const CALLERS_MAX = 16;
 const ID_BYTES = 4;
 const FLOAT16_MAX = 65_504;

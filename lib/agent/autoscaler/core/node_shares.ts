@@ -6,7 +6,7 @@ export interface Member {
   readonly node: string;
   /** The instances that the cluster's placement gives the node whatever the load. */
   readonly base: number;
-  /** The node's size, above 0. Unlike `Demand.weight` it does not change with the load. */
+  /** The node's latest load report; undefined until the first arrives. */
   readonly capacity: number;
   /** The node's last record; undefined before the first. */
   readonly demand: Demand | undefined;

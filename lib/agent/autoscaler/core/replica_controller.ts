@@ -11,7 +11,7 @@ export const TOLERANCE = 0.1;
 const ALARM_FACTOR = 2;
 /** One scale-out step may double the instance count, or add this many instances if that is more. */
 const STEP_INSTANCES = 4;
-/** Latency adds this share of the instances per step, and at least one. */
+/** The fraction of the instance count that one scale-out for high latency adds. It adds at least one instance. */
 const LATENCY_STEP_SHARE = 0.25;
 /** An instance count that proved too small is avoided for this long, unless the demand falls. */
 const TOO_FEW_MEMORY_MS = 30 * MINUTE;
@@ -155,7 +155,7 @@ export class ReplicaController {
   }
 }
 
-/** The instances to start for callers that wait for a sleeping service: one step of growth at most. */
+/** Returns how many instances to start when `waiting` callers wake a sleeping service; at most `STEP_INSTANCES`. */
 export function burstOf(waiting: number, { targets, max }: Policy): number {
   return Math.min(Math.ceil(waiting / (targets.inFlight ?? Infinity)), max, STEP_INSTANCES);
 }

@@ -10,7 +10,7 @@ const STATE = "state.db";
 const RECORDS = "fleet.records";
 const PACKAGES = "packages";
 
-/** The deployed services, the records of the kept ones, and the packages that their releases run. */
+/** The part of a backup with the deployed services, the cluster's service records, and the packages of the releases. */
 export const SERVICES: BackupStore = {
   names: [STATE, `${STATE}-wal`, `${STATE}-shm`, ...SIDE_FILES, RECORDS, PACKAGES],
 
@@ -49,12 +49,12 @@ export function servicesIn(folder: string): string[] {
   return stateIn(folder).map(({ name }) => name);
 }
 
-/** The services in a copy of the state whose variables and secrets are sealed for the node's key. */
+/** Returns the services in the `state.db` of `folder` whose variables and secrets are encrypted with the node's key. */
 export function sealedServicesIn(folder: string): string[] {
   return servicesWith(folder, "sealed");
 }
 
-/** The services in a copy of the state that the cluster keeps. */
+/** Returns the services in the `state.db` of `folder` that the cluster places on nodes (kept services). */
 export function keptServicesIn(folder: string): string[] {
   return servicesWith(folder, "kept");
 }

@@ -9,7 +9,7 @@ const FOLDER = "events";
 const DATABASE = "events.db";
 const FILES = ["handlers", "schedules"];
 
-/** The events that wait on this node, its dead letters, and the handlers and schedules that it knows of. */
+/** The part of a backup with this node's queued events, dead letters, known event handlers and schedules. */
 export const EVENTS: BackupStore = {
   names: [FOLDER],
 
@@ -19,18 +19,20 @@ export const EVENTS: BackupStore = {
     const [source, copy] = [join(folder, DATABASE), join(scratch, DATABASE)];
     const hasDatabase = existsSync(source);
     const problem = hasDatabase ? copyDatabase(source, copy) : undefined;
-    // Without the folder in the backup, a restore leaves the events of its home alone.
+    // Omit the whole folder, so that restoring this backup leaves the node's existing events unchanged.
     if (problem !== undefined) return warn(`${FOLDER}/${DATABASE} cannot be read (${problem}): left out`);
     yield { path: FOLDER, source: folder };
     for (const file of FILES) yield { path: `${FOLDER}/${file}`, source: join(folder, file), mayGo: true };
     if (hasDatabase) yield { path: `${FOLDER}/${DATABASE}`, source: copy };
   },
 
-  // The agent checks the files when it reads them, and runs its services without them.
+  // Nothing to check: the agent validates the event files when it reads them, and can run services without them.
   check() {},
 };
 
-/** The number of waiting events and dead letters in `replaced`, laid out like a home, that this home lacks. */
+/**
+ * Counts the queued events and dead letters that exist only in `replaced`, the folder of files that a restore replaced.
+ */
 export function eventsOnlyIn(replaced: string): number {
   const before = idsIn(join(replaced, FOLDER));
   return before.size === 0 ? 0 : before.difference(idsIn(eventsFolder())).size;

@@ -10,7 +10,10 @@ const FOLDER = "keys";
 /** The secret that authenticates local processes to each other. Each machine creates its own, so backups omit it. */
 const LOCAL_SECRET = "local.key";
 
-/** The node's identity, the cluster's authority key if the node has it, and a public node's certificates. */
+/**
+ * The part of a backup with the node's identity, the cluster's authority key if the node has it, and a public node's
+ * certificates.
+ */
 export const KEYS: BackupStore = {
   names: [FOLDER],
 
@@ -43,12 +46,18 @@ export function signingKeysAtStake(): string[] {
     .map(({ what }) => `without --keys it lacks the key with which this node signs ${what}`);
 }
 
-/** A warning if `cell notify` has URLs. A single machine that is restored without them reports nothing. */
+/**
+ * Returns a warning that a backup without `--keys` lacks the URLs of `cell notify`, if any are set. A single machine
+ * that is restored without them sends no alerts.
+ */
 export function notifyUrlsAtStake(): string[] {
   return existsSync(notifyFile()) ? ["without --keys it lacks the URLs of cell notify"] : [];
 }
 
-/** A warning if the node has certificates of the user's own. Cell can order all others again. */
+/**
+ * Returns a warning that a backup without `--keys` lacks the user's own TLS certificates, if there are any. Cell can
+ * order all other certificates again.
+ */
 export async function ownCertificatesAtStake(): Promise<string[]> {
   const folder = join(home(), FOLDER);
   if (!namesIfReadable(folder).some((name) => name.endsWith(".sealed"))) return [];

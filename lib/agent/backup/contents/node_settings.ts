@@ -5,7 +5,7 @@ import type { BackupStore } from "./store_interface.ts";
 
 const FILE = "node.toml";
 
-/** The node's name and settings. */
+/** The part of a backup with `node.toml`: the node's name and settings. */
 export const NODE: BackupStore = {
   names: [FILE],
 

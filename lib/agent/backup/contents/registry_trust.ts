@@ -6,8 +6,8 @@ import type { BackupStore } from "./store_interface.ts";
 const FOLDER = "registry";
 
 /**
- * The trusted authors, and the histories that guard against rollbacks. Each file is replaced atomically, so a copy is
- * consistent.
+ * The part of a backup with the package registry's trusted authors, and the release histories that guard against
+ * rollback attacks. Each file is replaced atomically, so a copy is consistent.
  */
 export const REGISTRY: BackupStore = {
   names: [FOLDER],

@@ -19,6 +19,6 @@ export const SEALED: BackupStore = {
     ];
   },
 
-  // Each file is checked against its name when it is used, and a damaged one is fetched again.
+  // Nothing to check: each file is verified against the hash in its name on use, and fetched again if it is damaged.
   check() {},
 };

@@ -79,7 +79,7 @@ function isPartOfDatabase(name: string, names: readonly FilePath[]): boolean {
 function* fileEntries(path: string, found: Stats, copy: string, warn: Warn): Generator<BackupEntry, void, void> {
   const source = join(home(), path);
   const within = serviceFolderOf(path);
-  // A copy that failed half way may have left the log of another service.
+  // Clear the scratch path: a failed copy may have left another database's write-ahead log there.
   removeCopy(copy);
   const isWhole = copyWithWal(source, copy, within) ||
     (!existsSync(`${source}-wal`) && copyBetweenWrites(source, copy, within));

@@ -50,7 +50,7 @@ export function stampOf(path: string): string {
   return [textAt(path, COUNTER_OFFSET, COUNTER_BYTES), mtimeMs, size].join();
 }
 
-/** Whether a change is being made, or was interrupted by a crash. */
+/** Whether a SQLite database has a write transaction in progress, or one that a crash interrupted. */
 function isChanging(path: string): boolean {
   return /[^\0]/.test(textAt(`${path}-journal`, 0, JOURNAL_MAGIC_BYTES));
 }

@@ -11,7 +11,8 @@ export function copyWithWal(source: string, target: string, within: string): boo
   if (!existsSync(`${source}-shm`)) return false;
   let reader: Database | undefined;
   try {
-    // Both stay open until both are copied: closing a file gives up the locks that SQLite has on it in this process.
+    // Keep the database and its log open until both are copied: closing a file releases this process's SQLite locks on
+    // it.
     using database = openWithin(source, within);
     reader = new Database(source, { readonly: true });
     reader.run("BEGIN");

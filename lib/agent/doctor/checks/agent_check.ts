@@ -6,7 +6,7 @@ import { type Check, fail, type Finding, ok, warn } from "../finding.ts";
 import { takeSnapshot } from "../../../service/inspect/mod.ts";
 import { ambiguousAmounts, unreadTomlFiles } from "../../../host/toml/mod.ts";
 
-/** Whether the settings of the node can be read. */
+/** Checks that `node.toml` can be read. */
 export const NODE_FILE: Check = { name: "node.toml", run: () => examineNodeFile(nodeFile()) };
 
 /** Checks that `state.db` can be read. */

@@ -7,7 +7,7 @@ import { type Check, fail, ok } from "../finding.ts";
 const EARLIEST = Date.UTC(2026, 0, 1);
 const LATEST = Date.UTC(2100, 0, 1);
 
-/** Whether the clock was ever set. */
+/** Checks that the system clock shows a plausible date. */
 export const CLOCK: Check = { name: "clock", run: () => examineClock(Date.now()) };
 
 /** The finding for a clock that shows `now`. */

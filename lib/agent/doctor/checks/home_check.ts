@@ -5,12 +5,12 @@ import { home, sudoCommand } from "../../../host/home/mod.ts";
 import { effectiveUserId } from "../../../host/sys/mod.ts";
 import { type Check, fail, type Finding, ok, warn } from "../finding.ts";
 
-/** Below this a cache or a log may no longer fit. */
+/** The minimum free disk space. With less, a cache or a log may no longer fit. */
 const FREE_BYTES_MIN = 100 * MIB;
 /** Permission bits of others than the owner. */
 const FOREIGN_BITS = 0o077;
 
-/** Whether the home is there, belongs to this user and can be written. */
+/** Checks that Cell's home folder belongs to this user and is writable. */
 export const HOME: Check = { name: "home", run: () => examineHome(home()) };
 
 /** Checks that other users cannot access the sockets. */

@@ -9,7 +9,7 @@ import { type Check, fail, type Finding, ok, warn } from "../finding.ts";
  * for weeks.
  */
 const DAYS_LEFT_MIN = 15;
-/** Nobody but their owner may read keys. */
+/** The group and other permission bits, which key files must not have. */
 const FORBIDDEN_BITS = 0o077;
 
 /** Whether others can read the keys of this home. */

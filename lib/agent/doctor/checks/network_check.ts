@@ -15,7 +15,7 @@ const ECHO_MS_MAX = 300 * MS;
 /** The nodes' multicast group. The check uses a different port, so no node receives its datagrams. */
 const { group: GROUP } = DEFAULT_MULTICAST;
 
-/** Whether this node listens to others, and where. */
+/** Checks whether this node accepts connections from other nodes, and reports its addresses. */
 export const NETWORK: Check = {
   name: "network",
   run: async () => {

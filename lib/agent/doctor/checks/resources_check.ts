@@ -6,7 +6,7 @@ import { headroomIn, type Memory, tightestMemory } from "../../../host/sys/mod.t
 
 /** The minimum free memory: enough for a service and the type checker together. */
 const FREE_BYTES_MIN = 128 * MIB;
-/** The minimum descriptor limit: enough for a server's connections and some files. */
+/** The recommended minimum limit on open file descriptors: enough for a server's connections and some files. */
 const FILE_DESCRIPTORS_MIN = 1280;
 
 /** How many cores there are; one is enough. */
@@ -39,7 +39,7 @@ export function examineMemory(memory: Memory, machineBytes: number): Finding {
   );
 }
 
-/** Whether a server may hold as many connections as it accepts. */
+/** Checks that the limit on open files allows a server's maximum number of connections. */
 export const FILE_DESCRIPTORS: Check = {
   name: "file descriptors",
   run: () => {

@@ -13,15 +13,15 @@ export interface SandboxFacts {
   readonly distributions: readonly string[];
   /** The path of bwrap; null if it is not installed. */
   readonly bwrap: string | null;
-  /** Why a trial start has failed; undefined if it has worked. */
+  /** Why a test run of bubblewrap failed; undefined if it worked. */
   readonly problem: string | undefined;
-  /** Why a trial start without a network has failed; undefined if it has worked. */
+  /** Why a test run of bubblewrap without network access failed; undefined if it worked. */
   readonly networkProblem: string | undefined;
   /** Whether bubblewrap has `--size`. */
   readonly hasSize: boolean;
   /** Why a worker of this user could change the machine's devices; undefined if it could not. */
   readonly deviceGap: string | undefined;
-  /** AppArmor takes the capabilities in a user namespace from programs without a profile, as on Ubuntu 24.04. */
+  /** Whether AppArmor denies capabilities in user namespaces to programs without a profile, as on Ubuntu 24.04. */
   readonly isAppArmorStrict: boolean;
   /** The sysctl that has switched user namespaces off, with a value that switches them on. */
   readonly closingSysctl: string | undefined;
@@ -77,7 +77,10 @@ function examineBubblewrap({ bwrap, networkProblem, hasSize, deviceGap }: Sandbo
   return deviceGap === undefined ? ok(found) : warn(`${found}; ${deviceGap}`, "run the agent as another user");
 }
 
-/** The finding for Landlock. Its gaps are a warning only where it is the sandbox. */
+/**
+ * Returns the finding for Landlock. Missing Landlock features are a warning only if services must use it instead of
+ * bubblewrap.
+ */
 export function examineLandlock(facts: SandboxFacts): Finding {
   const { platform, problem, isContainer, landlockAbi } = facts;
   if (platform !== "linux") return ok("only Linux has it");
@@ -106,7 +109,10 @@ function bubblewrapAdvice(
   return "it needs bubblewrap 0.5 or later, and user namespaces (no `RestrictNamespaces=` in the unit)";
 }
 
-/** The profile opens user namespaces to bwrap alone. The sysctl would open them to every program. */
+/**
+ * Returns the advice to add an AppArmor profile that allows user namespaces for bwrap alone. The sysctl would allow
+ * them for every program.
+ */
 function appArmorAdvice(bwrap: string): string {
   return [
     "AppArmor forbids user namespaces. Allow them for bwrap alone with this /etc/apparmor.d/bwrap:",

@@ -57,7 +57,7 @@ export const SHARED_MEMORY: Check = {
   },
 };
 
-/** The finding for a machine on which a connection stayed on its socket for this reason. */
+/** Returns the finding for a test connection that could not switch to shared memory. `why` is the reason. */
 export function examineRefusal(why: string, choice: TransportChoice): Finding {
   if (choice === "shm") {
     return fail(why, `${TRANSPORT_VARIABLE}=shm lets every connection fail: unset it, or set it to uds`);

@@ -5,7 +5,7 @@ import { NUCLEUS, ownerOf } from "../../../host/home/mod.ts";
 import { textIfReadable } from "../../../host/sys/mod.ts";
 import { type Check, type Finding, ok, warn } from "../finding.ts";
 
-/** The names that the guide has given to the agent's unit, the present one first. */
+/** The names of the agent's systemd unit: the current one, then the one that earlier guides used. */
 const UNITS = ["cell-nucleus.service", "cell.service"];
 
 /** The state of systemd for this user. */
@@ -18,7 +18,7 @@ export interface UserManager {
   hasUnit: boolean;
   /** Whether the user's services go on without anybody logged in. */
   lingers: boolean;
-  /** Whether the agent runs in a unit of the machine. */
+  /** Whether the agent runs in a system-wide systemd unit. */
   isSystemService: boolean;
 }
 
