@@ -8,19 +8,19 @@ export type Value = string | Uint8Array;
 
 /** A value to store, with its options. */
 export interface StoreRequest {
-  /** Without a key the value is immutable, and found by its hash. */
+  /** The name under which the value is stored. Without a key, the value is immutable and is found by its hash. */
   key?: string;
-  /** Up to 256 KiB. Above 996 bytes it is stored in chunks. */
+  /** The value to store, up to 256 KiB. Above 996 bytes it is stored in chunks. */
   value: Value;
   /** The time until the value is removed. @default this node republishes the value for as long as it runs */
   ttl_secs?: number;
   /** Writes only if this is the current sequence number; 0 if there must be no value. */
   cas?: number;
-  /** Refuses a value that needs chunks. */
+  /** Fails if the value does not fit into one DHT item, instead of splitting it into chunks. */
   single?: boolean;
   /** Leaves the author out of the key's list of authors, so that readers have to name it. */
   unlisted?: boolean;
-  /** See `Wanted`. Such a value is unlisted. */
+  /** Uses the key itself as the item's salt, instead of its SHA-1. This makes `unlisted` the default. */
   plain_salt?: boolean;
   /** An Ed25519 key (PKCS#8 PEM) to sign with. It is not kept. @default the node's DHT key */
   private_key?: string;
@@ -40,7 +40,10 @@ export interface Stored {
 /** Selects a mutable value by `key`, or an immutable value by `hash`. */
 export interface Wanted {
   key?: string;
-  /** @default this node, or if it has no such key, the only author listed for the key */
+  /**
+   * The public key of the value's author. @default this node, or if it has not written `key`, the only author listed
+   * for `key`
+   */
   author?: string;
   hash?: string;
   /** Uses the key itself as the salt, instead of its SHA-1. Items of other programs need this. */
@@ -49,7 +52,7 @@ export interface Wanted {
 
 /** A value whose signature or hash was checked. */
 export interface Found {
-  /** A list, dictionary or integer that another program stored is returned bencoded. */
+  /** The stored value. A list, dictionary or integer that another program stored is returned bencoded. */
   value: Value;
   hash: string;
   author?: string;
@@ -58,7 +61,10 @@ export interface Found {
 
 /** One step of a lookup. */
 export interface Step {
-  /** "probe" asks for nodes beside the target. "closest" comes at the end, for each of the nearest nodes. */
+  /**
+   * The kind of step. "probe" is a query for nodes beside the target. The lookup ends with one "closest" step for each
+   * of the nearest nodes.
+   */
   kind: "ask" | "probe" | "answer" | "slow" | "fail" | "closest";
   at_ms: number;
   node: string;
@@ -75,11 +81,11 @@ export interface Step {
 /** One socket, which is one node of the network. */
 export interface SocketStats {
   id: string;
-  /** HOST:PORT */
+  /** The HOST:PORT on which the socket listens. */
   listen: string;
   /** The socket's address as other nodes see it. */
   address?: string;
-  /** "runtime" or "uring" */
+  /** The socket's UDP implementation: "runtime" for Bun's own, or "uring" for io_uring. */
   udp: string;
   /** The number of nodes in each bucket, farthest bucket first. */
   buckets: number[];

@@ -8,7 +8,10 @@ import { type ExitKind, StoreMember } from "./member/mod.ts";
 import { AUTOMATIC, AutomaticMembers, GroupMembership, type SendPackage } from "./membership/mod.ts";
 import { nodeOfMember, wantedInstances } from "./identity/mod.ts";
 
-/** The time allowed for leaving the group. After it, the member exits without leaving, before its process is killed. */
+/**
+ * How long a stopping store member tries to remove itself from the Raft group. After that it exits as a member, before
+ * its process is killed.
+ */
 const LEAVE_MS_MAX = 4 * SECOND;
 /**
  * How often a leader checks whether to hand over leadership, because its node has left the cluster or its disk is
@@ -66,7 +69,8 @@ export class ConsensusRole implements Role {
     this.#automatic?.stop();
     member.endStreams();
     const wanted = claim.number === undefined ? undefined : await wantedInstances(claim.name);
-    // Once this member has left or its service drains, the leader no longer tells it the results of its commands.
+    // Let the commands in flight finish first. Once this member has left or its service drains, it no longer learns
+    // their results from the leader.
     member.commands.pause();
     await answerWithin(member.commands.settled(), SETTLE_MS_MAX);
     if (wanted !== undefined && wanted < member.countHere()) this.#exitKind = await this.#leave(wanted);
@@ -75,7 +79,7 @@ export class ConsensusRole implements Role {
       const handingOver = membership.handOver().catch((error) => this.#warnOnce("handing over leadership", error));
       await answerWithin(handingOver, HAND_OVER_MS_MAX);
     }
-    // If this member was the leader, other members have forwarded commands to it meanwhile.
+    // Wait again, because other members may have forwarded commands to this member while it was still the leader.
     await answerWithin(member.commands.settled(), SETTLE_MS_MAX);
   }
 
@@ -99,7 +103,8 @@ export class ConsensusRole implements Role {
     const { host: { log }, member, membership } = this.#begun!;
     if (member.id === undefined || !member.hasReplica) return "stays";
     const { voters } = member.replica.status().configuration;
-    // The other nodes of a replaced store may be gone, so that nobody could agree to a removal.
+    // If another store has replaced this one, its members on other nodes may be gone, so no majority could commit this
+    // member's removal.
     const isSpread = voters.some((voter) => nodeOfMember(voter) !== nodeOfMember(member.id!));
     if (member.conflicts.isReplaced && (voters.join() === member.id || (isSpread && wanted === 0))) return "ended";
     try {

@@ -135,7 +135,7 @@ export interface Rule {
 /** One member of the store. */
 export interface MemberStatus {
   member: string;
-  /** A "learner" receives the log, but does not vote. */
+  /** The member's role in the Raft group. A "learner" receives the log, but does not vote. */
   role: "leader" | "voter" | "learner";
   /** The name of the member's node; absent if the member is not known to be running. */
   node?: string;
@@ -153,7 +153,7 @@ export interface MemberStatus {
 export interface StoreStatus {
   /** The id of the answering member; absent until it belongs to a store. */
   member?: string;
-  /** A "waiting" member has not found a store to join. */
+  /** The answering member's Raft state. A "waiting" member has not found a store to join. */
   state: "leader" | "follower" | "candidate" | "learner" | "waiting";
   /** The id of the leader; absent while no leader is known. */
   leader?: string;

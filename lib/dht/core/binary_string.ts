@@ -7,7 +7,7 @@ export type Binary = string;
 /** The number of bytes converted per `String.fromCharCode` call. More arguments overflow the stack of some runtimes. */
 const PIECE_BYTES = 8_192;
 
-/** The bytes as a string. */
+/** Converts bytes to a string with one character per byte. */
 export function toBinary(bytes: Uint8Array): Binary {
   if (bytes.length <= PIECE_BYTES) return String.fromCharCode.apply(null, bytes as unknown as number[]);
   let binary = "";
@@ -15,7 +15,7 @@ export function toBinary(bytes: Uint8Array): Binary {
   return binary;
 }
 
-/** The bytes of the string. */
+/** Converts a string with one character per byte back to bytes. */
 export function toBytes(binary: Binary): Uint8Array {
   const bytes = new Uint8Array(binary.length);
   for (let at = 0; at < bytes.length; at++) bytes[at] = binary.charCodeAt(at);

@@ -126,7 +126,7 @@ export class DhtNode implements LookupHost, ServerHost {
     return this.#limit.banned;
   }
 
-  /** The time of the latest call. */
+  /** The current time, as last passed to a method of this node. */
   get nowMs(): number {
     return this.#nowMs;
   }
@@ -186,10 +186,11 @@ export class DhtNode implements LookupHost, ServerHost {
     });
   }
 
-  /** Begins a lookup at the nearest nodes of the table, and at `told`. */
+  /** Starts a lookup from the routing table's nodes nearest to the target, plus the extra contacts in `told`. */
   search(request: LookupRequest, told: readonly Contact[] = []): void {
     const known = this.#table.closest(request.target, 2 * K);
-    // After an outage of its own link a node knows only nodes that have missed a query.
+    // `closest` omits nodes that missed a query, which after a local network outage is all of them. Use the whole table
+    // then.
     new IterativeLookup(this, request).start([...told, ...known.length > 0 ? known : this.#table.entries()]);
   }
 

@@ -35,7 +35,7 @@ export interface DhtOptions {
 /** The default `DhtOptions`. */
 export const DEFAULTS: DhtOptions = { isReadOnly: false, limited: "remote", itemsMax: 10_000, swarmsMax: 2_000 };
 
-/** Whether the limits apply to an address. */
+/** Whether the rate and routing table limits by IP address and subnet apply to `address`. */
 export function isLimited(limited: Limited, address: Address): boolean {
   return limited === "all" || (limited === "remote" && scopeOf(address) !== "loopback");
 }

@@ -14,7 +14,7 @@ export class ExternalAddressVotes {
   #leading: Address | undefined;
   #isCertain = false;
 
-  /** The address that the last majority saw. */
+  /** This node's address as most voters last reported it; undefined until there has been a majority. */
   get address(): Address | undefined {
     return this.#leading;
   }
@@ -27,7 +27,7 @@ export class ExternalAddressVotes {
   vote(voter: Binary, seen: Address): void {
     setBounded(this.#votes, voter, seen, VOTERS_MAX);
     if (seen === this.#leading && this.#isCertain) return;
-    // A NAT may show each voter another port.
+    // Count votes by IP address only, because a NAT may show each voter a different port.
     const ip = ipOf(seen);
     let count = 0;
     for (const vote of this.#votes.values()) if (vote.startsWith(ip)) count++;

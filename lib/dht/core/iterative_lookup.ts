@@ -12,12 +12,16 @@ import { isSecureId } from "./secure_node_id.ts";
 export const PATHS = 3;
 /** The maximum number of queries in one lookup. */
 export const LOOKUP_QUERIES_MAX = 300;
-/** The maximum number of gaps probed concurrently. */
+/**
+ * The maximum number of gaps that a lookup probes concurrently. A gap is an id range near the target that may hold
+ * undiscovered nodes.
+ */
 const GAPS_AT_ONCE = 4;
-/** The number of nodes asked about each gap. The first answer counts. */
+/** The number of nodes that a lookup asks about each unexplored id range. The first answer counts. */
 const PROBES_PER_GAP = 2;
 /**
- * How many bits deeper than the last bucket gaps are probed. At that depth a block holds 0.3 honest nodes on average.
+ * How many bits deeper than the routing table's last bucket a lookup searches for undiscovered nodes. An id range at
+ * that depth holds 0.3 honest nodes on average.
  */
 const GAP_DEPTH_EXTRA = 6;
 const METHOD_UNKNOWN = 204;
@@ -75,7 +79,7 @@ export interface LookupHost {
 }
 
 interface Candidate extends Contact {
-  /** The first 32 bits of its distance. */
+  /** The first 32 bits of the candidate's XOR distance to the target. */
   readonly distance: number;
   readonly isVerified: boolean;
   readonly hop: number;
@@ -112,7 +116,7 @@ export class IterativeLookup {
 
   constructor(private readonly host: LookupHost, private readonly request: LookupRequest) {}
 
-  /** Begins at these nodes, which are dealt out to the paths. */
+  /** Starts the lookup at `seeds`, which are distributed round-robin over the disjoint lookup paths. */
   start(seeds: readonly Contact[]): void {
     for (const [index, seed] of seeds.entries()) this.#add(seed, 1, index % PATHS);
     this.#advance();
@@ -240,7 +244,9 @@ export class IterativeLookup {
     for (const contact of told) this.#add(contact, hop + 1, path);
   }
 
-  /** Probes the nearest gaps. Returns whether a probe is waited for. */
+  /**
+   * Queries the nearest id ranges that may hold undiscovered nodes (`gapsOf`). Returns whether such a query is pending.
+   */
   #probeGaps(needed: readonly Candidate[]): boolean {
     const isComplete = needed.filter(({ isVerified }) => isVerified).length === this.request.count;
     const gaps = gapsOf({

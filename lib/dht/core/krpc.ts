@@ -126,7 +126,10 @@ export function packContacts(contacts: readonly Contact[]): Binary {
   return packed;
 }
 
-/** The contacts of one family in an answer. A missing field means none, and a broken rest is left out. */
+/**
+ * Decodes the contacts of one IP family from an answer. Returns none if the field is missing, and ignores a truncated
+ * last contact.
+ */
 export function contactsIn(values: Dictionary, family: Family): Contact[] {
   const packed = stringAt(values, family === 4 ? "nodes" : "nodes6") ?? "";
   const size = ID_BYTES + ADDRESS_BYTES[family];

@@ -10,7 +10,7 @@ const CROWDED = ANSWER_NODES - 1;
 export interface Survey {
   /** The distances of all nodes that the lookup has heard of, including dead nodes, in ascending order. */
   readonly distances: readonly number[];
-  /** The distance of the farthest node that it needs; Infinity while it has too few. */
+  /** The distance of the farthest node that the lookup needs; Infinity while it has found too few nodes. */
   readonly horizon: number;
   /**
    * The maximum number of times that a block is halved. Deeper blocks are crowded only by nodes that chose their ids.

@@ -70,7 +70,7 @@ export class PendingQueries {
   ask(to: Address, encode: (transaction: Binary) => Binary, listener: QueryListener, nowMs: number): boolean {
     if (this.#open.size >= PENDING_QUERIES_MAX) return false;
     let transaction: Binary;
-    // Two bytes, because some clients take no other length.
+    // Use a transaction id of two bytes, because some clients accept no other length.
     do transaction = withPort("", Math.floor(this.host.random() * 0x10000)); while (this.#open.has(to + transaction));
     const dueAtMs = this.#sendTimeOf(to, nowMs);
     const query: PendingQuery = { to, packet: encode(transaction), listener, next: "send", dueAtMs, sentAtMs: nowMs };

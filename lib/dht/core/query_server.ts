@@ -29,7 +29,7 @@ export interface ServerHost {
   readonly peers: PeerStore;
   readonly cryptography: Cryptography;
   random(): number;
-  /** The table of a family; undefined if this machine takes no part in it. */
+  /** Returns the routing table of an IP family; undefined if this machine has no DHT node of that family. */
   tableOf(family: Family): RoutingTable | undefined;
 }
 

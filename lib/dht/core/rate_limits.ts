@@ -45,7 +45,10 @@ export class SenderLimit {
   }
 }
 
-/** With a burst of 20 and one more packet every 400 ms, no window has more than 45. */
+/**
+ * The burst of queries that this node may send to one receiver. With one more every 400 ms, a 10 s window has at most
+ * 45, which is below `WINDOW_PACKETS_MAX`.
+ */
 const BURST_PACKETS = 20;
 const PACKET_SPACING_MS = 400;
 

@@ -14,7 +14,7 @@ export const REPUBLISH_MS = 60 * MINUTE;
 export const REANNOUNCE_MS = 15 * MINUTE;
 /** After a skipped round, the item is put again this long before its copies expire. */
 const EXPIRY_MARGIN_MS = 10 * MINUTE;
-/** The first wait after a round that made too few copies. Each further one is twice as long. */
+/** The delay before an entry is republished if too few nodes stored it. It doubles with each retry. */
 const RETRY_MS = 1 * MINUTE;
 /** The maximum number of concurrent republishing rounds. */
 const ROUNDS_MAX = 8;
@@ -27,7 +27,9 @@ interface RepublishJob {
   dueAtMs: number;
   writtenAtMs: number;
   retryMs: number;
-  /** The copies after the last round, and the size of the table then. */
+  /**
+   * The number of nodes that stored the entry when it was last published, and the routing table's size at that time.
+   */
   copies: number;
   tableSize: number;
   /** This node's public IP address at the last round. */

@@ -110,7 +110,8 @@ export class RoutingTable {
     const found: TableEntry[] = [];
     const own = Math.min(sharedBits(this.id, target), this.depth);
     select(found, this.#buckets[own]!.entries, target, count);
-    // All nearer buckets differ from the target at the same bit, so any of them may have the next node.
+    // Scan all deeper buckets: they all differ from the target at the same bit, so any of them may hold the next
+    // nearest node.
     const isEnough = found.length === count;
     for (let at = own + 1; !isEnough && at <= this.depth; at++) {
       select(found, this.#buckets[at]!.entries, target, count);

@@ -35,7 +35,8 @@ export function putItem(
     refusals: refusal === undefined ? [] : [refusal],
   };
   const salt = item.key === undefined || item.salt === "" ? undefined : item.salt;
-  // Some nodes refuse the item that they have already with 302, and renew nothing.
+  // Some nodes answer 302 (sequence number too low) to a put of the item that they already store, without renewing it.
+  // Count those as copies.
   const isHeld = ({ address }: Responder, code: number): boolean =>
     code === 302 && found.storingNodes.has(address) && found.item?.key !== undefined && item.key !== undefined &&
     found.item.signature === item.signature;
@@ -50,7 +51,7 @@ export function announcePeer(node: DhtNode, found: LookupResult, port: number, n
     ? port === 0 ? node.address : withPort(ipOf(node.address), port)
     : "";
   const own = { copies: peer !== "" && node.peers.announce(found.target, peer, peer, nowMs) ? 1 : 0, refusals: [] };
-  // Some nodes ignore `implied_port`.
+  // Always send a real port, because some nodes ignore `implied_port`.
   const args = { info_hash: found.target, port: port || node.port, implied_port: port === 0 ? 1 : undefined };
   node.advanceTo(nowMs);
   write(node, others, { method: "announce_peer", args, isHeld: () => false }, own, onDone);

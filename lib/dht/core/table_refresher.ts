@@ -102,7 +102,10 @@ export class TableRefresher {
     if (this.node.ask(address, "ping", {}, { onEnd: () => this.#pinged.delete(address) })) this.#pinged.add(address);
   }
 
-  /** Asks each address for this node's neighbours. Goes on when all have answered or are slow, and again for a late answer. */
+  /**
+   * Asks each bootstrap address for this node's neighbours. Explores the network once all have answered or timed out,
+   * and again after a late answer.
+   */
   #enter(addresses: readonly Address[], onDone: (answered: number) => void): void {
     const { node } = this;
     const args = { target: node.id, want: node.sibling && ["n4", "n6"] };

@@ -31,7 +31,7 @@ const REWRITE_MS = 20 * MINUTE;
 export interface PublicServicesOptions {
   readonly dht: DhtService;
   readonly who: CertificateSubject;
-  /** Has the router forward a TCP port, if the role may ask it. */
+  /** Asks the router to forward a TCP port. Resolves to undefined unless the DHT role runs with `--public`. */
   mapPort(port: number): Promise<PortMapper | undefined>;
   log(line: string): void;
 }
@@ -41,7 +41,10 @@ interface Exposed {
   readonly clusters: readonly string[];
 }
 
-/** The public services of the cluster. It relays to them, and writes their records if this node has the authority's key. */
+/**
+ * Manages the services that other clusters may call. It relays connections to them, and publishes their DHT records if
+ * this node has the key of the cluster's authority.
+ */
 export class PublicServices {
   readonly #exposed = new Set<Exposed>();
   /** The record that was written last, by service. */

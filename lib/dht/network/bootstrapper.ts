@@ -32,7 +32,7 @@ export class Bootstrapper {
     await (this.network.nodes === 0 ? this.enter() : this.#entering);
   }
 
-  /** Asks all sources and joins through what they give. Never throws. */
+  /** Collects bootstrap addresses from all sources and joins the DHT through them. Never throws. */
   enter(): Promise<unknown> {
     return this.#entering ??= this.#enter().catch(() => {}).finally(() => {
       this.#entering = undefined;

@@ -6,15 +6,17 @@ import { chooseDirectory } from "../../service/mod.ts";
 import type { CertificateSubject } from "../../service/network/mod.ts";
 import type { Stats } from "../role_api.ts";
 
-/** The maximum number of instances asked. The farthest are preferred. */
+/**
+ * The maximum number of the DHT role's other instances that are asked for their addresses. The farthest are preferred.
+ */
 const ASKED_MAX = 8;
 const ANSWER_MS_MAX = 2 * SECOND;
 const EVERYWHERE: ReadonlySet<string> = new Set(["0.0.0.0", "::"]);
 
-/** Another instance of the role. */
+/** Another instance of the DHT role, on this machine or in its cluster. */
 export interface OtherRole {
   readonly stats: Stats;
-  /** The address at which it was reached, IPv6 in brackets. */
+  /** The host at which the instance was reached. An IPv6 address is in brackets. */
   readonly host: string;
 }
 

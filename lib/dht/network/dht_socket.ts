@@ -78,7 +78,7 @@ export class DhtSocket {
     return opened = new DhtSocket(udp, host, id ?? randomBinary(ID_BYTES, secureRandom), options);
   }
 
-  /** HOST:PORT where it listens. */
+  /** The HOST:PORT on which the socket listens. */
   get listen(): string {
     return addressText(packAddress(this.host, this.udp.port));
   }

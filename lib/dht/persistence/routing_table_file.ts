@@ -9,9 +9,9 @@ const FORMAT = 1;
 
 /** The routing state that the last run saved. */
 export interface SavedTable extends FormerSockets {
-  /** HOST:PORT of nodes that it knew. */
+  /** The HOST:PORT addresses of the nodes in the saved routing table. */
   readonly nodes: readonly string[];
-  /** The last run was public, and this one is not. */
+  /** Whether the last run was in the public BitTorrent DHT (`--public`) and this run is not. */
   readonly hasLeftPublic: boolean;
 }
 

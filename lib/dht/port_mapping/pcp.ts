@@ -24,7 +24,8 @@ export const leaseByPcp: LeaseProtocol = async (gateway, { transport, port, outs
     from: gateway.host,
     datagram,
     read(bytes) {
-      // A router that knows only NAT-PMP says so with its own version.
+      // A different version or a non-zero result is a refusal. A router that supports only NAT-PMP answers with that
+      // protocol's version.
       if (bytes.length >= 4 && (bytes[0] !== VERSION || bytes[3] !== 0)) return "refused";
       const isOurs = bytes.length >= PACKET_BYTES && bytes[1] === (IS_ANSWER | MAP) &&
         bytes.subarray(24, 36).equals(nonce);

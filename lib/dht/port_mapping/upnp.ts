@@ -20,7 +20,10 @@ interface Connection {
   readonly control: URL;
 }
 
-/** UPnP's Internet Gateway Device, versions 1 and 2. Every URL has to be the gateway's own. */
+/**
+ * Requests a port mapping with UPnP's Internet Gateway Device, version 1 or 2. Only URLs on the gateway's own host are
+ * used.
+ */
 export const leaseByUpnp: LeaseProtocol = async (gateway, { transport, port, outsidePort, lifetimeSecs }) => {
   for (const connection of await connectionsOf(gateway)) {
     const host = textOf(await invoke(connection, "GetExternalIPAddress", {}), "NewExternalIPAddress") ?? "";

@@ -40,7 +40,10 @@ export interface DhtServiceOptions {
 /** Implements the methods of the service `dht`. It joins the network when constructed, and owns the sockets. */
 export class DhtService implements DhtApi {
   readonly publications: RepublishList;
-  /** Writes without waiting for the disk: for values that their owner writes again after a restart. */
+  /**
+   * Writes values without waiting until the republish list is on disk. Use it for values that their owner writes again
+   * after a restart.
+   */
   readonly writer: ValueWriter;
   readonly #bootstrapper: Bootstrapper;
   readonly #reader: ValueReader;
@@ -114,7 +117,8 @@ export class DhtService implements DhtApi {
     this.publications.assertHeadroom(name, 1);
     await this.ready();
     const written = await this.network.announce(infoHash, port ?? 0);
-    // A node that is alone does not know its address. It announces when the first other node comes.
+    // Zero copies is no error for a node without peers, which does not know its own address yet. It announces once
+    // another node appears.
     const copies = this.network.nodes === 0 && !this.network.sockets[0]!.node.isReadOnly
       ? written.copies
       : copiesOf(written);

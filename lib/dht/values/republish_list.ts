@@ -69,12 +69,14 @@ export class RepublishList {
     if (this.#unsaved !== undefined) throw this.#unsaved.error;
   }
 
-  /** The root item under a name. */
+  /** Returns the root item (the value itself, or its chunk index) of the publication `name`. */
   rootOf(name: string): Item | undefined {
     return rootIn(this.#all.get(name));
   }
 
-  /** Throws RESOURCE_EXHAUSTED unless `count` items can take the place of those under a name. */
+  /**
+   * Throws RESOURCE_EXHAUSTED if replacing the publication `name` with `count` items would exceed `REPUBLISHED_MAX`.
+   */
   assertHeadroom(name: string, count: number): void {
     let total = count;
     for (const [other, { kept }] of this.#all) total += other === name ? 0 : kept.length;

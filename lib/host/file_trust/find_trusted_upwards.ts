@@ -12,7 +12,7 @@ export interface FoundAbove {
   readonly passedOver: readonly string[];
 }
 
-/** Files for which the search stops at the nearest match. */
+/** The config files for which the upward search from a source file stops at the nearest match. */
 const NEAREST_DECIDES = ["tsconfig.json", "package.json"];
 /** Folders that are searched at every level, until one contains the wanted module. */
 const EACH_ADDS = ["node_modules", join(".cell", "types")];
@@ -68,7 +68,7 @@ function folderOf(source: string): string {
   try {
     if (statSync(source).isDirectory()) return source;
   } catch {
-    // The source may not exist yet.
+    // The source may not exist yet; treat it as a file then.
   }
   return dirname(source);
 }

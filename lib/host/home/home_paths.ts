@@ -86,17 +86,23 @@ export function eventsFolder(): string {
   return join(home(), "events");
 }
 
-/** The file with the sealed URLs of `cell notify`. It exists only while one is set. */
+/** Returns the path of the file with the encrypted URLs of `cell notify`. It exists only while a URL is set. */
 export function notifyFile(): string {
   return join(keysDirectory(), "notify.sealed");
 }
 
-/** The file of the home with the records of kept services. They overrule `state.db`, so a restore replaces both. */
+/**
+ * Returns the path of the file with the records of the services that the cluster keeps running. They override
+ * `state.db`, so a restore replaces both files.
+ */
 export function recordsFile(): string {
   return join(home(), "fleet.records");
 }
 
-/** The folder of the home with the encrypted variables and secrets of kept services. It need not exist. */
+/**
+ * Returns the folder with the encrypted variables and secrets of the services that the cluster keeps running. It need
+ * not exist.
+ */
 export function sealedFolder(): string {
   return join(home(), "sealed");
 }

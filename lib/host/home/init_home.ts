@@ -34,11 +34,11 @@ const DIRECTORIES = [
 
 /** The node's id and location, for `initHome`. */
 export interface InitOptions {
-  /** @default the id that the home has, else one made from the host's name */
+  /** The node's id. @default the existing id, or else one derived from the host name */
   nodeId?: string;
-  /** @default the region that the home has, else "default" */
+  /** The node's region. @default the existing region, or else "default" */
   region?: string;
-  /** @default the zone that the home has, else "default" */
+  /** The node's zone. @default the existing zone, or else "default" */
   zone?: string;
 }
 

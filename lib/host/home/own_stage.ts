@@ -1,6 +1,9 @@
 import { assertStageName, CLUSTER_SERVICES, type Stage } from "../../base/mod.ts";
 
-/** The environment variable that names the stage of a command, or of a worker and its children. */
+/**
+ * The environment variable that names the stage (a non-production copy of an application) in which a command, or a
+ * worker and its children, run.
+ */
 export const STAGE_VARIABLE = "CELL_STAGE";
 /**
  * The environment variable with the comma-separated service names that get no stage suffix. Generated clients also read

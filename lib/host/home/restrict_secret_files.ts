@@ -3,7 +3,10 @@ import { basename, join } from "node:path";
 import { effectiveUserId, restrictToOwner } from "../sys/mod.ts";
 import { home, keysDirectory } from "./home_paths.ts";
 
-/** This file is skipped: it has no secrets, and the user decides who may read it. */
+/**
+ * The file whose permissions `restrictSecretFiles` leaves alone: it has no secrets, and the user decides who may read
+ * it.
+ */
 const NODE_FILE = "node.toml";
 
 /**

@@ -20,16 +20,21 @@ export interface Permit {
 }
 
 /**
- * `run/SERVICE.permit`. The agent writes the permit, and a worker holds the file's lock for as long as it lives. So a node runs
- * one worker at a time, and the agent can prove that it runs none. The permit is overwritten in place, which a full disk allows.
+ * The file `run/SERVICE.permit`, which allows this node to run an `exactly-one` service until a deadline. The agent
+ * writes the permit, and a worker holds the file's lock for as long as it lives. So a node runs one worker at a time,
+ * and the agent can prove that it runs none. The permit is overwritten in place, which works on a full disk.
  *
- * A renewal writes nothing to the disk: the agent shows the later time in a `LockRegister` of the file. It does so only while the
- * worker acknowledges its permit in a second register, because a worker of an earlier version reads nothing but the file's bytes.
+ * A renewal writes nothing to the disk: the agent publishes the new deadline in a `LockRegister` of the file. It does
+ * so only while the worker acknowledges its permit in a second register, because a worker of an earlier version reads
+ * only the file's bytes.
  */
 export class PermitFile {
   readonly #renewal: LockRegister;
   readonly #acknowledgement: LockRegister;
-  /** The file's bytes at the last `read`, and their latest renewal. The register is empty once its agent has ended. */
+  /**
+   * The permit that the last `read` found in the file, and its latest renewed deadline. It is cached because the
+   * renewal register is cleared when the agent exits.
+   */
   #known: { readonly stored: Permit; readonly untilMs: number } | undefined;
 
   private constructor(private readonly path: string, private readonly fd: number) {
@@ -68,7 +73,7 @@ export class PermitFile {
     return { ...stored, untilMs: this.#known.untilMs };
   }
 
-  /** For the worker: shows the time until which it relies on the permit. */
+  /** Called by the worker to tell the agent until when it relies on the permit. */
   acknowledge(untilMs: number): void {
     this.#acknowledgement.raise(untilMs);
   }
@@ -78,7 +83,10 @@ export class PermitFile {
     return this.#acknowledgement.read();
   }
 
-  /** Moves the end of the written permit to a later time. False if that takes a `write`, or if a `write` would throw. */
+  /**
+   * Extends the permit's deadline without writing to the disk. Returns false if the caller must use `write` instead, or
+   * if a `write` would throw.
+   */
   tryRenew(untilMs: number): boolean {
     if (this.acknowledgedMs() === 0 || fstatSync(this.fd).nlink === 0 || isReadOnly(dirname(this.path))) return false;
     return this.#renewal.raise(Math.floor(untilMs));

@@ -45,7 +45,7 @@ function escaped(text: string, forbidden: RegExp): string {
   return text.slice(0, FIELD_LENGTH_MAX).replace(forbidden, percentEncoded);
 }
 
-/** Each character of a header is one byte. */
+/** Percent-encodes one character of an HTTP header, where each character is a single byte. */
 function percentEncoded(character: string): string {
   return `%${character.charCodeAt(0).toString(16).toUpperCase().padStart(2, "0")}`;
 }

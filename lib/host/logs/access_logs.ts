@@ -55,7 +55,7 @@ export class AccessLogs {
 }
 
 function write(batch: Batch): void {
-  // The agent may have removed the file.
+  // Check the file first, because the agent may have removed it.
   batch.file.checkSize();
   batch.file.writeLines(batch.text, batch.lines);
   [batch.text, batch.lines] = ["", 0];

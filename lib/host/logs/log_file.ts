@@ -39,11 +39,11 @@ export interface LogFileOptions {
 export class LogFile {
   /** Called before each message of this process, so that what its children have printed earlier comes first. */
   beforeLine: (() => void) | undefined;
-  /** Undefined until there is a folder for logs. */
+  /** The paths of the log's files; undefined until the logs folder exists. */
   #paths: LogPaths | undefined;
   readonly #takesOutput: boolean;
   readonly #staysInPlace: boolean;
-  /** Undefined while the file cannot be opened. */
+  /** The descriptor of the open log file; undefined while the file cannot be opened. */
   #fd: number | undefined;
   #inode = 0;
   #size = 0;
@@ -190,7 +190,7 @@ export class LogFile {
   #rotate(paths: LogPaths): void {
     if (this.#staysInPlace) {
       this.#size = 0;
-      // The agent may have rotated it since the last check.
+      // Check the size again, because the agent may have rotated the log since the last check.
       if (fstatSync(this.#fd!).size >= LOG_BYTES_MAX / 2) copyTruncate(paths, 2 * LOG_BYTES_MAX);
       return;
     }

@@ -15,12 +15,12 @@ const WATCHED_BYTES_MAX = 2 * LOG_BYTES_MAX;
  * into the new file.
  */
 export class SandboxLogWatcher {
-  /** Cached, because `logPaths` would recreate a home that was removed. */
+  /** The paths of the worker's log. They are cached because `logPaths` would recreate a home that was removed. */
   readonly #paths: LogPaths;
   /** The file that the worker writes. */
   readonly #fd: number;
   readonly #inode: number;
-  /** The lines up to here were in the log at the last check. */
+  /** The offset in the worker's file up to which its lines were in the log at the last check. */
   #position: number;
 
   /** Throws if the log file cannot be opened. */

@@ -43,7 +43,8 @@ export function homePlaces(service?: string): string[] {
 export function writtenPathProblem(settings: Pick<CapsidSettings, "read" | "write">): PathProblem | undefined {
   return firstProblem(settings, (path) => {
     if (!isAbsolute(path)) return path.startsWith("~") ? "is not absolute: ~ is not expanded" : "is not absolute";
-    // The service could replace such a path with a symlink, and the next instance would get access to its target.
+    // Refuse a path inside a writable folder: the service could replace it with a symlink, and the next instance would
+    // get access to the link's target.
     const above = settings.write.find((other) =>
       isAbsolute(other) && resolve(other) !== resolve(path) && isWithin(resolve(path), resolve(other))
     );
@@ -52,7 +53,10 @@ export function writtenPathProblem(settings: Pick<CapsidSettings, "read" | "writ
   });
 }
 
-/** The first path that is missing on this machine, that would open the cell home, or that the service could redirect. */
+/**
+ * Returns the problem with the first `read` or `write` path that is missing on this machine, that would expose the cell
+ * home, or that the service could redirect with a symlink.
+ */
 export function localPathProblem(settings: Pick<CapsidSettings, "read" | "write">): PathProblem | undefined {
   if (settings.read.length + settings.write.length === 0) return undefined;
   const places = homePlaces();

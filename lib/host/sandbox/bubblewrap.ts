@@ -16,7 +16,7 @@ const TRIAL_MS_MAX = 30 * SECOND;
 /** The settings that add options to bubblewrap's command. */
 export type BubblewrapTrial = Partial<Pick<BubblewrapSetup, "network" | "limits">>;
 
-/** Settings that need `--size`, which came with bubblewrap 0.7. Ubuntu 22.04 has 0.6.1. */
+/** Sample settings for probing whether bubblewrap supports `--size`, which was added in 0.7. Ubuntu 22.04 has 0.6.1. */
 export const SIZE_TRIAL: BubblewrapTrial = { limits: { memoryBytes: 1 * MIB } };
 
 /**

@@ -11,7 +11,9 @@ import { aliasFolderOf } from "./running_sandbox_records.ts";
  * its inode or remove its sandbox mark.
  */
 const ROOT_LOSES = ["SYS_ADMIN", "SYS_PTRACE", "PERFMON", "SYS_MODULE", "SYS_RESOURCE", "DAC_READ_SEARCH"];
-/** Cell refuses to use folders of the home that have a wider mode. */
+/**
+ * The bubblewrap options that give the next folder mode 0700. Cell refuses folders of the home that have a wider mode.
+ */
 const CLOSED = ["--perms", "0700"];
 
 /** The parts of a plan that bubblewrap carries out. */
@@ -28,18 +30,19 @@ export function bubblewrapOptions(plan: BubblewrapSetup, isRoot: boolean): strin
 }
 
 /**
- * Returns the options for the view "machine", which changes only mounts. Root gets no user namespace, in which it would
- * lose low ports and access to other users' files.
+ * Returns bubblewrap's options for a sandbox that sees the whole machine except the cell home. It changes only mounts.
+ * Root gets no user namespace, in which it would lose low ports and access to other users' files.
  */
 function machineView(plan: BubblewrapSetup, isRoot: boolean): string[] {
   const real = resolvedPath(home());
   return [
     ...isRoot ? ROOT_LOSES.flatMap((name) => ["--cap-drop", `CAP_${name}`]) : ["--unshare-user"],
     ...["--dev-bind", "/", "/"],
-    // The control groups belong to the agent's user, so a worker could change the limits of the others.
+    // Mount the control groups read-only. They belong to the agent's user, so a worker could otherwise change other
+    // workers' limits.
     ...["--ro-bind-try", "/sys/fs/cgroup", "/sys/fs/cgroup"],
     ...plan.hidden.flatMap((place) => [...CLOSED, "--tmpfs", place]),
-    // bubblewrap follows no absolute link on the way to a mount point.
+    // Mount at the home's real path, because bubblewrap follows no absolute symlink on the way to a mount point.
     ...mounts(plan, (path) => isWithin(path, home()) ? join(real, relative(home(), path)) : path),
     ...plan.hidden.flatMap((place) => ["--remount-ro", place]),
   ];
@@ -70,7 +73,10 @@ function ownView(plan: BubblewrapSetup): string[] {
   ];
 }
 
-/** A folder is mounted before the paths in it. `placeOf` gives a path's place in the sandbox. */
+/**
+ * Returns bubblewrap's mount options for `read` and `write`, with each folder before the paths in it. `placeOf` maps a
+ * path to its mount point in the sandbox.
+ */
 function mounts({ read, write }: BubblewrapSetup, placeOf: (path: string) => string): string[] {
   const paths = [...new Set([...read, ...write])].sort();
   return paths.flatMap((path) => {
@@ -79,7 +85,10 @@ function mounts({ read, write }: BubblewrapSetup, placeOf: (path: string) => str
   });
 }
 
-/** The mounts of the view "own" for paths outside of the home, where links are common. */
+/**
+ * Returns the mount options for paths outside the cell home, which often contain symlinks, in a sandbox that sees only
+ * the listed paths.
+ */
 function machineMounts({ read, write, copies }: BubblewrapSetup): string[] {
   const paths = [...read, ...write];
   const points = mountPoints(paths);
@@ -103,7 +112,10 @@ function bindOption(path: string, isWritable: boolean): string {
   return !isWritable ? "--ro-bind" : isWithin(path, "/dev") ? "--dev-bind" : "--bind";
 }
 
-/** Whether `path` is a link into `folders` like /bin, or like /etc/localtime, whose target gives the time zone its name. */
+/**
+ * Whether the sandbox recreates `path` as a symlink instead of mounting it. That applies to links into `folders` that
+ * are top-level, like /bin, and to /etc/localtime, whose target names the time zone.
+ */
 function staysLink(path: string, folders: readonly string[]): boolean {
   if (dirname(path) !== "/" && path !== "/etc/localtime" || !lstatSync(path).isSymbolicLink()) return false;
   return [resolve(dirname(path), readlinkSync(path)), resolvedPath(path)]

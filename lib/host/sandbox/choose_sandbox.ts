@@ -12,7 +12,7 @@ export interface SandboxRequest {
   readonly predatesSandbox?: boolean | undefined;
 }
 
-/** Says why a level does not work on this machine; undefined if it does. */
+/** Returns why a sandbox mechanism (bubblewrap or Landlock) does not work on this machine; undefined if it works. */
 export type LevelProblem = (level: Exclude<SandboxLevel, "none">) => string | undefined;
 
 /** The sandbox that a release gets on this machine. */
@@ -48,8 +48,8 @@ export function isUntrusted(
 }
 
 /**
- * Chooses the sandbox's level and view. Throws FAILED_PRECONDITION if the settings require a feature that the machine
- * lacks.
+ * Chooses the sandbox's mechanism (`level`) and the files that it shows (`view`). Throws FAILED_PRECONDITION if the
+ * settings require a feature that the machine lacks.
  */
 export function chooseSandbox(request: SandboxRequest, problemOf: LevelProblem): ChosenSandbox {
   const { isInstalled } = request;
@@ -86,7 +86,10 @@ function shortfalls({ sandbox, network }: CapsidSettings, level: SandboxLevel, p
   return [`it runs without a sandbox, since ${why}. ${DOCTOR}`];
 }
 
-/** A third party's settings may narrow the sandbox, and never widen it. */
+/**
+ * Returns `settings` without the options that would weaken the sandbox. A third party's package may only restrict its
+ * sandbox further.
+ */
 function withoutOpenings(settings: CapsidSettings): CapsidSettings {
   return { ...settings, sandbox: isWeaker(settings) ? "auto" : settings.sandbox, read: [], write: [] };
 }

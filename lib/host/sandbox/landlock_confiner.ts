@@ -16,8 +16,8 @@ const ADDITIONS = [
 ] as const;
 
 /**
- * The extra rules of the view "own", for the paths that bubblewrap would mount afresh. Landlock itself hides the
- * private parts of other processes in /proc.
+ * The extra Landlock rules for a sandbox that sees only the listed paths. They cover the system paths that bubblewrap
+ * would mount afresh. Landlock itself hides the private parts of other processes in /proc.
  */
 const OWN_VIEW: readonly PathRule[] = [
   ["/proc", "read"],
@@ -25,7 +25,10 @@ const OWN_VIEW: readonly PathRule[] = [
   ["/sys/fs/cgroup", "read"],
   ...["null", "zero", "full", "random", "urandom"].map((name): PathRule => [`/dev/${name}`, "write"]),
 ];
-/** Control groups belong to the agent's user, so a worker could otherwise change the limits of the others. */
+/**
+ * The base Landlock rules for a sandbox that sees the whole machine. Control groups are read-only, because a worker
+ * could otherwise change other workers' limits.
+ */
 const MACHINE_VIEW: readonly PathRule[] = [["/", "write"], ["/sys/fs/cgroup", "read"]];
 
 /**

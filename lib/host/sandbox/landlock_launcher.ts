@@ -35,7 +35,7 @@ export const FIRST_FILE = 3;
  * several before any of our code runs.
  */
 export function launchConfined([how, ...command]: readonly string[]): never {
-  // The runtime looks for a missing library in the working directory, which the service can write.
+  // Leave the working directory: the runtime looks there for missing libraries, and the service can write to it.
   const folder = process.cwd();
   process.chdir("/");
   if (how === SIGNALS_ONLY) restrictSignals();
@@ -58,7 +58,10 @@ function obey(fd: number): LaunchOrder["env"] {
   return order.env;
 }
 
-/** A security module may refuse mounts in spite of the capability. The rest of the sandbox holds without this part. */
+/**
+ * Makes /dev read-only, and only warns if that fails. A security module may refuse the mount, and the rest of the
+ * sandbox works without it.
+ */
 function guardDevices(): void {
   try {
     makeDevicesReadOnly();
@@ -67,7 +70,10 @@ function guardDevices(): void {
   }
 }
 
-/** The runtime marks inherited descriptors as close-on-exec. A copy in the same place has no such mark. */
+/**
+ * Lets `count` descriptors, from 3 on, survive `exec`. The runtime marks inherited descriptors as close-on-exec, and
+ * duplicating each onto its own number clears that flag.
+ */
 function passFilesOn(count: number): void {
   for (let fd = FIRST_FILE; fd < FIRST_FILE + count; fd++) {
     const copy = inheritable(fd);

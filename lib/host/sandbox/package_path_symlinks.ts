@@ -1,7 +1,8 @@
 /**
- * Releases share a working directory, and its links lead into the package of the newest one. A sandbox that sees only its own
- * package would lose these files during a swap. So its `packages/` is a folder of the agent, the alias folder, in which
- * the names of the service's other packages are links to its own.
+ * Keeps a sandboxed instance's package files visible during a deploy. All releases of a service share a working
+ * directory, whose symlinks point into the newest package, which an older release's sandbox cannot see. So the agent
+ * mounts an alias folder as the sandbox's `packages/`. In it, the names of the service's other packages are symlinks to
+ * the sandbox's own package.
  */
 import { lstatSync, mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";

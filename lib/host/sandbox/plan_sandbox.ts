@@ -53,7 +53,8 @@ function javaSettings(): string[] {
 export function planSandbox({ level, view, isInstalled, settings }: ChosenSandbox, files: InstanceFiles): SandboxPlan {
   const hidden = homePlaces(files.service);
   const inHome = (...names: string[]): string => join(home(), ...names);
-  // Releases share a working directory, whose links lead into the package of the newest one.
+  // The view "machine" includes all packages, because releases share a working directory whose symlinks point into the
+  // newest package.
   const code = view === "machine"
     ? [inHome("packages"), ...files.program.filter((path) => hidden.some((place) => isWithin(path, place)))]
     : [...systemFiles(), ...files.program, files.package];

@@ -93,7 +93,7 @@ export function storedSandboxes(): StoredSandbox[] {
   const thisBoot = bootId();
   const read = ({ boot = thisBoot, ...sandbox }: StoredSandbox & { boot?: string }) =>
     boot === thisBoot ? [sandbox] : [];
-  // An instance may just have ended, or a loss of power may have cut its file.
+  // Skip unreadable records: the instance may just have ended, or a power failure may have truncated the file.
   return entries("run").filter((path) => path.endsWith(EXTENSION)).flatMap((path) => jsonIfReadable(path, read) ?? []);
 }
 
@@ -121,7 +121,7 @@ function bootId(): string | undefined {
   return textIfReadable("/proc/sys/kernel/random/boot_id")?.trim();
 }
 
-/** A service may leave folders that are read-only, as Go's module cache does. */
+/** Removes a folder tree even if it contains read-only folders, as Go's module cache does. */
 function removeTree(path: string): void {
   try {
     rmSync(path, { recursive: true, force: true });

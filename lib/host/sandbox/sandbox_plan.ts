@@ -27,7 +27,10 @@ export interface SandboxPlan {
   readonly write: readonly string[];
   /** The one folder in `run/` that the instance may write, for its sockets. It is in `write`, too. */
   readonly ownFolder: string;
-  /** The SHA-256 of its package, if its `packages/` is an alias folder (`package_path_symlinks.ts`). */
+  /**
+   * The SHA-256 of the instance's package. Set only if the sandbox's `packages/` is a folder of symlinks to that
+   * package (`package_path_symlinks.ts`).
+   */
   readonly shelvedPackage?: string;
   /** Under bubblewrap: the agent's copies that stand in for paths of `read` (`dns_resolver_files.ts`). */
   readonly copies?: { readonly [path: string]: string };

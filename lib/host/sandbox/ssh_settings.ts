@@ -32,7 +32,7 @@ export function sshSettingsOfRoot(
   return found;
 }
 
-/** A file that ssh refuses outside of the sandbox does not count as root's. */
+/** Reads an ssh config file. `isOfRoot` is false for a file that ssh would also refuse outside the sandbox. */
 function readSettings(path: string): { real: string; isOfRoot: boolean; content: Buffer } | undefined {
   const stats = statSync(path);
   if (!stats.isFile()) return undefined;

@@ -12,15 +12,21 @@ import { landlockConfiner } from "./landlock_confiner.ts";
 import { systemFiles } from "./plan_sandbox.ts";
 import type { Confiner, Launch, SandboxPlan } from "./sandbox_plan.ts";
 
-/** The files of one trial. */
+/** The files that a trial start may access. A trial start checks that a service's npm packages load. */
 export interface TrialFiles {
   /** The code to load. */
   readonly read: readonly string[];
-  /** The only folder that the trial may write in the view "own". The caller removes it with `removeSandboxFiles`. */
+  /**
+   * The only folder that the trial start may write, unless its sandbox sees the whole machine. The caller removes it
+   * with `removeSandboxFiles`.
+   */
   readonly folder: string;
 }
 
-/** Confines trials like the instances of their service, as far as this machine can. It sets no limits. */
+/**
+ * Sandboxes the trial start, which checks that a service's npm packages load, with the service's own settings as far as
+ * this machine supports them. It sets no resource limits.
+ */
 export class TrialSandbox {
   readonly #confiners: { readonly [level in "bubblewrap" | "landlock"]: Confiner };
   readonly #chosen: ChosenSandbox;
@@ -66,7 +72,10 @@ export class TrialSandbox {
     return { launch: this.#confiners[level].wrap(plan, { ...trial, env }), canRead };
   }
 
-  /** A gateway on loopback cannot identify a trial, and would give it a user's rights. So a confined trial gets no network. */
+  /**
+   * Returns the network access of a trial start. A confined trial gets none, because a gateway on loopback could not
+   * identify it and would give it a user's rights.
+   */
   #network(): CapsidSettings["network"] {
     const { level, view, settings: { network } } = this.#chosen;
     if (level === "none" || view === "machine" || network !== "all") return network;

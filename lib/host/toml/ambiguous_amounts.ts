@@ -2,7 +2,10 @@ import { readFileSync, statSync } from "node:fs";
 import { decodeText, MIB, orElse, parseDurationMs, parseSizeBytes } from "../../base/mod.ts";
 import { isTable, TomlFile, type TomlTable } from "./toml_file.ts";
 
-/** Larger files are not checked: they cannot be settings. */
+/**
+ * The maximum size of a TOML file that is checked for ambiguous sizes and durations. Real settings files are far
+ * smaller.
+ */
 const FILE_BYTES_MAX = 1 * MIB;
 /** The keys that take a size: there "1M" is a mebibyte. */
 const SIZE_KEY = /memory|^keep$/;
@@ -31,14 +34,20 @@ function warningsIn(file: TomlFile, table: TomlTable, above: readonly string[]):
   });
 }
 
-/** How a size was read whose comma may separate thousands, as in "2,048MB"; undefined for any other text. */
+/**
+ * Describes how an ambiguous size such as "2,048MB" was interpreted, since its comma may be a thousands separator.
+ * Undefined for any other text.
+ */
 function sizeReading(text: string): string | undefined {
   if (!/^\s*[1-9]\d{0,2},\d{3}(?!\d)/.test(text) || parseSizeBytes(text) === undefined) return undefined;
   return `"${text}" is read as ${text.replace(",", ".")}: the comma is a decimal point. ` +
     `For thousands, write "${text.replace(",", "")}"`;
 }
 
-/** How a duration was read whose unit may mean months, as in "1M"; undefined for any other text. */
+/**
+ * Describes how an ambiguous duration such as "1M" was interpreted, since its author may have meant months. Undefined
+ * for any other text.
+ */
 export function durationReading(text: string): string | undefined {
   const [, count] = /^\s*([\d.]+)\s*M\s*$/.exec(text) ?? [];
   if (count === undefined || parseDurationMs(text) === undefined) return undefined;

@@ -8,7 +8,10 @@ export function findTomlFile(folder: string, name: string): string {
   return existsSync(path) ? path : spellingsOf(folder, name)[0] ?? path;
 }
 
-/** A warning for each file that is named almost like the one that counts: in another letter case, or with an editor's `.txt`. */
+/**
+ * Returns a warning for each ignored file in `folder` whose name differs from `name` only in letter case or by a `.txt`
+ * suffix.
+ */
 export function unreadTomlFiles(folder: string, name: string): string[] {
   const paths = spellingsOf(folder, name, `${name}.txt`);
   const read = paths.find((path) => basename(path) === name) ?? paths.find((path) => !/txt$/i.test(path));

@@ -58,7 +58,7 @@ export function key<T>(path: string, type: ValueType<T>, notes: KeyNotes<T>): Ke
   return { path, type, ...notes };
 }
 
-/** The rows of all groups. */
+/** Returns the key declarations of all groups as one list. */
 export function rowsOf(keys: KeyTable): Key[] {
   return Object.values(keys).flatMap(Object.values);
 }

@@ -75,7 +75,7 @@ export function wholeNumber(min: number, max: number): ValueType<number> {
 export function duration(min: string, max: string): ValueType<number> {
   const expected = `a duration in quotes from "${min}" to "${max}"`;
   const bounded = () => between(parseDurationMs(min)!, parseDurationMs(max)!, expected, fromText(parseDurationMs));
-  // The bounds are parsed late, because every worker loads the tables.
+  // Parse the bounds lazily, because every worker loads the key declarations at start-up.
   return { expected, read: (value) => bounded().read(value) };
 }
 

@@ -12,7 +12,10 @@ import { readKeyFile } from "./read_key_file.ts";
 const FILE_NAME = "identity.pem";
 const PRIVATE_KEY = "PRIVATE KEY";
 const CERTIFICATE = "CERTIFICATE";
-/** The node's key and certificate, its lineage, the founder's certificate, and the founder's key where this node has it. */
+/**
+ * The expected order of PEM blocks in `identity.pem`: the node's key and certificate, any intermediate certificates,
+ * the founder's certificate, and the founder's key if this node has it.
+ */
 const LAYOUT = /^PRIVATE KEY(?:, CERTIFICATE){2,}(?:, PRIVATE KEY)?$/;
 
 /** This machine's cluster identity, as stored in `identity.pem`. */

@@ -10,7 +10,10 @@ export const ADDRESSES_MAX = 8;
 
 const PREFIX = "cell-";
 const VERSION = 1;
-/** The token version of a cluster with several roots. Releases that support only one root refuse it. */
+/**
+ * The version of a join token that also names the admitting node, used in clusters with several root keys. Releases
+ * that support only one root key refuse it.
+ */
 const VERSION_WITH_NODE = 2;
 const NODE_BYTES = 16;
 const CHECKSUM_BYTES = 4;

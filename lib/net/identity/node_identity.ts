@@ -33,7 +33,10 @@ export class NodeIdentity {
   /** The expiry time of the node's certificate. It is renewed before then. */
   readonly notAfterMs: number;
   readonly certificate: Certificate;
-  /** The grants from the root that signed the certificate up to the founder, as DER; none if the founder signed it. */
+  /**
+   * The intermediate certificates (grants) from the key that signed this node's certificate up to the cluster's
+   * founder, as DER. Empty if the founder signed it.
+   */
   readonly lineage: readonly Uint8Array[];
   /**
    * The trust for this node's own chain: the founder and the lineage, without revocations. Use the network's trust to

@@ -3,7 +3,7 @@ import { CellError, errorCode } from "../../base/mod.ts";
 import { effectiveUserId } from "../../host/sys/mod.ts";
 
 const FILE_MODE = 0o600;
-/** Nobody else may read a key, or put another one in its place. */
+/** The permission bits that a key file must not have, so that no other user can read or change the key. */
 const FORBIDDEN_BITS = 0o077;
 
 const { O_NOFOLLOW, O_NONBLOCK, O_RDONLY } = constants;

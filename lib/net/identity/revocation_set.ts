@@ -58,7 +58,10 @@ export class RevocationSet {
     return found !== undefined && this.isAuthority(found.signer) ? found.revocation : undefined;
   }
 
-  /** The revocations whose signers were demoted. Other nodes take them only when an authority has signed them anew. */
+  /**
+   * Returns the revocations whose signers are no longer authorities. Other nodes accept them only after a current
+   * authority has signed them again.
+   */
   orphans(): Revocation[] {
     return [...this.entries.values()].filter(({ signer }) => !this.isAuthority(signer));
   }

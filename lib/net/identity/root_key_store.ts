@@ -63,7 +63,7 @@ export class RootStore {
     try {
       if (new RootStore(keys, node, () => {}).signedRoots.list.isAuthority(issuerOf(node.certificate))) return;
     } catch {
-      // The other nodes send the list again.
+      // Remove a damaged list too. The other nodes will send it again.
     }
     rmSync(listFile(keys, node.clusterId), { force: true });
   }

@@ -12,16 +12,21 @@ const MEMBER_LABEL = "cell member 1\0";
 const Kind = { VOTE: 1, DEMOTION: 2, GRANT: 0x30 } as const;
 const ID_BYTES = 16;
 const VOTE_BYTES = 1 + 2 * ID_BYTES + 8 + SIGNATURE_BYTES;
-/** The maximum number of members that a demotion lists as still valid. It exceeds gossip's member limit. */
+/**
+ * The maximum number of nodes that an authority's demotion can list as keeping their certificates. It exceeds gossip's
+ * member limit.
+ */
 export const KEPT_MEMBERS_MAX = 16_384;
 
-/** The roots that statements are checked against. */
+/** The root keys against which signed grants, votes and demotions are verified. */
 export interface KnownRoots {
   readonly founder: Certificate;
   certificateOf(root: RootId): Certificate | undefined;
 }
 
-/** The id by which demotions cite a statement. */
+/**
+ * Returns the hash that identifies a signed grant, vote or demotion. A demotion refers to other statements by this id.
+ */
 export function statementIdOf(bytes: Uint8Array): string {
   return createHash("sha256").update(bytes).digest().toString("hex", 0, ID_BYTES);
 }

@@ -22,9 +22,11 @@ const ACCEPTED_MAX = 12_000;
 /** The fields of a node's certificate that identify the node and its issuing root. */
 type Vouched = Pick<Certificate, "issuerKeyId" | "publicKey" | "name">;
 
-/** The outcome of reading another node's list. */
+/** The result of merging another node's list of root keys. */
 export interface Merged {
-  /** Demoted roots that have signed statements which their demotions do not cite. */
+  /**
+   * The demoted root keys that appear to be still in use: they have signed statements that their demotions do not list.
+   */
   readonly defiant: readonly RootId[];
   /** Why the list was not read to its end. */
   readonly fault: string | undefined;
@@ -60,7 +62,10 @@ export class SignedRootList implements KnownRoots {
     return certificate;
   }
 
-  /** Whether the root that signed a node's certificate is an authority, or was demoted with that node among its members. */
+  /**
+   * Whether a node's certificate has a valid issuer: a current authority, or a demoted one whose demotion lists this
+   * node as still valid.
+   */
   vouchesFor(certificate: Vouched, nowMs: number): boolean {
     const root = issuerOf(certificate);
     if (this.#list.isAuthority(root)) return true;
@@ -124,7 +129,7 @@ export class SignedRootList implements KnownRoots {
         const statement = readStatement(Uint8Array.from(der), this);
         if (statement?.kind === "grant") this.#list.add(statement);
       } catch {
-        // A chain also has the certificates of an instance, a node and the founder.
+        // Skip the chain's certificates that are not grants: those of the instance, the node and the founder.
       }
     }
     if (this.#list.roots().length > before) this.onChange();

@@ -5,7 +5,7 @@ export const STALL_MS = 30 * SECOND;
 
 /** The state of a link that a `StallWatch` looks at. */
 export interface Stallable {
-  /** Bytes that wait for the peer. */
+  /** The number of bytes queued for sending to the peer. */
   readonly queuedBytes: number;
   /** The total number of bytes that have left this process. */
   readonly leftBytes: number;

@@ -1,10 +1,19 @@
 import { KIB, MIB } from "../../base/mod.ts";
 
-/** Garbage is collected after this many bytes in large items. That takes about 4 ms; a young collection frees too little. */
+/**
+ * A full garbage collection is forced after this many bytes of large stream items. It takes about 4 ms; a
+ * young-generation collection frees too little.
+ */
 const COLLECT_BYTES = 8 * MIB;
-/** Smaller items are not counted: their wrapper objects already make the runtime collect often enough. */
+/**
+ * The minimum size of a stream item that counts towards a forced garbage collection. The wrapper objects of smaller
+ * items already make the runtime collect often enough.
+ */
 const LARGE_ITEM_BYTES = 8 * KIB;
-/** Above this size of the heap, the buffers are a small part of the memory, and a collection would hold up other calls. */
+/**
+ * No garbage collection is forced above this heap size. Stream buffers are then a small part of the memory, and a
+ * collection would delay other calls.
+ */
 const HEAP_BYTES_MAX = 48 * MIB;
 
 let uncollectedBytes = 0;

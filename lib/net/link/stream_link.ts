@@ -218,7 +218,7 @@ export class StreamLink<Who extends Peer = Peer> implements Link, FrameSink {
     this.reader?.stop();
     this.flush();
     if (this.queuedBytes === 0) return this.finish();
-    // A paused stream would not notice that its peer has disconnected.
+    // Resume reading, because a paused stream would not notice that its peer has disconnected.
     this.stream.resume();
     this.lingerTimer ??= setTimeout(() => this.destroy(this.closeError), CLOSE_LINGER_MS);
   }
@@ -239,7 +239,7 @@ export class StreamLink<Who extends Peer = Peer> implements Link, FrameSink {
       return;
     }
     this.receivedBytes += chunk.length;
-    // Answers that are committed meanwhile leave together at the end of the chunk, which saves their microtask.
+    // Flush all replies to this chunk together once it has been processed, which saves scheduling a microtask.
     const flushesAfter = !this.flushScheduled && this.options.gathers !== true;
     if (flushesAfter) this.flushScheduled = true;
     try {

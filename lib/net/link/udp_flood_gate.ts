@@ -23,7 +23,10 @@ export class FloodGate {
   private isClosed = false;
   private readonly onTurn = () => void (this.count = 0);
 
-  /** `port` is that of the socket. A larger `datagramsMin` suits datagrams that take little time. */
+  /**
+   * `port` returns the UDP socket's port. `datagramsMin` is the smallest burst that counts as a flood; raise it for
+   * datagrams that are cheap to handle.
+   */
   constructor(
     private readonly port: () => number,
     private readonly dispensable: DroppedDatagrams,

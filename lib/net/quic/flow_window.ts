@@ -1,11 +1,14 @@
 import { SECOND } from "../../base/mod.ts";
 import type { QuicStream } from "./runtime_bindings.ts";
 
-/** The bytes that a side may send before the first grant: enough for the introductions and the first calls. */
+/**
+ * The number of bytes that each side may send before the peer's first flow control grant: enough for authentication and
+ * the first calls.
+ */
 export const INITIAL_WINDOW_BYTES = 64 * 1024;
 /** The size of a grant: the total number of bytes that the peer may send, as a little-endian unsigned integer. */
 const GRANT_BYTES = 8;
-/** A grant is sent when it would free at least this fraction of the window. */
+/** A flow control grant is sent when it would free at least this fraction of the receive window. */
 const GRANT_SHARE = 1 / 4;
 /**
  * The interval at which the last grant is repeated. The runtime's server closes a connection after 60 s without a byte
@@ -40,7 +43,7 @@ export class FlowWindow {
     this.grant();
     const repeating = setInterval(() => this.say(this.granted), REPEAT_MS);
     repeating.unref();
-    // The stream fails only with its connection, whose end the stream of frames reports.
+    // Ignore errors of the flow control stream. It fails only with its connection, whose end the data stream reports.
     void this.read(stream).catch(() => {}).then(() => clearInterval(repeating));
   }
 

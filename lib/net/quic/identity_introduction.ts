@@ -1,16 +1,22 @@
 import { CellError } from "../../base/mod.ts";
 import { PROOF_BYTES_MAX } from "../identity/mod.ts";
 
-/** The version of the introduction's format. ALPN negotiates the version of everything after it. */
+/**
+ * The format version of the introduction, the authentication message that each side sends first. ALPN negotiates the
+ * version of everything after it.
+ */
 const VERSION = 1;
-/** Version, kind, length of the body (16 bits, little-endian). */
+/** The size of an introduction's header: version, kind, and the body's length (16 bits, little-endian). */
 const HEADER_BYTES = 4;
 
 /** The kinds of introduction, the first message that each side sends. */
 export const IntroductionKind = {
   /** A client's proof of who it is. */
   proof: 1,
-  /** The server admits the client. The body is its endorsement, or empty. */
+  /**
+   * The server admits the client. The body is empty, or endorses the handshake's certificate with the server's renewed
+   * one.
+   */
   admitted: 2,
   /** The server refuses the client. The body is the reason, in UTF-8. */
   refused: 3,
@@ -27,7 +33,7 @@ export interface Introduction {
   readonly rest: Uint8Array;
 }
 
-/** The bytes of an introduction. */
+/** Encodes an introduction, the authentication message that each side sends before its first frame. */
 export function encodeIntroduction(kind: number, body: Uint8Array): Uint8Array {
   const bytes = new Uint8Array(HEADER_BYTES + body.length);
   bytes.set([VERSION, kind, body.length & 0xff, body.length >> 8]);

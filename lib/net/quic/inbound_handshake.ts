@@ -81,7 +81,8 @@ export class InboundHandshake implements QuicStreamOwner {
 
   private onOpened({ remote, validationErrorCode }: QuicHandshake): void {
     this.address = describeAddress(remote);
-    // The runtime says "opened" before it refuses a client without a certificate.
+    // Reject an invalid certificate here. The runtime itself refuses a client without any certificate, right after it
+    // reports the session as opened.
     if (validationErrorCode !== undefined && this.session.peerCertificate !== undefined) {
       this.abandon(`its certificate is not right (${validationErrorCode})`);
     }

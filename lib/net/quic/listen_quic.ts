@@ -67,7 +67,10 @@ class PortListener implements QuicListener, ListenerContext {
   private readonly handshakes = new Set<InboundHandshake>();
   private readonly refusals: RefusalLog;
   private readonly gate = new FloodGate(() => this.port, "handshakes");
-  /** All sockets show the same certificate, also one that is opened after a renewal. */
+  /**
+   * The credentials that all of the listener's sockets present, including sockets opened after the certificate was
+   * renewed.
+   */
   private readonly shown: Credentials;
   private readonly seconds: SecondAddressSockets<QuicEndpoint>;
   private endpoint: QuicEndpoint | undefined;
@@ -126,7 +129,7 @@ class PortListener implements QuicListener, ListenerContext {
     if (error !== undefined) this.refusals.report(error);
   }
 
-  /** The endpoint has no address if it could not be bound. */
+  /** Creates a listening QUIC endpoint. If binding fails, the endpoint's `address` is undefined. */
   private async listenAt(host: string, port: number): Promise<QuicEndpoint> {
     const options = listenOptions({ address: formatAddress(host, port), ...SOCKET_OPTIONS }, this.shown, this.options);
     const endpoint = await this.quic.listen((session) => this.accept(session), options);
@@ -153,7 +156,8 @@ class PortListener implements QuicListener, ListenerContext {
 
   private accept(session: QuicSession): void {
     this.gate.onDatagram();
-    // The client may have sent to an address that the machine has just been given. Then it finds a socket there when it sends again.
+    // Open sockets for any new addresses of this machine. If the client sent to such an address, its next packet then
+    // reaches the right socket.
     void this.seconds.refresh();
     if (this.handshakes.size >= this.options.unauthenticatedMax) {
       const [oldest] = this.handshakes;

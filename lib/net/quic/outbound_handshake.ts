@@ -108,7 +108,8 @@ export class OutboundHandshake implements QuicStreamOwner {
     const certificate = session.peerCertificate?.raw;
     const nowMs = Date.now();
     const { notAfterMs } = readCertificate(certificate ?? new Uint8Array(0));
-    // A listener shows the certificate that it began with and endorses it by its current one.
+    // The certificate may have expired: a listener always presents the one that it started with, and then endorses it
+    // with its current one.
     const isCurrent = nowMs <= notAfterMs;
     const identity = verifyIdentity(certificate, this.given.trust, Math.min(nowMs, notAfterMs), this.address);
     this.checkExpected(identity);

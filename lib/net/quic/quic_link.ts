@@ -44,7 +44,8 @@ export class QuicLink extends StreamLink<RemotePeer> {
   }
 
   override flush(): void {
-    // The packet may leave during the flush. If the watch began afterwards, it would poll until a further packet has left.
+    // Notify the stall detector before the flush, which may already send the packet. Otherwise it would keep polling
+    // until a further packet is sent.
     this.sendWatch?.onSend();
     super.flush();
   }
@@ -72,7 +73,7 @@ export class QuicLink extends StreamLink<RemotePeer> {
 
 /** Unblocks a socket's connections, and closes those without a route. Returns whether the kernel refused a packet. */
 async function freeOthers(endpoint: QuicEndpoint, basis: ConnectionBasis): Promise<boolean> {
-  // This fails on a closed listener, which cannot create the dummy connection.
+  // This fails on a closed listener, because `sendHeldPackets` has to create a dummy connection on the socket.
   const lost = await sendHeldPackets(endpoint, basis).catch(() => undefined);
   if (lost !== 0) void endCutOff();
   return lost !== undefined && lost > 0;

@@ -76,7 +76,7 @@ function sessionOptions(
       initialMaxStreamDataBidiRemote: windowBytes,
       initialMaxStreamDataUni: 0,
       initialMaxData: windowBytes,
-      // One for frames, one for windows; the client opens both.
+      // Allow two streams, one for frames and one for flow control grants. The client opens both.
       initialMaxStreamsBidi: 2,
       initialMaxStreamsUni: 0,
       maxDatagramFrameSize: 0,

@@ -6,7 +6,7 @@ interface Closable {
 /** A link that has been released at least once. */
 interface UnreferencedLink {
   readonly lingerMs: number;
-  /** Undefined while the link is held. */
+  /** When the link was unreferenced; undefined while it is referenced. */
   releasedAtMs: number | undefined;
   timer: ReturnType<typeof setTimeout> | undefined;
 }

@@ -1,7 +1,7 @@
 import type { RootList } from "./root_list.ts";
 import { type Demotion, majorityOf, type RootId } from "./statement_types.ts";
 
-/** A demotion before it is signed. */
+/** An unsigned statement that removes a key's right to admit and remove nodes. */
 export type DemotionDraft = Omit<Demotion, "kind" | "id" | "bytes">;
 
 /** The tally of the votes to demote an authority. */

@@ -9,10 +9,11 @@ import {
   type Vote,
 } from "./statement_types.ts";
 
-/** The maximum number of roots in a cluster's lifetime, including demoted ones. */
+/** The maximum number of root keys (keys that certify nodes) in a cluster's lifetime, including demoted ones. */
 export const ROOTS_MAX = 128;
 /**
- * The maximum number of grants between a root and the founder. A handshake carries them all, and is limited to 16 KiB.
+ * The maximum number of certificates in the chain from a root key up to the founder's key. A TLS handshake carries them
+ * all, and is limited to 16 KiB.
  */
 export const LINEAGE_MAX = 12;
 /**
@@ -35,14 +36,16 @@ const DEMOTIONS_RESERVED = 2 * ROOTS_MAX;
 /** The reason why the list refuses a statement. */
 export type Refusal = "known" | "unknown root" | "demoted signer" | "not entitled" | "too deep" | "full";
 
-/** The roots of one cluster, as one node knows them. `mod.ts` has the rules. */
+/**
+ * One node's view of the cluster's root keys: the keys that may certify nodes, or once could. `mod.ts` has the rules.
+ */
 export class RootList {
   /** The grants and demotions, each after all statements that it depends on. */
   #log: (Grant | Demotion)[] = [];
   #grants = new Map<RootId, Grant>();
-  /** By target. */
+  /** The demotions, by the id of the demoted root key. */
   #demotions = new Map<RootId, Demotion[]>();
-  /** By signer and target. */
+  /** The votes to demote an authority, keyed by signer and target. */
   readonly #votes = new Map<string, Vote>();
 
   constructor(readonly founder: RootId) {}
@@ -164,7 +167,10 @@ export class RootList {
     return new Set([signer, ...counted.map((vote) => vote.signer)]).size >= majorityOf(electorate.size);
   }
 
-  /** Rebuilds the list without the target's uncited statements, and without everything that depends on them. */
+  /**
+   * Applies a demotion. Rebuilds the list without the demoted key's statements that are not in `cited`, and without
+   * everything that depends on them.
+   */
   #demote(demotion: Demotion): Refusal | undefined {
     const rest = new RootList(this.founder);
     for (const statement of this.#log) {

@@ -3,7 +3,9 @@ import { MINUTE } from "../../base/mod.ts";
 /** A root's id, computed from its public key as a node's is. The founder's is the cluster's id. */
 export type RootId = string;
 
-/** A vote counts for this long: the operator has a day to reach the other authorities. */
+/**
+ * How long a vote to demote an authority stays valid. The operator has a day to collect the other authorities' votes.
+ */
 export const VOTE_LIFETIME_MS = 24 * 60 * MINUTE;
 
 /** A statement whose signature has been verified. */
@@ -15,7 +17,7 @@ interface Signed {
   readonly bytes: Uint8Array;
 }
 
-/** Makes a key a root, below its signer. */
+/** A signed statement that allows a further key to certify nodes. The new root key ranks below its signer. */
 export interface Grant extends Signed {
   readonly kind: "grant";
   readonly root: RootId;
@@ -32,12 +34,15 @@ export interface Vote extends Signed {
   readonly atMs: number;
 }
 
-/** Ends a root's time as an authority. */
+/** A signed statement that removes a root key's right to admit and remove nodes. */
 export interface Demotion extends Signed {
   readonly kind: "demotion";
   readonly target: RootId;
   readonly atMs: number;
-  /** The authorities that its signer knew. Votes are counted against these, so that all nodes count alike. */
+  /**
+   * The authorities that the demotion's signer knew. The majority is computed from this list, so that all nodes get the
+   * same result.
+   */
   readonly authorities: readonly RootId[];
   /** The votes of other authorities. The demotion's signature counts as its signer's vote. */
   readonly votes: readonly Vote[];

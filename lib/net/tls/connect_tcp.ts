@@ -21,7 +21,7 @@ const EVENTS: Bun.SocketHandler<OutboundHandshake> = {
     // The socket is still open if the error came from a handler.
     socket.terminate();
   },
-  // The promise below is rejected as well.
+  // Ignored here, because the promise of `Bun.connect` is rejected with the same error.
   connectError: () => {},
 };
 
@@ -32,7 +32,8 @@ export async function connectTcp(
   tls: SecureOptions,
   outgoing: OutboundHandshake,
 ): Promise<void> {
-  // The runtime cannot cancel a connect, and an unanswered one would keep the process alive for two minutes.
+  // Predict the socket's descriptor, so that a failed dial can shut it down. The runtime cannot cancel a connect, and
+  // an unanswered one would keep the process alive for two minutes.
   let fd = nextDescriptor();
   outgoing.done.catch(() => abandonConnect(fd, port));
   try {
@@ -40,7 +41,7 @@ export async function connectTcp(
   } catch (error) {
     throw networkError(`connecting to ${formatAddress(host, port)}`, error);
   } finally {
-    // The number may be another socket's from now on.
+    // Forget the descriptor, because another socket may reuse its number from now on.
     fd = -1;
   }
 }

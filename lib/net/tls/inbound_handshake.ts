@@ -150,7 +150,8 @@ export class InboundHandshake {
     this.isDecided = true;
     clearTimeout(this.timer);
     const { owner } = this;
-    // A client at this side's own address may be a relay, whose acknowledgements say nothing of the caller behind it.
+    // A client at this machine's own address may be a relay. Its TCP acknowledgements do not show whether the caller
+    // behind it is alive.
     const isDirect = socket.remoteAddress !== socket.localAddress;
     const link = this.link = peer.kind === "instance"
       ? new StreamLink(socket, peer, "tls", { gathers: true, readTcpState: isDirect ? readTcpState : undefined })

@@ -180,7 +180,7 @@ class PortListener implements TlsListener, InboundOwner {
     return { open: (socket) => this.accept(socket), data: (socket, chunk) => socket.data?.onRecord(chunk) };
   }
 
-  /** A client has connected and has sent nothing yet. */
+  /** Handles a new TCP connection, before its TLS handshake. */
   private accept(raw: InboundSocket): void {
     const { remotePort } = raw;
     // The address is undefined if the client has already disconnected, despite the declared type.

@@ -60,7 +60,7 @@ export class OutboundHandshake {
     return this.outcome.promise;
   }
 
-  /** There is a connection; the handshake begins. */
+  /** Attaches the connected stream, on which the TLS handshake now begins. */
   begin(stream: ByteStream): void {
     this.stream = stream;
     // The connection may have opened after the dial was given up.

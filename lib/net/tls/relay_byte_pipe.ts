@@ -39,7 +39,7 @@ export function bytePipe(exchange: Exchange, relay?: RelayHandle): Pipe {
     },
     destroy(error, done) {
       outbox.end();
-      // An exchange that has failed has nothing to end.
+      // Ignore errors: a call that has already failed needs no closing.
       incoming.return?.().catch(() => {});
       done(error);
     },

@@ -51,7 +51,7 @@ const EVENTS: Bun.SocketHandler<RelayedConnection> = {
   drain: (socket) => socket.data.onDrain(),
   close: (socket, error) => socket.data.onClosed(error),
   error: (socket, error) => socket.data.onClosed(error),
-  // The promise of the connection is rejected as well.
+  // Ignored here, because the promise of `Bun.connect` is rejected with the same error.
   connectError: () => {},
 };
 

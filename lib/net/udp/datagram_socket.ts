@@ -1,6 +1,9 @@
 import { KIB } from "../../base/mod.ts";
 
-/** Longer datagrams are not delivered. No path of the internet carries them whole. */
+/**
+ * The maximum size of a received datagram; longer ones are dropped. No internet path carries them without
+ * fragmentation.
+ */
 export const DATAGRAM_BYTES_MAX = 4 * KIB;
 
 /** The implementation that receives datagrams: the runtime's socket or io_uring. */

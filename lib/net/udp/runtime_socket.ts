@@ -5,12 +5,15 @@ import { type BoundSocket, DATAGRAM_BYTES_MAX, type DatagramOptions } from "./da
 /** The flag that node:dgram passes for `ipv6Only` (Bun 1.4.5); the runtime does not declare it. */
 const IPV6_ONLY = 8;
 
-/** Binds the runtime's own socket. With `sharedPort` it moves there (`shareDatagramPort`), and `port` has to be 0. */
+/**
+ * Binds a Bun UDP socket. With `sharedPort`, the socket is then rebound to that port (`shareDatagramPort`), and `port`
+ * must be 0.
+ */
 export async function bindRuntimeSocket(
   { host, port, isIpv6Only, floodMin, onDatagram }: DatagramOptions,
   sharedPort?: number,
 ): Promise<BoundSocket> {
-  // The other family may have a socket at the same port.
+  // Note the existing sockets at this port, such as one of the other IP family, to tell the new socket from them.
   const others = port === 0 ? [] : datagramDescriptors(port);
   const gate = new FloodGate(() => sharedPort ?? socket.port, "all", floodMin);
   const socket: Bun.udp.Socket<"buffer"> = await Bun.udpSocket({

@@ -6,7 +6,10 @@ import { ANY_HOSTS, isPrivateAddress } from "../../base/mod.ts";
  * further addresses are answered from the address that the kernel chooses.
  */
 export const SECOND_ADDRESSES_MAX = 8;
-/** Addresses for documentation (RFC 5737, RFC 3849). They stand for the internet, and nothing is sent to them. */
+/**
+ * Reserved documentation addresses (RFC 5737, RFC 3849), used to look up the route to the internet. Nothing is sent to
+ * them.
+ */
 const OUTSIDE = { IPv4: "192.0.2.1", IPv6: "2001:db8::1" } as const;
 const DISCARD_PORT = 9;
 const LOCAL_ONLY = /^(?:127\.|::1$|169\.254\.|fe[89ab])/i;
@@ -37,7 +40,7 @@ export function secondAddresses(ofFamily: readonly MachineAddress[], defaultSour
  * address needs none.
  */
 export class SecondAddressSockets<Socket extends { close(): unknown }> {
-  /** By address. */
+  /** The sockets, by the local address to which each is bound. */
   readonly #sockets = new Map<string, Socket>();
   readonly #families: readonly (keyof typeof OUTSIDE)[];
   #lastAddresses = "";
@@ -119,11 +122,11 @@ function familiesOf(host: string, isIpv6Only: boolean): (keyof typeof OUTSIDE)[]
 function machineAddresses(): MachineAddress[] {
   try {
     return Object.entries(networkInterfaces()).flatMap(([name, addresses = []]) =>
-      // The label of an alias is "eth0:1".
+      // Strip the suffix of an interface alias, as in "eth0:1".
       addresses.map(({ address, family }) => ({ address, family, device: name.split(":")[0]! }))
     ).filter(({ address }) => !LOCAL_ONLY.test(address));
   } catch {
-    // A unit of systemd may forbid netlink.
+    // Listing the interfaces needs netlink, which a systemd unit may forbid.
     return [];
   }
 }

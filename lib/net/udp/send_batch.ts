@@ -6,7 +6,10 @@ import type { Addressed, BoundSocket, DatagramSocket, UdpKind } from "./datagram
  * end of the tick.
  */
 export const BATCH_MAX = 64;
-/** The minimum number of datagrams worth joining, which costs two more system calls and a copy. */
+/**
+ * The minimum number of datagrams worth sending as one buffer with `UDP_SEGMENT`, which costs two more system calls and
+ * a copy.
+ */
 const JOINED_MIN = 4;
 /** The size limit of a joined send, which is one UDP packet until the kernel splits it. */
 const JOINED_BYTES_MAX = 65_000;

@@ -50,7 +50,7 @@ export function nodeSocketLink(socket: Socket, peer: LocalPeer): StreamLink<Loca
       let taken = 0;
       while (taken < byteCount && socket.writableLength === 0) {
         const end = Math.min(byteCount, taken + WRITE_BYTES_MAX);
-        // A copy, since the link writes over its buffer. Small ones come from Node's pool.
+        // Copy the bytes, because the link reuses its buffer. Small copies come from Node's buffer pool.
         socket.write(Buffer.from(bytes.subarray(offset + taken, offset + end)), onWritten);
         // The peer had already disconnected, so report these bytes as unsent. Their calls can then be retried
         // elsewhere.
@@ -68,7 +68,7 @@ export function nodeSocketLink(socket: Socket, peer: LocalPeer): StreamLink<Loca
     terminate: () => void socket.destroy(),
   };
   const link = new StreamLink(stream, peer, "uds");
-  // Not as a Buffer: its `slice` makes no copy.
+  // Pass a plain Uint8Array, because the link expects `slice` to copy and a Buffer's `slice` does not.
   socket.on("data", (chunk: Buffer) => link.onData(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length)));
   socket.on("error", (error) => link.onClosed(error));
   socket.on("close", () => link.onClosed());

@@ -10,7 +10,10 @@ export const CREDIT_BYTES_MAX = 9;
 
 const UNBOUNDED = 0xffffffff;
 
-/** By kind, the longest payload that makes sense; those of messages (request, response, error, item) are bounded by the reader's own limit. */
+/**
+ * The maximum payload size for each kind of frame. Requests, responses, errors and items are bounded only by the
+ * reader's own limit.
+ */
 const PAYLOAD_BYTES_MAX: readonly number[] = (() => {
   const table: number[] = [];
   table[Kind.request] = UNBOUNDED;

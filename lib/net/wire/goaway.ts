@@ -14,7 +14,10 @@ export interface Goaway {
   message: string;
 }
 
-/** Longest message, in UTF-16 code units: three bytes each leave room for the rest of the payload. */
+/**
+ * The maximum length of a goaway's message, in UTF-16 code units. At three bytes per unit, the rest of the payload
+ * still fits.
+ */
 const MESSAGE_LENGTH_MAX = (GOAWAY_BYTES_MAX - 64) / 3;
 
 /** Appends a whole goaway frame. `lastCallId` is the newest request that was accepted, 0 for none. */

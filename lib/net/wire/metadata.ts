@@ -14,10 +14,10 @@ import { PRIORITIES, type Priority } from "./priority.ts";
 
 /** Longest metadata map, in bytes. */
 export const METADATA_BYTES_MAX = 8 * KIB;
-/** Longest value of a text key; a longer one is ignored. */
+/** The maximum length of a string value in a call's metadata. A longer value is ignored. */
 export const METADATA_TEXT_MAX = ASCII_LENGTH_MAX;
 
-/** Longest value of the key `http`. The other keys fit into the rest of the map. */
+/** The maximum size of the `http` entry in a call's metadata. It leaves room for the other entries. */
 export const HTTP_REQUEST_BYTES_MAX: number = METADATA_BYTES_MAX - 512;
 
 /** The HTTP request behind a call. The key `http` holds it as JSON, which is parsed only if the method asks. */

@@ -2,7 +2,7 @@ import type { MemberState } from "./member_state.ts";
 import type { SnapshotSent } from "./raft_message.ts";
 import type { Snapshot } from "./snapshot.ts";
 
-/** How much of a snapshot a member has. */
+/** The id of the snapshot that a member is receiving, and the number of bytes received so far. */
 export interface PartialSnapshot {
   readonly id: string;
   readonly offset: number;

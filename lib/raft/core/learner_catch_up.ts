@@ -6,7 +6,10 @@
 export class LearnerCatchUp {
   constructor(private targetIndex: number, private sinceMs: number) {}
 
-  /** Looks at the member's progress; true once a round is done that was quick enough. */
+  /**
+   * Returns true once the learner has completed a replication round within `quickMs`. After a slower round, starts the
+   * next one.
+   */
   isDone(matchIndex: number, lastIndex: number, quickMs: number, nowMs: number): boolean {
     if (matchIndex < this.targetIndex) return false;
     const wasQuick = nowMs - this.sinceMs <= quickMs;

@@ -43,7 +43,7 @@ const KINDS = [
 const VERSION = 1;
 const ENTRY_KINDS: readonly EntryKind[] = ["command", "noop", "configuration"];
 const CONFIGURATION_BYTES_MAX = 8_192;
-/** Most messages without entries or pieces of snapshots fit into this. */
+/** The initial buffer size for encoding a Raft message. Most messages without entries or snapshot data fit into it. */
 const USUAL_BYTES = 256;
 const ENTRY_HEADER_BYTES = 13;
 

@@ -18,7 +18,7 @@ export class ReadIndexQueue {
   #waiting: PendingRead[] = [];
   #asked: { readonly round: number; readonly index: number; readonly reads: readonly PendingRead[] } | undefined;
 
-  /** Whether a round has to begin. */
+  /** Whether waiting reads need the leader to start a new round of heartbeats. */
   get needsRound(): boolean {
     return this.#waiting.length > 0 && this.#asked === undefined;
   }
@@ -37,7 +37,10 @@ export class ReadIndexQueue {
     this.#waiting = [];
   }
 
-  /** Gives the reads that the confirmed round proves, and their index. */
+  /**
+   * Removes and returns the reads whose heartbeat round a quorum has answered, with the commit index that they must
+   * wait for.
+   */
   takeConfirmed(
     confirmedRound: number,
   ): { readonly index: number; readonly reads: readonly PendingRead[] } | undefined {

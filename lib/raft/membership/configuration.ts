@@ -11,7 +11,7 @@ export interface Configuration extends Voters<MemberId> {
   readonly outgoing: readonly MemberId[];
   /** The members that replicate the log but do not vote. */
   readonly learners: readonly MemberId[];
-  /** Voters of the old half that become learners when the joint configuration is left. */
+  /** The outgoing voters that become learners when the joint configuration ends. */
   readonly learnersNext: readonly MemberId[];
   /** The learners that become voters as soon as they have caught up. */
   readonly joining: readonly MemberId[];

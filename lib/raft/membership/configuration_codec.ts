@@ -3,7 +3,10 @@ import { type Configuration, membersOf } from "./configuration.ts";
 import { MEMBER_ID_BYTES_MAX, MEMBERS_MAX } from "./membership_limits.ts";
 import type { MemberId } from "./member_id.ts";
 
-/** A bit for each list that has a member: the same id may be in both halves of a joint configuration. */
+/**
+ * The role bits of a member in an encoded configuration. Several may be set, since a member can be both an old and a
+ * new voter of a joint configuration.
+ */
 const BITS = { voters: 1, outgoing: 2, learners: 4, learnersNext: 8, joining: 16 } as const;
 type ListName = keyof typeof BITS;
 const LISTS = Object.keys(BITS) as ListName[];

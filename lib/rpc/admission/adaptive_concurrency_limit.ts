@@ -6,17 +6,25 @@ import { MINUTE, MS, SECOND } from "../../base/mod.ts";
 export const WINDOW = { ms: 100 * MS, calls: 10 };
 /** Latency up to `times` the idle latency, plus `plusMs`, does not count as overload. */
 const TOLERANCE = { times: 2, plusMs: 5 * MS };
-/** A window halves the limit at most. */
+/** The smallest factor applied to the concurrency limit after a measurement window, so the limit at most halves. */
 const GRADIENT_MIN = 0.5;
-/** No limit is set while fewer calls than this run at once. */
+/** The adaptive concurrency limit stays off while fewer calls than this run at once. */
 export const ENGAGED_FROM = 32;
-/** A limit is set after this many slow windows in a row. */
+/** The adaptive concurrency limit turns on after this many consecutive measurement windows with raised latency. */
 const SLOW_WINDOWS = 3;
-/** A limit is lifted after this many windows in a row in which it was not reached. */
+/**
+ * The adaptive concurrency limit is lifted after this many consecutive measurement windows in which it was not reached.
+ */
 const ROOMY_WINDOWS = 20;
-/** A limit is futile if throughput stays below `share` of its earlier value for `windows` windows in a row. */
+/**
+ * A concurrency limit is lifted as futile if throughput stays below `share` of its earlier value for `windows`
+ * consecutive measurement windows.
+ */
 const FUTILE = { windows: 2, share: 0.7 };
-/** How long no limit is set after a futile one. The pause doubles each time, up to `max`. */
+/**
+ * How long the adaptive concurrency limit stays off after it was lifted for reducing throughput. The pause doubles each
+ * time, up to `max`.
+ */
 const PAUSE_MS = { first: 10 * SECOND, max: 5 * MINUTE };
 
 /**
@@ -95,7 +103,7 @@ export class ConcurrencyLimit {
   }
 
   private adjust(meanMs: number, rate: number, running: number, now: number): void {
-    // Calls that were let in under a higher limit are still ending.
+    // Skip this window while calls that were admitted under a higher limit are still running.
     if (running > Math.ceil(this.limit)) return;
     this.restMs = Math.min(meanMs, this.restMs);
     const isReached = this.peak >= this.limit;

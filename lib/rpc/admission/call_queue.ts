@@ -43,7 +43,7 @@ export class CallQueue<W extends Waiting> {
   size = 0;
   /** How many calls were refused. */
   shedCalls = 0;
-  /** By priority, in order of arrival. */
+  /** The waiting calls: one list for each priority, in order of arrival. */
   private readonly lanes: W[][] = PRIORITIES.map(() => []);
   private overloadedUntil = -Infinity;
   private period = { beganAt: -Infinity, size: 0, hasGrown: false };
@@ -65,7 +65,7 @@ export class CallQueue<W extends Waiting> {
       const waitedMs = now - lane[0]!.arrivedAt;
       this.shed(lane.shift()!, Math.min(RETRY_AFTER_MS.max, Math.max(RETRY_AFTER_MS.min, waitedMs / 4)));
     };
-    // Calls of low priority never form a standing queue.
+    // Shed low-priority calls that have waited for `STANDING_MS`, even if the queue is not full.
     while (stands(this.lanes[0]!)) refuseOldest(this.lanes[0]!);
     while (this.size > callsMax && this.lanes.some(stands)) {
       this.onLoss(now);

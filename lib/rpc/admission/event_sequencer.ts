@@ -23,7 +23,10 @@ export class EventSequencer {
 
   constructor(private readonly method: string, private readonly keyOf: (event: unknown) => string | undefined) {}
 
-  /** Throws RESOURCE_EXHAUSTED, as not started, when the window is full. `abandoned` handlers do not count. */
+  /**
+   * Throws RESOURCE_EXHAUSTED, marked as not started, if `EVENTS_AHEAD_MAX` events already run or wait. The `abandoned`
+   * handlers, whose calls have ended, do not count.
+   */
   admit(abandoned: number): void {
     if (this.#keys.size - abandoned < EVENTS_AHEAD_MAX) return;
     throw new CellError(

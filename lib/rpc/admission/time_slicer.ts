@@ -3,7 +3,10 @@ import { CallQueue, type Waiting } from "./call_queue.ts";
 
 /** Handlers compute for this long before the server reads its connections again. */
 export const SLICE_MS = 2 * MS;
-/** Shorter handlers are not counted: a turn of the event loop would cost them more than it gains. */
+/**
+ * The minimum run time of a handler that counts towards a time slice. For shorter handlers, yielding to the event loop
+ * costs more than it gains.
+ */
 const COUNTED_FROM_MS = 0.05 * MS;
 /**
  * The maximum size of a queued request. A larger one makes the server run its queue at once, so that further requests

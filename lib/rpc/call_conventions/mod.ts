@@ -4,10 +4,10 @@
  * context.
  *
  * **An error says whether the call may have run.** `data.started === false` guarantees that the call was not executed:
- * it was refused, it was never sent, or the server's goaway excludes it. Only Cell's own code may set that mark; it is
- * removed when a handler rethrows the error of a nested call (`../server/active_call.ts`). So every layer above may
- * retry such a call without knowing the method. A built-in role that refuses a call in its handler sets the mark with
- * `ownRefusal`.
+ * it was refused, it was never sent, or the server's goaway frame shows that it was not accepted. Only Cell's own code
+ * may set that mark; it is removed when a handler rethrows the error of a nested call (`../server/active_call.ts`). So
+ * every layer above may retry such a call without knowing the method. A built-in service that refuses a call in its
+ * handler sets the mark with `ownRefusal`.
  */
 export {
   DEFAULT_LIMITS,

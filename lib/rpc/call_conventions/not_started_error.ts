@@ -9,7 +9,10 @@ export function notStarted(error: CellError): CellError {
 
 const refusals = new WeakSet<CellError>();
 
-/** Marks the error of a role's handler that has done nothing, so that the caller gets it as not started and may retry. */
+/**
+ * Marks an error with which a built-in service's handler refuses a call before any side effect. The caller receives it
+ * as not started, and may retry.
+ */
 export function ownRefusal(error: CellError): CellError {
   const refusal = notStarted(error);
   refusals.add(refusal);
@@ -21,7 +24,10 @@ export function isOwnRefusal(error: CellError): boolean {
   return refusals.has(error);
 }
 
-/** Returns the error without `data.started`, for an error that comes from another call than the one that it ends. */
+/**
+ * Returns the error without `data.started`. Use it when one call's error is passed on to fail a different call, for
+ * which the flag may be wrong.
+ */
 export function maybeStarted(error: CellError): CellError {
   const { code, message, retryable, data } = error;
   if (typeof data !== "object" || data === null || !("started" in data)) return error;

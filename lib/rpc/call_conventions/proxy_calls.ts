@@ -11,7 +11,10 @@ import type { ServerLimits } from "./call_limits.ts";
  */
 export type ProxyKind = "http" | "tcp";
 
-/** The limits of a server with proxy methods. One gateway has a call for each open WebSocket, all on one connection. */
+/**
+ * The higher call limits of a server that carries HTTP or TCP traffic. A gateway makes one call for each open
+ * WebSocket, all on one connection.
+ */
 export const PROXY_LIMITS: Partial<ServerLimits> = { connectionCallsMax: 32 * 1024, callsMax: 64 * 1024 };
 
 /** Returns the protocol of a proxy method; undefined for an ordinary typed method. */

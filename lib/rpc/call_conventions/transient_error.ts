@@ -1,7 +1,8 @@
 /**
- * An error is transient if the same work may succeed seconds or minutes later. That decides between the retry of an event and its
- * dead letter. `retryable` cannot: it allows a call to be repeated at once, which is wrong for a plain `Error`, for a stopped
- * service, and for a call that has used its retries.
+ * An error is transient if the same work may succeed seconds or minutes later. An event whose handler fails with a
+ * transient error is retried; otherwise it becomes a dead letter. `retryable` cannot serve this purpose, because it
+ * allows an immediate retry. That is wrong for a plain `Error`, for a stopped service, and for a call that has used up
+ * its retries.
  */
 import { CellError, type Code } from "../../base/mod.ts";
 

@@ -30,7 +30,10 @@ export interface RunningCall extends FailedCall {
  * calls.
  */
 export interface CallObserver {
-  /** Returns the time, in milliseconds of `performance.now`, or 0 for a call that it does not time. */
+  /**
+   * Called when a call starts. Returns the start time in milliseconds of `performance.now`, or 0 if the observer does
+   * not time this call.
+   */
   onBegin(): number;
   /** `error` is undefined for a call that succeeded. */
   onEnd(call: RunningCall, error: CellError | undefined): void;

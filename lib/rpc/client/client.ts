@@ -50,7 +50,10 @@ export interface RpcClient {
   servedSchema(): Promise<Schema>;
   /** Fetches the server's counters. With "totals", they include the histogram buckets. */
   stats(detail?: "totals"): Promise<ServerStats>;
-  /** The recorded spans of the server's process that have ended after the span `lastId`; unchecked. */
+  /**
+   * Fetches the dashboard spans that have ended in the server's process after the span `lastId`. The result is not
+   * validated.
+   */
   spans(lastId: string | undefined): Promise<unknown>;
   /**
    * Sends a fresh `hello`, which also requests the CPU and memory use. It has no deadline, and does not keep the
@@ -308,7 +311,8 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
   }
 
   extend({ id }: PendingCall, extraMs: number): void {
-    // An older or draining server refuses, and the call itself then reports its deadline.
+    // Ignore a refusal to extend the deadline, as from an older or draining server. The call then fails at its original
+    // deadline.
     this.reflect("extend", Reflection.extend, [id, extraMs === Infinity ? null : Math.ceil(extraMs)]).catch(ignore);
   }
 
@@ -398,7 +402,7 @@ class Client implements RpcClient, ClientConnectionOwner, PendingCallOwner {
       call.method = reservedMethod(name, index);
       call.begin(REFLECTION_TIMEOUT_MS);
       if (isBackground) this.connection.background = call;
-      // User code may ask while another request is just being written.
+      // Defer the request if user code, such as a getter, has triggered it while another request is being encoded.
       if (this.connection.isEncoding) queueMicrotask(() => this.sendReflection(call));
       else this.sendReflection(call);
     });

@@ -57,7 +57,7 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
   /** Why no further call can be sent; undefined while calls can be. */
   drainingError: CellError | undefined;
 
-  /** Sent and not answered, by call id. */
+  /** The calls that were sent and are not yet answered, by call id. */
   private readonly calls = new CallTable<PendingCall>();
   private readonly sweep = new DeadlineSweep(this.deadlines, () => this.calls.values());
   private waitingForLink: (() => void)[] = [];
@@ -81,7 +81,7 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     this.resolveClosed = resolve;
     this.deadPeerDetector = link.readTcpState && new DeadPeerDetector(this, link);
     this.frames = new ClientFrames(link, owner);
-    // A script ends when its calls are answered, not when its connections are closed.
+    // Unreference the idle link, so that a script can exit once its calls are answered without closing its connections.
     link.unref();
     void link.stopping?.then((why) => this.onRelayStopping(why));
   }
@@ -273,7 +273,8 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
       case Kind.cancel:
         return this.callOf(frame)?.outgoing?.stop();
       case Kind.credit: {
-        // A credit that is no integer is a violation, whatever call it is for.
+        // Decode before looking up the call, because a non-integer credit violates the protocol even if its call has
+        // ended.
         const bytes = readUint(new Cursor(frame.bytes, frame.start, frame.end));
         return this.callOf(frame)?.outgoing?.grant(bytes);
       }

@@ -118,7 +118,10 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
   fixedAt = UNFIXED;
   /** The call's timeout; Infinity if it has none. */
   private limitMs = Infinity;
-  /** When the deadline was fixed, which for calls that are not swept is when they were made. */
+  /**
+   * The time from which the call's timeout counts. It is when the call was made, unless the periodic `DeadlineSweep`
+   * set the deadline later.
+   */
   private startedAt = 0;
   /** Whether the call had to wait before its request was sent. */
   private hasWaited = false;

@@ -4,8 +4,8 @@ import type { KeepAliveOwner } from "./keep_alive.ts";
 
 const CHECK_MS = 1 * SECOND;
 /**
- * A silent peer is pinged after `PING_CHECKS` checks, and disconnected after `SILENT_CHECKS_MAX`. QUIC uses the same
- * two times.
+ * A peer that sends nothing is pinged after `PING_CHECKS` checks, one a second, and disconnected after
+ * `SILENT_CHECKS_MAX`. These match QUIC's keep-alive interval and idle timeout.
  */
 const PING_CHECKS = 5;
 const SILENT_CHECKS_MAX = 15;

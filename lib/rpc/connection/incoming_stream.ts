@@ -3,8 +3,8 @@ import { HEADER_BYTES } from "../../net/wire/mod.ts";
 import { STREAM_WINDOW_BYTES } from "../call_conventions/mod.ts";
 
 /**
- * Credit goes back in portions of this size, so that a small item costs no frame of its own. The sender cannot use credit that
- * the receiver has not yet returned. With larger portions, a relay on a long path runs out of it, and delays all its calls.
+ * A stream's receiver returns flow control credit in portions of this size, so that small items do not each cost a
+ * credit frame. With larger portions, a relay on a high-latency path would run out of credit and delay all its calls.
  */
 const CREDIT_PORTION_BYTES = STREAM_WINDOW_BYTES / 4;
 

@@ -27,7 +27,7 @@ export class KeepAlive {
   private pinged = false;
   /** Whether the current ping was sent by `doubt`. */
   private doubted = false;
-  /** The timeout of a `doubt` that came while there were no calls; 0 if there is none. */
+  /** The timeout of a liveness check (`doubt`) that is deferred until the next call; 0 if there is none. */
   private doubtMs = 0;
   /** How long the peer will have been silent when the timer fires, at least. */
   private silentMs = 0;

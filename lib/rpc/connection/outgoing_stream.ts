@@ -36,7 +36,7 @@ export class OutgoingStream {
   private context: Context | undefined;
   private readonly pacer: StreamPacer | undefined;
 
-  /** With a `window`, the items are those of a proxy method, and also wait for that window. */
+  /** `window` is given for streams of HTTP or TCP data. Their items also wait for the connection's `SendWindow`. */
   constructor(private readonly owner: OutgoingStreamOwner, window?: SendWindow) {
     this.pacer = window && new StreamPacer(window, () => this.wakeUp());
   }
@@ -183,7 +183,10 @@ export class OutgoingStream {
   }
 }
 
-/** Other iterators may not tolerate the second `return` that `for await` adds to that of `stop`. */
+/**
+ * Whether an iterator is a native async generator. Only those are run with `for await`, because other iterators may not
+ * tolerate a second `return` after that of `stop`.
+ */
 function isAsyncGenerator(iterator: object): iterator is AsyncGenerator<unknown> {
   return Symbol.toStringTag in iterator && iterator[Symbol.toStringTag] === "AsyncGenerator";
 }

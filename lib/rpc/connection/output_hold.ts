@@ -1,10 +1,13 @@
 import type { Link } from "../../net/mod.ts";
 
-/** Holds back the output of a service with `[cell.data]` until its writes are copied. `lib/data/gate` implements it. */
+/**
+ * Delays the outgoing messages of a service with replicated data (`[cell.data]`) until its file writes have reached the
+ * replicas. `lib/data/gate` implements it.
+ */
 export interface OutputHold {
   /** The link to use instead of `link`, which must not have been started. */
   wrap(link: Link, side: "server" | "client"): Link;
-  /** Resolves when all writes so far are on the copies. Throws UNAVAILABLE. */
+  /** Resolves when all of the service's file writes so far are replicated. Throws UNAVAILABLE. */
   durable(): Promise<void>;
 }
 

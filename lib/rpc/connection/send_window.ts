@@ -2,13 +2,16 @@ import { KIB, MS, SECOND } from "../../base/mod.ts";
 
 /** The call id of the pings of a `SendWindow`. Those of keep-alive have 0. */
 export const WINDOW_PING_ID = 1;
-/** The minimum size of a piece. A smaller one would cost more in frames and pings than it saves in delay. */
+/**
+ * The minimum size of the pieces into which a bulk stream's items are split. Smaller pieces would cost more in frames
+ * and pings than they save in delay.
+ */
 export const PIECE_BYTES_MIN: number = 8 * KIB;
 /** The window never shrinks below this. */
 const WINDOW_BYTES_MIN = 4 * PIECE_BYTES_MIN;
 /** The initial window. A larger one would build a queue before the base round-trip time is measured. */
 export const FIRST_WINDOW_BYTES: number = 64 * KIB;
-/** The growth in each round trip until the first queue appears. */
+/** The factor by which the send window grows per round trip during slow start, until queueing delay appears. */
 const START_FACTOR = 1.5;
 const PIECES_PER_WINDOW = 8;
 
@@ -19,13 +22,18 @@ const PIECES_PER_WINDOW = 8;
 const QUEUE_SHARE = 2 / 5;
 /** The minimum target delay. On a short path, busy processes delay a pong by this much without any queue. */
 const QUEUE_MS_MIN = 5 * MS;
-/** The base round trip is the shortest of this period and the one before. */
+/**
+ * The length of a measurement period. The base round-trip time is the minimum of the current and the previous period.
+ */
 const PERIOD_MS = 5 * SECOND;
 /** The number of slow rounds at the minimum window after which a delay counts as external, and not as a brief stall. */
 const STUCK_ROUNDS_MAX = 3;
-/** Short streams cause at most one ping in this time. */
+/** The minimum interval between the pings that measure the base round trip when a stream begins. */
 const PROBE_PAUSE_MS = 1 * SECOND;
-/** The window is multiplied by this when slow start ends and once in each period. The empty queue shows the base round trip. */
+/**
+ * The send window is multiplied by this when slow start ends, and once per `PERIOD_MS`. That drains the network queue,
+ * so that the base round trip can be measured.
+ */
 const DRAIN_FACTOR = 0.6;
 
 /**
@@ -48,8 +56,8 @@ export class SendWindow {
   #round = { startMs: -Infinity, rttMs: Infinity, peakBytes: 0 };
   #period = { startMs: -Infinity, rttMs: Infinity, earlierRttMs: Infinity };
   /**
-   * A round trip that even the smallest window did not shorten. Other traffic, jitter or a longer route causes it, so it serves
-   * as the base for a while, or until it is clearly gone. Yielding to it would starve the streams.
+   * A round-trip time that even the smallest window did not shorten, so other traffic, jitter or a longer route causes
+   * it. It temporarily replaces the base round trip, because backing off for it would starve the streams.
    */
   #foreign = { rttMs: 0, untilMs: -Infinity };
 
@@ -124,7 +132,7 @@ export class SendWindow {
     if (factor >= 1) {
       return this.#resize(Math.max(this.#windowBytes, usedBytes * (this.#isStarting ? START_FACTOR : factor)));
     }
-    // Streams that send little have not made the queue.
+    // Do not shrink the window if the streams used little of it, because they did not cause the queueing.
     if (usedBytes < Math.min(this.#windowBytes, 2 * FIRST_WINDOW_BYTES) / 2) return;
     const decrease = this.#isStarting ? DRAIN_FACTOR : factor;
     this.#isStarting = false;

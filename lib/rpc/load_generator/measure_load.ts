@@ -8,7 +8,10 @@ import { Histogram } from "./histogram.ts";
 const WARM_UP_SHARE = 0.2;
 const WARM_UP_MS_MIN = 100 * MS;
 const WARM_UP_MS_MAX = 1 * SECOND;
-/** A method that fails this often from the start is broken, not slow. */
+/**
+ * A load test gives up if this many calls in a row fail from the start, because the method is then broken and not just
+ * slow.
+ */
 const ERRORS_IN_A_ROW_MAX = 100;
 /** When every caller's last call failed and nothing was answered for this share of the time, the service is gone. */
 const SILENT_SHARE_MIN = 0.1;

@@ -1,4 +1,7 @@
-/** An event's id ends in 64 random bits, as 13 digits of base 36. The first of these is at most 3, unless it is the mark. */
+/**
+ * The position in an event's id of the character that marks the event as traced. An id ends in 64 random bits as 13
+ * base-36 digits, the first of which is at most 3, so it never equals `MARK` by chance.
+ */
 const MARK_AT = -13;
 const MARK = "t";
 

@@ -68,7 +68,8 @@ export class OpenSpan {
   /** Ends and records the span. `code` is undefined for a success. */
   end(code: Code | undefined): void {
     const durationMs = performance.now() - this.startedAtMs;
-    // The monotonic clock is finer, but misses a laptop's sleep and a step of the time of day.
+    // Prefer the monotonic clock for the start time, since it is finer. Fall back to the wall clock if they disagree,
+    // as after a laptop's sleep or a clock step.
     const [fineMs, coarseMs] = [performance.timeOrigin + this.startedAtMs, Date.now() - durationMs];
     const startMs = Math.abs(fineMs - coarseMs) < 2 ? fineMs : coarseMs;
     ended.push({ ...this.head, id: this.id, startMs, durationMs, code: code ?? "OK" });

@@ -17,9 +17,9 @@ export interface Canary {
   readonly share: number;
   readonly replaces: readonly number[];
   /**
-   * For a service that the cluster keeps: the species of the release that the canary replaces. Callers of that species
-   * send it the share at any distance. It overrides `replaces`, because a node's release numbers differ from the
-   * cluster's.
+   * Set if the cluster places the service: the schema fingerprint (species) of the release that the canary replaces.
+   * Callers of that schema send the canary its share, however far away it is. It overrides `replaces`, because a node's
+   * release numbers differ from the cluster's.
    */
   readonly species?: string | undefined;
 }

@@ -13,8 +13,8 @@ export class InstanceProber {
   constructor(private readonly pool: Pool) {}
 
   /**
-   * Picks an instance as for a call, and asks for its counters instead. The pick counts as a call that took the round trip
-   * plus what the instance says its calls take.
+   * Picks an instance as for a call, but requests only its statistics. The balancer records this as a call whose
+   * latency is the round trip plus the instance's reported call latency.
    */
   async probe(): Promise<void> {
     const { balancer, clock } = this.pool.traffic;

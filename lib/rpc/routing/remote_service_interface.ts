@@ -46,7 +46,10 @@ export interface RemoteCallOptions {
   span?: string;
   /** For "consistent-hash": the call's key, in place of the one in its arguments. */
   key?: string;
-  /** From 0 to below 1. While a release is on trial, all calls with the same lot go to the same release. */
+  /**
+   * A number in [0, 1) that assigns the call to the old or the new release during a canary or rollout. All calls with
+   * the same number go to the same release.
+   */
   trialLot?: number;
   /** See `RoutingOptions`. */
   attempts?: number;

@@ -20,7 +20,7 @@ export interface InstanceRoute {
   ejectedUntil: number | null;
   ejections: number;
   weight: number;
-  /** Whether its release is on trial, and gets a fixed share. */
+  /** Whether the instance runs a new release that may still be rolled back, and so gets a fixed share of the calls. */
   isOnTrial: boolean;
   picks: number;
   /** The instance's fraction of the picks among the connected instances, from 0 to 1. */
@@ -34,7 +34,7 @@ export interface MethodRoute {
   p50Micros: number;
   p95Micros: number;
   p99Micros: number;
-  /** Ascending: the longest duration of a bucket, and how many calls are in it. */
+  /** The latency histogram in ascending order: each bucket's upper bound, and its number of calls. */
   histogram: [micros: number, calls: number][];
 }
 

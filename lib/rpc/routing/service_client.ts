@@ -78,7 +78,7 @@ export class ServiceClient implements RemoteService {
     return this.#ask("asking for the schema of", (client) => client.isStream(method), method);
   }
 
-  /** The first attempt on a connection that exists costs little more than the call itself. */
+  /** Calls a method. The first attempt on an existing connection takes a fast path with almost no routing overhead. */
   call(method: string, args: readonly unknown[], options?: RemoteCallOptions): Promise<unknown> {
     const { endpointSet, traffic } = this.#pool;
     if (!Array.isArray(args)) return Promise.reject(this.#noArray(method));

@@ -51,26 +51,32 @@ export interface Endpoint {
  */
 export type SearchScope = "near" | "everywhere";
 
-/** The species and the canary of a kept service that has more than one release running. */
+/** The schema versions (species) and the canary of a service that the cluster runs in more than one release. */
 export interface KeptSpecies {
-  /** The species that run or sleep side by side; empty if there is only one. */
+  /**
+   * The fingerprints of the schemas that are deployed side by side, whether running or scaled to zero; empty if there
+   * is only one.
+   */
   readonly species: readonly string[];
   /**
-   * The species that serve callers without types of their own: the newest release's, and during a roll-out also that
-   * of the release before. The nodes' release numbers cannot tell, because each node has its own.
+   * The schema fingerprints for callers that were not compiled against a schema: the newest release's and, during a
+   * rollout, the previous release's. Release numbers cannot identify them, because each node has its own numbering.
    */
   readonly newest?: readonly string[] | undefined;
   /** The current canary, until it has passed or failed. */
   readonly canary?: KeptCanary | undefined;
 }
 
-/** The canary of a kept service. */
+/** A canary release of a service that the cluster places on nodes. */
 export interface KeptCanary {
   readonly share: number;
   readonly species: string;
-  /** The species that it replaces. */
+  /** The schema fingerprint of the release that the canary replaces. */
   readonly replaces: string;
-  /** The cluster's numbers of the canary and of the release before. A node's own numbers are no lower. */
+  /**
+   * The cluster-wide release numbers of the canary and of the release that it replaces. A node's own numbers for them
+   * are equal or higher.
+   */
   readonly release: number;
   readonly replacedRelease: number;
   /** The id of the canary's node, once that node has started it. */
@@ -86,13 +92,16 @@ export interface Directory {
    * names, UNAVAILABLE while all instances are starting or stopping, and the error of a failed start.
    */
   find(service: string, reach?: SearchScope): Promise<Endpoint[]>;
-  /** Returns a service's species and canary from local data; undefined if it has neither old species nor a canary. */
+  /**
+   * Returns a service's deployed schema versions and its canary, from local data; undefined if it has one version and
+   * no canary.
+   */
   keptSpecies?(service: string): KeptSpecies | undefined;
   /** From now on, lists no proxy in place of this machine's instances. The caller uses options that a proxy would lose. */
   avoidProxies?(): void;
   /**
-   * Returns the instances of one of `keptSpecies`, starting it if it sleeps. Empty if no agent can be asked. Throws
-   * like `find`.
+   * Returns the instances of one schema version from `keptSpecies`, starting one if none runs. Empty if no agent can be
+   * asked. Throws like `find`.
    */
   wake?(service: string, species: string): Promise<Endpoint[]>;
   /** Registers a listener for changes of the result of `list`. Absent if the directory gets no change notifications. */

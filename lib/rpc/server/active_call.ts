@@ -133,7 +133,10 @@ export class ActiveCall
     this.fixedAt = (this.arrivedAt === UNTIMED ? now : this.arrivedAt) + this.limitMs;
   }
 
-  /** Work that goes on after the answer has no deadline. */
+  /**
+   * Whether the call has no deadline: either none was set, or the call has been answered and only background work
+   * continues.
+   */
   private get isEndless(): boolean {
     return (this.isOver && this.abortReason === undefined) || this.deadlineAt === Infinity;
   }
@@ -437,7 +440,8 @@ export class ActiveCall
 function invoke(call: ActiveCall): unknown {
   const { fn, self } = call.served.handler;
   const args = call.takeArgs() as never[];
-  // `apply` copies the arguments in the runtime, and keeps the compiler from seeing into the function.
+  // Use `call` for a single argument, because `apply` copies the arguments and hides the function from the optimizing
+  // compiler.
   return args.length === 1 ? fn.call(self, args[0]!) : fn.apply(self, args);
 }
 
@@ -462,7 +466,7 @@ export function handlerError(thrown: unknown): CellError {
     if (isOwnRefusal(error)) return error;
     const { code, message, retryable, data } = error;
     const isWellFormed = CODES.includes(code) && typeof message === "string" && typeof retryable === "boolean";
-    // A mark "not started" refers to a nested call. This call did start.
+    // Remove any "not started" mark: it came from a nested call, and this call did start.
     const told = maybeStarted(
       isWellFormed ? passedOn(error) : new CellError("UNKNOWN", String(message), { data, cause: error }),
     );
@@ -472,7 +476,10 @@ export function handlerError(thrown: unknown): CellError {
   }
 }
 
-/** Like `handlerError` for an event, where `retryable` decides between another attempt and the dead letters. */
+/**
+ * Like `handlerError`, for an event handler. The result's `retryable` decides whether the event is delivered again or
+ * becomes a dead letter.
+ */
 export function deliveryError(thrown: unknown): CellError {
   const { code, message, data, cause } = handlerError(thrown);
   const retryable = isTransient(thrown);

@@ -459,7 +459,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
   /** Sends a call's last frame, and then does the bookkeeping while the frame travels. */
   private finish(call: ActiveCall, errorCode: Code | undefined): void {
     this.commit();
-    // A link that breaks in the commit has ended its calls.
+    // The call may already be over, because a link that breaks during the commit ends all its calls.
     if (!call.isOver) call.close(errorCode);
   }
 

@@ -136,7 +136,10 @@ export class ServerFrames {
   }
 }
 
-/** A result that does not fit its type is a bug of the service, not of the caller. */
+/**
+ * Converts an error from encoding a result into the caller's error. A result that does not match its type is the
+ * service's bug, not the caller's.
+ */
 function mismatch(thrown: unknown): CellError {
   if (thrown instanceof CellError && thrown.code !== "INVALID_ARGUMENT") return thrown;
   const message = thrown instanceof Error ? thrown.message : String(thrown);

@@ -99,7 +99,10 @@ export class ServerReflection {
     };
   }
 
-  /** Spans name other services and their paths, which a sandboxed service or another cluster must not learn. */
+  /**
+   * Returns this process's recorded spans after `lastId`. Sandboxed services and other clusters may not read them,
+   * because spans name other services and their paths.
+   */
   private spans(peer: Peer, lastId: unknown): RecordedSpan[] {
     if (peer.kind === "process" && this.server.originOf?.(peer)?.isSandboxed === false) return spansAfter(lastId);
     const message = "reading spans: only processes of this machine that are in no sandbox may do that";

@@ -46,7 +46,9 @@ export class ServedMethod {
   private readonly mayWait: boolean;
   readonly hasStreams: boolean;
   readonly proxyKind: ProxyKind | undefined;
-  /** Whether its durations are latencies. How long a stream lasts says nothing of the server's load. */
+  /**
+   * Whether the method's call durations count as latencies. A stream's duration says nothing about the server's load.
+   */
   readonly hasLatency: boolean;
   /**
    * The concurrency limiter. It exists with `maxConcurrency` or, if the server sheds load, after the first asynchronous

@@ -34,7 +34,10 @@ const LATENCY_STALE_MS = 2 * SECOND;
 /** The largest value of the header's latency field. */
 const LATENCY_MICROS_MAX = 0xffffffff;
 
-/** Refusals that count as failed calls. After the others a client negotiates, or goes to another instance. */
+/**
+ * The error codes of refused requests that count as failed calls. With any other code, the client negotiates the schema
+ * or tries another instance.
+ */
 const COUNTED_REFUSALS: ReadonlySet<Code> = new Set(["INVALID_ARGUMENT", "PERMISSION_DENIED", "RESOURCE_EXHAUSTED"]);
 
 /** An entry for the service's log. */
@@ -149,7 +152,7 @@ export class Server implements RpcServer, LoadReport {
   /** See `ServerStats.unanswered`. */
   unanswered = 0;
 
-  /** By index. */
+  /** The server's methods, by their index in the schema. */
   private readonly methods: ServedMethod[];
   private readonly connections = new Set<ServerConnection>();
   /** The calls of closed connections that `takeCallsByNode` has not returned yet. */
@@ -242,7 +245,8 @@ export class Server implements RpcServer, LoadReport {
 
   reconnectSocketClients(why: string): void {
     for (const connection of [...this.connections]) {
-      // The agent would deliver no further event until the running handlers had ended.
+      // Skip the agent's connection: after a goaway, it would deliver no further event until the running handlers had
+      // ended.
       if (connection.link.transport !== "uds" || connection.callerClaiming(undefined).service === NUCLEUS) continue;
       connection.goaway("idle", why);
     }
@@ -427,7 +431,10 @@ export class Server implements RpcServer, LoadReport {
   }
 }
 
-/** Whether somebody waits for a call, so that its round trip matters. */
+/**
+ * Whether a real caller waits for this call, so that its round trip matters. Event deliveries and health checks do not
+ * count.
+ */
 function isFromCaller({ event, isHealthCheck }: ActiveCall): boolean {
   return event === undefined && !isHealthCheck;
 }

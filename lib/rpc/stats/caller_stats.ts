@@ -6,7 +6,7 @@ import { LatencyHistogram } from "./latency_histogram.ts";
  * takes 2 KB.
  */
 export const CALLERS_MAX = 128;
-/** No service has a longer name. */
+/** The maximum length of a caller's name that gets its own statistics. No valid service name is longer. */
 const NAME_LENGTH_MAX = 64;
 const OTHERS = "*";
 

@@ -65,7 +65,10 @@ export class OtlpTracer implements Tracer {
   }
 }
 
-/** One side of a call. It holds no arguments, results or messages of errors: these are the users' data. */
+/**
+ * The client's or the server's trace span of one call. It holds no arguments, results or error messages, which are user
+ * data.
+ */
 class CallSpan implements Span {
   readonly #context: TraceContext;
   readonly #startedAtMs = performance.now();

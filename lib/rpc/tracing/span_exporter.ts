@@ -110,7 +110,8 @@ export class SpanExporter {
       return { why: (error as Error).message, isRetried: false };
     }
     try {
-      // User code may have wrapped the global fetch to trace it. A redirection would take the headers elsewhere.
+      // Use `Bun.fetch`, because user code may have wrapped the global `fetch` to trace it. Follow no redirects, which
+      // would send the headers to another host.
       const response = await Bun.fetch(url, {
         method: "POST",
         headers,
@@ -154,7 +155,10 @@ export class SpanExporter {
   }
 }
 
-/** Undefined if the collector has taken the whole batch without a warning. OTLP forbids a retry after a partial success. */
+/**
+ * Returns the failure or warning in a collector's response; undefined if it accepted the whole batch. OTLP forbids a
+ * retry after a partial success.
+ */
 async function failureIn(response: Response, sent: Headers): Promise<Failure | undefined> {
   const { rejectedSpans, reason } = await readCollectorAnswer(response, sent);
   const told = reason === "" ? "" : ` (${reason})`;

@@ -44,7 +44,10 @@ function read(file: PemFile): string {
   }
 }
 
-/** The path is not shown: somebody may have put the key itself into the variable. */
+/**
+ * Returns an error about a PEM file that names only its environment variable. The value is omitted, because a user may
+ * have set it to the key itself instead of a path.
+ */
 function problem({ variable }: PemFile, why: string): Error {
   return new Error(`${variable}: ${why}`);
 }

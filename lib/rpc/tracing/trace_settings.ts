@@ -22,7 +22,10 @@ export interface TraceSettings {
   readonly resource: Record<string, string>;
 }
 
-/** A sampler without a share takes it from OTEL_TRACES_SAMPLER_ARG. */
+/**
+ * The supported values of OTEL_TRACES_SAMPLER. A sampler without a `share` takes its sampling ratio from
+ * OTEL_TRACES_SAMPLER_ARG.
+ */
 const SAMPLERS = new Map<string, { readonly share?: number; readonly followsCaller: boolean }>([
   ["parentbased_traceidratio", { followsCaller: true }],
   ["traceidratio", { followsCaller: true }],
@@ -39,7 +42,7 @@ const SAMPLERS = new Map<string, { readonly share?: number; readonly followsCall
 export function readTraceSettings(env: Variables, warn: (text: string) => void): TraceSettings | undefined {
   const text = (name: string): string => env[name]?.trim() ?? "";
   const word = (name: string): string => text(name).toLowerCase();
-  /** The variable for traces wins over the one for all signals. */
+  /** OTEL_EXPORTER_OTLP_TRACES_* overrides the general OTEL_EXPORTER_OTLP_* variable. */
   const otlp = (key: string): string =>
     text(`OTEL_EXPORTER_OTLP_TRACES_${key}`) === "" ? `OTEL_EXPORTER_OTLP_${key}` : `OTEL_EXPORTER_OTLP_TRACES_${key}`;
   const number = (name: string, usual: number, least: number, most: number): number => {
@@ -94,7 +97,10 @@ export function readTraceSettings(env: Variables, warn: (text: string) => void):
   };
 }
 
-/** The endpoint for all signals is a base; the one for traces is used as it is. */
+/**
+ * Parses the collector's URL. The general OTLP endpoint (`isBase`) gets the path for traces appended; the
+ * traces-specific endpoint is used unchanged.
+ */
 function endpointUrl(text: string, isBase: boolean): URL | undefined {
   const url = URL.parse(text.includes("://") ? text : `http://${text}`);
   if (url === null || !["http:", "https:"].includes(url.protocol)) return undefined;

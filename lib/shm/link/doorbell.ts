@@ -16,7 +16,10 @@ const ITEMS_PER_CLOCK_READ = 8;
 const producers = new Set<RingProducer>();
 let isExiting = false;
 
-/** No microtask runs after an exit, so the held records are published here. The socket's end wakes the other side. */
+/**
+ * Publishes the pending ring records at process exit, when no microtask would do it any more. The closing socket then
+ * wakes the peer.
+ */
 function onExit(): void {
   isExiting = true;
   for (const producer of producers) producer.endBurst();

@@ -195,7 +195,7 @@ export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, 
     this.isQuiet = false;
     this.isAwaited = true;
     this.control.ref();
-    // The request may have been committed already.
+    // Start polling for the answer, because the request may have been sent before this `ref`.
     if (!this.isAwake && this.#producer !== undefined) this.options.poller.expect(this);
   }
 
@@ -215,7 +215,7 @@ export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, 
     if (this.#isClosed) return;
     if (producer.queuedBytes === 0) return this.control.close(error);
     this.#lingerTimer = setTimeout(() => this.destroy(error), CLOSE_LINGER_MS);
-    // A paused socket would notice neither the doorbell nor the peer's disconnect.
+    // Resume the socket. While paused, it would notice neither the peer's wake-up signal nor its disconnect.
     this.control.resume();
     this.options.poller.wake(this);
   }
@@ -407,8 +407,9 @@ export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, 
   }
 
   /**
-   * Whether the link cannot receive the doorbell. Between "accept" and "switch", a server writes to its ring but still
-   * reads from the socket. If that is paused, the doorbell for free space is stuck behind unread frames.
+   * Whether the link cannot receive its peer's wake-up signals. Midway through the upgrade, a server writes to its ring
+   * but still reads from the socket. If the socket is paused, the signal for free ring space is stuck behind unread
+   * frames.
    */
   get #missesDoorbell(): boolean {
     return this.#isPaused && this.#consumer === undefined && !this.#isClosing;

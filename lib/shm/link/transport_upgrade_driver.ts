@@ -7,7 +7,10 @@ import { ClientUpgrade, ServerUpgrade, type UpgradeAction, writeUpgrade } from "
 
 /** A client requests shared memory after this many frames. A command that makes a single call sends fewer. */
 export const MOVE_AFTER_FRAMES = 8;
-/** How long memory stays reserved for a client between the challenge and its offer. */
+/**
+ * How long a server reserves shared memory for a client in the upgrade handshake, from its challenge until the client's
+ * offer.
+ */
 const RESERVED_MS = 1 * SECOND;
 
 /** The options of an `UpgradeDriver`, for a client or a server. */
@@ -30,7 +33,10 @@ export type UpgradeDriverOptions =
     | {
       readonly role: "server";
       readonly budget: MemoryBudget;
-      /** A folder for mailboxes: the socket's, or one below it. */
+      /**
+       * The folder in which the server creates sockets to receive shared memory descriptors: the listening socket's
+       * folder, or one below it.
+       */
       readonly ownFolder: string;
     }
   );

@@ -1,6 +1,9 @@
 import { assert, KIB, MIB } from "../../base/mod.ts";
 
-/** The control words have a page of their own; the rings' bytes follow it. */
+/**
+ * The size of the page at the start of a shared memory segment that holds the rings' positions and flags. The rings'
+ * data follows it.
+ */
 export const CONTROL_BYTES = 4 * KIB;
 /** The initial size of a ring: enough for hundreds of small calls, and small enough for hundreds of connections. */
 export const RING_BYTES_INITIAL = 32 * KIB;

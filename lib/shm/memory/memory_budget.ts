@@ -3,7 +3,10 @@ import { RING_BYTES_INITIAL, RING_BYTES_MAX, segmentBytes } from "./layout.ts";
 
 /** The limit on the shared memory of all connections of one server process, with all rings at their full size. */
 export const SHARED_BYTES_MAX = 256 * MIB;
-/** One connection may have this share of what is left, so that the 257th still gets some. */
+/**
+ * The fraction of a server's remaining shared memory budget that one new connection may reserve. It leaves memory for
+ * more than 256 connections.
+ */
 const SHARE = 1 / 64;
 
 /**

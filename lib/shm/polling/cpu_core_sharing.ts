@@ -5,8 +5,8 @@ const HANDOVER_MS_MIN = 0.0015 * MS;
 /** If the core comes back within this time, the other process is also spinning, and is most likely the peer. */
 const HANDOVER_MS_MAX = 0.1 * MS;
 /**
- * Both sides are assumed to share a core after a random number of handovers, from this to four times this, within
- * `WINDOW_MS`.
+ * The minimum number of yields to another spinning process within `WINDOW_MS` after which this process tries to move to
+ * an idle core. The actual threshold is random, up to four times this.
  */
 export const HANDOVERS_MIN = 8;
 const WINDOW_MS = 1 * MS;
@@ -20,7 +20,7 @@ const BUSY_STAY_MS = 2 * MS;
  * time slice.
  */
 export const STAY_FACTOR = 10;
-/** The longest pause between migrations, and the pause after a failed one. */
+/** The longest pause between two moves of this process to another CPU core, and the pause after a failed move. */
 const STAY_MS_MAX = 1 * SECOND;
 
 /** The system calls by which a process changes its core; tests give their own. */

@@ -90,7 +90,7 @@ export class Poller {
   };
   readonly #pollAll = () => this.#retire(this.#rounds());
 
-  /** Shared by all code in this process that spins. */
+  /** Yields the CPU core to the peer. All code in this process that busy-waits shares this object. */
   readonly core: CoreSharing;
 
   constructor(private readonly host: PollerHost = HOST) {
@@ -124,7 +124,7 @@ export class Poller {
     if (!this.#isScheduled && !this.#inTurn) this.#schedule();
   }
 
-  /** Handles the doorbell. It polls in a microtask, once for all rings that arrived together. */
+  /** Handles a wake-up signal from the peer. It polls in a microtask, once for all signals that arrived together. */
   answer(polled: Polled): void {
     if (!polled.isAwake) polled.spinPolicy.onDoorbell();
     this.#markAwake(polled);

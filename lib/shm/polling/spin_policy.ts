@@ -3,39 +3,42 @@ import { KIB, MIB, MS } from "../../base/mod.ts";
 /** How long to spin. A connection is spun for only while its data usually arrives within this time. */
 export const SPIN_MS = 0.02 * MS;
 /**
- * How long to spin and poll in total before sleeping. A reply by doorbell takes 10 us if both sides share a core and 60
- * us otherwise; with a shorter wait, the policy would never learn that polling pays.
+ * How long to spin and poll for data before sleeping. A reply from a sleeping peer takes 10 us if both sides share a
+ * core and 60 us otherwise; with a shorter wait, the policy would never learn that polling pays.
  */
 export const WAIT_MS = 0.1 * MS;
 /**
- * The credit for longer waits that each timely arrival earns. It is less than the CPU time that the saved doorbell
- * would cost each side.
+ * The credit for longer busy-waits that a connection earns each time data arrives while it polls. It is less than the
+ * CPU time that a wake-up through the socket would have cost each side.
  */
 const SAVED_MS = 0.005 * MS;
 /**
- * The maximum credit: enough for several delays in a row, such as a garbage collection, a compilation and the peer's
- * wake-up after them.
+ * The maximum credit that a connection can save for longer busy-waits. It covers several delays in a row, such as a
+ * garbage collection, a compilation and the peer's wake-up after them.
  */
 const CREDIT_MS_MAX = 8 * MS;
 /**
- * The fraction of the credit by which one wait is extended. Polling through a whole garbage collection was no faster
- * than sleeping.
+ * The fraction of a connection's saved credit by which one busy-wait is extended. Polling through a whole garbage
+ * collection was no faster than sleeping.
  */
 const CREDIT_SHARE = 1 / 32;
 /** The size from which a message counts as large. Copying it and collecting its garbage sometimes takes long. */
 const LARGE_BYTES = 64 * KIB;
 /** The extra wait per byte recently sent or received, which is the time that the peer needs to copy it. */
 const WAIT_MS_PER_BYTE = (0.5 * MS) / MIB;
-/** The upper limit of one wait. */
+/** The maximum duration of one busy-wait for data in shared memory. */
 const WAIT_MS_MAX = 1 * MS;
-/** Weight of one pause in the moving average. */
+/** The weight of the latest gap between arrivals in their moving average. */
 const GAP_WEIGHT = 1 / 8;
 /**
- * The number of doorbells to sleep through after a wasted wait, before polling again. It doubles with each wasted wait
- * that the credit does not cover.
+ * After a busy-wait without data, a connection relies on this many wake-ups through the socket before it polls again.
+ * The number doubles with each further wasted wait that its credit does not cover.
  */
 const DOORBELLS_MIN = 1;
-/** The limit of that back-off. With it, wasted waits are too rare to affect the 99th percentile. */
+/**
+ * The maximum number of wake-ups through the socket before a connection tries busy-waiting again. At this rate, wasted
+ * waits are too rare to affect the 99th percentile.
+ */
 const DOORBELLS_MAX = 1024;
 
 /**
@@ -91,7 +94,8 @@ export class SpinPolicy {
       this.#creditMs = Math.min(this.#creditMs + SAVED_MS, CREDIT_MS_MAX);
       return;
     }
-    // The process may have yielded and got the core back too late. Had it slept, it would have been woken in time.
+    // Charge a late arrival like a wasted wait. The process may have yielded and got the core back late, whereas a
+    // sleeping process would have been woken in time.
     if (!this.#pay(pauseMs)) this.#distrust();
   }
 

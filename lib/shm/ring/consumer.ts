@@ -25,7 +25,10 @@ export class RingConsumer {
   private readonly bytes: Uint8Array<ArrayBuffer>;
   /** The same memory, for records' headers. */
   private readonly headers: Int32Array<ArrayBuffer>;
-  /** The last record that came as a copy, and the same memory in words. */
+  /**
+   * A private buffer for the last small record that was read from the inline copy beside `tail`, as bytes and as 32-bit
+   * words.
+   */
   private readonly copyBytes = new Uint8Array(COPY_BYTES_MAX);
   private readonly copyWords = new Int32Array(this.copyBytes.buffer);
   private readonly bytesMax: number;

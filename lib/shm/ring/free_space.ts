@@ -42,7 +42,8 @@ export class RingSpace {
 
   /** Makes all records before `tail` visible to the consumer. */
   protected publish(tail: number): void {
-    // Clear the stamp, or it could match another record after the positions wrap around.
+    // Invalidate the inline copy of the last small record. Its stamp could otherwise match another record after the
+    // positions wrap around.
     this.words[Word.stamp] = 0;
     this.storeTail(tail);
   }
@@ -73,7 +74,7 @@ export class RingSpace {
     return this.capacity - ((this.tail - this.head) | 0);
   }
 
-  /** Bytes up to the end of the lap. */
+  /** Returns the number of bytes from the write position to the end of the ring buffer. */
   protected rest(): number {
     return this.capacity - (this.tail & (this.capacity - 1));
   }
@@ -101,7 +102,9 @@ export class RingSpace {
     }
   }
 
-  /** Skips the lap's rest, which must be free. */
+  /**
+   * Writes `marker`, which tells the consumer to skip to the end of the ring buffer. The skipped bytes must be free.
+   */
   protected endLap(marker: number): void {
     const { capacity, tail } = this;
     const offset = tail & (capacity - 1);

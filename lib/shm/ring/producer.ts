@@ -141,7 +141,8 @@ export class RingProducer extends RingSpace {
     if (!writer.inPlace && writer.sent < writer.start) return writer.compact();
     const isLarge = length > this.capacity >> 2;
     if (isLarge) this.wantCapacity(length * 4);
-    // After a large message the next one is likely to be as large, and would have to move out of the ring.
+    // After a large message, encode the next one in the heap. It is likely to be as large, and would outgrow its place
+    // in the ring.
     if (isLarge || !this.findPlace()) writer.enterHeap();
   }
 

@@ -1,10 +1,12 @@
 /**
- * A small record that is published alone is also copied beside `tail`. The consumer then gets both with one cache line, and
- * the ring's own lines stay with the producer. The record is in the ring all the same, so either side may ignore the copy.
+ * A cache optimization: a small record that is published alone is also copied next to the ring's `tail` word. The
+ * consumer then gets both with one cache line transfer, and the ring's data lines stay in the producer's cache. The
+ * record is still in the ring, so either side may ignore the copy.
  *
- * The next copy may overwrite this one while it is read. So the producer exchanges the stamp before it writes, and the consumer
- * exchanges it after it has read. A consumer that gets the stamp that it expects came first: its exchange releases its reads,
- * and the producer's exchange acquires them. A load in place of either exchange would not order them on ARM.
+ * The next copy may overwrite this one while it is being read. A stamp word identifies the copied record: the producer
+ * atomically exchanges it before it writes, and the consumer exchanges it after it has read. If the consumer gets the
+ * expected stamp, its read finished first: its exchange releases its reads, and the producer's exchange acquires them.
+ * A plain load in place of either exchange would not order them on ARM.
  */
 import { assert } from "../../base/mod.ts";
 import { RECORD_ALIGNMENT, recordBytes, RING_BYTES_MAX, Word } from "../memory/mod.ts";
@@ -15,7 +17,10 @@ import { RECORD_ALIGNMENT, recordBytes, RING_BYTES_MAX, Word } from "../memory/m
  */
 export const COPY_BYTES_MAX = (Word.head - Word.copy) * Int32Array.BYTES_PER_ELEMENT;
 
-/** A stamp has the record's length in its low byte, and above it the low bits of the position where the record ends. */
+/**
+ * Masks the record's length in the stamp word that identifies an inline copy. The higher bits hold the low bits of the
+ * record's end position.
+ */
 const LENGTH_MASK = 0xff;
 const POSITION_SHIFT = 5;
 

@@ -1,6 +1,9 @@
 import type { RingMemory } from "../memory/mod.ts";
 
-/** A ring is cut into this many parts: frames are encoded in views that end where a part does. */
+/**
+ * The number of equal parts into which a ring is divided. The views for encoding frames end only at these boundaries,
+ * so few views need to be cached.
+ */
 const PARTS = 8;
 
 /** A range of the ring from its first byte on. */

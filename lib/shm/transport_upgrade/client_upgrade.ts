@@ -27,7 +27,10 @@ type State =
   | { readonly name: "onSocket" }
   | { readonly name: "broken" };
 
-/** The two sides may have read the secret from different homes, or before and after it was replaced. */
+/**
+ * The error message for a server that fails to prove the shared secret. The two sides may have read it from different
+ * homes, or before and after it was replaced.
+ */
 const WRONG_PROOF =
   "the server's proof is wrong: it has another secret than keys/local.key in this process's home of " +
   "Cell. Use one CELL_HOME for both, or restart the service.";

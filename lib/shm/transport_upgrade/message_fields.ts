@@ -6,7 +6,10 @@ import { RING_BYTES_INITIAL, RING_BYTES_MAX } from "../memory/mod.ts";
 export const UPGRADE_VERSION = 1;
 /** Matches the name of named shared memory. `lib/host/sys` checks it more strictly. */
 const MEMORY_NAME = /^\/cell-[A-Za-z0-9_-]{1,24}$/;
-/** A path that stays in the folder of the server's socket, or below it. */
+/**
+ * Matches a valid relative path of the socket to which a client sends its memory descriptor. The path cannot leave the
+ * folder of the server's socket.
+ */
 const MAILBOX_NAME = /^(?:\.?[\w@-][\w@.-]*\/){0,4}[0-9a-f]{16}\.mailbox$/;
 
 /** Whether a value is a valid maximum ring size: a power of two within the layout's bounds. */

@@ -38,12 +38,12 @@ export interface UpgradeOffer {
   readonly ringBytesMax: number;
 }
 
-/** The server has mapped the memory: its next frame is in its ring. */
+/** The server's message that it has mapped the shared memory. It sends all further frames through its ring. */
 export interface UpgradeAccept {
   readonly step: "accept";
 }
 
-/** The client's next frame is in its ring. */
+/** The client's last upgrade message. It sends all further frames through its ring. */
 export interface UpgradeSwitch {
   readonly step: "switch";
 }

@@ -13,7 +13,7 @@ export async function deletePrefix(client: StoreClient, prefix: string): Promise
   let count = 0;
   for (;;) {
     const { items, has_more } = await client.range({ prefix, keys_only: true, limit: PART });
-    // The last key of the page is the first one of the next part.
+    // `to` is exclusive, so the page's last key is deleted by the next request.
     const part = has_more ? { from: items[0]!.key, to: items.at(-1)!.key } : { prefix };
     const deleted = await client.delete(part);
     count += deleted.count;

@@ -29,8 +29,8 @@ export class RenewingLease {
   }
 
   /**
-   * Gets a lease. Its time counts from the request, so one that was granted after a long wait has little left. Such a lease has no
-   * keys yet, so this lets it expire and asks for another one. Throws DEADLINE_EXCEEDED if the store stays that slow.
+   * Acquires a lease. Its TTL counts from the request, so a lease that was granted after a long wait has little time
+   * left; this then lets it expire and requests another. Throws DEADLINE_EXCEEDED if the store stays that slow.
    */
   static async get(client: Pick<StoreClient, "ask">, ttlMs: number): Promise<RenewingLease> {
     for (let attempt = 1;; attempt++) {

@@ -98,7 +98,7 @@ export class StoreClient implements AsyncDisposable {
    */
   async openSession(): Promise<number> {
     this.#session ??= this.ask("session", {}).then(({ session }) => session, (error) => {
-      // The next write asks again.
+      // Forget the failed attempt, so that the next write tries to open a session again.
       this.#session = undefined;
       throw error;
     });
@@ -193,7 +193,7 @@ export class StoreClient implements AsyncDisposable {
 export function isSilence(error: unknown): boolean {
   const { code, data } = toCellError(error);
   if (code === "UNAVAILABLE" || code === "DEADLINE_EXCEEDED") return true;
-  // All members are away for the moment.
+  // A NOT_FOUND for a call that never started means that no member is reachable at the moment.
   return code === "NOT_FOUND" && (data as { started?: boolean } | undefined)?.started === false;
 }
 

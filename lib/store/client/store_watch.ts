@@ -12,7 +12,7 @@ const PAUSE_MS_MAX = 2 * SECOND;
 
 /** The options of `watchKeys`. */
 export interface WatchOptions {
-  /** The first revision. @default the next one */
+  /** The first revision whose changes are delivered. @default the store's next revision */
   fromRevision?: number | undefined;
   /** Ends the watch. */
   signal?: AbortSignal | undefined;

@@ -13,15 +13,16 @@ export function newGroupName(cluster: string | undefined): string {
 export type Succession = "recovered" | "deployed";
 
 /**
- * Names a store that takes the place of the earlier ones of its cluster: "CLUSTER.-COUNTDOWN.SUCCESSION.UUID". The name sorts
- * before theirs, and before that of a successor with a smaller first revision. So `chosenGroup` prefers it in every release.
+ * Returns the id for a store that replaces the cluster's earlier stores: "CLUSTER.-COUNTDOWN.SUCCESSION.UUID". It sorts
+ * before their ids, and before that of any replacement with a smaller first revision. So `chosenGroup` prefers it in
+ * every version of Cell.
  */
 export function successorGroupName(cluster: string | undefined, revision: number, succession: Succession): string {
   const countdown = String(Number.MAX_SAFE_INTEGER - revision).padStart(16, "0");
   return `${cluster ?? "none"}.-${countdown}.${succession}.${Bun.randomUUIDv7()}`;
 }
 
-/** Whether a store was made to take the place of others. */
+/** Whether a store's id shows that it was created to replace an earlier store, for example by a recovery. */
 export function isSuccessor(group: string): boolean {
   return group.includes(".-");
 }

@@ -13,11 +13,20 @@ const REVISIONS_PER_MS = 1_000;
 const CLOCK_MS_MIN = Date.UTC(2020, 0);
 /** A clock that shows a later year than 2200 is wrong, and would leave too few safe integers. */
 const CLOCK_MS_MAX = Date.UTC(2200, 0);
-/** The clock counts only if it is this far ahead of the known revision: one second. */
+/**
+ * A replacement store takes its first revision from the clock only if that exceeds the last known revision by this
+ * much: one second in microseconds.
+ */
 const CLOCK_LEAD_MIN = 1_000_000;
-/** The jump in revisions if the clock is unusable. It exceeds what a store writes in a hundred years. */
+/**
+ * How far a replacement store's first revision jumps past the last known one if the clock is unusable. It exceeds what
+ * a store writes in a hundred years.
+ */
 const STEP = 2 ** 40;
-/** The growth of the revision after which the file is rewritten. It is far less than `STEP`. */
+/**
+ * The file with the store's last known revision is rewritten once the revision has grown by this much. It is far less
+ * than `STEP`.
+ */
 const NOTE_EVERY = 2 ** 30;
 
 /**
@@ -36,7 +45,10 @@ export function noteRevision(service: string, revision: number): void {
   if (known === undefined || revision >= known + NOTE_EVERY) replaceFile(pathOf(service), `${revision}\n`);
 }
 
-/** The first revision of a successor. `copied` is the revision of the copy that it is made of. */
+/**
+ * Returns the first revision of a store that replaces an earlier one. `copied` is the revision of the data that it
+ * starts from.
+ */
 export function successorRevision(service: string, copied: number): number {
   return revisionAbove(Math.max(copied, knownRevision(service) ?? 0), Date.now());
 }
@@ -51,7 +63,10 @@ export function revisionAbove(known: number, nowMs: number): number {
   return isPlausible && byClock > known + CLOCK_LEAD_MIN ? byClock : known + STEP;
 }
 
-/** Whether a store with this revision has taken the place of another one within `withinMs`. */
+/**
+ * Whether a store replaced an earlier one within the last `withinMs`. A replacement's revisions start at its creation
+ * time in microseconds.
+ */
 export function isRecentSuccessor(revision: number, withinMs: number): boolean {
   return Math.abs(Date.now() - revision / REVISIONS_PER_MS) < withinMs;
 }

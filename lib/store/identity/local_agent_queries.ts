@@ -46,7 +46,7 @@ export async function nodes(): Promise<Node[] | undefined> {
   }
 }
 
-/** Whether the agent has run for long enough that a node which it does not hear is out of reach. */
+/** Whether the local agent has run long enough to have heard from every reachable node. */
 export async function hasHeardCluster(): Promise<boolean> {
   if (await isAlone()) return true;
   return (await nodes())?.some(({ isSelf, sinceMs }) => isSelf && sinceMs > HEARING_MS) === true;

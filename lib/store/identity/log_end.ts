@@ -1,8 +1,8 @@
 import type { Position } from "../../raft/mod.ts";
 
 /**
- * An upper bound on a log's uncommitted entries. A log that is further ahead than this wins regardless of its term,
- * since it may belong to a successor store, whose terms restarted.
+ * An upper bound on a log's uncommitted entries. A log that is further ahead than this counts as newer regardless of
+ * its term, since it may belong to a replacement store, whose terms restarted.
  */
 const UNDECIDED_MAX = 1_000_000;
 

@@ -53,7 +53,10 @@ export class MemberFolder {
     return own !== undefined && own !== group;
   }
 
-  /** Makes this the folder of a store that the machine's record does not name yet. It counts from `switchStore` on. */
+  /**
+   * Assigns this folder to the store `group`, which this machine has not joined yet. Members use the folder only after
+   * `switchStore`.
+   */
   dedicateTo(group: string): void {
     replaceFile(join(this.path, GROUP_FILE), `${group}\n`);
   }

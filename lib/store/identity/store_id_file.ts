@@ -44,7 +44,7 @@ export function noteFounded(folder: string, group: string): void {
 
 /** Records that clients use the store `replacedBy` instead of `group`. Undefined clears that. */
 export function noteReplacement(folder: string, group: string, replacedBy: string | undefined): void {
-  // Another process of this machine has gone over to a successor.
+  // Do nothing if another process has meanwhile switched this machine to a different store.
   if (readStoreRecord(folder)?.group !== group) return;
   replaceStore(folder, { group, ...(replacedBy === undefined ? {} : { replacedBy }) });
 }

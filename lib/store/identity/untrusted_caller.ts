@@ -12,8 +12,8 @@ const ASK_MS_MAX = 5 * SECOND;
 const trusted = new WeakSet<Peer>();
 
 /**
- * Whether the service behind a connection is installed, or runs in a sandbox with only its own files. For a caller of another
- * node this asks that node's agent, and throws UNAVAILABLE without an answer.
+ * Whether the calling service is untrusted: installed from a third party, or sandboxed to its own files. For a caller
+ * on another node, this asks that node's agent, and throws UNAVAILABLE without an answer.
  */
 export async function isUntrustedCaller(service: string, peer: Peer): Promise<boolean> {
   if (trusted.has(peer)) return false;

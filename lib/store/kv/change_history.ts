@@ -54,7 +54,10 @@ export class History {
     }
   }
 
-  /** Drops the oldest revisions while there is too much. The last one stays, so that a watch that keeps pace sees it. */
+  /**
+   * Drops the oldest revisions while the history exceeds its limits. The latest revision always stays, so that an
+   * up-to-date watch sees it.
+   */
   trim({ historyChangesMax, historyBytesMax }: Settings): void {
     while (this.#changes.length > historyChangesMax || this.#bytes > historyBytesMax) {
       const { revision } = this.#changes.at(0);

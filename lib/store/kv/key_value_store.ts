@@ -142,10 +142,10 @@ export class KeyValueStore {
   }
 
   /**
-   * Turns this copy into the initial state of a successor store. Revisions, fencing tokens and lease ids continue from
-   * `revision`, which must exceed any that the old store may have issued. Sessions and leases end, and leased keys are
-   * deleted. The exception is a lease with a TTL above `lastingMs`, whose owner may still rely on it: it keeps its keys
-   * for one more TTL, under a new id so that the owner cannot renew it.
+   * Turns this copy into the initial state of a store that replaces the old one. Revisions, fencing tokens and lease
+   * ids continue from `revision`, which must exceed any that the old store may have issued. Sessions and leases end,
+   * and leased keys are deleted. The exception is a lease with a TTL above `lastingMs`, whose owner may still rely on
+   * it: it keeps its keys for one more TTL, under a new id so that the owner cannot renew it.
    */
   beginAnew(revision: number, lastingMs = Infinity): void {
     this.state.beginAnew(revision, lastingMs);

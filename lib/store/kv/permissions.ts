@@ -67,8 +67,9 @@ export class Permissions {
   }
 
   /**
-   * As `check`, for a command of the log. Sessions store this refusal and count its length, so members of all versions must
-   * give the same words. They name the prefix at which the right is missing.
+   * Like `check`, for a command that is applied from the Raft log. The error names the prefix at which the right is
+   * missing. Its text must be identical in all versions of Cell, because sessions store it as replicated state and
+   * count its length.
    */
   checkInLog(caller: string, selection: Selection, needed: Access): void {
     const denied = this.#deniedTo(caller, selection, needed);

@@ -19,14 +19,17 @@ import type { MemberLinks } from "./member_links.ts";
  */
 export class ConflictingStores {
   #isReplaced: boolean;
-  /** Members of other stores that have a leader, or that are successors. */
+  /** The members of other stores that either have a leader or were created to replace an earlier store. */
   #found: readonly string[] = [];
 
   constructor(private readonly folder: string, private readonly links: MemberLinks) {
     this.#isReplaced = readStoreRecord(folder)?.replacedBy !== undefined;
   }
 
-  /** Whether clients are to use another store. That lasts while the other one is out of reach, and until the cluster is left. */
+  /**
+   * Whether clients must use another store instead of this one. It stays true while that store is unreachable, until
+   * this node leaves the cluster.
+   */
   get isReplaced(): boolean {
     return this.#isReplaced;
   }

@@ -87,8 +87,8 @@ export class MemberLifecycle {
   /** The error that keeps the member from working, if any. */
   failure: CellError | undefined;
   /**
-   * Whether the member withholds its Raft messages after a start, because a successor store may run on a node that it
-   * has not heard from yet.
+   * Whether the member withholds its Raft messages after a start, because a replacement for its store may run on a node
+   * that it has not heard from yet.
    */
   isMuted = true;
   readonly #discovery: StoreDiscovery;
@@ -322,7 +322,8 @@ export class MemberLifecycle {
       const { configuration: { voters }, leaderId } = this.replica!.status();
       const others = links.led(group);
       const chosen = await conflicts.check(group);
-      // A member that was never let in has nothing to lose.
+      // Switch to the chosen store if it is a recovery of this one, or if this member never joined and so has no data
+      // to lose.
       if (chosen !== undefined && (isRecoveryOf(chosen, group) || voters.length === 0)) {
         return switchStore(this.options.folder, chosen);
       }

@@ -8,7 +8,7 @@ import { RaftMessageStream } from "./raft_message_stream.ts";
 import type { Submission } from "../replica/mod.ts";
 import type * as Api from "../role_api.ts";
 
-/** How often the instances are listed: that costs one read of a folder. */
+/** How often a store member lists the other instances of its service. Each listing reads one folder. */
 const POLL_MS = 1 * SECOND;
 /** How long a refresh waits for instances to answer. Connecting to a dead machine would take much longer. */
 const ANSWER_MS_MAX = 1 * SECOND;
@@ -26,7 +26,7 @@ export type Introduction = Awaited<ReturnType<typeof Api.identify>>;
 export interface MemberLink {
   /** The instance's name, such as "consensus@2", prefixed by its node's id if it is remote. */
   readonly endpoint: string;
-  /** Where it listens, if it is on another node. */
+  /** The instance's network address, if it is on another node. */
   readonly place: string | undefined;
   readonly client: RpcClient;
   readonly messages: RaftMessageStream;

@@ -21,9 +21,15 @@ import type { MemberLinks } from "./member_links.ts";
 import type { WholeStore } from "../replica/mod.ts";
 import { readRestored, wasOnOneMachine } from "./restored_backup.ts";
 
-/** The diagnosis of a member that has nothing, and knows of no store. Commands of other releases compare its exact words. */
+/**
+ * The status message of a member that has no data and has found no store. Do not change it: commands of other Cell
+ * versions compare the exact text.
+ */
 export const NO_STORE = "there is no store yet: cell deploy consensus founds it";
-/** The diagnosis of a member whose machine has a part of a snapshot. Commands of other releases compare its exact words. */
+/**
+ * The status message of a member on whose machine a snapshot restore was interrupted. Do not change it: commands of
+ * other Cell versions compare the exact text.
+ */
 export const INTERRUPTED_RESTORE = "the restore of a snapshot was not finished. Run it again: " +
   "cell consensus snapshot restore FILE";
 const WAITS_FOR_OTHERS = "this member came back from a backup, and waits for the others of its store. " +
@@ -56,11 +62,11 @@ export class StoreDiscovery {
   }
 
   /**
-   * The first contents of a new store: the keys of a backup, or no keys at a revision above those of the store before.
-   * Undefined for the first store.
+   * Returns the initial contents of a new store: a restored backup, or else an empty store whose revision exceeds the
+   * previous store's. Undefined if there was no previous store.
    */
   async takeContents(): Promise<KeyValueStore | undefined> {
-    // Read once: meanwhile another process may be reading the folders.
+    // Reuse the backup if it was already read, because another process may have locked its folders since.
     const restored = this.#restored ?? await readRestored(this.folder);
     this.#restored = undefined;
     if (restored === undefined && knownRevision(this.service) === undefined) return undefined;
@@ -76,7 +82,7 @@ export class StoreDiscovery {
 
   /** Looks for the store once. Returns its record, or undefined with the reason in `diagnosis`. */
   async poll(): Promise<StoreRecord | undefined> {
-    // Another process of this machine may have decided.
+    // Read the record first, because another process on this machine may already have chosen a store.
     const known = readStoreRecord(this.folder) ?? await this.#findOthers();
     if (known?.isRestoring) {
       this.#diagnosis = INTERRUPTED_RESTORE;
@@ -94,7 +100,7 @@ export class StoreDiscovery {
     } catch (error) {
       const { message } = toCellError(error);
       const advice = `To begin without it, move the members' folders in ${this.folder} away`;
-      // Where there is no backup, the disk may have no space for a new store.
+      // Founding can also fail without a backup, if the disk has no space for a new store.
       const isRestored = restoredFolders(this.folder).length > 0;
       this.#diagnosis = isRestored ? `the store of the backup cannot be read: ${message} ${advice}` : message;
       return undefined;
@@ -111,7 +117,8 @@ export class StoreDiscovery {
   }
 
   /**
-   * Returns the name for a new store. It is a successor's name only if an operator asked to replace an earlier store.
+   * Returns the id for a new store. The id takes precedence over earlier stores only if an operator asked to replace
+   * one.
    */
   async #newName(): Promise<string> {
     const cluster = await clusterId();

@@ -13,8 +13,8 @@ import type * as Api from "../role_api.ts";
 import { ConflictingStores } from "./conflicting_stores.ts";
 
 /**
- * How long `cell consensus recover` must see no majority before it creates a new store. An owner relies on four fifths
- * of its lease, so by then the leases of `exactly-one` and of default locks have lapsed.
+ * How long `cell consensus recover` must see no majority before it creates a new store. By then, `exactly-one` services
+ * and locks with the default TTL have given up their old leases, since an owner relies on only four fifths of the TTL.
  */
 export const RECOVERY_WAIT_MS = 12 * SECOND;
 /** The TTL above which a lease may outlast `RECOVERY_WAIT_MS`. */
@@ -141,7 +141,10 @@ export class StoreMember {
     return this.links.answering().some(({ introduction }) => introduction.leader !== undefined);
   }
 
-  /** The store for a snapshot. Without a leader, "stale" gives all that this member has on its disk. */
+  /**
+   * Returns the store contents to write into a snapshot. Without a leader, "stale" returns everything on this member's
+   * disk, committed or not.
+   */
   async storeToSave(consistency: Api.Consistency | undefined): Promise<KeyValueStore> {
     const { replica } = this.#lifecycle;
     const isFromDisk = consistency === "stale" && replica?.leaderId === undefined && this.logEnd !== undefined;

@@ -13,7 +13,10 @@ const CHECK_MS = 2 * SECOND;
 const ASK_MS_MAX = 10 * SECOND;
 const JOIN_MS_MAX = 30 * SECOND;
 const POLL_MS = 100 * MS;
-/** How long a node is skipped after it refused a member. Also the pause after finding a member that a user deployed. */
+/**
+ * How long automatic membership skips a node that refused to run a store member. It also pauses this long after finding
+ * a member that a user deployed.
+ */
 const PAUSE_MS = 1 * MINUTE;
 
 /** Sends a package of this node to another node's agent. */
@@ -41,7 +44,7 @@ export class AutomaticMembers {
   #pausedUntilMs = 0;
   #timer: Timer | undefined;
 
-  /** `env` are the variables of new members. */
+  /** `env` holds the environment variables with which new store members are deployed. */
   constructor(
     private readonly member: StoreMember,
     private readonly membership: GroupMembership,
@@ -134,7 +137,7 @@ export class AutomaticMembers {
 
   /** Removes a member and then its deployment. If the deployment survives, its member rejoins and is removed again. */
   async #remove(id: string, node: string | undefined, members: readonly MemberStatus[]): Promise<void> {
-    // The next leader removes this member.
+    // A leader does not remove itself. It hands over leadership, and the next leader removes it.
     if (id === this.member.id) return await this.membership.handOver();
     await this.membership.remove(id);
     this.log(`member ${id} is removed: ${members.length - 1} remain`);

@@ -16,11 +16,11 @@ export const GONE_MS: number = 30 * SECOND;
 export interface StoreNode {
   readonly id: string;
   readonly isLive: boolean;
-  /** Whether it may get a member. */
+  /** Whether a store member may be deployed on this node. */
   readonly isAble: boolean;
-  /** Whether it runs a service with `[cell.data]`. */
+  /** Whether the node runs a service with replicated data (`[cell.data]`). */
   readonly isOwner: boolean;
-  /** Its region and zone. */
+  /** The node's region and zone. */
   readonly place: string;
 }
 
@@ -32,7 +32,10 @@ export function nodeOf<One extends { readonly id: string }>(member: string, node
   return nodes.find(({ id }) => id.startsWith(nodeOfMember(member)));
 }
 
-/** The nodes as the store's `leader` sees them, the best for a member first. Empty while no service has `[cell.data]`. */
+/**
+ * Returns the cluster's nodes as the store's `leader` sees them, best candidates for a store member first. Empty while
+ * no service has `[cell.data]`.
+ */
 export function storeNodesOf({ nodes, services }: FleetStatus, known: readonly Node[], leader: string): StoreNode[] {
   const copied = services.filter(({ copies }) => copies !== undefined);
   const own = nodeOf(leader, nodes);
@@ -85,7 +88,8 @@ export function nextChange(
     }
     return { add: chosen.slice(kept.length).map((node) => node!.id) };
   }
-  // Keep a lost voter, since its node may return. After a node's removal, a new node often joins at once.
+  // Keep an unreachable voter while its node is still in the cluster, since the node may return. Even after a node's
+  // removal, wait a while, because a new node often joins at once.
   const useless = lost.find(({ node, role, isGone }) => isGone && (node === undefined || role === "learner"));
   if (lost.length > 0) return useless && { remove: useless.member };
   const owner = spare.find(({ isOwner }) => isOwner);
@@ -106,7 +110,7 @@ export async function hasUsersMember(
   isAutomaticOn: (node: string) => Promise<boolean>,
 ): Promise<boolean> {
   const hosts = members.flatMap(({ member, is_reachable }) => is_reachable ? nodeOf(member, liveNodes)?.id ?? [] : []);
-  // Only `cell scale` gives a node two members.
+  // Two members on one node mean that a user has run `cell scale`; automatic membership never does that.
   if (new Set(hosts).size < hosts.length) return true;
   const removedFrom = "remove" in change ? nodeOf(change.remove, liveNodes)?.id ?? [] : [];
   return (await Promise.all([...new Set(hosts.concat(removedFrom))].map(isAutomaticOn))).includes(false);

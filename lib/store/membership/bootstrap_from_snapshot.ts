@@ -59,8 +59,9 @@ export async function bootstrapFromSnapshot(
 }
 
 /**
- * Returns the members' reports. The new store will replace any other, so silent or electing members get as long to show
- * a leader as in a recovery. Throws FAILED_PRECONDITION if a member stays silent.
+ * Returns the status of the running members before a restore. The restored store will replace any other, so silent or
+ * electing members get as long to report a leader as in `cell consensus recover`. Throws FAILED_PRECONDITION if a
+ * member stays silent.
  */
 async function conclusiveReports(survey: MemberSurvey, onWait: (waitMs: number) => void): Promise<MemberReport[]> {
   let reports = await survey.ask();
@@ -85,7 +86,7 @@ async function writeStore(service: string, snapshot: AsyncIterable<Uint8Array>):
   const cluster = await clusterId();
   const parent = dataDirectory(service);
   const isRepeated = readStoreRecord(parent)?.isRestoring === true;
-  // A crash may have left the temporary file of the record.
+  // Ignore dot files, because a crash may have left the store record's temporary file.
   if (!isRepeated && readdirSync(parent).some((name) => !name.startsWith("."))) {
     const advice = `To replace the store in it: cell rm ${service}, then move the folder away`;
     throw new CellError("FAILED_PRECONDITION", `restoring a snapshot: ${parent} is not empty. ${advice}`);

@@ -11,9 +11,10 @@ export const AUTOMATIC = "CONSENSUS_AUTOMATIC";
 const POLL_MS = 100 * MS;
 
 /**
- * Founds the cluster's store if there is none. Whichever waiting member is asked, the same member founds it, unless
- * this member has a backup. Throws FAILED_PRECONDITION unless the call comes from the bootstrap authority's node. A
- * member on that node that `isAutomatic` accepts a command from any node, since a manager deployed it for this purpose.
+ * Founds the cluster's store if there is none. Whichever waiting member receives the call, the same member founds the
+ * store, unless the receiver has a backup. Throws FAILED_PRECONDITION unless the call comes from the one node that may
+ * found a store (`bootstrapNode`). With `isAutomatic`, a member on that node accepts a command from any node, because a
+ * node that may manage it has deployed the member for this purpose.
  */
 export async function bootstrapStore(member: StoreMember, isAutomatic: boolean): Promise<void> {
   const isDelegated = isAutomatic && callerName() === COMMAND_SERVICE && bootstrapNode(await nodes() ?? [])?.isSelf;

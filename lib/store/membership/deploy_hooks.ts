@@ -64,7 +64,8 @@ export async function settleStore(service: string, instances: number): Promise<s
     const warnings = await settledWarnings({ members, status }, instances);
     const { member, revision, bytes } = await status();
     if (member !== undefined) noteRevision(service, revision);
-    // The member of a single machine founds a store by itself.
+    // Also detect an empty store that this deploy did not found explicitly, because the member on a standalone machine
+    // founds one by itself.
     const isEmpty = hasBegunEmpty || (bytes === 0 && isRecentSuccessor(revision, NEW_MS_MAX));
     return isEmpty ? [BEGAN_EMPTY, ...warnings] : warnings;
   } finally {
@@ -92,8 +93,8 @@ async function found(service: string, foundOnAny: () => Promise<unknown>): Promi
     if (!await hasHeardCluster()) continue;
     await assertAuthority();
     await assertNobodyAway();
-    // Restore an empty snapshot to get a successor: the members may be new machines that do not know of the earlier
-    // store.
+    // Restore an empty snapshot, so that the new store takes precedence over the earlier one. The members may be new
+    // machines that do not know of the earlier store.
     await restoreOn(reports[0]!, emptySnapshot());
     return true;
   }

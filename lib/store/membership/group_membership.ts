@@ -81,7 +81,8 @@ export class GroupMembership {
   /** Hands leadership to a voter; resolves when it leads. Throws FAILED_PRECONDITION if it is not able to take over. */
   async transfer(to: string): Promise<void> {
     await this.#atLeader("transfer", { to }, async (replica) => {
-      // The core gives up after an election time-out: on a busy machine that may be too soon.
+      // Request the transfer repeatedly. Raft gives up after one election timeout, which may be too soon on a busy
+      // machine.
       let untilMs = 0;
       await this.#until(async () => {
         if (replica.leaderId !== to && replica.isLeader && performance.now() > untilMs) {
@@ -203,7 +204,7 @@ export class GroupMembership {
     await this.#until(async () => {
       const { configuration } = replica.status();
       await check?.(configuration);
-      // Another change was faster.
+      // Try again if another membership change has happened meanwhile.
       if (replica.status().configuration !== configuration) return false;
       try {
         replica.changeMembers(changes);

@@ -104,14 +104,14 @@ export function isLed({ status }: MemberReport): boolean {
 }
 
 /**
- * Reports whether a member with a copy runs a version of Cell that cannot create a successor. Such a member does not
- * report its log's end.
+ * Reports whether a member that has the store's data runs a Cell version too old to create a replacement store. Such a
+ * member does not report its log's end.
  */
 export function isOfEarlierRelease({ status: { warnings }, logEnd }: MemberReport): boolean {
   return logEnd !== undefined && logEndIn(warnings) === undefined && !warnings[0]?.startsWith(OWN_STORE);
 }
 
-/** Whether a member has nothing, and knows of no store. */
+/** Whether a member has no data and has found no store. */
 export function isBlank({ status }: MemberReport): boolean {
   return status.warnings[0] === NO_STORE;
 }

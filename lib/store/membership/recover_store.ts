@@ -14,14 +14,14 @@ import { settledWarnings } from "./settled_warnings.ts";
 
 /** A leader that has just lost its majority steps down within this time. */
 const CONFIRM_MS_MAX = 3 * SECOND;
-/** For this long after a recovery, repeating the command is not an error. */
+/** For this long after a recovery, running `cell consensus recover` again is not an error. */
 const REPEAT_MS_MAX = 1 * HOUR;
 
 /** A store without a majority. */
 export interface StrandedStore {
-  /** The members that it had; empty if no survivor knows them. */
+  /** The members that the store had; empty if no surviving member knows them. */
   readonly members: readonly Api.MemberStatus[];
-  /** The node of the most advanced copy; undefined for this machine. */
+  /** The id of the node with the most up-to-date copy of the store; undefined for this machine. */
   readonly nodeId: string | undefined;
   /** The node of each member that answers, with or without a copy; undefined for this machine. */
   readonly answering: readonly (string | undefined)[];
@@ -109,7 +109,10 @@ function reads({ connect }: MemberReport): Promise<boolean> {
     .then(() => true, (error) => error instanceof CellError && error.code === "PERMISSION_DENIED");
 }
 
-/** The member that begins the new store. With a snapshot, one without a copy will do. */
+/**
+ * Chooses the member that starts the recovered store: the one with the most up-to-date copy. If a snapshot is given, a
+ * member without a copy is enough.
+ */
 function chooseMember(reports: readonly MemberReport[], hasSnapshot: boolean): MemberReport {
   const chosen = mostAdvanced(reports) ?? (hasSnapshot ? reports[0] : undefined);
   if (chosen !== undefined && !isOfEarlierRelease(chosen)) return chosen;

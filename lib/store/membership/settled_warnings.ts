@@ -4,7 +4,10 @@ import { UNREACHED } from "./group_membership.ts";
 
 /** How often the members are listed. */
 const POLL_MS = 100 * MS;
-/** The longest wait for all members to get a vote. A large store takes longer. */
+/**
+ * The longest wait for all newly deployed store members to become voters. Members of a large store may need longer to
+ * catch up.
+ */
 const SETTLE_MS_MAX = 10 * SECOND;
 
 /** The store methods that `settledWarnings` polls. */

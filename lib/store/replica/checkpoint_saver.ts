@@ -9,7 +9,10 @@ import type { RaftLogStore } from "../storage/mod.ts";
 const LOG_BYTES_MIN = 16 * MIB;
 /** The log growth that always triggers a checkpoint. */
 const LOG_BYTES_MAX = 64 * MIB;
-/** Between these limits, a checkpoint is due when the log has grown by this fraction of the store's size. */
+/**
+ * A checkpoint is due when the log has grown by this fraction of the store's size, bounded by `LOG_BYTES_MIN` and
+ * `LOG_BYTES_MAX`.
+ */
 const LOG_SHARE = 1 / 4;
 /** The maximum interval between checkpoints of a store that has changed at all. */
 const SAVE_EVERY_MS = 60 * MINUTE;

@@ -159,8 +159,8 @@ export class Replica {
     if (!isLeader) return undefined;
     // Renew first, so that the leases do not expire during the read.
     this.#renew(leases);
-    // The read proves that no other leader was counting their time already. After it, the store has all leases: a leader that
-    // has just been elected may still have to apply the log.
+    // A linearizable read proves that no newer leader is already timing these leases. It also makes a newly elected
+    // leader apply its log, so that it knows all leases.
     if (!await this.read() || !this.isLeader || this.term !== term) return undefined;
     return this.#renew(leases);
   }

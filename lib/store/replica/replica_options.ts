@@ -16,7 +16,7 @@ export interface ReplicaOptions {
 
 /** The initial contents of a new group. */
 export interface Founding {
-  /** Another store, which the new one continues. @default it begins empty */
+  /** The contents with which the new store starts, copied from an earlier store. @default an empty store */
   readonly restored?: KeyValueStore | undefined;
 }
 

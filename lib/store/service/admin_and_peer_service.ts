@@ -47,7 +47,8 @@ export class AdminAndPeerService {
   }
 
   async restore(snapshot: AsyncIterable<Uint8Array>): ReturnType<typeof Api.restore> {
-    // Decide this first: losing the majority while the snapshot arrives must not turn a restore into a recovery.
+    // Decide before reading the snapshot whether this is a recovery, which may replace a store in use. Losing the
+    // majority during the upload must not turn a plain restore into one.
     const isRecovery = this.member.isStranded;
     if (isRecovery) await this.#assertOperator();
     else await this.#assertAdmin();

@@ -1,7 +1,7 @@
 /**
- * Excludes the keys of stages from production's ranges. The called member splits a range into the parts before and
- * after the stage keys, and joins the results. So the log's format and meaning are unchanged, and members of earlier
- * versions apply it identically.
+ * Hides the keys of stages (non-production copies of an application) from production's range operations. The called
+ * member splits a range into the parts before and after the stage keys, and joins the results. So the log's format and
+ * meaning are unchanged, and members of earlier versions apply it identically.
  */
 import { STAGE_KEYS, sum } from "../../base/mod.ts";
 import { type Operation, type Page, type RangeOptions, type Result, type Selection, selectsPrefix } from "../kv/mod.ts";

@@ -63,7 +63,10 @@ function inStage<Request, Answer>(
   });
 }
 
-/** The caller's stage, unless a key of the request has its prefix already. The guard then refuses any key without it. */
+/**
+ * Returns the stage whose key prefix the server must add to this request. Undefined for production, or if any key
+ * already has the prefix; `UntrustedCallerGuard` then refuses keys without it.
+ */
 async function stageToMap(request: unknown): Promise<string | undefined> {
   const [caller, peer] = [callerName(), currentCall()?.peer];
   const suffix = stageSuffix(caller);

@@ -208,7 +208,8 @@ export class StoreService {
     const command = encodeCommand({ caller, request: numberedRequest(request), action });
     const answer = await this.member.commands.execute(command, answerByMs());
     if (answer.kind !== "refused") return answer;
-    // The log's refusal names a rule's prefix. This member checks again, to name the keys that were asked for.
+    // The error from the log names only a rule's prefix. Check the rights again here, to throw an error that names the
+    // requested keys.
     if (answer.code === "PERMISSION_DENIED") {
       (await this.member.storeFor().catch(() => undefined))?.assertRights(caller, action);
     }

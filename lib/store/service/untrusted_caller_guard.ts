@@ -64,7 +64,10 @@ export class UntrustedCallerGuard {
     if (this.applies && selectsAgentsKeys(selection)) await this.#assert(store, AGENTS_KEYS);
   }
 
-  /** Checks the use of leases. The end of an agent's lease deletes its key. */
+  /**
+   * Checks that the caller may use these leases. Agents' leases are protected, because ending one deletes the agent's
+   * key.
+   */
   async assertLeases(leases: readonly number[]): Promise<void> {
     if (!this.applies || leases.length === 0) return;
     const stale = await this.member.storeFor("stale");

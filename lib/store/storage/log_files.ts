@@ -13,7 +13,10 @@ export interface LogFile {
 
 /** The disk's page size. A crash loses or damages whole pages. */
 const PAGE_BYTES = 4_096;
-/** The maximum size of a group, and the step by which a file grows, as a fraction of a full file. */
+/**
+ * The maximum size of a group of records written with one sync, as a fraction of a full log file. Files also grow in
+ * steps of this size.
+ */
 const GROUP_SHARE = 1 / 16;
 
 export function logFileName(number: number): string {
@@ -30,7 +33,10 @@ export function pageEnd(offset: number): number {
   return Math.ceil(offset / PAGE_BYTES) * PAGE_BYTES;
 }
 
-/** Reports whether a record is the sync mark of `file` itself, rather than the first record of a group. */
+/**
+ * Reports whether a record is the trailing marker that says `file` was synced (`LogFiles.mark`), rather than the first
+ * record of a new group.
+ */
 export function isMark(record: LogRecord | undefined, file: number): record is LogRecord & { kind: "synced" } {
   return record?.kind === "synced" && record.file === file;
 }
@@ -45,8 +51,8 @@ export class LogFiles {
   constructor(private readonly disk: Disk, private readonly files: LogFile[], private readonly fileBytes: number) {}
 
   /**
-   * The maximum size of a group, which is copied and checksummed on the event loop. One MiB takes less than a
-   * millisecond.
+   * The maximum size of a group of records written with one sync. A group is copied and checksummed on the event loop,
+   * which takes less than a millisecond per MiB.
    */
   get groupBytesMax(): number {
     return this.fileBytes * GROUP_SHARE;

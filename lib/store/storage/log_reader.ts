@@ -14,7 +14,7 @@ export class LogReader {
   /** All entries after the log's base. */
   readonly entries: Entry[] = [];
   readonly files: LogFile[] = [];
-  /** The last group of the last file: perhaps it was never synced. */
+  /** The last group of records in the last log file. It may never have been synced, so it is rewritten at startup. */
   lastGroup: Uint8Array = new Uint8Array();
   /** A message for the program's log if a torn write was found; otherwise undefined. */
   notice: string | undefined;
@@ -121,8 +121,8 @@ export class LogReader {
 }
 
 /**
- * The numbers from the last gap on, in order. Old files are removed without a sync of the folder, so a crash may bring
- * back some of them.
+ * Returns the last run of consecutive log file numbers, sorted. Old files are removed without syncing the folder, so a
+ * crash may bring some of them back.
  */
 function unbroken(numbers: number[]): number[] {
   numbers.sort((a, b) => a - b);

@@ -46,14 +46,17 @@ export const GOSSIP_PORT = 9044;
 export const EVERY_NODE = "*";
 
 const NAME_RULE = "letters, digits, dots, hyphens and underscores, the first and the last a letter or digit";
-/** Region and zone are short, because both are in every entry of the catalog. */
+/** The value type of a region or zone. It is short because every entry of the gossiped service catalog carries both. */
 const LOCATION = text(`1 to 32 ${NAME_RULE}`, (name) => /^[a-z0-9](?:[a-z0-9._-]{0,30}[a-z0-9])?$/i.test(name));
-/** The list is limited because a node's record, with its addresses, must fit into one packet. */
+/**
+ * The value type of a node's address list. It is limited because the node's record, with its addresses, must fit into
+ * one packet.
+ */
 const ADDRESSES = refined(
   listOf(text('1 to 8 names or IP addresses such as "203.0.113.7", 256 characters together', isHost), 8),
   (hosts): readonly string[] | undefined => hosts.length > 0 && hosts.join("").length <= 256 ? hosts : undefined,
 );
-/** The list is limited because a node contacts all its seeds repeatedly. */
+/** The value type of the seed list. It is limited because a node contacts all its seeds repeatedly. */
 const SEEDS = listOf(
   text('at most 16 of "HOST:PORT", an IPv6 address in brackets', (seed) => !!parseHostPort(seed)),
   16,
@@ -86,8 +89,8 @@ export const NODE_KEYS = {
       doc:
         "The node's share of calls. With 2, its instances get twice the calls of those on other nodes; with 0 they stand by. Needs no restart.",
     }),
-    // With a shorter interval, 200 workers would keep the agent busy. With a longer one, a hang would go unnoticed for
-    // a quarter of an hour.
+    // The heartbeat is limited to between 100 ms and 5 min. Below that, 200 workers would keep the agent busy. Above
+    // it, a hang would go unnoticed for a quarter of an hour.
     heartbeatMs: key("node.heartbeat", duration("100ms", "5m"), {
       default: 5 * SECOND,
       doc: "The interval of each instance's heartbeat. The agent notices a hanging instance after three intervals.",

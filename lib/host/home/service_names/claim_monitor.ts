@@ -3,9 +3,9 @@ import { CellError, SECOND, toCellError } from "../../../base/mod.ts";
 import type { Claim, ClaimState } from "./held_claim.ts";
 import { abandonHome, home } from "../home_paths.ts";
 
-/** The interval between checks while the claim is intact. A check takes microseconds. */
+/** The interval at which a service checks that it still holds the lock on its name. A check takes microseconds. */
 const CHECK_MS = 5 * SECOND;
-/** The interval between checks after a failed check. */
+/** The interval between checks of a service's name lock after one has failed. */
 const MISSING_CHECK_MS = 1 * SECOND;
 
 /**
@@ -18,15 +18,15 @@ const CHECKS_MIN: { readonly [state in Exclude<ClaimState, "held">]: number } = 
   "cut off": 2,
   taken: 2,
   gone: 2,
-  // A user may move the home back right away.
+  // Wait longer for a moved home, because a user may move it back right away.
   moved: 10,
-  // Network file systems and disks come back after they restart.
+  // Wait longest for an unmounted home, because network file systems and disks return after a restart.
   unmounted: 60,
 };
 
 /**
- * A deployed instance waits this many more checks than its agent before it gives up on the home, because the agent
- * would only restart it. So it exits by itself only if there is no agent.
+ * If the home disappears, a deployed instance waits this many more checks than its agent before it exits, because a
+ * running agent would only restart it.
  */
 const CHECKS_OF_AGENT = 10;
 
@@ -112,7 +112,7 @@ export class ClaimMonitor {
   async #putBack(): Promise<void> {
     const { claim, listen, log } = this.options;
     try {
-      // Another process was faster: the next check finds it.
+      // If another process took the name first, the next check reports that.
       if (!claim.retake()) return;
       await listen();
       log(`warn: the files of ${claim.instance} were removed from ${home()}/run; they are back`);

@@ -21,13 +21,13 @@ const PROBE_MS_MAX = 20 * MS;
  */
 const UNSIGNED_MS_MAX = 2 * SECOND;
 /**
- * How long an instance waits for a racing `claimName` to back off. That process checks for instances for only
- * `PROBE_MS_MAX`.
+ * How long a deployed instance waits for a process that concurrently calls `claimName` for the same service to back
+ * off. That process checks for instances for only `PROBE_MS_MAX`.
  */
 const GIVING_WAY_MS_MAX = 500 * MS;
 /**
- * The interval between probes. The limits above are counted in probes, so time during which the process was paused does
- * not count.
+ * The interval between probes of a held name lock. The time limits for a claim are counted in probes, so a pause of the
+ * process does not use them up.
  */
 const RETRY_MS = 2 * MS;
 

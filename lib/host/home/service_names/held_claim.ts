@@ -125,7 +125,7 @@ export class HeldClaim implements Claim {
     try {
       signLock(lockFd, readRecord(this.#lockFd) ?? { pid: process.pid });
     } catch (error) {
-      // Left open, it would look like the lock of another process.
+      // Close the new lock, which would otherwise look like another process's lock.
       closeSync(lockFd);
       throw error;
     }
@@ -138,7 +138,8 @@ export class HeldClaim implements Claim {
   release(): void {
     if (!this.#isHeld) return;
     this.#isHeld = false;
-    // Somebody may have emptied the directory, and a successor may have taken the name: then it is not ours to remove.
+    // Remove the files only if the lock file is still ours. `run/` may have been emptied, and another process may have
+    // taken the name since.
     if (isStillThere(this.#lockFd, this.paths.lock)) {
       if (this.ownership === "owned") removeStaleFiles(this.paths);
       else unlessReadOnly(() => removeSocket(this.paths.socket));

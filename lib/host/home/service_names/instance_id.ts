@@ -51,8 +51,8 @@ export function compareInstances<T extends { service: string; number: number | n
 }
 
 /**
- * Reserved instance numbers. The agent uses them for files that redirect generated clients, which read the run
- * directory.
+ * Instance numbers that no real instance gets. Generated clients find instances by listing `run/`, and the agent
+ * redirects them by creating files with these numbers.
  */
 export const STAND_IN_NUMBERS = { first: 9_000, count: 100 } as const;
 

@@ -38,7 +38,10 @@ export interface LockRecord {
   readonly release?: number;
   /** The transports that the owner supports; absent for an old version that supports only sockets. */
   readonly transports?: readonly string[];
-  /** Set if the owner's version knows stages, and so refuses callers from a stage. */
+  /**
+   * Set if the lock's owner runs a Cell version that supports stages (`--stage`), and so can refuse callers from a
+   * stage.
+   */
   readonly stages?: true | undefined;
   /** For the agent: whether its network is on; absent while it is starting. */
   readonly network?: boolean;
@@ -46,7 +49,7 @@ export interface LockRecord {
   readonly broken?: string | undefined;
 }
 
-/** The paths of a valid name, or of an instance's id. */
+/** Returns the paths of the socket and the lock file for a valid service name or instance id. */
 export function namePaths(runDirectory: string, id: string): NamePaths {
   return { socket: join(runDirectory, `${id}.sock`), lock: join(runDirectory, `${id}.lock`) };
 }

@@ -18,7 +18,10 @@ import { isServiceName, NUCLEUS } from "./name_validation.ts";
 const ANCESTORS_MAX = 64;
 /** The pid of init. It adopts orphans, so it has not necessarily started its children. */
 const REAPER = 1;
-/** A mark has a 31-bit hash of the home, followed by a 32-bit hash of the service. */
+/**
+ * The width of the service's hash in a process mark, the inherited number that identifies a service's descendants. A
+ * 31-bit hash of the home precedes it.
+ */
 const SERVICE_BITS = 32n;
 
 /**
@@ -49,15 +52,16 @@ export function sandboxOfProcess(pid: number): { readonly service: string | unde
 function serviceOfMark(mark: bigint, pid: number): string | undefined {
   const names = listedNames().filter((name) => hash(name) === Number(BigInt.asUintN(32, mark)));
   if (names.length === 1 && isOfThisHome(mark)) return names[0];
-  // The hashes are not conclusive: an author can choose a colliding name, and two agents can spell one home in two
-  // ways.
+  // Confirm the service by its locks, because the mark's hashes are not conclusive: an author can choose a colliding
+  // name, and two agents can spell one home in two ways.
   const service = serviceByLocks(pid);
   return names.find((name) => name === service);
 }
 
 /**
- * Identifies a sandboxed process without a valid mark. Under a service of another home, its inherited limit may have
- * been too low to hold the mark. Otherwise the process has tampered with the mark, and is not identified.
+ * Returns the service of a sandboxed process that has no valid service mark. The mark is stored in a resource limit,
+ * which may have been too low if this agent runs under a service of another home. In any other case the process has
+ * tampered with the mark, and the result is undefined.
  */
 function serviceWithoutMark(pid: number): string | undefined {
   const own = inheritedMark("self");

@@ -57,7 +57,8 @@ export async function publishName(
 ): Promise<void> {
   const fd = openSync(ownLock(folder), "r+");
   try {
-    // An agent of an earlier version may have started the worker.
+    // Keep the `stages` flag of the worker's existing record, because an agent of an earlier version may have started
+    // the worker.
     const before = readRecord(fd);
     signLock(fd, {
       pid,
@@ -108,7 +109,10 @@ function pathsOf(instance: string): NamePaths {
   return namePaths(join(home(), "run"), instance);
 }
 
-/** The file is checked after it was linked, because the worker could replace it between a check and the link. */
+/**
+ * Atomically replaces `target` with a hard link to `source`. Checks the file's type after linking, because the worker
+ * could replace the file between a check and the link.
+ */
 function linkOver(source: string, target: string, isRight: (found: Stats) => boolean): void {
   const draft = join(runDirectory(), ".link");
   rmSync(draft, { force: true });

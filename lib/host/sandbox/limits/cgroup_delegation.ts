@@ -73,7 +73,8 @@ function holdsOnlyAgent(group: string, agent: number, home: string): boolean {
     const entry = processEntry(pid);
     if (entry === undefined || pid === agent || environmentOf(pid).includes(`CELL_HOME=${home}`)) return true;
     const [program] = commandOf(pid);
-    // A process that is exiting has no command any more. The trial of bubblewrap leaves one behind for a moment.
+    // Also accept a process without a command line, which is exiting. The probe of bubblewrap briefly leaves such a
+    // process behind.
     return program === undefined || basename(program) === "bwrap" || entry.parent > 1 && isOurs(entry.parent);
   };
   const above = [1, processEntry(agent)?.parent];
@@ -83,7 +84,8 @@ function holdsOnlyAgent(group: string, agent: number, home: string): boolean {
 /** Whether systemd has delegated the group. It reverts all changes to other groups. */
 function isDelegatedUnit(folder: string): boolean {
   const manager = /\/user@\d+\.service\//.test(folder) ? "--user" : "--system";
-  // The system's manager gives a group to a user only to delegate it. A user's manager owns all of its groups.
+  // The system instance of systemd gives a control group to a user only to delegate it. Ownership proves nothing under
+  // a user instance, whose user owns all its groups.
   if (manager === "--system" && statSync(folder).uid !== 0) return true;
   const unit = folder.split("/").findLast((name) => /\.(service|scope)$/.test(name));
   const systemctl = Bun.which("systemctl");

@@ -7,7 +7,10 @@ export type Enforcer = "cgroup" | "agent" | "nobody";
 /** The enforcer of each limit. */
 export type Enforcers = { readonly [limit in keyof ResourceLimits]-?: Enforcer };
 
-/** The enforcers on a machine where the agent has these controllers. The agent needs Linux's /proc to poll. */
+/**
+ * Returns who enforces each resource limit, given the cgroup controllers that the agent may use. Enforcement by polling
+ * needs Linux's /proc.
+ */
 export function enforcersOf(
   controllers: readonly Controller[],
   canAgentPoll: boolean = process.platform === "linux",
@@ -20,7 +23,7 @@ export function enforcersOf(
   };
 }
 
-/** A sentence for each of these limits that nobody enforces. */
+/** Returns a warning for each configured resource limit that neither the kernel nor the agent can enforce. */
 export function unenforcedLimits(limits: ResourceLimits, enforcers: Enforcers): string[] {
   const subjects = [["memoryBytes", "memory is"], ["cpuShare", "CPU is"], ["processes", "processes are"]] as const;
   return subjects.filter(([limit]) => limits[limit] !== undefined && enforcers[limit] === "nobody")

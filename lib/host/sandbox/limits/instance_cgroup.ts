@@ -8,7 +8,7 @@ import { AGENT_GROUP, type Controller, CONTROLLERS, groupOf, textOf, wordsOf } f
 /** The fraction of the memory limit above which the kernel throttles an instance and reclaims its page cache. */
 const HIGH_SHARE = 0.9;
 const CPU_PERIOD_MICROS = 100_000;
-/** The kernel refuses a smaller quota. */
+/** The smallest CPU quota that the kernel accepts in `cpu.max`. */
 const CPU_QUOTA_MICROS_MIN = 1000;
 /** The maximum number of rounds to empty a group, in which processes may still be forking. */
 const MOVES_MAX = 10;
@@ -30,7 +30,7 @@ export function limitFiles(limits: ResourceLimits, controllers: readonly Control
     ...memoryBytes !== undefined && controllers.includes("memory") && {
       "memory.max": String(memoryBytes),
       "memory.high": String(Math.floor(memoryBytes * HIGH_SHARE)),
-      // Else an instance over its limit goes on until the machine's swap is full.
+      // Disable swap, or an instance over its memory limit would keep running until the machine's swap is full.
       "memory.swap.max": "0",
       "memory.oom.group": "1",
     },
@@ -99,7 +99,7 @@ export class InstanceCgroup {
   limit(limits: ResourceLimits, controllers: readonly Controller[]): void {
     for (const [file, text] of Object.entries(limitFiles(limits, controllers))) {
       const path = join(this.folder, file);
-      // A kernel without swap has no such file.
+      // Skip `memory.swap.max` if it is missing, as on a kernel without swap support.
       if (file !== "memory.swap.max" || existsSync(path)) writeFileSync(path, text);
     }
   }

@@ -20,7 +20,7 @@ export class InstanceProcessTree {
     this.#first = processEntry(first);
     if (this.#first === undefined) return;
     this.#members.set(first, this.#first.startTicks);
-    // Without the mark, only daemons are missed.
+    // Mark the process so that its daemonized descendants can be found. If marking fails, only those are missed.
     markStart(this.#first);
   }
 

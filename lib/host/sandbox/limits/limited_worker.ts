@@ -6,12 +6,13 @@ import type { InstanceProcessTree } from "./instance_process_tree.ts";
 import type { Enforcers } from "./enforcer_selection.ts";
 
 /**
- * Above `memory.high` the kernel lets a group that cannot swap sleep for up to 2 s at each allocation, so it may take hours to
- * reach `memory.max`. A group that was throttled so in this many periods in a row is over its limit.
+ * A control group counts as over its memory limit after it was throttled in this many consecutive periods. Above
+ * `memory.high`, the kernel delays each allocation of a group without swap by up to 2 s, so reaching `memory.max` could
+ * take hours.
  */
 const THROTTLED_PERIODS_MAX = 2;
 const THROTTLED_PERIOD_MS = 2.5 * SECOND;
-/** Bubblewrap stays as the parent outside of the sandbox, and as the init inside. */
+/** The number of processes that bubblewrap adds to a worker: a parent outside the sandbox, and an init inside. */
 const BUBBLEWRAP_PROCESSES = 2;
 
 /** A running worker with limits. It detects when the worker exceeds a limit, and kills it with all its descendants. */
@@ -45,7 +46,7 @@ export class LimitedWorker {
     this.#kill();
     if (this.#reason !== undefined) return this.#reason;
     if (memoryKill === "machine") return "killed by the kernel, since memory was short";
-    // A throttled worker misses its heartbeats, and is killed for that.
+    // Also blame the memory limit if a throttled worker was killed, because throttling makes it miss its heartbeats.
     return memoryKill === "limit" || wasKilled && this.#throttledPeriods > 0 ? this.#memoryReason() : undefined;
   }
 
@@ -71,7 +72,8 @@ export class LimitedWorker {
     if (limit === undefined || this.tree === undefined) return undefined;
     const rough = this.tree.roughBytes();
     if (rough.some((bytes) => bytes > limit)) return this.#memoryReason(sum(rough));
-    // Between `vfork` and `exec` a child shows all of its parent's memory as its own, so a sum has to be seen twice.
+    // The processes' total memory must exceed the limit in two consecutive polls. Between `vfork` and `exec`, a child
+    // reports all of its parent's memory as its own.
     const exact = sum(rough) > limit ? sum(this.tree.exactBytes()) : 0;
     const wasOver = this.#wasOverTogether;
     this.#wasOverTogether = exact > limit;

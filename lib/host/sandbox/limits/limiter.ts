@@ -9,7 +9,10 @@ import { LimitedWorker } from "./limited_worker.ts";
 import { PidListing } from "./pid_listing.ts";
 import { guardRestart } from "./systemd_restart_guard.ts";
 
-/** The polling interval. A program can allocate about 100 MiB, or start a few hundred processes, in this time. */
+/**
+ * The interval at which the agent checks workers against their memory and process limits. A program can allocate about
+ * 100 MiB, or start a few hundred processes, in this time.
+ */
 const POLL_MS = 100 * MS;
 /**
  * The polling interval while the kernel enforces all limits. Killed processes also get this long to leave their group.

@@ -2,7 +2,10 @@ import { SECOND } from "../../../base/mod.ts";
 import { allPids } from "../../sys/mod.ts";
 import { wordsOf } from "./cgroup_delegation.ts";
 
-/** The maximum age of a listing, because some containers show a /proc/loadavg that never changes. */
+/**
+ * The maximum age of the cached list of pids. New pids are detected through /proc/loadavg, which never changes in some
+ * containers.
+ */
 const AGE_MS_MAX = 1 * SECOND;
 
 /** Lists the machine's pids only when the kernel has given out a new one: a listing is most of the cost of a poll. */

@@ -2,13 +2,13 @@ import { join } from "node:path";
 import type { Controller } from "./cgroup_delegation.ts";
 
 /**
- * The guard waits for its pipe to close. That also happens when the agent executes a new binary, so the guard checks
- * whether the agent's process still has memory. It cannot check `exe`, which the kernel hides from a process with fewer
- * capabilities.
+ * The shell script of `guardRestart`. It waits for its pipe from the agent to close. That also happens when the agent
+ * executes a new binary, so the script checks whether the agent's process still has memory. It cannot check `exe`,
+ * which the kernel hides from a process with fewer capabilities.
  */
 const SCRIPT = 'read line; read pages rest < "/proc/$1/statm"; [ "${pages:-0}" != 0 ] || echo "$2" > "$3"';
 
-/** The garbage collector would close the pipe of a forgotten guard. */
+/** Keeps the shells of `guardRestart` referenced, because the garbage collector would otherwise close their pipes. */
 const guards: Bun.Subprocess[] = [];
 
 /**

@@ -8,7 +8,7 @@ export type LandlockAccess = "list" | "read" | "write";
 
 /** Everything that a restricted thread may still do with files and TCP. */
 export interface LandlockRules {
-  /** A path that does not exist, or that this user cannot reach, grants nothing. */
+  /** The accessible paths. A path that does not exist, or that this user cannot reach, grants nothing. */
   readonly grants: readonly { readonly path: string; readonly access: LandlockAccess }[];
   /** False refuses to bind and connect TCP sockets, from ABI 4 on. */
   readonly allowsTcp: boolean;
@@ -32,7 +32,7 @@ const RESTRICT_ALL_THREADS = 1 << 3;
 const RULE_PATH_BENEATH = 1;
 const O_PATH = 0o10000000;
 
-/** The kernel refuses any other right in a rule for a file. */
+/** The Landlock rights that apply to a single file. The kernel refuses a file rule with any other right. */
 const FILE_RIGHTS = EXECUTE | WRITE_FILE | READ_FILE | TRUNCATE | IOCTL_DEV;
 const RIGHTS: { readonly [access in LandlockAccess]: number } = {
   list: READ_DIR,

@@ -35,7 +35,10 @@ export function withLowPorts<T>(start: () => T): T {
   }
 }
 
-/** A capability that leaves the inheritable set leaves the ambient set, too (capabilities(7)). */
+/**
+ * Sets whether executed programs inherit CAP_NET_BIND_SERVICE. Removing it from the inheritable set also removes it
+ * from the ambient set (capabilities(7)).
+ */
 function setInherited(isInherited: boolean): void {
   changeCapabilities((bits, index) => index !== INHERITABLE_AT ? bits : isInherited ? bits | BIT : bits & ~BIT);
   if (!isInherited) return;

@@ -34,7 +34,8 @@ export function makeDevicesReadOnly(): void {
   for (const [point, flags] of deviceMounts()) {
     systemCall(`making ${point} read-only`, "mount", 0, Buffer.from(`${point}\0`), 0, REMOUNT_READ_ONLY | flags);
   }
-  // A descriptor that was opened before still leads to the writable mount.
+  // Reopen /dev/null for the standard descriptors, because descriptors opened earlier still refer to the writable
+  // mount.
   const fresh = openSync(NULL_DEVICE, "r+");
   for (const fd of STANDARD_DESCRIPTORS) if (fstatSync(fd).rdev === fstatSync(fresh).rdev) redirect(fresh, fd);
   closeSync(fresh);

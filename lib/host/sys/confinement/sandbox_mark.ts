@@ -6,18 +6,23 @@ import { type Errno, openLibrary } from "../ffi/open_library.ts";
 import { currentPlatform } from "../ffi/platform_table.ts";
 
 /**
- * The two resource limits that store the mark: `RLIMIT_LOCKS` and `RLIMIT_RSS`. Linux has ignored both since 2.4.30.
+ * The two resource limits that store the number identifying a sandboxed process's service: `RLIMIT_LOCKS` and
+ * `RLIMIT_RSS`. Linux has ignored both since 2.4.30.
  */
 const MARK_LIMIT = { resource: 10, line: /^Max file locks +\S+ +(\d+) /m };
 const COUNTER_LIMIT = { resource: 5, line: /^Max resident set +\S+ +(\d+) /m };
 /**
- * The sum of the two limits. For all but one mark in millions, both are far above any real number of locks or bytes.
+ * The fixed sum of the two resource limits that store a sandbox's mark, so that lowering either is detected. For all
+ * but one mark in millions, both are far above any real number of locks or bytes.
  */
 const SUM = 2n ** 63n;
 
 /** The mark of a sandboxed process, read from its resource limits. */
 export interface SandboxMark {
-  /** Undefined if the process has changed a limit, or could not set it. */
+  /**
+   * The number that was passed to `markAsSandboxed`. Undefined if the process has changed one of the limits that store
+   * it, or could not set it.
+   */
   readonly mark: bigint | undefined;
 }
 

@@ -13,7 +13,7 @@ export interface FilterOptions {
    * @default false
    */
   readonly sharesPids?: boolean;
-  /** @default this machine's */
+  /** The CPU architecture to build the filter for. @default this machine's */
   readonly processor?: Processor;
 }
 
@@ -67,7 +67,10 @@ const PRLIMIT64: PerAbi = [302, 261, 340, 369];
  * `clone3` passes its flags in memory, which a filter cannot read. It gets ENOSYS, so that libc falls back to `clone`.
  */
 const CLONE3 = 435;
-/** x32 programs count as x64 and set this bit. No distribution ships them. */
+/**
+ * The bit that marks a system call number of the x32 ABI, which seccomp reports as x64. No distribution ships x32
+ * programs.
+ */
 const X32_CALLS = 0x40000000;
 
 // Classic BPF (linux/filter.h), and the offsets in `struct seccomp_data`.

@@ -29,7 +29,10 @@ export interface Libc extends Errno {
   addressOf(bytes: Uint8Array): bigint;
   /** Available only on platforms whose `peerQuery` uses it. */
   getpeereid?(fd: number, uid: Uint8Array, gid: Uint8Array): number;
-  /** Only where the platform has `fullSyncCommand`. A third argument cannot be passed: the function is variadic. */
+  /**
+   * Loaded only if the platform has `fullSyncCommand`. The FFI cannot pass a third argument, because the function is
+   * variadic.
+   */
   fcntl?(fd: number, command: number): number;
 }
 
@@ -49,10 +52,10 @@ function open(platform: Platform): Libc {
     listen: { args: ["int", "int"], returns: "int" },
     connect: { args: ["int", "ptr", "u32"], returns: "int" },
     getsockname: { args: ["int", "ptr", "ptr"], returns: "int" },
-    // It returns a `ssize_t`; nothing that is sent here is too long for an int.
+    // `sendto` returns an `ssize_t`, but all lengths that Cell sends fit into an int.
     sendto: { args: ["int", "ptr", "u64", "int", "ptr", "u32"], returns: "int" },
     shutdown: { args: ["int", "int"], returns: "int" },
-    // It returns an `off_t`; no file that is asked here is too long for an int.
+    // `lseek` returns an `off_t`, but all offsets that Cell reads from it fit into an int.
     lseek: { args: ["int", "i64", "int"], returns: "int" },
     pipe: { args: ["ptr"], returns: "int" },
     dup: { args: ["int"], returns: "int" },

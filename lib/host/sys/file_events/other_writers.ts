@@ -27,7 +27,7 @@ export function tryLockShared(fd: number, range: ByteRange): boolean {
 /** Takes a read lease, unless the file is open for writing. Until `fd` is closed, a process that opens it for writing waits. */
 export function tryLeaseShared(fd: number): boolean {
   const { fcntl } = fileFunctions();
-  // A broken lease sends SIGIO, which would end this process. SIGURG is ignored.
+  // Use SIGURG, which is ignored, to signal a broken lease. The default, SIGIO, would kill this process.
   fcntl(fd, F_SETSIG, SIGURG);
   return fcntl(fd, F_SETLEASE, F_RDLCK) === 0;
 }
@@ -44,7 +44,10 @@ export function isOpenForWriting(fd: number): boolean | undefined {
   return false;
 }
 
-/** Waits for the inode's lock. A truncation shows in the size at once, but queues its event only just before it unlocks. */
+/**
+ * Blocks until a write or truncation in progress has released the file's inode lock. A truncation changes the size at
+ * once, but queues its inotify event only just before it unlocks.
+ */
 export function awaitRunningWrite(fd: number): void {
   libc().lseek(fd, 0, SEEK_DATA);
 }

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { newMemfd } from "../memory/memfd.ts";
 import { currentPlatform } from "../ffi/platform_table.ts";
 
-/** The name that `/proc` shows for such a file, to distinguish it from shared memory. */
+/** The name that `/proc` shows for a file from `anonymousFile`, to distinguish it from shared memory. */
 const LABEL = "cell-text";
 const OWNER_READS_AND_WRITES = 0o600;
 

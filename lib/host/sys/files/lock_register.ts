@@ -3,18 +3,23 @@ import { systemCall } from "../ffi/system_call.ts";
 
 const [F_OFD_GETLK, F_OFD_SETLK] = [36, 37];
 const [F_RDLCK, F_WRLCK, F_UNLCK] = [0n, 1n, 2n];
-/** The byte offsets that each register has. No safe integer is larger. */
+/**
+ * The size of the range of file offsets reserved for each `LockRegister`. It holds any safe integer as a lock length.
+ */
 const SPAN = 1n << 53n;
 
 /**
- * A positive integer that one open file shows to the other open files of the same inode, without a write to the disk. The integer
- * is the length of a byte-range lock, so it goes when the file is closed. `flock` does not conflict with such a lock. Outside of
- * Linux a register is always empty.
+ * Shares a positive integer between processes that have the same file open, without writing to the disk. The integer is
+ * the length of a byte-range lock, so it disappears when its setter closes the file. `flock` does not conflict with
+ * such a lock. Outside Linux a register is always empty.
  */
 export class LockRegister {
   readonly #start: bigint;
 
-  /** `index` tells the registers of a file apart. `setBy` is the access to the file that setting this register takes. */
+  /**
+   * `index` selects one of the file's registers. `setBy` states whether setting this register needs read or write
+   * access to the file.
+   */
   constructor(private readonly fd: number, index: number, private readonly setBy: "reader" | "writer") {
     this.#start = BigInt(index) * SPAN;
   }

@@ -8,7 +8,10 @@ import { isHungUp, isReadableWithin, isWritable } from "./poll_descriptor.ts";
 const F_SETFL = 4;
 const O_NONBLOCK = 0o4000;
 const READ_BYTES_MAX = 64 * KIB;
-/** Outside of Linux the descriptor blocks, and a writable pipe promises only PIPE_BUF. */
+/**
+ * The maximum size of one write to the pipe. Outside Linux the descriptor is blocking, and a writable pipe guarantees
+ * room for only PIPE_BUF bytes.
+ */
 const WRITE_BYTES_MAX = process.platform === "linux" ? Infinity : 512;
 const PAUSE_MS_MAX = 20 * MS;
 

@@ -2,7 +2,7 @@ import { readFileSync, realpathSync, unlinkSync } from "node:fs";
 import { join } from "node:path";
 import { errorCode, tolerating } from "../../../base/mod.ts";
 
-/** No file has this name. */
+/** The name of a nonexistent file, which `isReadOnly` tries to unlink. */
 const NOBODY = ".no-such-file";
 
 /**
@@ -36,7 +36,7 @@ function hasGivenUp(folder: string): boolean {
   }
 }
 
-/** The kernel writes a space in a path as \040. */
+/** Decodes the octal escapes in a path from /proc/self/mounts, such as \040 for a space. */
 function unescaped(path: string): string {
   return path.replace(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(parseInt(octal, 8)));
 }

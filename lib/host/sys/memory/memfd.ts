@@ -21,7 +21,8 @@ import type { SharedMemory } from "./shared_memory.ts";
 const SHARED_LABEL = "cell";
 const OWNER_READS_AND_WRITES = 0o600;
 /**
- * Part of the refusal sent to a client in another pid namespace, so it is short. Only older clients do not send their
+ * The end of the error message for a client whose shared memory cannot be opened because it is in another pid
+ * namespace. It is short because it is sent to the client. Only older clients are affected, since newer ones send their
  * descriptor.
  */
 const OTHER_NAMESPACE = "one in another (a sandbox or container): update the client, or use the Unix socket";

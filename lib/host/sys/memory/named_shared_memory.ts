@@ -6,7 +6,10 @@ import { currentPlatform } from "../ffi/platform_table.ts";
 import { allocateFile, fileBytes, refusal, verifyOpen } from "./backing_file.ts";
 import type { SharedMemory } from "./shared_memory.ts";
 
-/** 128 random bits: nobody guesses them. With the prefix they stay below the 31 bytes that macOS has for a name. */
+/**
+ * The number of random bytes in a shared memory name. 128 bits cannot be guessed, and the name stays within macOS's
+ * limit of 31 bytes.
+ */
 const NAME_RANDOM_BYTES = 16;
 const NAME_PREFIX = "/cell-";
 const NAME = /^\/cell-[A-Za-z0-9_-]{22}$/;

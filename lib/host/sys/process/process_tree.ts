@@ -7,7 +7,10 @@ import { PID_BITS, RLIMIT_RTTIME, type Start } from "./child_rlimit_mark.ts";
 import { allPids } from "./process_list.ts";
 import { type ProcessEntry, processEntry } from "./process_table_entry.ts";
 
-/** The mark of a tree is the soft limit of real-time CPU. The hard one is the mark of `markStart`, and always higher. */
+/**
+ * Matches the soft real-time CPU limit in /proc/PID/limits, which stores the number that identifies a process's
+ * `ProcessTree`. The hard limit stores the mark of `markStart`, and is always higher.
+ */
 const LIMIT_LINE = /^Max realtime timeout +(\d+) /m;
 const MARK_BASE = 1n << 61n;
 const MARK_SPAN = 1n << 60n;
@@ -114,7 +117,10 @@ export class ProcessTree {
   }
 }
 
-/** Makes this process the root of a tree. A desktop session may have a hard limit below the mark: see `followParents`. */
+/**
+ * Marks this process's future descendants through an inherited resource limit, and returns their tree. If the hard
+ * limit is too low for that, as in some desktop sessions, the tree falls back to `followParents`.
+ */
 export function markOwnTree(): ProcessTree {
   // In a pid namespace, `process.pid` is the pid outside the namespace.
   const innerPid = orElse(() => Number(readlinkSync("/proc/self")), process.pid);

@@ -65,7 +65,7 @@ export class TreeWatcher {
   }
 
   #order(line: string): void {
-    // Somebody may have killed the watcher. The agent ends the processes then.
+    // Ignore a failed write: if the watcher was killed, the agent kills the descendants instead.
     succeeds(() => writeSync(this.#orders, `${line}\n`));
   }
 }

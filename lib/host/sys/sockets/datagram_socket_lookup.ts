@@ -2,7 +2,7 @@ import { readdirSync } from "node:fs";
 import { libc } from "../ffi/libc.ts";
 import { type DatagramPlatform } from "../ffi/platform_table.ts";
 
-/** Larger than any address of the internet: `struct sockaddr_in6` has 28 bytes. */
+/** A buffer size that fits any IP socket address. The largest, `struct sockaddr_in6`, has 28 bytes. */
 const ADDRESS_BYTES = 32;
 /** Where `struct sockaddr_in` and `sockaddr_in6` have the port, in network order. */
 export const PORT_AT = 2;

@@ -154,7 +154,7 @@ function newSocket(type: number): number {
 }
 
 function functions(): Functions {
-  // Some return a `ssize_t`; nothing that is sent here is too long for an int.
+  // Some of these functions return an `ssize_t`, but all lengths that Cell sends fit into an int.
   return opened ??= openLibrary<Functions>(currentPlatform().libraries, {
     socket: { args: ["int", "int", "int"], returns: "int" },
     socketpair: { args: ["int", "int", "int", "ptr"], returns: "int" },

@@ -22,7 +22,10 @@ const TRUNCATED = 0x20;
 const EINVAL = 22;
 /** `EFD_NONBLOCK | EFD_CLOEXEC`. The runtime waits only for a descriptor that does not block. */
 const EVENT_FD_FLAGS = 0o4000 | 0o2000000;
-/** `MAP_PRIVATE | MAP_ANONYMOUS`. The kernel keeps addresses of this memory, and small typed arrays move. */
+/**
+ * `MAP_PRIVATE | MAP_ANONYMOUS`. The receive buffers are allocated with mmap, because the kernel keeps their addresses
+ * and the garbage collector moves small typed arrays.
+ */
 const MAP_OWN = 0x22;
 const PARAMETERS_BYTES = 120;
 const ENTRY_BYTES = 64;
@@ -34,7 +37,10 @@ const NAME_BYTES = 32;
 
 /** The number of receive buffers. When all are in use, datagrams wait in the socket. */
 const BUFFERS = 256;
-/** Each completion but the last holds a buffer, so this queue cannot overflow. After an overflow no wake-up would come. */
+/**
+ * The size of the completion queue. It cannot overflow, because each completion but the last occupies one of `BUFFERS`.
+ * After an overflow, no wake-up would follow.
+ */
 const COMPLETIONS = 2 * BUFFERS;
 const SUBMISSIONS = 2;
 /** The `user_data` that identifies the receive request. */
@@ -182,7 +188,7 @@ export class DatagramRing {
     }
   }
 
-  /** The kernel sees the buffer after `#publishProvided`. */
+  /** Adds a receive buffer to the ring of free buffers. The kernel sees it after `#publishProvided`. */
   #provide(buffer: number): void {
     const entry = (this.#provided++ % BUFFERS) * BUFFER_ENTRY_BYTES;
     this.#view.setBigUint64(entry, this.#address + BigInt(this.#bufferAt(buffer)), true);

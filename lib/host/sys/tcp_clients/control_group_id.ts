@@ -10,7 +10,8 @@ export function controlGroupIdOf(pid: number): bigint | undefined {
   const [, path] = /^0::(.*)$/m.exec(textIfReadable(`/proc/${pid}/cgroup`) ?? "") ?? [];
   const mount = MOUNTS.find((folder) => existsSync(`${folder}/cgroup.controllers`));
   if (path === undefined || mount === undefined) return undefined;
-  // A container may have another group mounted than the one that the path begins at.
+  // Check that the folder lists the process, because a container may have mounted a different control group as its
+  // root.
   const members = textIfReadable(`${mount}${path}/cgroup.procs`)?.split("\n");
   return members?.includes(String(pid))
     ? orElse(() => statSync(mount + path, { bigint: true }).ino, undefined)

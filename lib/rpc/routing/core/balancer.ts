@@ -9,7 +9,10 @@ import type { Strategy, StrategyKind } from "./strategies/strategy.ts";
 export const TICK_MS = 100 * MS;
 /** How often outliers are looked for. */
 export const OUTLIER_PERIOD_MS = 5 * SECOND;
-/** Farther instances get calls for this long after the near ones last lacked headroom. Shorter would swing between the two. */
+/**
+ * How long calls keep spilling over to farther instances after the nearest ones were last overloaded. A shorter time
+ * would make traffic oscillate between the two.
+ */
 export const SPILL_MS = 10 * SECOND;
 /** An instance that has not been picked for this long, and for this many rounds of picks, gets one trial call. */
 export const RETRIAL = { afterMs: 10 * SECOND, afterRounds: 20 };
@@ -17,14 +20,17 @@ export const RETRIAL = { afterMs: 10 * SECOND, afterRounds: 20 };
 export const PICKS_PER_PING = 8;
 /** A busy instance is asked for its weight again after this time. */
 export const WEIGHT_KEPT_MS = 15 * SECOND;
-/** By distance, the round trip that is assumed without an estimate, until there is a measurement. */
+/**
+ * The default round-trip time for each `Distance` (machine, zone, region, elsewhere), used until there is an estimate
+ * or a measurement.
+ */
 const TRIP_MS = [0, 0.5 * MS, 2 * MS, 50 * MS];
 
 /** Picks among the instances that one caller is connected to, and learns from the outcomes of its calls. */
 export class Balancer<T extends TrackedInstance> {
   /** How many calls were begun. */
   picks = 0;
-  /** The greatest distance at which instances are wanted; undefined where the strategy takes no account of distance. */
+  /** The greatest `Distance` at which instances currently get calls; undefined if the strategy ignores distance. */
   reach: number | undefined;
   #instances: readonly T[] = [];
   /** The number of listed instances without a connection, by distance. */
@@ -32,7 +38,7 @@ export class Balancer<T extends TrackedInstance> {
   #spareCount = 0;
   /** The strategy picks among these. */
   #candidates: readonly T[] = [];
-  /** The instance that gets the next call as a trial, bypassing the strategy. */
+  /** The instance that gets the next call regardless of the strategy, to test whether it has recovered. */
   #trial: T | undefined;
   #strategy: Strategy<T>;
   /** A second strategy object for `pickAmong`, so that its picks do not disturb the rotation of ordinary picks. */
@@ -196,7 +202,10 @@ export class Balancer<T extends TrackedInstance> {
     for (const instance of unknown) instance.guess(workMs + tripMsOf(instance));
   }
 
-  /** The nearest distance at which an instance has headroom, or may have: one that is not connected yet. */
+  /**
+   * Returns the nearest distance with an instance that has spare capacity. An instance that is not connected yet is
+   * assumed to have some.
+   */
   #reachAt(nowMs: number): number {
     const distances = TRIP_MS.map((_, distance) => distance).filter((distance) =>
       (this.#spare[distance] ?? 0) > 0 || this.#instances.some((instance) => instance.distance === distance)
@@ -228,8 +237,8 @@ export class Balancer<T extends TrackedInstance> {
   #isDue(instance: T, nowMs: number): boolean {
     const { health, breaker, inFlight, pickedAtMs } = instance;
     if (health !== "up") return false;
-    // A call in flight may be an old stream. A trial that was a stream, or was cancelled, gave no result, so allow
-    // another.
+    // Allow a test call even with calls in flight, which may be old streams. Also allow another if the last test gave
+    // no result because it was a stream or was cancelled.
     if (breaker.state === "half-open") {
       return inFlight === 0 || pickedAtMs < breaker.openUntilMs || nowMs - pickedAtMs >= OPEN_FIRST_MS;
     }

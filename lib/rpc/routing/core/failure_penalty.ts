@@ -3,12 +3,21 @@ import type { Outcome } from "./tracked_instance.ts";
 
 /** The maximum number of doublings. Each consecutive miss (a call that is not served) doubles the penalty. */
 const DOUBLINGS_MAX = 20;
-/** One doubling is forgiven after this time: an instance that gets no calls cannot show that it has recovered. */
+/**
+ * An instance's failure penalty halves after this time, because an instance that gets no calls cannot show that it has
+ * recovered.
+ */
 export const FORGIVEN_MS = 1 * SECOND;
-/** An outcome's weight in the moving average of misses, and the time in which that halves by itself. */
+/**
+ * The weight of one call in the moving average of an instance's failure rate. The average also decays with the
+ * half-life `RATE_HALF_LIFE_MS`.
+ */
 const RATE_WEIGHT = 1 / 32;
 const RATE_HALF_LIFE_MS = 5 * SECOND;
-/** A rate of misses up to this adds nothing. Above it, an instance that misses every second call is about five times slower. */
+/**
+ * The rate of failed or refused calls up to which an instance gets no penalty. An instance that fails every second call
+ * counts as about five times slower.
+ */
 const RATE_FREE = 0.05;
 const RATE_SLOWNESS = 8;
 

@@ -15,7 +15,10 @@ export const RING_MEMBERS_MAX = 4_096;
 export class HashRing {
   /** The members' ids; `memberAt` gives an index into it. */
   readonly ids: readonly string[];
-  /** Ascending: a point's hash times `RING_MEMBERS_MAX`, plus the index of its member. */
+  /**
+   * The ring's points in ascending order. Each is encoded as its hash times `RING_MEMBERS_MAX`, plus the index of its
+   * member.
+   */
   readonly #points: Float64Array;
 
   /** `ids` must not be empty. */

@@ -4,11 +4,17 @@ import { MS, SECOND } from "../../../base/mod.ts";
 export const NOISE_MS = 0.25 * MS;
 /** A sample's weight in the moving average, once there are enough. */
 const SAMPLE_WEIGHT = 1 / 8;
-/** After a pause of this length the next sample has half of the weight: the old ones say little. */
+/**
+ * After this long without a latency sample, the next sample gets half of the weight in the average, because the old
+ * ones are stale.
+ */
 const STALE_MS = 4 * SECOND;
 /** The peak falls to 1/e of its distance from the samples within this time, as in Finagle and Linkerd. */
 const PEAK_DECAY_MS = 10 * SECOND;
-/** The latency at rest may double within about this time, so that a service that became slower is not overloaded for ever. */
+/**
+ * The estimate of an instance's unloaded latency may double within about this time, so that a permanently slower
+ * service does not count as overloaded forever.
+ */
 const REST_DOUBLING_MS = 60 * SECOND;
 
 /** One caller's measurements of one instance's latency, from request to answer. */

@@ -8,7 +8,8 @@ export const RETRIES_PER_SECOND_MIN = 10;
 export const RETRY_TOKENS_MAX = 100;
 
 /**
- * The period over which the larger of the two allowances applies. Compared call by call, both would add tokens in turn.
+ * The accounting period of the retry budget. Each period earns the larger of `RETRY_SHARE` of its calls and the minimum
+ * rate. Comparing them call by call would let both add tokens.
  */
 const PERIOD_MS = 10 * SECOND;
 
@@ -16,7 +17,10 @@ const PERIOD_MS = 10 * SECOND;
 export class RetryBudget {
   /** The tokens when the period began, less those taken since. */
   #tokens: number = RETRIES_PER_SECOND_MIN;
-  /** The calls and the time when the period began. The first tokens are an advance on the first calls. */
+  /**
+   * The caller's total call count when the current period began. It starts above zero, because the initial tokens are
+   * borrowed from the first calls.
+   */
   #calls = RETRIES_PER_SECOND_MIN / RETRY_SHARE;
   #beganAtMs: number | undefined;
 

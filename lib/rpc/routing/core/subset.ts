@@ -7,10 +7,10 @@ import type { StrategyKind } from "./strategies/strategy.ts";
  * data on each instance fresher.
  */
 export const SUBSET_DEFAULT = 16;
-/** The largest subset. */
+/** The maximum number of instances in the subset that a caller connects to. */
 export const SUBSET_MAX = 256;
 
-/** Shorter round trips are all in the nearest band. */
+/** Instances with a round trip below this all count as equally near when a caller selects its subset (see `bandOf`). */
 const BAND_FIRST_MS = 10 * MS;
 
 /** Returns a strategy's default subset size. */

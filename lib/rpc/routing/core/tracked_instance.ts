@@ -42,9 +42,9 @@ const WEIGHT_MIN = 0.001;
 const LOAD_WEIGHT = 1 / 8;
 /** A reported number of calls in flight is capped at this, so that the average recovers quickly. */
 const REPORTED_LOAD_MAX = 2 ** 16;
-/** Below this load an instance has headroom, whatever its latency. */
+/** An instance with fewer calls in flight than this never counts as overloaded because of its latency. */
 const STRAINED_LOAD_MIN = 4;
-/** An instance is strained when its latency is more than `times` that at rest, plus `plusMs`. */
+/** An instance counts as overloaded when its latency exceeds `times` its unloaded latency, plus `plusMs`. */
 const STRAIN = { times: 2.5, plusMs: 20 * MS };
 
 /**

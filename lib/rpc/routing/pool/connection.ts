@@ -15,7 +15,10 @@ import type { TrafficStats } from "./traffic_stats.ts";
  */
 export const DETOUR_MS_MAX = 5 * MINUTE;
 
-/** About one call in this time is timed. Two clock reads would cost a call in shared memory a tenth of its time. */
+/**
+ * The target interval between the calls whose latency a connection measures. Timing every call would add a tenth to a
+ * call over shared memory.
+ */
 const TIMED_EVERY_MS = 0.5 * MS;
 const STRIDE_MAX = 512;
 
@@ -38,14 +41,14 @@ export class PooledConnection extends TrackedInstance implements Versioned, Call
   readonly hasIdempotent: boolean;
   readonly species: Species;
   readonly release: number | undefined;
-  /** See `Endpoint.place`. */
+  /** The address at which the instance listens. See `Endpoint.place`. */
   readonly place: string | undefined;
   readonly advice: InstanceAdvice;
   /**
    * Whether the directory's last listing included the instance. An unlisted instance is used only if there is no other.
    */
   isListed = true;
-  /** See `Endpoint.isSilent`, when the instances were last listed. */
+  /** Whether the instance's machine was suspected to be down when the instances were last listed. */
   isSilent = false;
   /** See `Endpoint.fasterTransport`, when the instances were last listed. */
   fasterTransport: Endpoint["fasterTransport"];
@@ -180,7 +183,7 @@ export class PooledConnection extends TrackedInstance implements Versioned, Call
     const latency = isLate ? this.traffic.methods.get(call.name) : undefined;
     if (latency !== undefined) {
       this.traffic.missedAtMs = latency.missedAtMs = nowMs;
-      // No instance would have met this deadline.
+      // Do not blame the instance if the deadline was shorter than the method's fastest recent call.
       if (performance.now() - call.madeAt < latency.fastestMs) return "withdrawn";
     }
     const restMs = retryAfterMs(error);

@@ -15,7 +15,10 @@ export const DIAL_STAGGER_MS = 500 * MS;
 export const DIALS_MAX = 8;
 /** The timeout for the hello of an additional instance. An instance that misses it gets no calls. */
 const READY_MS_MAX = 1 * SECOND;
-/** Sorts unreachable instances last: it exceeds twice the greatest distance. */
+/**
+ * The amount added to an unreachable instance's sort key. It exceeds twice the greatest distance, so such instances are
+ * dialed last.
+ */
 const UNREACHABLE_KEY = 16;
 
 /** The settings and dependencies of a `Connector`. */

@@ -21,7 +21,7 @@ export interface EndpointSetOptions {
   readonly unreachable: UnreachableInstances;
   /** See `SubsetOptions.seed`. */
   readonly seed: number;
-  /** The species that the caller was compiled against. */
+  /** The fingerprint of the schema that the caller was compiled against. */
   readonly pinned: Species;
   /** The caller's own routing options. */
   readonly routing: RoutingOptions;
@@ -37,16 +37,22 @@ export class EndpointSet {
   releaseGroups: ReleaseGroups = { onTrial: [], settled: [], ranked: [], unasked: [], canary: undefined };
   /** Connections that take new calls. */
   usable: readonly PooledConnection[] = [];
-  /** The usable connections that the balancer picks from: those of the best species that are not on trial. */
+  /**
+   * The usable connections that the balancer picks from: those with the preferred schema version, except to a new
+   * release that is still on trial.
+   */
   preferred: readonly PooledConnection[] = [];
-  /** The usable connections to a release on trial. `trialShare` is the fraction of calls that they get. */
+  /**
+   * The usable connections to a new release that is on trial and may still be rolled back. `trialShare` is the fraction
+   * of calls that they get.
+   */
   onTrial: readonly PooledConnection[] = [];
   trialShare = 0;
-  /** The listed instances on trial that this caller would call. */
+  /** The listed instances of a new release on trial that are near enough for this caller. */
   nearTrial: readonly Endpoint[] = [];
-  /** The species of the listed and connected instances, most preferred first. */
+  /** The schema fingerprints of the listed and connected instances, most preferred first. */
   order: readonly Species[] = [];
-  /** The service's kept species and canary, as of the last listing. */
+  /** The schema versions and the canary that the cluster runs for this service, as of the last listing. */
   kept: KeptSpecies | undefined;
   policy: RoutingPolicy = DEFAULTS;
   /** Whether the policy delays calls or fails them on purpose. */
@@ -57,7 +63,7 @@ export class EndpointSet {
   /** All open connections, including retired ones that are finishing their calls. */
   readonly open = new Set<PooledConnection>();
   readonly #releases = new TrialReleases();
-  /** The listed instances of the best species that are not on trial. */
+  /** The listed instances with the preferred schema version, except those of a new release that is still on trial. */
   #best: readonly Endpoint[] = [];
 
   constructor(private readonly options: EndpointSetOptions) {
@@ -65,8 +71,8 @@ export class EndpointSet {
   }
 
   /**
-   * Whether the cluster is running a canary of the service. The pool must then ask it for its share, however far away
-   * it is.
+   * Whether the cluster is running a canary release of the service. The pool must then connect to the canary, however
+   * far away, to learn its share of the calls.
    */
   get hasKeptCanary(): boolean {
     return this.kept?.canary !== undefined;
@@ -163,8 +169,8 @@ export class EndpointSet {
   }
 
   /**
-   * Computes the share of a release on trial. If it is not a canary, nearby callers give it its round-robin share. The
-   * canary of a kept service gets its share from all callers of the species that it replaces.
+   * Computes the share of calls for a new release on trial. Unless it is a canary, nearby callers give it its
+   * round-robin share. A cluster-wide canary gets its share from all callers of the schema version that it replaces.
    */
   #sortTrial(): void {
     const { onTrial, canary, replacedSpecies } = this.releaseGroups;
@@ -186,7 +192,10 @@ export class EndpointSet {
     return endpoints.filter(({ distance }) => distance <= farthest);
   }
 
-  /** By distance, how many of the best instances could still be connected to. */
+  /**
+   * Returns, for each distance, the number of instances with the preferred schema version that could still be connected
+   * to.
+   */
   #spare(nowMs: number): number[] {
     const connected = new Set(this.preferred.map(({ id }) => id));
     const spare = [0, 0, 0, 0];
@@ -196,7 +205,10 @@ export class EndpointSet {
     return spare;
   }
 
-  /** This caller's subset of the best instances, and of those on trial. */
+  /**
+   * Returns the instances that this caller should connect to: its subset of those with the preferred schema version,
+   * and of those of a new release on trial.
+   */
   #wanted(nowMs: number): Endpoint[] {
     const { seed, unreachable, traffic: { balancer: { reach } } } = this.options;
     const spent = new Set(this.usable.filter(({ isSpent }) => isSpent).map(({ id }) => id));

@@ -30,7 +30,7 @@ export interface PoolOptions {
   readonly clock: Clock;
   /** Makes the client of an instance. */
   readonly connect: (endpoint: Endpoint) => Promise<RpcClient>;
-  /** The species that the caller was compiled against. */
+  /** The fingerprint of the schema that the caller was compiled against. */
   readonly pinned: Species;
   /** The caller's routing options, which override the service's. */
   readonly routing: RoutingOptions;
@@ -60,7 +60,10 @@ export class Pool {
   readonly #closing = new AbortController();
   readonly #mismatches = new SchemaMismatches();
   readonly #finding = new Map<SearchScope, Promise<Endpoint[]>>();
-  /** Each call adds the trial release's share. The call that brings it to 1 goes to that release. */
+  /**
+   * An accumulator that gives a new release on trial its share of the calls. Each call adds that share, and the call
+   * that brings the sum to 1 goes to the new release.
+   */
   #trialCredit = Math.random();
   #waking: Promise<Endpoint[]> | undefined;
   #tickAt = Infinity;
@@ -70,7 +73,10 @@ export class Pool {
   #hasListed = false;
   /** Whether another refresh was requested during the current one. */
   #hasChanged = false;
-  /** The kept species that this caller needs, while it has no instance. The next call wakes it. */
+  /**
+   * The schema version that this caller needs, while it is deployed but has no running instance. The next call starts
+   * one.
+   */
   #asleep: string | undefined;
 
   constructor(private readonly options: PoolOptions) {
@@ -137,7 +143,7 @@ export class Pool {
     // If no dial is in progress, the delay means that the service is still starting.
     if (isSilent && this.#connector.dialing.length > 0) return await this.#acquireBeside(connecting, need, tried);
     const near = await connecting;
-    // All instances nearby were tried, or are of another species than the caller was compiled against.
+    // Search the whole cluster if every nearby instance was tried or has an incompatible schema.
     return near === undefined && tried.size > 0 ? await this.#acquireFrom("everywhere", need, tried) : near;
   }
 
@@ -156,7 +162,7 @@ export class Pool {
     return nowMs;
   }
 
-  /** Remembers that `method` as the caller knows it does not fit the species of `connection`. */
+  /** Records that the caller's signature of `method` is incompatible with the schema behind `connection`. */
   noteMismatch(connection: PooledConnection, method: string): void {
     this.#mismatches.add(connection.species, method);
   }
@@ -219,7 +225,10 @@ export class Pool {
     return preferred.some(({ id }) => id === owner?.id) ? undefined : owner;
   }
 
-  /** The connections of the best species that has the method, other than to the instances `tried`. */
+  /**
+   * Returns the connections to instances not in `tried` that have the most preferred schema version that supports
+   * `method`.
+   */
   #fitting(method: string | undefined, tried: ReadonlySet<string>): readonly PooledConnection[] {
     for (const species of this.#fittingSpecies(this.endpointSet.order, method, tried)) {
       const ofSpecies = this.endpointSet.usable.filter((connection) => connection.species === species);
@@ -228,7 +237,10 @@ export class Pool {
     return [];
   }
 
-  /** The species to try. When none fits, a first attempt is made nevertheless: its error says what is wrong. */
+  /**
+   * Returns the schema versions to try for `method`. If none is compatible, a first attempt is still made, so that its
+   * error explains the mismatch.
+   */
   #fittingSpecies(
     order: readonly Species[],
     method: string | undefined,
@@ -264,7 +276,7 @@ export class Pool {
     counters.findingMs += foundAt - beganAt;
     this.#connector.refuseIfClosed();
     this.#learn(endpoints);
-    // The first listing may have only the instances of this machine.
+    // List again to find a canary on another node, because the first listing may have only this machine's instances.
     if (this.endpointSet.hasKeptCanary) await this.#list();
     if (this.#asleep !== undefined) await this.#wake(this.#asleep, tried);
     let reached: PooledConnection | undefined;
@@ -291,13 +303,17 @@ export class Pool {
     return reached ?? this.traffic.balancer.pickAmong(this.#fitting(need.method, tried), this.traffic.clock.now());
   }
 
-  /** Connects to an instance of the species that the caller needs. Without an agent to wake one, the other species get the calls. */
+  /**
+   * Starts an instance of the schema version that the caller needs, and connects to it. If no agent can start one, the
+   * other versions get the calls.
+   */
   async #wake(needed: string, tried: ReadonlySet<string>): Promise<void> {
     const { directory, service } = this.options;
     const waking = this.#waking ??= Promise.resolve(directory.wake?.(service, needed) ?? [])
       .finally(() => this.#waking = undefined);
     const woken = await waking.catch((error: unknown) => {
-      // The instances of a node whose agent restarts go on answering.
+      // Ignore the error if an instance of that schema is known, because a node's instances keep answering while its
+      // agent restarts.
       const { listed, usable } = this.endpointSet;
       if ([...listed, ...usable].some(({ species }) => species === needed)) return [];
       throw error;
@@ -312,7 +328,8 @@ export class Pool {
   }
 
   /**
-   * Applies a listing, and notes if the needed species must be woken, so that another species does not get its calls.
+   * Applies a listing of instances. If the schema version that the caller needs has no running instance, marks it to be
+   * started, so that another version does not get its calls.
    */
   #learn(listed: readonly Endpoint[]): void {
     const { endpointSet, options: { directory, service, pinned } } = this;
@@ -337,7 +354,10 @@ export class Pool {
     return other.weight > 0 ? other : await this.#insteadOfStandby(standby, need, tried);
   }
 
-  /** Returns an instance on trial that must be asked for its release's share before any call can be routed. */
+  /**
+   * Returns an instance of a new release that has not yet reported whether it is a canary, or its share of calls. The
+   * pool must connect to it before routing a call.
+   */
   #unaskedTrial(tried: ReadonlySet<string>): Endpoint | undefined {
     const { releaseGroups: { unasked }, nearTrial, hasKeptCanary } = this.endpointSet;
     return (hasKeptCanary ? unasked : nearTrial).find((endpoint) =>
@@ -345,7 +365,10 @@ export class Pool {
     );
   }
 
-  /** The instances of the best species that has the method. Those on trial are the last resort. */
+  /**
+   * Returns the instances to dial: those of the most preferred schema version that supports `method`. A new release on
+   * trial is the last resort.
+   */
   #toDial(method: string | undefined, tried: ReadonlySet<string>): Endpoint[] {
     const { releaseGroups: { ranked, onTrial }, usable, kept } = this.endpointSet;
     const [species] = this.#fittingSpecies(speciesInOrder(ranked, this.options.pinned, kept), method, tried);

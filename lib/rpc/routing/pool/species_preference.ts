@@ -10,12 +10,15 @@ export interface Versioned {
   readonly release: number | undefined;
 }
 
-/** The maximum number of remembered mismatches. Beyond it, the cache is cleared. */
+/**
+ * The maximum number of cached incompatibilities between a method and a schema version. Beyond it, the cache is
+ * cleared.
+ */
 const MISMATCHES_MAX = 1_024;
 
 /**
- * The species of `instances` in the order in which a caller wants them: the one that it was compiled against if it runs,
- * then those of `KeptSpecies.newest`, then that of the highest release, and so on.
+ * Returns the schema fingerprints (species) of `instances` in the caller's order of preference: the one that it was
+ * compiled against, then those in `KeptSpecies.newest`, then the rest by descending release.
  */
 export function speciesInOrder(instances: Iterable<Versioned>, pinned: Species, kept?: KeptSpecies): Species[] {
   const newest = new Map<Species, number>();
@@ -27,8 +30,8 @@ export function speciesInOrder(instances: Iterable<Versioned>, pinned: Species, 
 }
 
 /**
- * Returns the species that are acceptable to a caller, even if others are running. If none of them runs, the caller
- * wakes the last. Empty if any instance will do, as for a service without old species.
+ * Returns the schema versions (species) of which a caller must reach one, even if others are running. If none of them
+ * runs, the caller has the last one started. Empty if any instance will do, as for a service with a single version.
  */
 export function speciesToReach(listed: readonly Versioned[], pinned: Species, kept?: KeptSpecies): readonly string[] {
   if (kept === undefined) return [];

@@ -10,7 +10,7 @@ const METHODS_MAX = 256;
 export interface RouteCounters {
   /** The attempts made after an instance refused a call, failed it, or died during it. */
   retries: number;
-  /** Calls that were sent anew because their instance drained before it began them, or had another species. */
+  /** The number of calls resent because their instance drained before starting them, or had an incompatible schema. */
   reroutes: number;
   hedges: number;
   /** Hedges whose answer came first. */

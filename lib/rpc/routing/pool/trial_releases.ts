@@ -9,22 +9,25 @@ export interface ReleaseGroups {
   /** Instances of a release that is on trial: its agent compares it with the one before, and may roll it back. */
   readonly onTrial: readonly Endpoint[];
   readonly settled: readonly Endpoint[];
-  /** All instances except canaries. They determine the preferred species. */
+  /** All instances except canaries. They determine which schema version callers prefer. */
   readonly ranked: readonly Endpoint[];
   /** Instances of a new release that has not said yet whether it is a canary. */
   readonly unasked: readonly Endpoint[];
   /** The share of calls that the canaries among `onTrial` ask for; undefined without one. */
   readonly canary: number | undefined;
-  /** The species that the canaries replace, if the cluster keeps the service. See `Canary.species`. */
+  /**
+   * The fingerprint of the schema that the canaries replace, if the cluster places the service. See `Canary.species`.
+   */
   readonly replacedSpecies?: string | undefined;
 }
 
 /**
- * Determines which instances belong to a release on trial: the newest release on a node that still runs an older one,
- * if it is a canary or has the same species. A release with another species gets the callers that prefer that species.
+ * Determines which instances belong to a release on trial, which the agent may still roll back. That is the newest
+ * release on a node that still runs an older one, if it is a canary or has the same schema. A release with a different
+ * schema instead gets the callers that prefer that schema.
  *
- * A release on trial gets a fixed share of the calls. The balancer would avoid a failing release, and then its agent
- * would see no errors and promote it.
+ * A release on trial gets a fixed share of the calls. Otherwise the balancer would avoid a failing release, and its
+ * agent would see no errors and promote it.
  */
 export class TrialReleases {
   /** The routing hints of each release, by node and release. */

@@ -1,6 +1,6 @@
 import { answerWithin, CellError } from "../../../base/mod.ts";
 
-/** Timers of the runtime hold 31 bits. */
+/** The longest delay of a timer, since the runtime stores it in 31 bits. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /**

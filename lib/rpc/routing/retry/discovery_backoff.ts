@@ -2,9 +2,12 @@ import { backoffMs, CellError, formatExactDuration, MS, SECOND } from "../../../
 import { isBrokenFile } from "../errors/broken_service_source.ts";
 import { isServiceNotFound } from "../errors/service_not_found.ts";
 
-/** The longest wait before the second lookup. The limit doubles with each further lookup. */
+/**
+ * The longest wait before a call looks again for a service that has no usable instance. The limit doubles with each
+ * further lookup.
+ */
 export const WAIT_FIRST_MS = 5 * MS;
-/** The longest wait between two lookups. */
+/** The longest wait between two lookups of a service that has no usable instance. */
 export const WAIT_MS_MAX = 250 * MS;
 /** The maximum number of lookups for one call. With the waits above, they cover an outage of about 15 s. */
 export const LOOKUPS_MAX = 128;

@@ -13,7 +13,7 @@ export const HEDGE_MS_MIN = 10 * MS;
  * that its agent sees that it hangs.
  */
 export const TRIAL_HEDGE_MS = 1 * SECOND;
-/** Looking for slow calls takes about this share of the time at most. */
+/** The approximate maximum fraction of time spent scanning the calls in flight for slow ones to hedge. */
 const SWEEP_SHARE_MAX = 0.01;
 /** How often slow calls are looked for while calls are in flight. */
 export const HEDGE_SWEEP_MS = 5 * MS;
@@ -57,7 +57,8 @@ export class Hedger {
   #sweep(dueAt: number): void {
     this.#timer = undefined;
     const now = performance.now();
-    // After a pause of this process, the answers may be there and unread.
+    // If this timer fired late, judge the calls as of the previous scan. The process was paused, and their answers may
+    // be waiting unread.
     const judgedAt = now - dueAt > HEDGE_MS_MIN ? dueAt - HEDGE_SWEEP_MS : now;
     this.pool.tick();
     let isWaiting = false;
@@ -79,7 +80,10 @@ export class Hedger {
     return call.canBeHedged && hedge && used < attempts && connection.isIdempotent(call.name);
   }
 
-  /** A call on an instance that answers no pings is slow, whatever is known of its method. */
+  /**
+   * Whether a call has taken long enough to be hedged. On an instance that does not answer pings, the method's usual
+   * latency is ignored.
+   */
   #isSlow({ name, madeAt }: RunningCall, connection: PooledConnection, now: number): boolean {
     const leastMs = this.pool.endpointSet.onTrial.includes(connection) ? TRIAL_HEDGE_MS : HEDGE_MS_MIN;
     const p95Ms = connection.health === "up" ? this.pool.traffic.methods.get(name)?.p95Ms ?? Infinity : 0;
@@ -102,7 +106,7 @@ export class Hedger {
     hedges.tried.add(other.id);
     this.#hedges.set(call, hedges);
     const loser = new AbortController();
-    // The hedge may outlive the first attempt, which is what listens to the caller's signal.
+    // Link the hedge to the caller's abort signal too, because it may outlive the first attempt.
     const signal = options?.signal === undefined ? loser.signal : AbortSignal.any([loser.signal, options.signal]);
     const onOver = (error: CellError | undefined): void => void (isFinal(error) && loser.abort(OVERTAKEN));
     const timeoutMs = call.ownDeadlineAt - now;

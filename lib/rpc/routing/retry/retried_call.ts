@@ -42,7 +42,7 @@ export class RetriedCall<T> {
   readonly #time: TimeBudget;
   /** The most recent error, for the message if the call times out. */
   #lastError: CellError | undefined;
-  /** The instances that were tried since it last waited. */
+  /** The instances that this call has tried since it last backed off. */
   readonly #tried = new Set<string>();
   readonly #failedAttempts: FailedAttempt[] = [];
   #attempts = 0;
@@ -50,8 +50,8 @@ export class RetriedCall<T> {
   #repeatedAs: "retries" | "reroutes" | undefined;
   #mayHaveRun = false;
   /**
-   * The incompatibility error of the preferred species, which is more relevant to the caller than those of other
-   * species.
+   * The incompatibility error from the preferred schema version, which is more relevant to the caller than those of
+   * other versions.
    */
   #mismatch: CellError | undefined;
 
@@ -175,7 +175,7 @@ export class RetriedCall<T> {
   async #nextForRetry(error: CellError, failed: PooledConnection): Promise<PooledConnection | undefined> {
     const { traffic } = this.pool;
     const restMs = retryAfterMs(error);
-    // For a call that has run, no sleeping instance is started.
+    // If the call may already have run, retry only on running instances, and do not start a new one.
     const mayHaveOthers = certainlyNotStarted(error) || await this.#within(this.pool.listsOthers(this.#tried));
     if (!mayHaveOthers && restMs === undefined) return undefined;
     // Assume that the next attempt takes as long as the earlier ones.
@@ -186,7 +186,7 @@ export class RetriedCall<T> {
     }
     await this.#pause(Math.random() * RETRY_WAIT_MS * this.#attempts);
     const other = mayHaveOthers ? await this.#next() : undefined;
-    // An instance that answers no ping would keep the call until its deadline.
+    // Skip an instance that does not answer pings, because the call would hang there until its deadline.
     const next = other !== undefined && !other.isUnresponsive ? other : restMs === undefined ? undefined : failed;
     const pauseMs = next === failed ? restMs! : Math.max(0, (next?.restsUntilMs ?? 0) - performance.now());
     if (pauseMs === 0) return next;

@@ -91,7 +91,7 @@ export function set<T extends Keyed>(node: Node<T>, item: T, owner: Owner): Node
   const branch = own(node, owner);
   const at = branch.indexOf(item.key);
   const old = branch.children[at]!;
-  // The old child may be changed in place.
+  // Read the count first, because `set` may change the old child in place.
   const countBefore = countOf(old);
   const child = set(old, item, owner);
   branch.children[at] = child;

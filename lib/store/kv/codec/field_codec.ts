@@ -6,7 +6,10 @@ import { CALLER_BYTES_MAX, KEY_BYTES_MAX, VALUE_BYTES_MAX } from "../store_limit
 // INVALID_ARGUMENT for a value that could not be read back, since such a value comes from a user.
 
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
-/** Keys up to 63 bytes are decoded from here, by their length: a start reads millions, and views of them would be garbage. */
+/**
+ * Reusable buffers, one for each length, for decoding keys of up to 63 bytes. Startup reads millions of keys, and a new
+ * view for each would create garbage.
+ */
 const SHORT_KEYS = Array.from({ length: 64 }, (_, length) => new Uint8Array(length));
 
 /** Reads a key: UTF-8 text of at most KEY_BYTES_MAX bytes, prefixed by its length (u16). */

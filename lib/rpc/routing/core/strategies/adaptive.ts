@@ -16,9 +16,10 @@ export const SHORTLIST_MAX = 16;
 export const PATIENCE_ROUNDS = 16;
 
 /**
- * The default: the rule of Prequal (Wydrowski et al., "Load is not what you should balance", NSDI 2024), fed by answers
- * instead of probes. Of the cold instances it takes the one with the lowest latency at its present load, and the least
- * loaded one if all are hot. Equally fast instances take turns, by their weights, except in a loop of quick calls (`sticky.ts`).
+ * The default strategy: Prequal's rule (Wydrowski et al., "Load is not what you should balance", NSDI 2024), with load
+ * reports from answers instead of probes. Among the instances below `HOT_QUANTILE` of load, it picks the one with the
+ * lowest expected latency. If there is none, it picks the least loaded. Equally fast instances take turns by weight,
+ * except in a loop of fast calls (`sticky.ts`).
  */
 export const adaptive: StrategyKind = {
   scope: "nearest",
@@ -50,7 +51,8 @@ class HotAndCold<T extends TrackedInstance> implements Strategy<T> {
     const hotLoad = this.#hotLoad;
     const perShare = this.#perShare;
     let shares = 0;
-    // A cost is a fraction. Comparing two by multiplying saves a division for each instance.
+    // Keep each cost as a numerator and a denominator. Comparing by cross-multiplication saves a division for each
+    // instance.
     let best = 0, bestCost = Infinity, bestPatience = 1;
     let worst = 0, worstCost = 0;
     let hasCold = false;

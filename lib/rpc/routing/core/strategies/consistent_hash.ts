@@ -21,7 +21,7 @@ class BoundedRing<T extends TrackedInstance> implements Strategy<T> {
   /** The ring is kept when candidates are removed, so that the keys of the others do not move. */
   #ring: HashRing | undefined;
   #ringIds: ReadonlySet<string> = new Set();
-  /** By index on the ring; undefined for a member that is no candidate. */
+  /** The instances by their member index in the hash ring; undefined for a member that is no longer a candidate. */
   #members: (T | undefined)[] = [];
 
   pick(candidates: readonly T[], _nowMs: number, keyHash: number): T {

@@ -14,8 +14,8 @@ export const PICKS_PER_CHECK = 256;
  */
 const LOOP_MS_MAX = 25 * MS;
 /**
- * Sticking ends if the next check takes longer than this to come. It allows for a coarse clock and a garbage
- * collection.
+ * A caller stops sticking to one instance if `PICKS_PER_CHECK` calls take longer than this. It allows for a coarse
+ * clock and a garbage collection.
  */
 const PAUSE_MS_MAX = 100 * MS;
 /**
@@ -23,7 +23,10 @@ const PAUSE_MS_MAX = 100 * MS;
  * while awake.
  */
 const WAKING = { calls: 4, meanMs: 5 * MS };
-/** At each check, a loop switches instances with the probability (latency / this)²: 1 % for calls of 0.1 ms. */
+/**
+ * The latency at which a tight loop of calls always moves to another instance. At each check it moves with the
+ * probability (latency / this)²: 1 % for calls of 0.1 ms.
+ */
 const CROWDED_MS = 1 * MS;
 
 /**
