@@ -1,9 +1,9 @@
 import { CellError } from "../../base/mod.ts";
 import type { Pattern } from "../regex/mod.ts";
 
-/** A string or a key in a message is cut after this many characters. */
+/** The maximum number of characters of a string or key that a validation error quotes. */
 const SHOWN_LENGTH_MAX = 40;
-/** A path in a message keeps this many characters of its beginning and as many of its end. */
+/** A validation error shortens a long property path to this many characters from each end. */
 const SHOWN_PATH_LENGTH_MAX = 100;
 
 /**

@@ -1,6 +1,6 @@
 import { type Definitions, type Type, typeText } from "../types/mod.ts";
 
-/** Types that are long when they are written out. */
+/** The composite kinds of types, which error messages refer to by name because they are long when spelled out. */
 const STRUCTURES: ReadonlySet<Type["kind"]> = new Set(["object", "array", "set", "map", "tuple", "ref"]);
 
 /**
@@ -29,7 +29,10 @@ export class CodecSourceBuilder {
     readonly known?: KnownValues,
   ) {}
 
-  /** The constraints of a type that are no part of its fingerprint, if the code has to enforce them. */
+  /**
+   * Returns a type's `checks`, the constraints that do not affect schema fingerprints. Returns undefined if this codec
+   * is lenient, and so skips them.
+   */
   checks<Checks extends object>(type: { checks?: Checks }): Checks | undefined {
     return this.isLenient ? undefined : type.checks;
   }

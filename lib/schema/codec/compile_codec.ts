@@ -47,8 +47,8 @@ const cursor = new Cursor();
 
 /**
  * A codec that compiles each direction on first use, since a client never decodes arguments. The code that explains
- * errors is compiled at the first error. `decodesLeniently` is for results, because a service of the same species may
- * differ in the constraints that are not part of fingerprints.
+ * errors is compiled at the first error. `decodesLeniently` skips the constraints that do not affect schema
+ * fingerprints. It is for results, because a server with the same fingerprint may have different ones.
  */
 export class CompiledCodec implements Codec {
   private encoder: Encode | undefined;
@@ -133,7 +133,7 @@ export class CompiledCodec implements Codec {
 
 function linkEncoder(program: CodecSourceBuilder, shape: Shape): Encode {
   const source = new EncoderSource(program, (items) => {
-    // Nothing is checked: the encoder has done that.
+    // Decode leniently, because the encoder has already checked the constraints.
     const codec = new CompiledCodec({ type: { kind: "array", items } }, program.definitions, "items", true);
     return ({ bytes }, start, end) => apart(() => codec.decode(bytes, start, end) as unknown[]);
   });

@@ -32,7 +32,8 @@ export function checkNumber(program: CodecSourceBuilder, type: NumberType, value
     );
     code += `${value} = ${truncated};\n`;
   } else if (type.format === "f32") {
-    // A bound is compared after rounding: a value that the sender accepted is rounded when it arrives.
+    // Round the bounds to single precision too, so that a value that the sender accepted still passes after it was
+    // rounded for the wire.
     if (minimum !== undefined) minimum = Math.fround(minimum);
     if (maximum !== undefined) maximum = Math.fround(maximum);
     code += program.refuseIf(
@@ -86,7 +87,10 @@ export function checkText(program: CodecSourceBuilder, type: TextType, value: st
   return code + checkFurtherText(program, checks, value, at);
 }
 
-/** Statements that refuse a string by constraints that are no part of fingerprints. */
+/**
+ * Returns statements that validate a string against its type's `checks`, the constraints that do not affect schema
+ * fingerprints.
+ */
 export function checkFurtherText(program: CodecSourceBuilder, checks: TextChecks, value: string, at: string): string {
   const { patterns = [], ...lengths } = checks;
   const types: TextType[] = [

@@ -6,7 +6,10 @@ import { uniqueCode } from "./unfingerprinted_constraint_code.ts";
 import { type CodecSourceBuilder, quote } from "./codec_source_builder.ts";
 import { type ListShape, requiredCount } from "./wire_layout.ts";
 
-/** Arrays of up to this many elements are made at once; longer ones grow with what really is in the message. */
+/**
+ * The maximum length of an array that the decoder preallocates. Longer arrays grow as elements are read, so a false
+ * count wastes no memory.
+ */
 const PREALLOCATED_MAX = 1024;
 
 /** The array length from which it pays to create a DataView for reading numbers. */

@@ -31,7 +31,8 @@ function showWire(cursor: Cursor, start: number): string {
   cursor.position = start + 1;
   try {
     const shown = showFrom(cursor, lead);
-    // A header that extends past the end would reveal bytes from outside the message.
+    // Do not describe a value whose header extends past the end, because that would reveal bytes from outside the
+    // message.
     return cursor.position > end ? "the beginning of a value" : shown;
   } finally {
     cursor.position = before;

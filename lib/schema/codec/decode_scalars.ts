@@ -4,7 +4,10 @@ import type { DecoderSource } from "./decoder_generator.ts";
 import { type CodecSourceBuilder, quote } from "./codec_source_builder.ts";
 import { textBytes } from "./wire_layout.ts";
 
-/** Longer names are compared in a loop: their code would grow with what a schema from outside says. */
+/**
+ * The maximum length of a byte string that generated code compares inline, byte by byte. Longer ones use a loop, so
+ * that an untrusted schema cannot inflate the code.
+ */
 const COMPARED_BYTES_MAX = 40;
 
 /** Returns a condition that tests for these bytes at `p`. */
@@ -31,7 +34,8 @@ export function numberCode(
 ): string {
   const { program } = source;
   const start = program.explains ? "const start = p;\n" : "";
-  // Single precision is read like this where it is expected, double precision everywhere.
+  // Choose the float encoding that is read inline: single precision for `f32`, and double precision for all other
+  // types.
   const [lead, bytes, float] = type.kind === "number" && type.format === "f32"
     ? [0xca, 4, "Float32"]
     : [0xcb, 8, "Float64"];
@@ -63,7 +67,10 @@ ${program.refuseIf(`${target} === undefined`, () => `wireMismatch(${at}, ${expec
   }`;
 }
 
-/** Code that reads the header of a string: `n` bytes follow at `p`, and they are there. */
+/**
+ * Returns code that reads a string's header. It leaves the byte length in `n` and the start in `p`, and checks that the
+ * message holds that many bytes.
+ */
 export function textHeaderCode(source: DecoderSource, expected: string, at: string): string {
   const { program } = source;
   return `${source.notEnded(expected, at)}c = B[p++];

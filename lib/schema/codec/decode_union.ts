@@ -7,7 +7,7 @@ import { propertySuffix, quote } from "./codec_source_builder.ts";
 import { ListChooser, MapChooser } from "./union_member_chooser.ts";
 import { textBytes } from "./wire_layout.ts";
 
-/** More literals than this are looked up instead of being compared one after the other. */
+/** The maximum number of a union's literals that the decoder compares one by one. With more, it uses a lookup table. */
 const COMPARED_LITERALS_MAX = 16;
 
 /** Returns code that reads a union. `T | null` is inlined as a test before T; any other union gets a function. */
@@ -32,7 +32,7 @@ ${source.read(others[0]!, target, at, program.expected(written))}}\n`;
 
 const IS_BYTES = "B[p] >= 196 && B[p] <= 198";
 
-/** The body of the function for a union: one branch for each way in which a value may begin. */
+/** Returns the body of a union's decoder, which branches on the value's first byte. */
 export function unionBody(source: DecoderSource, written: Type, target: string, at: string): string {
   const { program } = source;
   const plan = unionPlan(written, program.definitions);
@@ -48,7 +48,7 @@ export function unionBody(source: DecoderSource, written: Type, target: string, 
   addStrings(source, cases, plan, target, expected, at);
   const hasNumber = plan.numbers.length > 0 || plan.number !== undefined;
   if (plan.bigints.length > 0 || plan.bigint !== undefined) {
-    // Where a value may be both, what is written in 64 bits is a bigint.
+    // If the union allows both numbers and bigints, only the 64-bit integer encodings are decoded as bigints.
     const isBigint = hasNumber ? "B[p] === 207 || B[p] === 211" : "isNumberLead(B[p])";
     cases.push([isBigint, readBigintOf(source, plan, target, expected, at)]);
   }
@@ -121,7 +121,9 @@ function readBigintOf(source: DecoderSource, plan: UnionPlan, target: string, ex
   return bigintCode(source, target, expected, at) + check;
 }
 
-/** Reads the first member of a category that takes the value, or a literal. */
+/**
+ * Returns code that decodes a scalar as one of `literals`, or as the first union member in `category` that accepts it.
+ */
 function readFirst(
   source: DecoderSource,
   plan: UnionPlan,
@@ -140,7 +142,10 @@ ${target} = decodeFirstScalar(${decoders}, s, d${source.program.path(at)});
 p = s.position;\n`;
 }
 
-/** Reads the member that a value belongs to, or the first one that takes it. */
+/**
+ * Returns code that picks a union member with the decision table and decodes it. If several members remain, the first
+ * that accepts the value wins.
+ */
 function readDecided(source: DecoderSource, decision: Decision, target: string, at: string): string {
   const { program } = source;
   const chooser = program.constant(
@@ -160,7 +165,10 @@ p = s.position;
 }\n`;
 }
 
-/** Looks at the discriminating property where it should come first, else searches for it, then reads from the start. */
+/**
+ * Returns code that decodes a discriminated union. It expects the tag as the first property, and otherwise searches for
+ * it. It then decodes the object from its start.
+ */
 function readDiscriminated(
   source: DecoderSource,
   objects: NonNullable<UnionPlan["objects"]>,
@@ -188,7 +196,7 @@ switch (${tag}(s, n)) {
 ${choices.join("")}default: ${refusal}}\n`;
 }
 
-/** The function that tells which literal stands at a position: its index, or -1. */
+/** Generates the function that reads a union's tag at a position, and returns its index among the tag values, or -1. */
 function tagFunction(source: DecoderSource, name: string, objects: NonNullable<UnionPlan["objects"]>): string {
   const { program } = source;
   const values = objects.members.flatMap((member) => member.values);

@@ -51,7 +51,10 @@ return ${result};
     return this.define(name, tooDeep + body, result);
   }
 
-  /** In code that explains, a statement that ends the run if the message has ended. */
+  /**
+   * Returns a statement that reports a truncated message. Returns "" for the fast variant of the decoder, which
+   * explains no errors.
+   */
   notEnded(expected: string, at: string, test = "p >= E"): string {
     return this.program.explains ? this.program.refuseIf(test, () => `ended(${at}, ${expected})`) : "";
   }

@@ -23,7 +23,8 @@ export function sequenceFunction(
   const loop = isArray
     ? `for (let i = 0; i < n; i++) {\nlet x = v[i];\n${item}}\n`
     : `let i = 0;\nfor (let x of v) {\n${item}i++;\n}\n`;
-  // The comparison would hold all items of a lazy list at once. The receiver compares them again in any case.
+  // Skip the uniqueness check for a lazy list, because it would hold all items in memory at once. The receiver checks
+  // uniqueness anyway.
   const compared = (): string => `LAZY_LISTS.has(v) ? [] : ${arrivingItems(source, type.items)}`;
   return source.defineNested(name, before, [
     { code: "const start = p;\np = writeArrayHeader(b, p, n);\n", bytesMax: HEADER_BYTES_MAX },
@@ -31,10 +32,13 @@ export function sequenceFunction(
   ]);
 }
 
-/** An expression for the items as the receiver will compare them: without what their type does not declare. */
+/**
+ * Returns an expression for an array's items as the receiver will decode them, without undeclared properties. The
+ * uniqueness check compares these.
+ */
 function arrivingItems(source: EncoderSource, items: Type): string {
   const { program } = source;
-  // A check that skips known values does not encode them, so it cannot compare items.
+  // Skip the uniqueness check if this code skips already validated values, because it does not encode them.
   if (program.known !== undefined) return "[]";
   if (unionMembers(items, program.definitions).every(arrivesAsItIs)) return "v";
   return `${program.constant(`reader ${program.local()}`, () => source.readBack(items))}(w, start, p)`;
@@ -84,7 +88,7 @@ export function listFunction(source: EncoderSource, name: string, list: ListShap
   const count = list.items.length;
   const required = requiredCount(list);
   let before = program.refuseIf("!Array.isArray(v)", () => `mismatch(at, "an array", v)`) + "let n = v.length;\n";
-  // An absent element at the end is left out; before other ones it is nil.
+  // Omit undefined optional elements at the end of the list. Those before other elements are encoded as nil.
   if (required < count) before += `if (n <= ${count}) while (n > ${required} && v[n - 1] === undefined) n--;\n`;
   if (list.rest === undefined) {
     before += program.refuseIf(`n > ${count}`, () => tooMany("at", list.unit, count, "n"));

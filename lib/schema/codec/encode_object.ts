@@ -51,7 +51,10 @@ export function objectFunction(source: EncoderSource, name: string, written: Typ
   return source.defineNested(name, before, [header, ...pieces]);
 }
 
-/** Reads an optional property into the variable `value`. A getter of a class that throws has no value to send. */
+/**
+ * Returns code that reads an optional property into the variable `value`. If an inherited getter throws, the property
+ * counts as absent.
+ */
 function optionalValue(value: string, name: string): string {
   return `let ${value};\ntry { ${value} = ${propertyValue(name)}; } ` +
     `catch (error) { if (Object.hasOwn(v, ${quote(name)})) throw error; }\n`;

@@ -29,7 +29,7 @@ export function unionPiece(
   return source.call(source.functionOf(written, type), value, at, "d");
 }
 
-/** The body of the function for a union: one branch for each way in which a value may be told from others. */
+/** Returns the body of a union's encoder, with one branch for each kind of value that it can distinguish. */
 export function unionBody(source: EncoderSource, written: Type, value: string, at: string): Piece {
   const { program } = source;
   const plan = unionPlan(written, program.definitions);
@@ -126,7 +126,10 @@ function scalarPiece(
   };
 }
 
-/** Writes the member that a value belongs to, or the first one that takes it. */
+/**
+ * Returns code that picks a union member with the decision table and encodes it. If several members remain, the first
+ * that accepts the value wins.
+ */
 function decidedPiece(source: EncoderSource, decision: Decision, value: string, at: string): Piece {
   const { program } = source;
   const decided = program.constant(`decision ${program.local()}`, () => decision);
@@ -164,7 +167,7 @@ if (lost !== undefined) ${refusal}return p;
   });
 }
 
-/** Up to here comparing with one value after the other beats looking it up in a set. */
+/** The maximum number of literals that the encoder compares one by one. With more, a Set lookup is faster. */
 const COMPARED_MAX = 8;
 
 function isOneOf(program: CodecSourceBuilder, value: string, values: readonly (string | number | bigint)[]): string {

@@ -13,7 +13,7 @@ export type Piece =
 /** The piece that writes nil. */
 export const NIL: Piece = { fixed: [0xc0] };
 
-/** Longer runs of known bytes are copied; up to here storing them one by one is faster. */
+/** The maximum number of constant bytes that generated code stores one by one. Copying is faster for longer runs. */
 const STORED_BYTES_MAX = 64;
 
 /** Returns code that reserves `bytesMax` bytes. */

@@ -30,7 +30,10 @@ export type ReadItems = (writer: GrowableBuffer, start: number, end: number) => 
  * with `b` as the writer's buffer; all others are written in place.
  */
 export class EncoderSource {
-  /** @param readBack Makes the function that gives the items of an array as they will arrive. */
+  /**
+   * @param readBack Returns a function that decodes an array that was just encoded, giving its items as the receiver
+   * will see them.
+   */
   constructor(readonly program: CodecSourceBuilder, readonly readBack: (items: Type) => ReadItems) {}
 
   /** The function that encodes a value of this type. */
@@ -135,7 +138,7 @@ else ${program.refuse(() => `mismatch(${at}, ${expected()}, ${value})`)}`,
     };
   }
 
-  /** The function of a type with parts. */
+  /** Returns the name of the generated function that encodes a composite type. */
   functionOf(written: Type, type: ResolvedType): string {
     return this.program.functionFor(type, (name) => {
       switch (type.kind) {

@@ -11,7 +11,8 @@ const single = new Float32Array(singleBits.buffer);
 const EXPONENT_MAX = 0x7ff;
 /** For each exponent, the factor that scales the 53-bit integer significand. */
 const SCALES = new Float64Array(EXPONENT_MAX);
-// Doubling is exact. `Float64Array.from` with `**` would cost every process a millisecond at its start.
+// Fill the table by doubling, which is exact. `Float64Array.from` with `**` would cost every process a millisecond at
+// its start.
 SCALES[1] = Number.MIN_VALUE;
 for (let exponent = 2; exponent < EXPONENT_MAX; exponent++) SCALES[exponent] = 2 * SCALES[exponent - 1]!;
 /** The bit of the significand that is not written. */
@@ -34,7 +35,7 @@ export function readFloat64(bytes: Uint8Array, position: number): number {
   const low = readInt32(bytes, position + 4);
   const exponent = (high >>> 20) & EXPONENT_MAX;
   if (exponent === 0 || exponent === EXPONENT_MAX) return unusualFloat64(high, low);
-  // All three are exact: an integer of 53 bits, a power of two, and their product.
+  // Nothing is rounded here: the 53-bit significand, the power of two and their product are all exact.
   const magnitude = (((high & (HIDDEN_BIT - 1)) | HIDDEN_BIT) * 2 ** 32 + (low >>> 0)) * SCALES[exponent]!;
   return high < 0 ? -magnitude : magnitude;
 }

@@ -1,6 +1,6 @@
 /**
- * The keys of objects that have very many, as iterables that can be read several times. This is a WeakMap because reading a
- * symbol property would run the traps of users' proxies.
+ * Maps an object with very many keys to a repeatable iterable of them, so that no array of all keys is needed. It is a
+ * WeakMap because reading a symbol property would run the traps of users' proxies.
  */
 export const LAZY_KEYS: WeakMap<object, Iterable<string>> = new WeakMap();
 

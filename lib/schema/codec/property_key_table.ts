@@ -9,7 +9,10 @@ export const UNKNOWN_KEY = -1;
 /** The result of `KeyTable.find` for `__proto__`. */
 export const FORBIDDEN_KEY = -2;
 
-/** Larger tables are looked up by string: comparing with each key would let the sender decide how long that takes. */
+/**
+ * The maximum number of property names that are searched linearly. Larger tables use a Map, so that a sender cannot
+ * slow the decoder down by its choice of keys.
+ */
 const COMPARED_KEYS_MAX = 32;
 
 const PROTO = new TextEncoder().encode("__proto__");

@@ -2,11 +2,20 @@ import { type GrowableBuffer, KIB } from "../../base/mod.ts";
 import { grow } from "./byte_buffer_operations.ts";
 import { byteLength, copy, latin1Slice, utf8Slice, utf8Write } from "./buffer_methods.ts";
 
-/** Up to here a loop over the characters beats the call into the runtime, which costs about 12 ns (measured on Bun). */
+/**
+ * The maximum length of a string that is encoded by a JavaScript loop. For longer strings the native call, which costs
+ * about 12 ns, is faster (measured on Bun).
+ */
 const LOOP_LENGTH_MAX = 16;
-/** Up to here a loop that looks for bytes beyond ASCII beats taking the string for Latin-1 and measuring it. */
+/**
+ * The maximum size of a string that is checked for ASCII by a loop over its bytes. For longer strings it is faster to
+ * decode them as Latin-1 and measure the result.
+ */
 const ASCII_CHECK_BYTES_MAX = 64;
-/** The number of leading bytes to check in a longer text. They usually show already if it is not ASCII. */
+/**
+ * The number of leading bytes of a long string that are checked for ASCII first. Non-ASCII text usually shows within
+ * them.
+ */
 const PEEKED_BYTES = 16;
 /** The size of the reusable buffer into which short non-ASCII texts are copied. */
 const OWN_BYTES_MIN = 1 * KIB;
@@ -130,7 +139,10 @@ function readStrictly(own: Uint8Array): string | undefined {
   }
 }
 
-/** The maximum size of a cached key. The cache is direct-mapped by hash, and has 256 slots. */
+/**
+ * The maximum size of a dictionary key whose decoded string is cached. The cache is direct-mapped by hash, and has 256
+ * slots.
+ */
 const KEPT_KEY_BYTES_MAX = 32;
 const KEPT_KEYS_MASK = 0xff;
 const keptKeys: string[] = [];

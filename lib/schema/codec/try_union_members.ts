@@ -67,7 +67,7 @@ function firstThat<F extends Encode | Decode, Result>(
         } catch (thrown) {
           if (thrown !== REFUSED && !(thrown instanceof Refusal)) throw thrown;
           refusal = thrown;
-          // Nothing is left that could try the outermost one again.
+          // Remember a failure only for a nested union, because the outermost value is never tried again.
           if (key !== undefined && !isOutermost) attempts.set(key, { by, refusal, before: attempts.get(key) });
         }
       }
@@ -124,7 +124,8 @@ export function decodeFirst(decoders: readonly Decode[], cursor: Cursor, depth: 
   let size = -1;
   return firstThat(decoders, position, (decode) => {
     if (size >= 0) cursor.scansLeft -= size;
-    // Throw an error and not a refusal: with the budget used up, other members would give a misleading reason.
+    // Throw an error, not a `Refusal`, so that no further union member is tried. With the scan budget used up, they
+    // would fail for a misleading reason.
     if (cursor.scansLeft < 0) throw at === undefined ? REFUSED : failure(at, TOO_MANY_SCANS).toError();
     cursor.position = position;
     cursor.elementsLeft = elementsLeft;

@@ -5,7 +5,10 @@ import { KeyTable } from "./property_key_table.ts";
 import { skip } from "./skip_value.ts";
 import { readLiteral } from "./unknown_codec.ts";
 
-/** The decision table's row for each lead byte, ignoring literals. */
+/**
+ * Maps the first byte of a MessagePack value to its kind: its row in the table that selects a union's member. Literals
+ * are not distinguished.
+ */
 const ROWS = Uint8Array.from({ length: 256 }, (_, lead) => {
   if (lead === 0xc0) return Row.nil;
   if (lead === 0xc2) return Row.false;
@@ -61,7 +64,7 @@ export class MapChooser {
     return finding.choice;
   }
 
-  /** Goes through the entries until nothing more can change the answer. */
+  /** Reads a map's entries until further ones cannot change which union member is chosen. */
   private look(cursor: Cursor, entries: number): Finding {
     const { decision, keys, seen } = this;
     let finding = decision.start;

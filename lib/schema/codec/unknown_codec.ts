@@ -206,7 +206,10 @@ function refuseClaim(cursor: Cursor, what: string, claimed: number): typeof NOTH
   return refuse(cursor, `${what} of ${claimed} cannot be in the ${left} bytes that are left of the message`);
 }
 
-/** A 64-bit integer that a number holds exactly is a number, any other a bigint. */
+/**
+ * Reads a number without a schema. A 64-bit integer becomes a `number` if that holds it exactly, and otherwise a
+ * bigint.
+ */
 function readAnyNumber(cursor: Cursor, lead: number): unknown {
   const { position } = cursor;
   let value: number | bigint | undefined = readNumber(cursor, lead);
@@ -239,7 +242,7 @@ function affords(cursor: Cursor, elements: number, depth: number): boolean {
   return false;
 }
 
-/** A map is an object if all its keys are strings, otherwise a Map. */
+/** Reads a MessagePack map without a schema. Returns an object if all its keys are strings, and otherwise a Map. */
 function readEntries(cursor: Cursor, count: number, depth: number): unknown {
   if (2 * count > cursor.end - cursor.position) return refuseClaim(cursor, "a map", count);
   if (!affords(cursor, count, depth)) return NOTHING;

@@ -24,7 +24,7 @@ export interface Direction {
   absent(what: string): string;
   /** The message if something is sent that the receiver does not know. */
   unknown(what: string): string;
-  /** The message if the two sides check different constraints, but are the same species. */
+  /** The message if the two sides differ only in constraints that do not affect the schema's fingerprint. */
   checks(sent: string, expected: string): string;
 }
 

@@ -30,7 +30,10 @@ function textsOf(checks: object): string[] {
   });
 }
 
-/** Whether two schemas differ in their `checks`, which methods with the same gene may do. */
+/**
+ * Whether two schemas differ in their `checks` constraints. Fingerprints omit these, so methods with equal fingerprints
+ * may still differ in them.
+ */
 export function haveOtherChecks(old: Schema, current: Schema): boolean {
   return allChecks(old) !== allChecks(current);
 }

@@ -2,8 +2,9 @@ import { admissionAt, type Alternative, areDisjoint, type Decision, NOTHING_THER
 import type { Definitions } from "../types/mod.ts";
 
 /**
- * Returns the union members that a receiver may choose for values of `from`. Its tests never reject a member that
- * allows the value, and always reject one that lacks a property which another member declares.
+ * Returns the members of the receiver's union that its decoder may choose for values of the sender's type `from`. The
+ * decoder never rules out a member that allows the value. It always rules out one that lacks a sent property which
+ * another member declares.
  */
 export function matchingMembers(
   from: Alternative,

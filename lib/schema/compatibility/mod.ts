@@ -99,7 +99,10 @@ function compare(caller: MethodWithTypes, server: MethodWithTypes, serverName: s
   return comparison.finish();
 }
 
-/** The parameters as a list. The place of a stream holds nil; its items are compared apart from it. */
+/**
+ * Returns a method's parameters as a list of types. A stream parameter becomes `undefined`, as on the wire; its item
+ * type is compared separately.
+ */
 function listOf(method: Method): ElementList {
   const rest = method.params.find((param) => param.rest);
   const items = method.params.filter((param) => !param.rest).map((param) =>

@@ -43,11 +43,14 @@ export interface ElementList {
 const PAIRS_MAX = 100_000;
 /** The maximum number of union members that one comparison visits. */
 const MEMBERS_MAX = 16_000_000;
-/** A character of a literal that is matched with a pattern costs as much as this many members. */
+/** The cost, against the work budget `MEMBERS_MAX`, of matching one character of a string literal with a pattern. */
 const PATTERN_CHARACTER_COST = 16;
 /** The maximum number of changes that one comparison lists. */
 const CHANGES_MAX = 1000;
-/** A pair of types that is only tried costs as much as this many members: it may be tried again. */
+/**
+ * The cost, against the work budget `MEMBERS_MAX`, of comparing two types while trying out a union member. It is high
+ * because the same pair may be compared again.
+ */
 const TRIED_PAIR_COST = 256;
 /** The maximum number of union members that a message names. */
 const SHOWN_MEMBERS_MAX = 5;
@@ -79,7 +82,10 @@ export class Comparison {
   private readonly patterns = new Map<string, Pattern>();
   private readonly budget: { membersLeft: number };
 
-  /** @param outer The enclosing comparison of a trial. The pairs that it has visited are assumed to fit. */
+  /**
+   * @param outer The enclosing comparison, if this one only tests whether one union member fits. The type pairs that
+   * `outer` has visited are assumed to fit.
+   */
   constructor(private readonly outer?: Comparison) {
     this.budget = outer?.budget ?? { membersLeft: MEMBERS_MAX };
   }
@@ -189,9 +195,9 @@ export class Comparison {
   }
 
   /**
-   * Compares a member with the receiver's member that accepts its values. Returns false if there is none. `known` holds
-   * the plan's literals. Members whose encodings begin like those of others are added to `taking` if they accept some
-   * of the values.
+   * Compares the sender's type `from` with the member of the receiver's union that accepts its values. Returns false if
+   * there is none. `known` holds the union's literals. Members that the first encoded byte cannot tell apart are added
+   * to `taking` if they accept some of the values.
    */
   private compareMember(
     from: ResolvedType,
@@ -271,7 +277,10 @@ export class Comparison {
     return this.compareWith(from, only, pair);
   }
 
-  /** The receiver chooses by its discriminating property, so the sender's type has to have literals there. */
+  /**
+   * Compares a sent object type with the receiver's discriminated union. The receiver picks a member by the
+   * discriminating property, so the sender's type must have literal values there.
+   */
   private compareWithObjects(from: Kind<"object">, objects: NonNullable<UnionPlan["objects"]>, pair: Pair): boolean {
     const { property: name, members } = objects;
     const property = Object.hasOwn(from.properties, name) ? from.properties[name] : undefined;

@@ -1,7 +1,10 @@
 import { type Definitions, type ResolvedType, type Type, unionMembers } from "../types/mod.ts";
 import type { UnionPlan } from "../unions/mod.ts";
 
-/** Tells whether a member of the receiver's union has a counterpart among those that are sent, so is no addition. */
+/**
+ * Returns a function that tests whether a member of the receiver's union has a counterpart among the `sent` types. A
+ * member without one is reported as an addition.
+ */
 export function coverage(sent: readonly ResolvedType[]): (member: ResolvedType) => boolean {
   const kinds = new Set<Type["kind"]>(sent.map(({ kind }) => kind));
   const literals = new Set<unknown>();
@@ -20,7 +23,7 @@ export function coverage(sent: readonly ResolvedType[]): (member: ResolvedType) 
   };
 }
 
-/** Whether objects are sent that the receiver would take for this member. */
+/** Whether any `sent` object type has a tag that selects `member` in the receiver's discriminated union. */
 export function isSent(
   objects: NonNullable<UnionPlan["objects"]>,
   member: Extract<ResolvedType, { kind: "object" }>,

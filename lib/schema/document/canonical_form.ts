@@ -10,13 +10,13 @@ import {
 } from "../types/mod.ts";
 
 /**
- * The maximum number of characters written for all methods of a service, over all rounds. A service with 500 methods
- * that each reach 200 types five levels deep needs about thirty million. The limit keeps a hostile document under about
- * a second.
+ * The maximum number of characters generated while computing a service's fingerprints, over all methods and refinement
+ * rounds. A service with 500 methods that each reach 200 types five levels deep needs about thirty million. The limit
+ * keeps a hostile document under about a second.
  */
 const CANONICAL_WORK_MAX = 128_000_000;
 
-/** A method's parameter and result types, without its gene. */
+/** A method's parameter and result types, from which its fingerprint is computed. */
 export type MethodShape = Pick<Method, "params" | "result" | "resultStream">;
 
 /**
@@ -68,7 +68,10 @@ export class CanonicalWriter {
     return node;
   }
 
-  /** Types without parts are shared by their text; types with parts are looked into later, so depth costs no stack. */
+  /**
+   * Returns a graph node for a type. Equal primitive types share one node. Composite types are queued and expanded
+   * later, so deep nesting cannot overflow the stack.
+   */
   private create(type: ResolvedType): number {
     if (hasParts(type)) {
       const node = this.nodes.push({ parts: [] }) - 1;

@@ -8,9 +8,9 @@ export const READER_FORMS: readonly string[] = ["untagged"];
 const UNKNOWN: Type = { kind: "unknown" };
 
 /**
- * Rewrites a schema for older readers, which reject a whole document that has a union without a common tag. A method
- * with such a union gets `unknown` types. Its gene then differs and the server refuses it, but the reader can call all
- * other methods. Returns the same schema if there is no such union.
+ * Rewrites a schema for older versions of Cell, which reject a whole document that has a union without a common tag. A
+ * method with such a union gets `unknown` types. Its fingerprint then differs, so the server refuses calls to it, but
+ * the old client can call all other methods. Returns the same schema if there is no such union.
  */
 export function schemaForEarlier(schema: Schema): Schema {
   const methods: { [name: string]: Omit<Method, "gene"> } = {};

@@ -11,7 +11,7 @@ export interface SchemaDraft {
   types: Definitions;
 }
 
-/** Returns a method's canonical JSON, whose hash is the method's gene. */
+/** Returns a method's canonical JSON, whose hash is the method's fingerprint (its `gene`). */
 export function canonicalMethod(method: MethodShape, definitions: Definitions): string {
   return new CanonicalWriter(definitions).method(method);
 }

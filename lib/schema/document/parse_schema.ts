@@ -74,7 +74,7 @@ export function parseSchema(document: unknown): Schema {
 
 /**
  * Parses an untrusted method with its types, as a caller sends it. It is checked like a whole document, except that its
- * gene is computed.
+ * fingerprint is computed instead of verified.
  */
 export function parseMethod(document: unknown): { name: string; method: Method; types: Definitions } {
   const reader = new DocumentReader();

@@ -23,10 +23,16 @@ const BLOCK_BYTES = 64;
 /** Message length, at the end of the last block; FIPS 180-4 section 5.1.1. */
 const LENGTH_BYTES = 8;
 
-/** The clients for Node and Deno have this file, too, and neither Bun nor its types. */
+/**
+ * Declares the `Bun` global as optional, because the generated clients for Node and Deno include this file, and have
+ * neither Bun nor its types.
+ */
 declare const Bun: { CryptoHasher?: { hash(name: "sha256", bytes: Uint8Array, encoding: "hex"): string } } | undefined;
 
-/** The SHA-256 of bytes, as 64 hex digits. Bun's own is preferred: the loops below would start the runtime's compiler. */
+/**
+ * Returns the SHA-256 of bytes as 64 hex digits. It prefers Bun's native hash, because the loops of `portableSha256`
+ * would start the JIT compiler.
+ */
 export function sha256(message: Uint8Array): string {
   const hasher = typeof Bun === "undefined" ? undefined : Bun.CryptoHasher;
   return hasher?.hash("sha256", message, "hex") ?? portableSha256(message);

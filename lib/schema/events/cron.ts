@@ -10,7 +10,7 @@ export interface CronRule {
 
 /** The largest clock change of any time zone. */
 const CLOCK_CHANGE_MS_MAX = 2 * HOUR;
-/** The number of values of each field. */
+/** The number of possible values of each cron field: minute, hour, day of the month, month and weekday. */
 const FIELD_SIZES = [60, 24, 31, 12, 7];
 /** A cache of formatters by time zone, because creating one is slow. */
 const offsetFormats = new Map<string, Intl.DateTimeFormat>();
@@ -23,7 +23,10 @@ export function nextOccurrenceMs({ cron, timeZone = "UTC" }: CronRule, afterMs: 
   return timeZone === "UTC" ? atMs : Math.min(atMs, nextSkippedMs(cron, timeZone, afterMs));
 }
 
-/** Just after the clocks went forward, the next skipped occurrence by the old offset; else Infinity. Bun finds only the first. */
+/**
+ * Returns when to run the next occurrence whose local time was just skipped by a daylight-saving change, using the old
+ * UTC offset; Infinity if there is none. Bun itself finds only the first such occurrence.
+ */
 function nextSkippedMs(cron: string, timeZone: string, afterMs: number): number {
   const oldMs = offsetMs(timeZone, afterMs - CLOCK_CHANGE_MS_MAX);
   const skippedMs = offsetMs(timeZone, afterMs) - oldMs;

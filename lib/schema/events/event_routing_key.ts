@@ -3,7 +3,10 @@ import type { Handling } from "./service_events.ts";
 /** The options that decide about an event's key. */
 type Sharding = Pick<Handling, "shardBy" | "only" | "ranges" | "cron">;
 
-/** Whether a handler gets this event: false if `only` leaves it out. */
+/**
+ * Whether a handler receives an event: false if its option `only` does not list the value of the event's `shardBy`
+ * field.
+ */
 export function isForHandler({ shardBy, only }: Sharding, event: unknown): boolean {
   return shardBy === undefined || only === undefined || only.includes(String(fieldOf(event, shardBy)));
 }

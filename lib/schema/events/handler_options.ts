@@ -48,7 +48,7 @@ interface Rule {
   /** The text that follows "expected " in an error. */
   expected: string;
   example: string;
-  /** The option without which this one means nothing. */
+  /** Another option that must be set for this option to have an effect. */
   needs?: "on" | "shardBy" | "cron";
   holds(value: unknown): boolean;
 }
@@ -191,7 +191,10 @@ function shown(value: unknown): string {
   return typeof value === "object" && value !== null ? "an object" : String(value);
 }
 
-/** The options of a handler in the manifest's spelling. They must have no `optionProblems`. */
+/**
+ * Converts a handler's options, as the user wrote them, to the normalized form stored in the package's manifest. They
+ * must have no `optionProblems`.
+ */
 export function handlingOf(options: WrittenOptions & { on: string }): Handling {
   const { on, cron, timeZone, shardBy, only, ranges, expectedMs, timeoutMs, maxConcurrency = Infinity } = options;
   const { cpu, memory } = options.needs ?? {};

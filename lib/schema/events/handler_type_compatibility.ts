@@ -53,7 +53,10 @@ function narrowed({ type, types }: EventType, [name, ...rest]: string[], keys: r
   return distinct.length > 1 ? { kind: "union", members: distinct } : distinct[0];
 }
 
-/** The one value of a type that has this key; undefined if it has none. */
+/**
+ * Returns the literal type for the value of `type` whose text is the event key `key`; undefined if there is no such
+ * value.
+ */
 function literalOf(type: ResolvedType, key: string): Type | undefined {
   if (type.kind.startsWith("bigint")) {
     return /^-?\d+$/.test(key) && admitsKey(type, BigInt(key)) ? { kind: "bigintLiteral", value: key } : undefined;
@@ -139,7 +142,7 @@ function admitsKey(type: ResolvedType, value: string | number | bigint): boolean
     compileCodec(type, {}, "").encode(isWidened ? BigInt(value) : value, new GrowableBuffer(64));
     return true;
   } catch {
-    // The codec says no by throwing.
+    // The codec throws for a value that the type does not allow.
     return false;
   }
 }

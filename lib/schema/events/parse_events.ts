@@ -11,7 +11,7 @@ import {
   type WrittenOptions,
 } from "./handler_options.ts";
 
-/** The fields of a `Handling` that are spelled like the options. */
+/** The fields of a `Handling` that have the same name and form as the handler options that users write. */
 const PLAIN = [
   "on",
   "cron",
@@ -61,7 +61,8 @@ export function readPeerEvents(text: string, onProblem: (message: string) => voi
       }) ?? []
     ));
   };
-  // Each field joins the ones that were readable before it. `PLAIN` lists an option after the one that it needs.
+  // Add a handler's options one at a time, and drop each that fails to parse. `PLAIN` lists an option after the one
+  // that it depends on.
   const readHandler = (entry: unknown, path: string): EventHandler => {
     const fields = record(entry, path);
     let readable: object = { on: fields["on"] };

@@ -23,7 +23,10 @@ export interface Handling {
   shardBy?: string;
   /** Restricts the handler to events whose `shardBy` field, as text, is one of these values. */
   only?: string[];
-  /** Ascending bounds. The key of a number is the range that it falls into; a bound belongs to the range above it. */
+  /**
+   * Ascending bounds that divide a numeric `shardBy` field into ranges. Events in one range share a key. A bound
+   * belongs to the range above it.
+   */
   ranges?: number[];
   /** With "key", a failing event blocks the later events of its key. With "none", they overtake it. */
   order: "key" | "none";

@@ -3,7 +3,7 @@ import { unionPlan } from "../unions/mod.ts";
 import { fieldsParam, wholeType } from "./object_and_rest_parameters.ts";
 import { innerType, namesWithin } from "./assign_at_path.ts";
 
-/** A name that may be assigned to, and the values that it can have if they are few. */
+/** A name for a `name=value` argument on the command line, with its possible values if they are literals. */
 export interface AssignableName {
   name: string;
   values: string[];

@@ -7,7 +7,10 @@ import { jsonOfText } from "./unquoted_text.ts";
 /** Matches a list index in a path. */
 const INDEX = /^\d{1,6}$/;
 
-/** Makes the value at the end of a path, from its type and from what an earlier word put there. */
+/**
+ * Returns the value to assign at a path, given the type there and any value that an earlier command-line argument
+ * assigned.
+ */
 export type Leaf = (type: Type, existing: unknown) => unknown;
 
 /**
@@ -107,7 +110,7 @@ function isKey(name: string, type: Type, definitions: Definitions): boolean {
   }
   const plan = unionPlan(type, definitions);
   if (plan.string !== undefined || plan.strings.includes(name)) return true;
-  // Keys that are converted from text are validated during that conversion.
+  // Accept dates, bytes and bigints here. They are validated later, when they are converted from text.
   return plan.date !== undefined || plan.bytes !== undefined || (plan.bigint !== undefined && /^-?\d+$/.test(name));
 }
 

@@ -40,7 +40,7 @@ export function readArguments(
 }
 
 class ArgumentReader {
-  /** JSON by position. */
+  /** The JSON value of each argument parsed so far, by parameter position. */
   readonly #json: unknown[] = [];
   readonly #usesStdin: boolean;
   readonly #streamAt: number;
@@ -86,7 +86,8 @@ class ArgumentReader {
     const [, names, itsOperator = "", itsText = ""] = ASSIGNMENT.exec(word) ?? [];
     if (names === undefined) return undefined;
     const itsPath = names.split(".");
-    // `404=gone` is text unless there are such names, in a `Record<number, string>`.
+    // A word such as `404=gone` is plain text, not an assignment, unless the parameter has numeric keys, as
+    // `Record<number, string>` does.
     const fields = this.method.params[this.#fieldsAt];
     if (/^\d/.test(names) && (fields === undefined || !this.#isField(fields, itsPath[0]!))) return undefined;
     return { path: itsPath, operator: itsOperator, text: itsText };
@@ -167,7 +168,10 @@ class ArgumentReader {
     return this.#isFile(word, type) ? readFile(word.slice(1)) : jsonOfWord(word, type, this.definitions);
   }
 
-  /** `@path` gives bytes the content of a file; base64 never begins with "@". */
+  /**
+   * Whether an argument is `@path`, which supplies a file's content for a binary value. It cannot be confused with
+   * base64, which never begins with "@".
+   */
   #isFile(text: string, type: Type): boolean {
     if (!text.startsWith("@") || resolve(type, this.definitions).kind === "unknown") return false;
     const plan = unionPlan(type, this.definitions);
@@ -180,7 +184,7 @@ class ArgumentReader {
     params.forEach((param, index) => {
       const path = `args[${index}]`;
       let json = this.#json[index];
-      // Without any word the codec can still say which fields are missing.
+      // Pass an empty object if no fields were given, so that the codec's error names the missing ones.
       if (json === undefined && index === this.#fieldsAt && !param.optional) json = {};
       const value = json === undefined ? undefined : fromJson(json, wholeType(param), this.definitions, path);
       if (param.rest) values.push(...((value ?? []) as unknown[]));

@@ -12,7 +12,7 @@ import { toJson } from "./to_json.ts";
 
 /** The maximum number of words in an example, which should fit on one line. */
 const WORDS_MAX = 16;
-/** Objects inside objects are written as paths down to here. */
+/** The maximum depth to which example arguments spell out nested objects as paths, such as `address.city=text`. */
 const DEPTH_MAX = 4;
 /** The example value for bytes on a command line. */
 const FILE = "@file";
@@ -20,7 +20,9 @@ const FILE = "@file";
 const BASE64 = "Ynl0ZXM=";
 /** The constant that replaces random numbers, so that the generator picks the middle choice. */
 const CHANCE = 0.5;
-/** The step added to CHANCE for values that have to differ. */
+/**
+ * The step added to the fixed "random" number `CHANCE` for each further example value, so that sibling values differ.
+ */
 const CHANCE_STEP = 0.13;
 
 /**
@@ -52,10 +54,13 @@ function plainWords(method: Method, definitions: Definitions): string[] {
   return words;
 }
 
-/** The fields of a parameter where these can stand alone, else the parts of the parameter by its name. */
+/**
+ * Returns the example arguments for one parameter: `field=value` if its fields can be named alone, and otherwise
+ * `param.field=value`.
+ */
 function wordsFor(param: Param, byField: boolean, definitions: Definitions): string[] {
   const words = byField ? wordsOf([], param.type, definitions) : [];
-  // In a dictionary the parameter's name is a key like any other.
+  // Never prefix a dictionary's keys with the parameter's name, because that name would be read as another key.
   const isKey = byField && innerType(param.type, param.name, undefined, definitions) !== undefined;
   return isKey || byField && words.every((word) => /^[A-Za-z_${]/.test(word))
     ? words
@@ -69,18 +74,19 @@ function wordsOf(path: readonly string[], type: Type, definitions: Definitions, 
   const isInList = path.some((name) => /^\d+$/.test(name));
   const { list, map } = oneOfEach(type, definitions);
   if (list?.kind === "tuple" && unionPlan(type, definitions).lists !== undefined) {
-    // Its elements say which tuple it is, so text must not stand for a number.
+    // Write the tuple as JSON. The types of its elements select the union member, and unquoted text could be a string
+    // or a number.
     const json = JSON.stringify(toJson(drawn(list, []), list, definitions));
     return [path.length === 0 ? json : `${path.join(".")}=${json}`];
   }
-  // One element shows what a list is made of; lists of lists, trees among them, may end there.
+  // Show a list inside another list as empty, if that is allowed. This also ends the example of a recursive type.
   if (list !== undefined && list.kind !== "tuple" && isInList && leastOf(list) === 0) return [`${path.join(".")}=[]`];
   if (path.length >= DEPTH_MAX) return [`${path.join(".")}=${map === undefined ? "[]" : "{}"}`];
   const parts = partsOf(type, definitions);
   if (parts.length === 0 && path.length > 0 && map !== undefined) return [`${path.join(".")}={}`];
   const isDeclared = (name: string): boolean => map?.kind === "object" && Object.hasOwn(map.properties, name);
   if (parts.some(([name]) => !isDeclared(name) && !/^[\w$-]+$/.test(name))) {
-    // Only declared names may have other characters in a path.
+    // Write the object as JSON, because a path may contain special characters only in declared names.
     const json = JSON.stringify(jsonOfParts(parts, definitions));
     return [path.length === 0 ? json : `${path.join(".")}=${json}`];
   }
@@ -124,7 +130,7 @@ function partsOf(type: Type, definitions: Definitions): Part[] {
   return list === undefined ? [] : several(Math.max(1, leastOf(list)), (nth) => [String(nth), list.items]);
 }
 
-/** The required properties, and as many others as the type asks for. */
+/** Returns the properties for an example object: the required ones, and enough others to satisfy `minProperties`. */
 function propertiesOf({ properties, index, checks }: Extract<Type, { kind: "object" }>): Part[] {
   const least = checks?.minProperties ?? 0;
   const all = Object.entries(properties);
@@ -164,7 +170,7 @@ function scalarText(
   outer: readonly Type[] = [],
 ): string | undefined {
   const resolved = resolve(type, definitions);
-  // A list of nothing but itself: `type Nest = Nest[]`.
+  // End the recursion for a list that contains only itself, such as `type Nest = Nest[]`.
   if (outer.includes(resolved)) return "[]";
   if (resolved.kind === "unknown") return "anything";
   const plan = unionPlan(resolved, definitions);
@@ -186,7 +192,10 @@ function scalarText(
   return isEmpty && plan.admitsNull ? "null" : undefined;
 }
 
-/** A value from the generator, the same one every time; `otherwise` for types that it finds none for. */
+/**
+ * Returns a value of `type` from `randomValue` with fixed randomness, so it is the same every time. Returns `otherwise`
+ * if none is found.
+ */
 function drawn(type: Type, otherwise: unknown, nth = 0, definitions: Definitions = {}): unknown {
   return orElse(() => randomValue(type, definitions, () => (CHANCE + nth * CHANCE_STEP) % 1), otherwise);
 }
@@ -210,7 +219,7 @@ function textFor(name: string, type: Extract<Type, { kind: "string" }>, nth: num
   const text = `${name === "name" ? "World" : "text"}${nth === 0 ? "" : nth + 1}`;
   const { minLength = 0, maxLength = Infinity, pattern = "" } = type;
   const fits = text.length >= minLength && text.length <= maxLength && new RegExp(pattern, "u").test(text);
-  // The generator knows how to make text for a pattern; a constant chance makes the same one every time.
+  // If the plain word violates the constraints, generate a text that satisfies them.
   return fits ? text : String(drawn(type, "text", nth));
 }
 

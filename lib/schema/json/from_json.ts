@@ -10,7 +10,7 @@ import { convertedObject, DEPTH_MAX, isView, mapView, setView } from "./long/mod
 import { refuseMisspeltKeys } from "./misspelt_key.ts";
 import { jsonOfText } from "./unquoted_text.ts";
 
-/** The value of a property that the type does not declare. */
+/** A marker that replaces the value of an undeclared property, which is then dropped. */
 const SKIPPED = Symbol("skipped");
 
 /** How strictly JSON is read. */
@@ -169,14 +169,20 @@ class JsonReader {
     return json === null && plan.admitsUndefined && !plan.admitsNull ? undefined : json;
   }
 
-  /** Reads the member that the contents belong to, or the first one that takes them. */
+  /**
+   * Converts JSON to the union member that its contents select. If several members remain, the first that accepts it
+   * wins.
+   */
   #readFirst(json: object, decision: Decision, path: string, depth: number): unknown {
     const members = byForm(alternativesFor(json, decision), json, this.definitions);
     if (members.length === 1) return this.#readWhole(json, decision, members[0]!, path, depth);
     return this.#once(json, decision, () => this.#tryEach(json, decision, members, path, depth));
   }
 
-  /** The value of an attempt, or its problem, which is remembered. */
+  /**
+   * Runs the conversion `make` once for each `json` and `by`, and caches the outcome. Returns its value, or throws its
+   * error.
+   */
   #once(json: object, by: Decision | ResolvedType, make: () => Attempt): unknown {
     let tried = this.#tried.get(json);
     if (tried === undefined) this.#tried.set(json, tried = new Map());
@@ -186,7 +192,7 @@ class JsonReader {
     return result.value;
   }
 
-  /** Reads one member, unless properties that only others declare would be lost. */
+  /** Converts JSON to one union member. Throws if that would drop a property that only other members declare. */
   #readWhole(json: object, decision: Decision, member: Alternative, path: string, depth: number): unknown {
     const foreign = decision.foreignTo(member);
     const lost = foreign?.findIn(json);
@@ -202,7 +208,8 @@ class JsonReader {
     depth: number,
   ): Attempt {
     const isPlain = members.every((member) => isPlainJson(member, this.definitions));
-    // A member that declares neither spelling would take the object without the key.
+    // Check for misspelt keys against all members first. Otherwise a member that does not declare the property would
+    // accept the object and silently drop it.
     if (isObject(json) && members.every((member) => member.kind === "object" && member.index === undefined)) {
       const declared = members.flatMap((member) => member.kind === "object" ? Object.keys(member.properties) : []);
       refuseMisspeltKeys(json, declared, path);

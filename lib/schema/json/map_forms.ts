@@ -28,7 +28,10 @@ export function byForm(members: readonly Alternative[], json: object, definition
   return [...members.filter(isUsual), ...members.filter((member) => !isUsual(member))];
 }
 
-/** The Maps that an array may be in a union which has lists as well. */
+/**
+ * Returns the Map members of a union that a JSON array of pairs may represent. Returns none unless the union also has
+ * list members.
+ */
 export function mapsBesideLists(json: unknown, union: Type, definitions: Definitions): MapType[] {
   if (!isPairs(json) || json.length === 0) return [];
   const { list, lists, map, maps } = unionPlan(union, definitions);

@@ -20,8 +20,8 @@ export function alternativesFor(json: object, decision: Decision, isWhole = true
 }
 
 /**
- * Returns the decision row of a JSON value. JSON writes dates, bytes and bigints as text. Text counts as one of those
- * if no member accepts text or, with `isConverted`, whenever possible.
+ * Returns the category (`Row`) of a JSON value, for choosing a union member. JSON writes dates, bytes and bigints as
+ * text. Text counts as one of those if no member accepts text or, with `isConverted`, whenever possible.
  */
 function rowOfJson(test: Test, json: unknown, isConverted: boolean): number {
   const row = rowOfPart(test, json);

@@ -1,7 +1,10 @@
 import type { Definitions, Method, Param, Type } from "../types/mod.ts";
 import { isObjectLike } from "./assign_at_path.ts";
 
-/** The index of the only parameter beside a stream when it is an object, else -1. */
+/**
+ * Returns the index of a method's only non-stream parameter if that is an object, whose fields callers may then name
+ * directly. Otherwise returns -1.
+ */
 export function fieldsParam(method: Method, definitions: Definitions): number {
   const indexes = method.params.flatMap((param, index) => (param.stream ? [] : [index]));
   const param = indexes.length === 1 ? method.params[indexes[0]!] : undefined;

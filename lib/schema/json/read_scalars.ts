@@ -3,7 +3,10 @@ import type { Definitions, Type } from "../types/mod.ts";
 import { nilMeaning } from "../unions/mod.ts";
 import { isDecimal, isoDateOf } from "./scalar_formats.ts";
 
-/** Far more than 64 bits need. Converting a million digits takes seconds. */
+/**
+ * The maximum number of digits parsed as a bigint. It is far more than 64 bits need, but converting a million digits
+ * would take seconds.
+ */
 const DIGITS_MAX = 100;
 /** Text beyond this is cut in messages. */
 const SHOWN_CHARACTERS_MAX = 60;

@@ -28,7 +28,8 @@ function special(character: string, quote: ShellQuote): string {
     case "'":
       return character === "'" ? `'\\''` : character;
     case '"':
-      // Between double quotes a backslash does not keep the history from expanding "!", and stays.
+      // Close the double quotes around "!". Inside them, escaping it against history expansion would leave the
+      // backslash in the text.
       return character === "!" ? `"\\!"` : /[$`"\\]/.test(character) ? `\\${character}` : character;
     case "$'":
       return character === "'" ? "\\x27" : character === "\\" ? "\\\\" : character;

@@ -57,7 +57,7 @@ function memberOf(value: object, type: ResolvedType, definitions: Definitions): 
   const plan = unionPlan(type, definitions);
   const decision = Array.isArray(value) || value instanceof Set ? plan.lists : plan.maps;
   if (decision !== undefined) {
-    // Where several take the value, they write all but the keys of a Map alike.
+    // If several members accept the value, they produce the same JSON except for a Map's keys, so choose by the keys.
     const member = memberOfKeys(decision.chosen(decision.ofValue(value)), value, definitions);
     return member === undefined ? { kind: "unknown" } : resolve(member, definitions);
   }

@@ -25,7 +25,8 @@ export function jsonOfText(text: string, type: Type, definitions: Definitions): 
   const lists = plan.lists?.members ?? [plan.list].filter((list) => list !== undefined);
   if (lists.length === 0 || acceptsText(plan)) return text;
   const element = typeOfAny(lists.map((list) => elementType(list as List)), definitions);
-  // A list that is no JSON is a mistake, unless its items are text: "[draft]" is one.
+  // Leave invalid JSON that begins with "[" for the codec to refuse, unless the list holds strings: "[draft]" is then
+  // one item.
   const takesText = element !== undefined && unionPlan(resolve(element, definitions), definitions).string !== undefined;
   if (text.startsWith("[") && (!takesText || /^\[\s*["']/.test(text))) return text;
   return [jsonOfText(text, element ?? { kind: "unknown" }, definitions)];
@@ -37,7 +38,10 @@ function takesObjects({ map, maps, objects }: ReturnType<typeof unionPlan>): boo
 
 type List = NonNullable<ReturnType<typeof unionPlan>["list"]>;
 
-/** Whether text can be converted to a member: `tags=2026-01-01` of `Date | Date[]` is one date. */
+/**
+ * Whether a union has a date, bytes or bigint member, to which text can be converted. So `tags=2026-01-01` for `Date |
+ * Date[]` is one date, not a list.
+ */
 function acceptsText(plan: ReturnType<typeof unionPlan>): boolean {
   return plan.date !== undefined || plan.bytes !== undefined || plan.bigint !== undefined || plan.bigints.length > 0;
 }
@@ -52,8 +56,8 @@ function parsedOr(text: string): unknown {
 }
 
 /**
- * The JSON value of an argument that stands alone: JSON where it parses and fits, text where only a string fits. So `3`
- * is a number for a number and text for a string.
+ * Converts a positional command-line argument to JSON. It is parsed as JSON if the result fits `type`, and stays text
+ * if only a string fits. So `3` is a number for a number parameter, and text for a string parameter.
  */
 export function jsonOfWord(word: string, type: Type, definitions: Definitions): unknown {
   const resolved = resolve(type, definitions);

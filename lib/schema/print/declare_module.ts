@@ -24,7 +24,7 @@ export function declareModule(schema: Schema): string {
     const signature = printer.signature(method, INDENT);
     if (!isReserved(name)) parts.push(`${head}export function ${name}${signature};\n`);
     else {
-      // A word of the language cannot be declared, but it can be the name of an export.
+      // A function cannot be named with a reserved word, so declare it under another name and rename it in the export.
       let local = `_${name}`;
       while (taken.has(local)) local = `_${local}`;
       taken.add(local);

@@ -31,11 +31,11 @@ const NAMES = [
 const COUNTED = new Set(["minimum", "maximum", "minLength", "maxLength", "pattern", "minItems", "maxItems"]);
 
 /**
- * The JSDoc tags that say what a type's constraints are, as the reader understands them. In declarations `@check` marks
- * those that are no part of the fingerprint although their tag usually is.
+ * Returns a type's constraints as JSDoc tags that Cell can read back. In generated declarations, `@check` marks a
+ * constraint that is outside the schema's fingerprint although its plain tag would be inside.
  */
 export function constraintTags(type: Type, reader: Reader = "people"): string[] {
-  // A tag of a union is for the member that it fits, in both directions.
+  // Print all members' tags on the union. When they are read back, each applies only to the members that it fits.
   if (type.kind === "union") return [...new Set(type.members.flatMap((member) => constraintTags(member, reader)))];
   const { checks = {} } = type as { checks?: { patterns?: string[]; propertyNames?: TextChecks } };
   const tags = (constraints: object, isCounted: boolean): string[] =>

@@ -16,7 +16,7 @@ const INDENT = "  ";
 
 /** Prints the types of one service as TypeScript. */
 export class TypePrinter {
-  /** Types that are shown under the name of another one. */
+  /** The names of duplicate types, which are printed under the name of their original. */
   readonly twins = new Set<string>();
 
   /** `identifiers` says what each type is called. */

@@ -223,7 +223,7 @@ class ValueGenerator {
     const [low, high] = [Math.ceil(least), Math.floor(greatest)];
     if (low > high) throw new CellError("INVALID_ARGUMENT", `there is no integer from ${least} to ${greatest}`);
     const edges = [...NUMBERS, low, high].filter((value) => Number.isInteger(value) && value >= low && value <= high);
-    // -0 is an integer, but it does not come back as one.
+    // Adding 0 turns -0 into 0, since -0 would not survive being encoded as an integer.
     if (this.chance(0.5)) return this.pick(edges) + 0;
     return low + Math.floor(this.random() * (high - low + 1));
   }

@@ -9,10 +9,16 @@ export interface Cost {
   loops: number;
 }
 
-/** The length of a matching path that counts as one way. Longer paths count proportionally. */
+/**
+ * The number of characters that a regex may examine per unit of `Cost.ways`. Longer matching paths cost proportionally
+ * more.
+ */
 const WAY_LENGTH_MAX = 64;
 
-/** The cost of a whole pattern, which may begin to match anywhere unless it says otherwise. */
+/**
+ * Estimates the worst-case backtracking cost of a pattern. Unless it is anchored at the start, that includes trying
+ * every start position.
+ */
 export function costOf(node: PatternNode): Cost {
   const { ways, loops } = costOfNode(node);
   const cost = { ways: ways * Math.max(1, lengthOf(node) / WAY_LENGTH_MAX), loops };

@@ -34,7 +34,7 @@ export function samplePattern(
   const expression = new RegExp(source, "u");
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
     let text = sample(node, random);
-    // Where the pattern does not say what follows, anything may; \b and \B may ask for something.
+    // Append a letter in every second attempt. An unanchored pattern allows that, and a final \b or \B may need it.
     if (attempt % 2 === 1) text += "a";
     if (text.length < lengthMin) text += "a".repeat(lengthMin - text.length);
     if (text.length <= lengthMax && expression.test(text)) return text;

@@ -25,8 +25,8 @@ const UNKNOWN: Type = { kind: "unknown" };
 const TEXTS: Type = { kind: "object", properties: {}, index: STRING };
 
 /**
- * The signature of every macro. Types travel as `unknown`, so a new kind of type changes no macro's gene. The answer has an
- * index signature, so a misspelt field reaches the caller, which can name it.
+ * The signature of every macro. Type descriptions are passed as `unknown`, so a new kind of type changes no macro's
+ * fingerprint. The result has an index signature, so that a misspelt field is not dropped and the caller can report it.
  */
 export const MACRO_SIGNATURE: Pick<Method, "params" | "result" | "macro"> = {
   params: [{

@@ -116,7 +116,10 @@ function expandedMembers(type: Type, definitions: Definitions): Pick<Expansion, 
   return { members: withWholeBoolean(members), steps };
 }
 
-/** The same text for two types without parts exactly if their canonical form is the same; undefined for others. */
+/**
+ * Returns a key that is equal for two primitive types exactly if their canonical forms are; undefined for a composite
+ * type.
+ */
 function primitiveKey(type: ResolvedType): string | undefined {
   switch (type.kind) {
     case "array":

@@ -10,7 +10,10 @@ export interface Schema {
   /** The service's name at the time the schema was made. Not part of the fingerprint. */
   name: string;
   doc?: string;
-  /** The role of cell that answers, whatever its service is called; absent for users' code. Not part of the fingerprint. */
+  /**
+   * The built-in role, such as the gateway, that serves this schema under any service name. Absent for users' code. Not
+   * part of the fingerprint.
+   */
   role?: string;
   /** The service's fingerprint: the first 8 bytes of the SHA-256 of the canonical form, as 16 hex digits. */
   species: string;
@@ -39,12 +42,17 @@ export interface Method extends Annotations {
   /** The type of the result or, with `resultStream`, of each item of the stream. */
   result: Type;
   resultStream?: true;
-  /** Set by `method({ idempotent: true }, ...)`; like `timeoutMs` not part of the gene. */
+  /** Set by `method({ idempotent: true }, ...)`. Like `timeoutMs`, it is not part of the method's fingerprint. */
   idempotent?: true;
   timeoutMs?: number;
-  /** The event that it handles; not part of the gene. The manifest has the other options of a handler. */
+  /**
+   * The name of the event that the method handles; not part of its fingerprint. The package's manifest has the
+   * handler's other options.
+   */
   on?: string;
-  /** Set by `macro(...)`: `@expand` may name the method. Not part of the gene. */
+  /**
+   * Set by `macro(...)`: an `@expand` tag may call this method to generate code. Not part of the method's fingerprint.
+   */
   macro?: true;
 }
 
@@ -112,7 +120,7 @@ export interface NumberChecks extends NumberBounds {
   multipleOf?: number;
 }
 
-/** Further constraints of bigints, as decimal strings. */
+/** The constraints of bigints that are not part of fingerprints, as decimal strings. */
 export type BigintChecks = { [Name in keyof NumberChecks]?: string };
 
 /**
@@ -123,13 +131,13 @@ export interface TextChecks extends LengthBounds {
   format?: string;
 }
 
-/** Further constraints of arrays, sets and maps. */
+/** The constraints of arrays, sets and maps that are not part of fingerprints. */
 export interface ItemChecks extends ItemBounds {
   /** Only arrays: no two elements are equal. */
   uniqueItems?: true;
 }
 
-/** Further constraints of objects. */
+/** The constraints of objects. They are not part of fingerprints. */
 export interface ObjectChecks {
   /** Inclusive bounds on the number of present properties, from `@minProperties` and `@maxProperties`. */
   minProperties?: number;
@@ -139,8 +147,8 @@ export interface ObjectChecks {
 }
 
 /**
- * A serializable type. `checks` holds the constraints that older versions of Cell ignored. They are enforced but are
- * not part of fingerprints, so an unchanged file has the same species in all versions.
+ * A serializable type. `checks` holds the constraints that older versions of Cell ignored. They are enforced but not
+ * hashed, so an unchanged file has the same schema fingerprint in all versions.
  */
 export type Type =
   | { kind: "unknown" }

@@ -82,8 +82,8 @@ export function problemLines(problems: readonly Problem[]): string[] {
 }
 
 /**
- * Groups often repeated problems; each other problem is a group of its own. Problems in a package's types are all
- * reported where the first of those types is named, so messages at one location also match if only their type names
+ * Groups the problems whose message is often repeated; each other problem is a group of its own. All problems in an npm
+ * package's types are reported at one location, so messages at one location are also grouped if only their type names
  * differ.
  */
 function byMessage(problems: readonly Problem[]): (readonly Problem[])[] {

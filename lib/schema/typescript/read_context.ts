@@ -16,7 +16,10 @@ export interface ReadContext {
   readonly enclosing: Set<ts.Type>;
   readonly unionChecks: UnionChecks;
   readonly problems: ProblemList;
-  /** The comments of the aliases that are marked in the source; see `constraint_recovery/mark_constrained_types.ts`. */
+  /**
+   * In the pass that recovers lost constraints, the JSDoc comment that each marker type represents. See
+   * `constraint_recovery/mark_constrained_types.ts`.
+   */
   readonly marks?: readonly Doc[];
   /** Whether a name is a DOM-only global. */
   isPageOnly(name: string): boolean;

@@ -35,7 +35,10 @@ export interface ProgramReading {
   methods: ReadonlyMap<string, { node: ts.Node; hasResultType: boolean }>;
 }
 
-/** Reads a program; `marks` are the comments of the aliases that are marked in it. */
+/**
+ * Reads the methods, types and events of a TypeScript program. In the pass that recovers lost constraints, `marks` has
+ * the JSDoc comment of each marker type.
+ */
 export function readProgram(
   source: SourceProgram,
   { compiler, library }: ProgramParts,

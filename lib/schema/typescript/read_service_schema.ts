@@ -38,7 +38,10 @@ export interface ReadOptions {
 export interface ReadResult {
   /** The service's schema. It has no methods if the file exports nothing callable. */
   schema: Schema;
-  /** The files of the user that are involved, absolute: the entry, what it imports, their expansions, its tsconfig.json. */
+  /**
+   * The absolute paths of the user's files that were read: the entry file, its imports, the declarations that `cell
+   * expand` generated for them, and tsconfig.json.
+   */
   files: string[];
   remoteImports: RemoteImports;
   /** Whether the default export is a class, of which the service is an instance. */
@@ -157,7 +160,10 @@ async function readTypes(
   return { draft, about, warnings: problems.sorted(problems.warnings), ownFiles, settings, remotes };
 }
 
-/** The result of one attempt, with a few fields of its program. The program itself takes too much memory to keep. */
+/**
+ * The result of one attempt to read a service's types, with a few fields of its TypeScript program. The program itself
+ * takes too much memory to keep.
+ */
 interface PartsReading extends Pick<SourceProgram, "remotes" | "usesRuntime" | "hidesAny"> {
   parts: ProgramParts;
   attempt: ProgramReading;

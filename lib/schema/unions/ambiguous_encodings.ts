@@ -13,7 +13,10 @@ import {
   unionMembers,
 } from "../types/mod.ts";
 
-/** The cost of comparing two different types, in steps. Visiting one union member is one step. */
+/**
+ * The cost of comparing two different types, in units of a schema's work budget for unions. Visiting one union member
+ * costs 1.
+ */
 const COMPARISON_STEPS = 8;
 
 type Kind<K extends ResolvedType["kind"]> = Extract<ResolvedType, { kind: K }>;
@@ -49,12 +52,17 @@ export class AmbiguousEncodings {
    */
   findAmong(reader: Alternative, member: Alternative): string | undefined {
     const example = this.containers(reader, member, true);
-    // The visited pairs were assumed not to differ, which no longer holds.
+    // Clear the visited type pairs. They were assumed to decode alike, which the example disproves.
     if (example !== undefined) this.met.clear();
     return example;
   }
 
-  /** @param isTested Whether a test distinguishes numbers from bigints. Other languages encode both alike. */
+  /**
+   * Compares the members of two types, as `find` does.
+   *
+   * @param isTested Whether the union's decoder distinguishes numbers from bigints here. Other languages encode both
+   * alike.
+   */
   private findMember(reader: Type, type: Type, isTested: boolean): string | undefined {
     if (this.isSame(reader, type)) return undefined;
     const readers = unionMembers(reader, this.definitions);
@@ -263,7 +271,7 @@ export function placesOf(...members: readonly Alternative[]): (string | number)[
   return [...names, ...Array.from({ length: Math.min(count, ELEMENTS_TESTED_MAX) }, (_, index) => index)];
 }
 
-/** The maximum number of list elements that are tested. */
+/** The maximum number of leading list elements that are inspected to tell a union's members apart. */
 const ELEMENTS_TESTED_MAX = 8;
 
 function itemAt(list: Alternative, index: number): TupleElement | undefined {

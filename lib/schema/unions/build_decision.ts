@@ -5,10 +5,13 @@ import { AmbiguousEncodings, placesOf } from "./ambiguous_encodings.ts";
 import { testAt } from "./discriminating_property_table.ts";
 import { type Definitions, partsOf, resolve, type Type, typeText, unionSize } from "../types/mod.ts";
 
-/** The maximum number of members that only their contents distinguish. Members with a common tag are not counted. */
+/**
+ * The maximum number of a union's members that can be told apart only by inspecting their contents. Members with a
+ * common tag are not counted.
+ */
 const ALTERNATIVES_MAX = 256;
 
-/** The number of properties or indexes whose comparison is charged as one step. */
+/** The number of properties or indexes whose comparison costs one unit of a schema's work budget for unions. */
 const PLACES_A_STEP = 16;
 
 type Place = string | number;
@@ -55,7 +58,10 @@ class Alternatives {
     this.ranks = new Map(places.map((at, index) => [at, counts.get(at)! - index / places.length]));
   }
 
-  /** Charges for the members' nested types. Each is charged once, since many properties may refer to one long union. */
+  /**
+   * Charges the work budget for the nested types of a union's members. Each type is charged once, since many properties
+   * may refer to one long union.
+   */
   private chargeTypes(): void {
     const types = new Set<Type>();
     for (const member of this.members) {

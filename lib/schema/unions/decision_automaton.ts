@@ -26,17 +26,19 @@ export const Row = {
  */
 export type Alternative = Extract<ResolvedType, { kind: "array" | "set" | "tuple" | "map" | "object" }>;
 
-/** A test of one property or element of a value. */
+/** The lookup tables that narrow down a value's union member by one of its properties or elements. */
 export interface Test {
   /** The name of a property, or the index of an element. */
   readonly at: string | number;
-  /** The row of each literal. */
+  /** Maps each literal value that a member declares here to its index in `possible` and `keeping`. */
   readonly literals: ReadonlyMap<unknown, number>;
-  /** A bit mask of the rows that at least one member allows, excluding literals. */
+  /** A bit mask of the value categories (`Row`) that at least one union member allows here, excluding literals. */
   readonly rows: number;
-  /** For each row, the members that accept such a value. */
+  /** For each value category (`Row`), the union members that accept such a value here. */
   readonly possible: readonly Members[];
-  /** For each row, the members that declare such a value. The other members would drop it. */
+  /**
+   * For each value category (`Row`), the union members that declare such a value here. The other members would drop it.
+   */
   readonly keeping: readonly Members[];
 }
 
@@ -93,7 +95,7 @@ export class Decision {
   private readonly findings = new Map<string, Finding>();
   private declared: DeclaredProperties | undefined;
   private readonly foreign = new Map<Alternative, OtherMemberProperties | undefined>();
-  /** The start state for a message or for JSON. */
+  /** The state in which choosing a union member starts, for MessagePack or JSON input: all members are possible. */
   readonly start: Finding;
   /** The start state for a JavaScript Map or Set. */
   readonly startOfCollection: Finding;

@@ -33,7 +33,7 @@ export function testAt(
     possible.push(isKnown ? exact | otherwise | lacking : everyone);
     keeping.push(exact !== 0n ? exact : isKnown ? otherwise : declaring);
   };
-  // Values may be written in another form: nil for what is absent, any integer for a number or a bigint.
+  // Allow the alternative encodings: nil may mean absent, and any integer may be a number or a bigint.
   const otherwise: { [row: number]: Members } = {
     [Row.nil]: having[Row.absent]!,
     [Row.number]: having[Row.bigint]!,

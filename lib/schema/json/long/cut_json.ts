@@ -17,21 +17,30 @@ interface Span {
   readonly end: number;
 }
 
-/** Members of a list or an object, without the commas and brackets around them. */
+/**
+ * A run of consecutive elements of a JSON array or object that is parsed as one unit. It excludes the commas and
+ * brackets around it.
+ */
 export interface Piece extends Span {
-  /** About how many values it has at any depth, without those of `long`. */
+  /** The approximate number of JSON values in the piece at any depth, excluding those in `long`. */
   readonly valueCount: number;
-  /** The value of its last member, if that is long. */
+  /** The piece's last element, if that is large enough to be split into pieces itself. */
   readonly long: LongValue | undefined;
 }
 
-/** A list or an object with more values than one piece has, brackets included. */
+/**
+ * A JSON array or object that is too large to parse at once, and is split into `pieces`. Its span includes the
+ * brackets.
+ */
 export interface LongValue extends Span {
   readonly valueCount: number;
   readonly pieces: readonly Piece[];
 }
 
-/** A list or an object whose end has not come yet. Counts are of all values before a place in the text. */
+/**
+ * The scanner's state for an array or object whose closing bracket is still ahead. Each count is the number of values
+ * scanned before that point.
+ */
 interface OpenValue {
   start: number;
   countAtStart: number;
@@ -42,8 +51,9 @@ interface OpenValue {
 }
 
 /**
- * The whole text as one piece, with the pieces of its long values below it. Only brackets are checked: the pieces have the rest
- * of the syntax. A piece ends at the first comma after `valuesMax` values. Throws INVALID_ARGUMENT that begins with `what`.
+ * Splits JSON text into pieces that can be parsed separately. Returns the whole text as the root piece, with the pieces
+ * of large arrays and objects nested in it. A piece ends at the first comma after `valuesMax` values. Only brackets are
+ * checked here. Throws INVALID_ARGUMENT that begins with `what`.
  */
 export function cutJson(text: string, what: string, valuesMax: number): Piece {
   // One reusable object for each depth. Allocating millions of them would pile up garbage.

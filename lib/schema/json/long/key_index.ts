@@ -1,9 +1,12 @@
-/** A table grows when it is fuller than this. */
+/** The maximum load factor of the hash table, above which it grows. */
 const LOAD_MAX = 0.75;
 const FIRST_SLOTS = 16;
-/** A slot has the two halves of a hash, and one more than the key's number; 0 there says that it is free. */
+/**
+ * The layout of a hash table slot: the low and high halves of the key's hash, then the stored number plus 1, or 0 if
+ * the slot is free.
+ */
 const [LOW, HIGH, STORED, SLOT_WORDS] = [0, 1, 2, 3];
-/** Begins the hash of a number. No text begins so, because its units have 16 bits. */
+/** The first value hashed for a numeric key. It separates numbers from strings, whose code units have only 16 bits. */
 const NUMBER_TAG = 1 << 16;
 
 const float = new Float64Array(1);

@@ -27,7 +27,7 @@ export class NestingGauge {
   #isInString = false;
   #isEscaped = false;
 
-  /** `what` begins the error. */
+  /** `what` names the input at the start of error messages, such as "the body". */
   constructor(private readonly what: string) {}
 
   /** Takes the next bytes. Throws INVALID_ARGUMENT as soon as they are nested too deeply. */

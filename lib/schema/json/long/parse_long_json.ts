@@ -4,26 +4,35 @@ import { KeyIndex } from "./key_index.ts";
 import { parsePiece } from "./parse_piece.ts";
 import { listView, objectView } from "./views.ts";
 
-/** A text up to this length is parsed whole, which is faster, and takes no more than the garbage between two collections. */
+/**
+ * The maximum length of JSON text that is parsed at once instead of lazily. That is faster, and takes no more memory
+ * than the garbage between two collections.
+ */
 const WHOLE_LENGTH_MAX = 512 * KIB;
 const VALUES_PER_PIECE = 2048;
-/** The pieces that were read last stay parsed. */
+/** The number of most recently read pieces of a long JSON text that are cached in parsed form. */
 const PARSED_PIECES_MAX = 4;
 /**
  * Garbage is collected after so many values, where a key and an object count as three. Left to itself, the runtime
  * lets the heap grow by 100 MiB and more first.
  */
 const VALUES_PER_COLLECTION = 40 * VALUES_PER_PIECE;
-/** Stands for a long value while the piece around it is parsed. No client can know it. */
+/**
+ * The string that replaces a large array or object while the JSON around it is parsed. It is random, so no client can
+ * send it.
+ */
 const PLACEHOLDER = crypto.randomUUID();
 
-/** The members of one piece. Those of a list have no keys. */
+/** The parsed elements of one piece of a long JSON array or object. `keys` is empty for an array. */
 interface ParsedPiece {
   readonly keys: readonly string[];
   readonly values: unknown[];
 }
 
-/** Parses JSON like `parseJson`. The lists and objects of a long text that have many values are views. */
+/**
+ * Parses JSON like `parseJson`. In a long text, large arrays and objects become read-only views that parse their
+ * elements on access.
+ */
 export function parseLongJson(text: string, what: string): unknown {
   return text.length <= WHOLE_LENGTH_MAX
     ? parsePiece(text, what)

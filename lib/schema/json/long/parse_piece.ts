@@ -1,11 +1,17 @@
 import { parseJson } from "../parse_json.ts";
 
-/** Shorter integers are exact as numbers, and longer ones fit no 64 bits. */
+/**
+ * Matches a JSON integer of 16 to 20 digits, which may need a bigint. Shorter integers are exact as numbers, and longer
+ * ones do not fit in 64 bits.
+ */
 const LONG_INTEGER = /(?<![\d.eE+-])-?\d{16,20}(?![\d.eE])/g;
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 
-/** Begins the text that stands for a long integer while it is parsed. No client can know it. */
+/**
+ * The prefix of the string that replaces a long integer during `JSON.parse`, to preserve its digits. It is random, so
+ * no client can send it.
+ */
 const MARK = `${crypto.randomUUID()}:`;
 
 /**
@@ -23,7 +29,7 @@ export function parsePiece(text: string, what: string): unknown {
   return marked === text ? json : withBigints(JSON.parse(marked));
 }
 
-/** Valid JSON with its long integers as marked strings. */
+/** Rewrites valid JSON so that each long integer becomes a string that begins with `MARK`. */
 function withMarks(text: string): string {
   let [at, isInString] = [0, false];
   return text.replace(LONG_INTEGER, (digits, start: number) => {

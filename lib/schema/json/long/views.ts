@@ -17,12 +17,12 @@ type Convert = (value: unknown, position: number) => unknown;
 
 const objects = new WeakMap<object, Members>();
 
-/** Whether a value is the view of a list or of an object. */
+/** Whether a value is a lazily parsed array or object, from `listView` or `objectView`. */
 export function isView(value: unknown): boolean {
   return typeof value === "object" && value !== null && (LAZY_LISTS.has(value) || objects.has(value));
 }
 
-/** An array whose `map` gives another view. */
+/** Returns a lazy array that calls `itemAt` on each access. Its `map` returns another lazy array. */
 export function listView(length: number, itemAt: (position: number) => unknown): unknown[] {
   const map = (convert: Convert): unknown[] => listView(length, converted(length, itemAt, convert));
   const values = function* (): Generator<unknown> {
@@ -51,7 +51,7 @@ export function listView(length: number, itemAt: (position: number) => unknown):
   return view;
 }
 
-/** An object without a prototype. */
+/** Returns a lazy object, without a prototype, that reads each property from `members` on access. */
 export function objectView(members: Members): Record<string, unknown> {
   const { index, keyAt, valueAt } = members;
   // Cache the last key, since a codec reads each key's value right after iterating to it.
@@ -87,7 +87,10 @@ export function convertedObject(
   return objectView({ ...members, valueAt: converted(members.count, members.valueAt, convertAt) });
 }
 
-/** A Map of the view of an object, or of a list of pairs. A key that comes twice is for the decoder to refuse. */
+/**
+ * Returns a lazy Map over a lazy object or a lazy list of pairs. It does not detect duplicate keys; the receiver's
+ * decoder refuses them.
+ */
 export function mapView(
   view: object,
   convert: (key: unknown, value: unknown) => [unknown, unknown],
@@ -108,7 +111,7 @@ export function mapView(
   });
 }
 
-/** A Set of the view of a list. As in any Set, an object equals no other item. */
+/** Returns a lazy Set over a lazy array. As in any Set, equal primitives count once, and objects are all distinct. */
 export function setView(items: readonly unknown[]): Set<unknown> {
   const [usual, others] = [new KeyIndex(), new KeyIndex()];
   const isNew = (item: unknown): boolean =>
@@ -127,8 +130,8 @@ export function setView(items: readonly unknown[]): Set<unknown> {
 }
 
 /**
- * Converts each value once, so that an error comes now, and again whenever it is read. The conversions of views are kept: each
- * level of nesting would otherwise double the work.
+ * Returns a function that converts the value at a position on each access. All values are also converted once up front,
+ * so that errors are thrown now. Nested lazy values are cached, or each level of nesting would double the work.
  */
 function converted(
   count: number,

@@ -12,7 +12,10 @@ import { unionParts, type Written } from "../convert/source_type_nodes.ts";
  * marker keeps the members separate, which recovers both the constraints and the literals.
  */
 
-/** The nodes of a union's members, without those that have absorbed another member. */
+/**
+ * Returns the syntax nodes of a union's members. Omits a member that the checker merges with another, as it merges an
+ * alias of `string` with a string literal.
+ */
 export function separateParts(context: ReadContext, written: Written): ts.TypeNode[] {
   const { checker, compiler: { TypeFlags } } = context;
   const nodes = unionParts(context, written);
@@ -31,7 +34,10 @@ export function separateParts(context: ReadContext, written: Written): ts.TypeNo
   return nodes.filter((node) => !partsAt(node).some(isShared));
 }
 
-/** Whether one type of the checker may stand for several with different constraints. */
+/**
+ * Whether the checker uses this one type for source types that may have different JSDoc constraints, as it uses
+ * `string` for all its aliases.
+ */
 function hidesConstraints(context: ReadContext, type: ts.Type): boolean {
   const { TypeFlags } = context.compiler;
   if (type.isIntersection()) return type.types.some((part) => hidesConstraints(context, part));
@@ -51,7 +57,10 @@ export function isLiteralsOf(type: Type, members: readonly ResolvedType[]): bool
   return literalsOf(type, members).length > 0 && !members.some(({ kind }) => kind === type.kind);
 }
 
-/** Whether a constraint refuses a key that an index signature has absorbed, as in `Record<Digits | "none", T>`. */
+/**
+ * Whether a key constraint would reject a literal key that the checker has merged into an index signature, such as
+ * "none" in `Record<Digits | "none", T>`.
+ */
 export function refusesKey(type: Type, partners: readonly ResolvedType[], [tag, checks]: Constraint): boolean {
   if (tag !== "propertyNames" || type.kind !== "object") return false;
   const keys = partners.flatMap((partner) => partner.kind === "object" ? Object.keys(partner.properties) : [])

@@ -23,17 +23,20 @@ import { isVirtual, serviceOfRemoteFile } from "../program/virtual_files.ts";
 const MARK = "__cellMark";
 const MENTION = new RegExp(`@(?:TJS-)?(?:check|type|asType|${CONSTRAINT_TAGS.join("|")})\\b`);
 
-/** The types with constraints that the checker forgets. */
+/**
+ * The sources for the second type-checking pass, in which marker types preserve the JSDoc constraints that the checker
+ * would lose.
+ */
 export interface MarkedTypes {
-  /** The source texts with marks inserted, by file. */
+  /** The source texts by file, with each constrained type intersected with a numbered marker type. */
   readonly texts: ReadonlyMap<string, string>;
-  /** The comment for each mark. */
+  /** The JSDoc comment that each marker type represents, by the marker's number. */
   readonly docs: readonly Doc[];
 }
 
 /**
- * Finds and marks the types whose constraints the checker would lose. Undefined if there are none, or only properties
- * that no computed type uses.
+ * Adds a marker type to each declaration whose JSDoc constraints the checker would lose. Returns undefined if there are
+ * none, or only properties that no computed type uses.
  */
 export function markTypes(context: ReadContext): MarkedTypes | undefined {
   const { compiler, source } = context;
@@ -115,7 +118,9 @@ function withInsertions(text: string, insertions: Insertion[]): string {
   return result + text.slice(copied);
 }
 
-/** Returns the parts of an intersection without its marks, or undefined if it has no marks. */
+/**
+ * Returns the parts of an intersection without the marker types that `markTypes` added, or undefined if it has none.
+ */
 export function unmarked(context: ReadContext, type: ts.IntersectionType): readonly ts.Type[] | undefined {
   if (context.marks === undefined) return undefined;
   const isMark = (part: ts.Type): boolean => {
@@ -129,7 +134,7 @@ export function unmarked(context: ReadContext, type: ts.IntersectionType): reado
 /** The prefix of internal names for marked types that lost their own name. Users never see them. */
 export const NAMELESS = "(marked)";
 
-/** A type with the constraints whose marks `from` has. */
+/** Returns `type` with the JSDoc constraints that the marker types in the intersection `from` represent. */
 export function withMarks(context: ReadContext, type: Type, from: ts.IntersectionType, place: Place): Type {
   let result = type;
   for (const part of context.marks === undefined ? [] : from.types) {
@@ -141,12 +146,16 @@ export function withMarks(context: ReadContext, type: Type, from: ts.Intersectio
   return result;
 }
 
-/** The constraints of the keys of an index signature, from their marks. */
+/**
+ * Returns the constraints on an index signature's keys, from the marker types that `markTypes` added to the key type.
+ */
 export function checksOfKey(context: ReadContext, key: ts.Type, place: Place): TextChecks {
   return key.isIntersection() ? textChecksOf(withMarks(context, { kind: "string" }, key, place)) : {};
 }
 
-/** The comment that a property stands for; undefined for properties that are no marks. */
+/**
+ * Returns the JSDoc comment that a marker property such as `__cellMark0` represents; undefined for any other property.
+ */
 export function docOfMark(marks: readonly Doc[] | undefined, property: string): Doc | undefined {
   return property.startsWith(MARK) ? marks?.[Number(property.slice(MARK.length))] : undefined;
 }

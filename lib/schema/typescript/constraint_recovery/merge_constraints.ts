@@ -16,7 +16,7 @@ import { UNREADABLE } from "../convert/convert_type.ts";
 import { UnionCache } from "./union_cache.ts";
 import { type Draft, nameTypeVersions, type Version } from "./name_constrained_versions.ts";
 
-/** A named type, paired with its counterpart from the second reading. */
+/** A named type, paired with its counterpart from the second type-checking pass, which recovers lost constraints. */
 interface Pair extends Version {
   /** Whether a constraint was added to it, or to something that it refers to. */
   isNarrowed: boolean;
@@ -28,7 +28,7 @@ interface Pair extends Version {
 /** A method and one of its parameters, or its result. */
 type Place = readonly [method: string, path: string];
 
-/** A draft with more constraints. */
+/** A draft schema to which the constraints that the checker had lost were added again. */
 export interface Recovered {
   draft: Draft;
   /** For each method, the paths, such as `args[0]`, whose constraints could not be recovered. */
@@ -36,9 +36,9 @@ export interface Recovered {
 }
 
 /**
- * Adds to the first reading the constraints that only the second reading, with marked aliases, has found. They go into
- * `checks`, so the fingerprints stay the same. The one exception is an absorbed literal that the constraints refuse.
- * Nothing is added where the two readings disagree about a type.
+ * Adds to the draft schema `plain` the constraints found only in `marked`, the second pass with marker types. They go
+ * into `checks`, so the fingerprints stay the same. The one exception is a literal that the checker had merged away and
+ * that the constraints refuse. Nothing is added where the two passes disagree about a type.
  *
  * Inferred result types are left alone, since the author promised nothing about them. `hasResultType` returns whether a
  * method's result type is written.
@@ -95,7 +95,8 @@ class Recovery {
     }
     const inner = this.withParts(type, partners);
     const constraints = partners.map(constraintsOf);
-    // Of `string | Slug` every string is a value; of `Slug | Uuid` each string is one or the other.
+    // Keep only the constraints that all alternatives share. That is exact for `string | Slug`, but loses constraints
+    // for `Slug | Uuid`.
     const shared = sharedConstraints(constraints);
     const isKnown = (constraint: Constraint): boolean => isEnforced(type, constraint);
     if (constraints.every((own) => own.length > shared.length && !own.every(isKnown))) this.lose();
@@ -147,7 +148,10 @@ class Recovery {
     }
   }
 
-  /** The type with each of its parts merged with what that is in `partners`, which are like the type. */
+  /**
+   * Merges recovered constraints into each nested type of `type`. They come from the same position in `partners`, the
+   * matching types of the second pass.
+   */
   private withParts(type: Type, partners: readonly ResolvedType[]): Type {
     switch (type.kind) {
       case "array":
@@ -187,7 +191,8 @@ class Recovery {
 
   private mergePart(type: Type, others: readonly (Type | undefined)[]): Type {
     if (others.includes(undefined)) return type;
-    // In `Page<Digits> | Page<"none">` the literal belongs to the second member alone.
+    // Ignore counterparts that have only literals here. In `Page<Digits> | Page<"none">`, the literal belongs to the
+    // second member alone.
     const alike = (others as readonly Type[]).filter((other) => !isLiteralsOf(type, this.membersOf(other)));
     if (alike.length === 0) return type;
     const other = this.joined.of(alike);
@@ -213,7 +218,7 @@ class Recovery {
         place: this.place,
       };
       known.set(resolved, pair);
-      // Later, so that a long chain of types needs no deep stack.
+      // Queue the merge instead of recursing, so that a long chain of types needs no deep stack.
       this.queue.push({ pair, other: resolved });
     }
     if (this.current !== undefined) pair.users.push(this.current);

@@ -6,7 +6,7 @@ export interface Draft {
   types: Definitions;
 }
 
-/** A named type that got constraints. */
+/** A copy of a named type with recovered constraints added. */
 export interface Version {
   definition: Definition;
   /** The reference object that all users of this version share. Its name is assigned at the end. */
@@ -21,7 +21,7 @@ export interface Version {
  */
 export function nameTypeVersions(plain: Draft, methods: Draft["methods"], versions: readonly Version[]): Definitions {
   const byTemporaryName = new Map(versions.map((version, index) => {
-    // No type has such a name: it is no identifier.
+    // Use a temporary name that is not an identifier, and so cannot collide with a real type's name.
     version.reference.name = `${index} ${version.original}`;
     return [version.reference.name, version];
   }));

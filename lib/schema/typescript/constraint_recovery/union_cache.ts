@@ -1,6 +1,9 @@
 import { type Definitions, resolve, type Type } from "../../types/mod.ts";
 
-/** Recursive unions of types that are alike could have very many combinations. */
+/**
+ * The maximum number of unions created while recovering constraints. Recursive unions of similar types could otherwise
+ * produce very many combinations.
+ */
 const UNIONS_MAX = 10_000;
 
 /** Creates each union of a set of types only once, so that traversing recursive types terminates. */

@@ -66,7 +66,7 @@ function constraintOf(context: ReadContext, doc: Doc, tag: DocTag, path: string)
   const isFurther = !isCounted(known);
   if (!isFurther) return { tag: known, text, isFurther };
   const [firstLine = ""] = text.split("\n", 1);
-  // A description may follow a format.
+  // Use only the first word of a `@format` tag, since a description may follow it.
   const line = (known === "format" ? firstLine.trim().split(/\s/, 1)[0]! : firstLine).trim();
   // Code formatters mark files with an empty `@format` tag.
   if (known === "format" && line === "") return undefined;
@@ -114,7 +114,7 @@ function warnAt(context: ReadContext, doc: Doc, tag: DocTag, path: string, messa
   problems.addAt(doc.file, tag.offset, tag.name.length + 1, { path, message }, problems.warnings);
 }
 
-/** In a union the constraint is for the members that it fits. */
+/** Returns `type` with a constraint added. In a union, it applies to the members of a suitable kind. */
 function withConstraint(context: ReadContext, type: Type, constraint: Constraint, place: Place): Type {
   const { tag, text, isFurther } = constraint;
   const { definitions } = context;
@@ -133,7 +133,7 @@ function withConstraint(context: ReadContext, type: Type, constraint: Constraint
     return tag === "format" && target.kind === "date" && /^(date|time)/.test(text) ? target : undefined;
   };
   const result = apply(type);
-  // Why a type could not be read is said elsewhere.
+  // Report nothing for an unreadable type, whose own error is reported elsewhere.
   if (result === undefined && type === UNREADABLE) return type;
   if (result === undefined) {
     throw new BadConstraint(`@${tag} is for ${FITS[tag].text}, found ${typeText(type, definitions.types)}`);

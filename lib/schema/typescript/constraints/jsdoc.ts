@@ -34,7 +34,10 @@ export function isCounted(tag: ConstraintTag): tag is (typeof COUNTED_TAGS)[numb
   return (COUNTED_TAGS as readonly string[]).includes(tag);
 }
 
-/** Tags that also count after other text: constraints, and what is often written behind a short description. */
+/**
+ * The JSDoc tags that are recognised in the middle of a line too: the constraints, and tags that often follow a short
+ * description.
+ */
 const INLINE_TAGS = [...CONSTRAINT_TAGS, "default", "deprecated", "title", "module"];
 /** Matches a tag, with the optional prefix `TJS-` that another schema generator uses. */
 const TAG = /^@(?:TJS-)?([A-Za-z]+)/;
@@ -130,7 +133,7 @@ function parseLine(line: string, offset: number, tags: DocTag[], append: (text: 
     const afterTag = next.index! + next[0].length;
     const tag: DocTag = { name: next[1]!, text: "", offset: restOffset + at };
     tags.push(tag);
-    // An expression may hold anything, so it takes the whole rest of its line.
+    // `@pattern` takes the whole rest of its line, since a regular expression may contain text that looks like a tag.
     const following = tag.name === "pattern" ? null : rest.slice(afterTag).match(inline);
     const tagEnd = following === null ? rest.length : afterTag + following.index! + following[0].indexOf("@");
     tag.text = rest.slice(afterTag, tagEnd).trim();

@@ -50,8 +50,8 @@ function isFromUnion(property: ts.Symbol): boolean {
 }
 
 /**
- * Whether a mapped type made a property from another one: `{ [K in keyof T]: boolean }` keeps the comments of T, whose
- * constraints then are about another type. The mark is in a field of the compiler that is not public.
+ * Whether a mapped type derived a property from another. `{ [K in keyof T]: boolean }` keeps the comments of T, whose
+ * constraints then describe a different type. This uses a private API of the compiler.
  */
 function isMapped(context: ReadContext, property: ts.Symbol): boolean {
   const { getCheckFlags, CheckFlags } = context.compiler as unknown as {

@@ -9,8 +9,8 @@ import { constraintNamed } from "./tag_name_suggestions.ts";
 export const TYPE_TAG = "typia.tag";
 
 /**
- * The constraints that are written as types in an intersection, as if a comment had them; undefined if there are none. They
- * are no part of fingerprints, like `@check`.
+ * Converts the typia tags in an intersection, such as `tags.Format<"uuid">`, to an equivalent JSDoc comment; undefined
+ * if there are none. These constraints are not part of fingerprints.
  */
 export function docOfTypeTags(context: ReadContext, type: ts.IntersectionType, place: Place): Doc | undefined {
   const constraints = type.types.flatMap((part) => {
@@ -29,7 +29,7 @@ export function docOfTypeTags(context: ReadContext, type: ts.IntersectionType, p
   return { description: "", tags, file };
 }
 
-/** The part of JSON Schema that a tag stands for. */
+/** Returns the JSON Schema keywords and values that a typia tag type represents. */
 function constraintsOf({ checker }: ReadContext, tag: ts.Type): [name: string, value: string][] {
   const { value, schema } = propertiesOf(checker, checker.getNonNullableType(tag));
   const range = value?.isStringLiteral() ? rangeOf(value.value) : [];

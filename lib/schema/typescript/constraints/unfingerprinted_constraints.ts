@@ -8,7 +8,7 @@ type Checks = { readonly [name: string]: string | number | true | undefined };
 export function withCheck(type: Type, tag: ConstraintTag, text: string): Type {
   const before = (type as { checks?: Checks }).checks ?? {};
   const value = type.kind === "bigint" ? wholeOf(tag, text) : valueOf(type, tag, text);
-  // A set has each element once.
+  // `uniqueItems` needs no check on a Set, whose elements are always unique.
   if (value === undefined || (tag === "uniqueItems" && type.kind === "set")) return type;
   if (tag === "pattern") {
     const { patterns = [] } = before as { patterns?: string[] };
@@ -60,7 +60,7 @@ function combined(tag: ConstraintTag, before: Checks[string], value: string | nu
   return isStricter === isLeast ? value : before;
 }
 
-/** The type itself. Throws if no value is within its bounds and those in its `checks`. */
+/** Returns `type` unchanged. Throws if no value can satisfy both its own bounds and those in its `checks`. */
 export function possible(type: Type): Type {
   const { checks, ...own } = type as Type & { checks?: Checks };
   if (checks === undefined) return type;

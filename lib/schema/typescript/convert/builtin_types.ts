@@ -4,7 +4,7 @@ import { inside, type Place, type ReadContext } from "../read_context.ts";
 import { convertType } from "./convert_type.ts";
 import { argument, type Written } from "./source_type_nodes.ts";
 
-/** Converts a type of the library that crosses the wire; undefined for one that does not. */
+/** Converts a serializable standard library type, such as Date or Map; returns undefined for any other. */
 export function convertBuiltin(
   context: ReadContext,
   name: string,
@@ -42,7 +42,7 @@ export function convertBuiltin(
   }
 }
 
-/** Whether values of a type of the library cross the wire although they have methods. */
+/** Whether a standard library type can be serialized although it has methods. */
 export function isSentWhole(name: string): boolean {
   return /^(Date|Uint8Array|Buffer|(Readonly)?(Set|Map))$/.test(name);
 }

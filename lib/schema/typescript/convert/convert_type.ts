@@ -20,7 +20,8 @@ export const UNREADABLE: Type = { kind: "unknown" };
 
 /** Converts a TypeScript type to a schema type. Types that cannot be serialized are reported as problems. */
 export function convertType(context: ReadContext, type: ts.Type, place: Place, written?: Written): Type {
-  // A type that encloses itself in two places would be read 2 ** TYPE_DEPTH_MAX times.
+  // Stop descending once the depth limit was hit. A type that contains itself twice would otherwise be read 2 **
+  // TYPE_DEPTH_MAX times.
   if (context.problems.isTooDeep && place.depth > 1) return UNREADABLE;
   if (place.depth > TYPE_DEPTH_MAX) {
     context.problems.isTooDeep = true;
@@ -53,7 +54,7 @@ interface Named {
   declaration: ts.Node | undefined;
 }
 
-/** The name that a type is known by, unless it is a name of the library. */
+/** Returns a type's declared name with its symbol; undefined if the type is anonymous or from the standard library. */
 function nameOf(context: ReadContext, type: ts.Type): Named | undefined {
   const { compiler, checker } = context;
   const { aliasSymbol } = type;
@@ -68,7 +69,7 @@ function nameOf(context: ReadContext, type: ts.Type): Named | undefined {
   const isNamed = (symbol.flags & (compiler.SymbolFlags.Interface | compiler.SymbolFlags.Class)) !== 0 &&
       (type.flags & compiler.TypeFlags.Object) !== 0 ||
     (symbol.flags & compiler.SymbolFlags.Enum) !== 0;
-  // The constructor of a class has the class's symbol too.
+  // Exclude the constructor type (`typeof C`), which has the same symbol as the class.
   if (!isNamed || type.getConstructSignatures().length > 0) return undefined;
   const parameters = (type as ts.InterfaceType).objectFlags & compiler.ObjectFlags.Reference
     ? checker.getTypeArguments(type as ts.TypeReference).filter((argument) => !isThis(argument))
@@ -191,7 +192,8 @@ function convertStructure(context: ReadContext, type: ts.Type, place: Place, wri
       return withMarks(context, tagged, intersection, place);
     };
     const isObject = (part: ts.Type): boolean => (part.flags & TypeFlags.Object) !== 0 && !isContainer(context, part);
-    // A mark makes `type Node = Base & { next?: Node }` lose its name, and without a name its recursion would not end.
+    // Give the type an internal name. A constraint marker makes `type Node = Base & { next?: Node }` lose its own, and
+    // without a name its recursion would not end.
     if (parts === undefined || parts.length === 1 || !parts.every(isObject)) return convert();
     return context.definitions.find(type) ??
       context.definitions.define(type, NAMELESS, () => ({ type: convert() }), true);

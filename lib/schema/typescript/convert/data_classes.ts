@@ -24,7 +24,7 @@ export function refusalOfClass(context: ReadContext, type: ts.Type): Refusal | u
   };
 }
 
-/** Methods and accessors of a class are not in its instances' data. */
+/** Whether a property is a method or accessor of a class, and so is not part of an instance's data. */
 export function isBehaviourOfClass({ compiler }: ReadContext, property: ts.Symbol): boolean {
   if ((property.flags & (compiler.SymbolFlags.Method | compiler.SymbolFlags.Accessor)) === 0) return false;
   return (property.declarations ?? []).some((declaration) => compiler.isClassLike(declaration.parent));

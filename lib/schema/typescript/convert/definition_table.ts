@@ -12,7 +12,7 @@ import {
  */
 export type DefinitionKey = object;
 
-/** The named types that a reading has met. */
+/** Collects the named types found while reading a service's source, and gives each a unique name. */
 export class DefinitionTable {
   readonly types: Definitions = {};
   private readonly names = new Map<DefinitionKey, string>();

@@ -7,8 +7,8 @@ import { isContainer } from "./objects.ts";
 import type { Written } from "./source_type_nodes.ts";
 
 /**
- * An interface that only gives a container a name, such as `interface JsonArray extends Array<JsonValue> {}`, as that
- * container; undefined for any other type.
+ * Converts an interface that only names a container, such as `interface JsonArray extends Array<JsonValue> {}`, to that
+ * container. Returns undefined for any other type.
  */
 export function convertExtended(context: ReadContext, type: ts.ObjectType, place: Place): Type | undefined {
   const { compiler, checker } = context;
@@ -16,7 +16,8 @@ export function convertExtended(context: ReadContext, type: ts.ObjectType, place
   if (base === undefined) return undefined;
   const isAddition = (property: ts.Symbol): boolean => !isFromLibrary(property) && !isBrandName(property.name);
   if (checker.getPropertiesOfType(type).some(isAddition)) return undefined;
-  // The element type of a generic interface is known to the interface, not to what its declaration extends.
+  // Get the element type from the instantiated interface, because the `extends` clause of a generic one has only the
+  // type parameter.
   const items = checker.isArrayType(base.type)
     ? checker.getIndexTypeOfType(type, compiler.IndexKind.Number)
     : undefined;

@@ -12,7 +12,9 @@ export function instantiationName(context: ReadContext, name: string, parameters
   return whole.length <= NAME_LENGTH_MAX ? whole : name;
 }
 
-/** A word for a type; undefined for one that no word fits. */
+/**
+ * Returns the word for a type argument in a generated name, such as "User" in `PageOfUser`; undefined if there is none.
+ */
 function typeName(context: ReadContext, type: ts.Type, depth: number): string | undefined {
   const { compiler, checker } = context;
   if (depth > 2) return undefined;
@@ -23,7 +25,7 @@ function typeName(context: ReadContext, type: ts.Type, depth: number): string | 
     ? checker.getTypeArguments(type as ts.TypeReference)
     : [];
   if (checker.isArrayType(type)) {
-    // An alias that comes to an array has arguments of its own.
+    // Ask the checker for the element type, because the type arguments of an alias of an array may be something else.
     const item = typeName(context, checker.getTypeArguments(type as ts.TypeReference)[0]!, depth + 1);
     return item === undefined ? undefined : `${item}List`;
   }

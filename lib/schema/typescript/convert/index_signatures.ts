@@ -50,7 +50,7 @@ export function indexOf(context: ReadContext, type: ts.Type, place: Place, recor
   const index: Type = isAny && meansUnknown(context, written, true)
     ? { kind: "unknown" }
     : convertType(context, first.type, inside(place, "[string]"), written);
-  // With several kinds of keys a name may be one of the others.
+  // Apply a key type's constraints only if it is the only index signature. Otherwise a key may belong to another one.
   const marked = others.length === 0 ? checksOfKey(context, first.keyType, place) : {};
   const names = text !== undefined ? marked : withPattern(marked, `^(?:${patterns.join("|")})$`);
   return { index, ...(Object.keys(names).length === 0 ? {} : { checks: { propertyNames: names } }) };

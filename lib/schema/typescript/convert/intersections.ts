@@ -59,7 +59,7 @@ function flavoured(context: ReadContext, type: ts.IntersectionType): Type | unde
   if (property === undefined) return undefined;
   const flavour = context.checker.getNonNullableType(context.checker.getTypeOfSymbol(property));
   if (!flavour.isStringLiteral()) return undefined;
-  // A literal that was assigned to one of these types is more than its format says.
+  // A literal type stays a literal, because it is more specific than its number format.
   if (type.types.some((part) => part.isLiteral())) return undefined;
   switch (flavour.value) {
     case "f32":

@@ -25,7 +25,8 @@ export function mappedValue(context: ReadContext, type: ts.ObjectType): ts.Type 
   const symbol = source.getSymbol();
   const isBuiltin = symbol !== undefined && isFromLibrary(symbol) && isSentWhole(symbol.name);
   if (!isBuiltin && (source.flags & primitives) === 0) return undefined;
-  // `Omit<string, "auto">` has all that strings have; `Pick<Set<string>, "size">` is an object with a number.
+  // Use the source type only if the mapping kept all its properties. `Omit<string, "auto">` is still a string, but
+  // `Pick<Set<string>, "size">` is an object with a number.
   const isWhole = checker.getPropertiesOfType(source).length === length;
   return isWhole && checker.isTypeAssignableTo(source, type) ? source : undefined;
 }

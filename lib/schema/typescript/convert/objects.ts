@@ -136,7 +136,10 @@ function convertProperty(
   };
 }
 
-/** The node of T in `Record<string, T>`, which no declaration shows. */
+/**
+ * Returns the syntax node of T if `written` is `Record<string, T>`. A Record's values have no declaration from which to
+ * get it.
+ */
 function recordValue(context: ReadContext, written: Written): Written {
   const { compiler } = context;
   const isRecord = written !== undefined && compiler.isTypeReferenceNode(written) &&

@@ -66,7 +66,10 @@ export function annotationOf(declaration: ts.Node | undefined): Written {
   return (declaration as { type?: ts.TypeNode } | undefined)?.type;
 }
 
-/** The alias that a node names, if it has no type parameters and the type is not known under its name anyway. */
+/**
+ * Returns the non-generic type alias that a syntax node refers to, if the checker does not already know the type by
+ * that name.
+ */
 export function namedAlias(
   context: ReadContext,
   type: ts.Type,

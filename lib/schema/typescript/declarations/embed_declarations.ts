@@ -12,7 +12,10 @@ import { RUNTIME_DECLARATIONS } from "./runtime_globals.ts";
 const root = join(import.meta.dir, "../../../..");
 const typescriptLibrary = join(root, "node_modules/typescript/lib");
 
-/** JSON of `{ standard, runtime, dom }`, see `standard_library.ts`, packed. */
+/**
+ * Returns the declarations of TypeScript's standard library, the web platform and the runtime as compressed JSON, for
+ * `standard_library.ts`.
+ */
 export async function embeddedLibrary(): Promise<string> {
   const compiler = (await import("typescript")).default;
   const worker = readFileSync(join(typescriptLibrary, "lib.webworker.d.ts"), "utf8");

@@ -8,7 +8,7 @@ export class MentionedNames {
   add(file: ts.SourceFile): void {
     // The parser's identifier table is a private API. The fallback is every word of the file, including comments.
     const { identifiers } = file as { identifiers?: ReadonlyMap<string, string> };
-    // Nothing in the comments of a declaration file is a type, and packages have megabytes of them.
+    // Skip the comments of declaration files. They contain no types, and packages have megabytes of them.
     const words = file.isDeclarationFile && identifiers !== undefined
       ? identifiers.keys()
       : file.text.match(/[\p{ID_Start}_$][\p{ID_Continue}$]*/gu) ?? [];

@@ -55,7 +55,7 @@ export function constantFields(
   const fields = new Map<string, ConstantField>();
   for (const node of literal.properties) {
     if (compiler.isSpreadAssignment(node)) {
-      // Of an object that is computed, the type tells which properties it may set.
+      // If the spread object is not constant, get its property names from its type.
       const spread = constantFields(context, node.expression, depth + 1) ?? unknownFields(context, node.expression);
       for (const [name, field] of spread) fields.set(name, field);
       continue;

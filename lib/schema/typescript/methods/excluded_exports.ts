@@ -2,7 +2,7 @@ import type ts from "typescript";
 import { isFromLibrary, ownNode, type ReadContext } from "../read_context.ts";
 import { docOf } from "../constraints/jsdoc.ts";
 
-/** Calls in a declaration that start a server. */
+/** Matches source text that suggests a running program: starting a server, `await` or `setInterval`. */
 const STARTS = /\b(?:serve|listen|createServer|\w*Server)\s*\(|\bawait\b|\bsetInterval\b/;
 /**
  * The maximum number of function properties that a package's function may have and still count as a method. A debounced

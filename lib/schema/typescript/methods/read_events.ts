@@ -35,7 +35,10 @@ export interface EventPlaces {
   publishes: { [event: string]: SourcePlace };
 }
 
-/** The events of a program, before the second pass adds the recovered constraints. */
+/**
+ * The events that a service handles and publishes, before a second type-checking pass restores the JSDoc constraints
+ * that the checker lost.
+ */
 export interface EventsDraft {
   handles: { [method: string]: Handling };
   /**

@@ -14,7 +14,10 @@ export function sdkNameOf(context: ReadContext, expression: ts.Expression): stri
   return symbol !== undefined && isFromSdk(symbol) ? symbol.name : undefined;
 }
 
-/** Whether a type is that of `event(...)`. Such a function is exported for other files, and is no method. */
+/**
+ * Whether a type is that of the publisher function which `event(...)` returns. An exported publisher is not a method of
+ * the service.
+ */
 export function isPublisher(type: ts.Type): boolean {
   const symbol = type.getSymbol();
   return symbol?.name === "Publisher" && isFromSdk(symbol);

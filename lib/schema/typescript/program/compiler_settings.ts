@@ -84,7 +84,8 @@ export function includedDeclarations(compiler: typeof ts, configFile: string, fi
     .filter((name) =>
       /\.d\.[cm]?ts$/.test(name) && !name.includes("/node_modules/") && !name.endsWith("/cell-env.d.ts")
     )
-    // A file with `@expand` tags references its own expansion. A file without tags must not get a stale one.
+    // Skip the declarations that `cell expand` generated. A file with `@expand` tags references its own, and a file
+    // without tags must not get a stale one.
     .filter((name) => !isExpansionFile(name))
     // The reader provides "cell" and "cell:NAME" itself, so these files would declare them twice.
     .filter((name) => !/^\s*declare module "cell[":/]/m.test(files.readFile(name) ?? ""));

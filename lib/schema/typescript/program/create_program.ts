@@ -47,13 +47,16 @@ export interface SourceProgram {
   remotes: Map<string, string | undefined>;
   /** Whether the source names something that only the types of Bun and Node describe. */
   usesRuntime: boolean;
-  /** Whether, without the types of Bun and Node, a type could be wrong without being `any`. */
+  /**
+   * Whether leaving out the declarations of Bun and Node could silently give a wrong type. Their types are then `any`,
+   * which a conditional type can turn into something else.
+   */
   hidesAny: boolean;
 }
 
 /**
- * Makes a program. The library is its last file, so that by the time its text is made every other file has been parsed
- * and it is known which globals and methods they name.
+ * Creates the TypeScript program of a service. The standard library is loaded last, so that it can be pruned to the
+ * globals and methods that the other files mention.
  */
 export function createProgram(parts: ProgramParts): SourceProgram {
   const { compiler, entry, files, settings, runtimeTypes } = parts;
@@ -92,8 +95,8 @@ export function createProgram(parts: ProgramParts): SourceProgram {
   ): ts.SourceFile => {
     const known = parts.parsed.get(path);
     if (known !== undefined && known.text === text) return known;
-    // Comments are read from the text where they matter (`../constraints/jsdoc.ts`), which is a small part of all of
-    // them. Only in JavaScript they hold types.
+    // Let the compiler parse JSDoc only in JavaScript files, where it holds types. `../constraints/jsdoc.ts` parses the
+    // few other comments that matter.
     const { ParseAll, ParseNone } = compiler.JSDocParsingMode;
     const jsDocParsingMode = /\.[cm]?jsx?$/.test(path) ? ParseAll : ParseNone;
     const given = typeof options === "object" ? options : { languageVersion: options };
@@ -163,8 +166,8 @@ function runtimeTypeText({ runtimeTypes }: ProgramParts, path: string): string |
 }
 
 /**
- * Whether a file has types that are not `any` although they are made from `any`: a conditional type takes both its
- * branches then, and `Parameters<any>` is `unknown[]`. Everything else that is made from `any` is `any`.
+ * Whether a file has constructs that turn `any` into another type: a conditional type then yields both its branches,
+ * and `Parameters<any>` is `unknown[]`. All other types derived from `any` are `any`.
  */
 function turnsAnyIntoMore(compiler: typeof ts, file: ts.SourceFile): boolean {
   if (/\b(Constructor)?Parameters\s*</.test(file.text)) return true;

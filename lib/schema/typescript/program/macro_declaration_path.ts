@@ -24,7 +24,7 @@ export function mayHaveTags(text: string): boolean {
  */
 export function expansionFileOf(source: string, project = projectRootOf(source)): string | undefined {
   if (project === undefined) return undefined;
-  // No pattern of a tsconfig.json finds a name that begins with a dot.
+  // Escape a leading dot, because the `include` patterns of tsconfig.json skip such files.
   const name = relative(project, source).replace(/\.ts$/, "")
     .replace(/^\.|[%+]/g, (character) => `%${character.charCodeAt(0).toString(16)}`)
     .replaceAll("/", "+");

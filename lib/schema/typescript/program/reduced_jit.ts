@@ -4,7 +4,10 @@
  */
 const JIT_THRESHOLD_FACTOR = 30;
 
-/** Runs a part of the compiler with little JIT. A service in the same process has the usual JIT afterwards. */
+/**
+ * Runs `work`, which uses the TypeScript compiler, with a raised JIT threshold. Afterwards it restores the threshold,
+ * for any service in the same process.
+ */
 export async function withReducedJit<Result>(work: () => Promise<Result>): Promise<Result> {
   Bun.unsafe.setJITPolicy(JIT_THRESHOLD_FACTOR);
   try {
