@@ -5,7 +5,7 @@ import { existingRunDirectory, home, NUCLEUS, ownerOf, systemHomes } from "../..
 import { effectiveUserId, execute } from "../../../lib/host/sys/mod.ts";
 import { selfCommand } from "../../cli/self_exec_argv.ts";
 
-/** The home of the systemd unit in docs/operating/agent.md. */
+/** The agent's home under the systemd unit that `cell setup` installs; see docs/operating/setup.md. */
 const UNIT_HOME = "/var/lib/cell";
 const WRITABLE_BY_OTHERS = 0o022;
 const STICKY = 0o1000;
