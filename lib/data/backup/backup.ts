@@ -15,13 +15,13 @@ import { writeSnapshot } from "./write_snapshot.ts";
  */
 const UPLOAD_MS = 4.5 * SECOND;
 /**
- * A new generation begins once the changes exceed both this size and four times the snapshot's size. This bounds what a
- * restore replays.
+ * A backup writes a new snapshot (begins a generation) once the changes since the last one exceed both this size and
+ * four times that snapshot's size. This bounds what a restore replays.
  */
 const GENERATION_BYTES = 256 * MIB;
 /**
- * For snapshots above this size, the first trial restore is delayed, so that repeated restarts do not download the
- * snapshot each time.
+ * For snapshots above this size, the first test restore that verifies the backup is delayed, so that repeated restarts
+ * do not download the snapshot each time.
  */
 const SMALL_BYTES = 64 * MIB;
 const FIRST_TRIAL_MS = 10 * MINUTE;
@@ -37,11 +37,14 @@ export interface BackupSource extends Author {
   mayPrune(): boolean;
 }
 
-/** One owner's continuous backup to one destination. No method throws; `problem` reports failures. */
+/**
+ * Continuously backs up a service's data folder from the node that owns it to one destination. No method throws;
+ * `problem` reports failures.
+ */
 export class Backup implements Disposable {
   /** The backup has all writes from before this time. */
   completeAtMs: number | undefined;
-  /** The time of the last trial restore that has succeeded. */
+  /** When a test restore last verified the backup. */
   verifiedAtMs: number | undefined;
   #writer: SegmentWriter | undefined;
   /** When the writer's last complete read of the folder began. */
@@ -82,7 +85,7 @@ export class Backup implements Disposable {
     if (this.#needsGeneration()) snapshot.startIfDue();
     if (this.source.keepMs() < this.#keepMs && (snapshot.error ?? upload.error) !== undefined) trial.dueMs = 0;
     this.#keepMs = this.source.keepMs();
-    // A full destination accepts no snapshot until it is pruned.
+    // If snapshots fail, still verify and prune the backup: a full destination accepts no snapshot until it is pruned.
     const withoutWriter = snapshot.error === undefined ? [] : [trial, prune];
     for (const job of this.#writer === undefined ? withoutWriter : [upload, read, check, trial, prune]) {
       if (job !== prune || this.source.mayPrune()) job.startIfDue();
@@ -165,13 +168,16 @@ export class Backup implements Disposable {
   async #upload(): Promise<void> {
     const [writer, readAtMs] = [this.#writer, this.#readAtMs];
     if (!writer?.hasUnstored) return;
-    // Another disk may be mounted by now.
+    // After a failed upload, check the destination first, since another disk may be mounted there by now.
     if (this.#jobs.upload.error !== undefined) await this.#checkPlace();
     await writer.store();
     if (writer === this.#writer) this.completeAtMs = readAtMs;
   }
 
-  /** Detects that the destination was emptied, or that another owner has begun a generation. */
+  /**
+   * Stops appending to the current generation if the backup's destination was emptied, or if another node has written a
+   * newer snapshot there.
+   */
   async #checkPlace(): Promise<void> {
     const writer = this.#writer;
     const newest = (await this.repository.generations()).at(-1);

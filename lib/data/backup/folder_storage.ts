@@ -54,7 +54,7 @@ export class FolderStorage implements Storage {
     return this.#inRoot(async () => {
       await rm(join(this.root, name), { force: true });
       for (let folder = dirname(name); folder !== "."; folder = dirname(folder)) {
-        // This fails until the last object of the folder is gone.
+        // Remove the folder if it is now empty, and ignore the error otherwise.
         await rmdir(join(this.root, folder)).catch(() => {});
       }
     });

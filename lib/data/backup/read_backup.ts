@@ -6,7 +6,7 @@ import { type Generation, ignoreDamage, type Repository, segmentFolder } from ".
 interface Segment {
   readonly name: string;
   readonly index: number;
-  /** The time of the segment's first mark, or NaN if no batch ends in the segment. */
+  /** The time at which the segment's first batch of changes ends, or NaN if no batch ends in the segment. */
   readonly firstMarkMs: number;
 }
 
@@ -49,8 +49,9 @@ export async function* readBackup(repository: Repository, atMs = Infinity): Asyn
 }
 
 /**
- * The generation with the last state up to a time. That is usually the last one that had begun by then. But after a clock was set
- * back, generations overlap, and one that seems to have begun earlier may have a later state. A generation lasts about a day at most.
+ * Returns the generation (a snapshot and its later changes) that has the last state at or before `atMs`. That is
+ * usually the last one that had begun by then. But after a clock was set back, generations overlap, and one that seems
+ * to have begun earlier may have a later state. A generation lasts about a day at most.
  */
 async function generationAt(
   repository: Repository,

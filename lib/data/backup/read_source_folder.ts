@@ -11,7 +11,10 @@ const READ_LOCK: ByteRange = [GIB + 2, 510];
 const LOCK_MS_MAX = 10 * SECOND;
 const WAL_VERSION = 2;
 
-/** Yields the frames of a user's folder without modifying it. Throws FAILED_PRECONDITION rather than skip a file. */
+/**
+ * Yields the contents of a user's folder as frames of encoded changes, without modifying the folder. Throws
+ * FAILED_PRECONDITION rather than skip a file.
+ */
 export async function* readSourceFolder(folder: string): AsyncGenerator<Frame, void, void> {
   using locks = new DisposableStack();
   for (const { path, header } of findDatabases(folder)) {

@@ -38,7 +38,7 @@ interface Plan {
   readonly deletions: readonly string[];
 }
 
-/** A service's data folder, and its folder in `copies/`. */
+/** A service's data folder, and the folder in `copies/` that holds its replication metadata. */
 export interface CopyFolders {
   readonly folder: string;
   readonly metaFolder: string;

@@ -8,7 +8,10 @@ import type { Storage } from "./storage.ts";
 const KEY_LENGTH_MIN = 16;
 const GENERATION_NAME = /^generations\/((\d+)-(\d+)-(\d+)-([0-9a-f]{32})-([0-9a-f]{8})-[0-9a-f]{8})$/;
 
-/** Identifies the writer of a backup by the data's id and the owner's epoch. */
+/**
+ * Identifies the writer of a backup: the id of the service's data set, and the epoch (ownership term) of the node that
+ * writes.
+ */
 export interface Author {
   readonly dataId: string;
   readonly epoch: number;
@@ -26,7 +29,7 @@ export interface Generation {
   readonly storedAtMs: number;
 }
 
-/** The first state of a generation. */
+/** The full copy of a data folder with which a generation of its backup begins. */
 export interface Snapshot {
   /** The names of the objects that hold the snapshot's changes, in order. */
   readonly chunks: readonly string[];
@@ -123,8 +126,8 @@ export class Repository {
   }
 
   /**
-   * Allows `author` to continue the backup of other data. Returns false if the backup is empty or already belongs to
-   * `author`.
+   * Allows `author` to append to a backup that was written for another data id or by a later owner, as a restore
+   * requires. Returns false if the backup is empty or `author` may already append to it.
    */
   async adopt(author: Author): Promise<boolean> {
     const newest = (await this.generations()).at(-1);
@@ -133,7 +136,10 @@ export class Repository {
     return true;
   }
 
-  /** Whether `author` may continue after a generation: it has the same data, and was not written by a later owner. */
+  /**
+   * Whether `author` may append to the backup after this generation: the generation has the same data id, and its epoch
+   * is not later than the author's.
+   */
   continues({ dataHash, epoch }: Generation, author: Author): boolean {
     return dataHash === this.key.hash(author.dataId) && epoch <= author.epoch;
   }

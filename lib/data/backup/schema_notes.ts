@@ -17,7 +17,7 @@ const SEARCH_MS_MAX = 100 * MS;
 const [COOKIE_AT, LOG_HEADER_BYTES, FRAME_HEADER_BYTES] = [40, 32, 24];
 
 interface Notes {
-  /** The release and the epoch of the last start on this node. */
+  /** The release number and the data's ownership epoch when a worker of the service last started on this node. */
   readonly release: number;
   readonly epoch: number;
   readonly ends: readonly { readonly release: number; readonly atMs: number; readonly cookies: [string, number][] }[];
@@ -28,7 +28,8 @@ export function noteReleaseStart({ folder, metaFolder }: CopyFolders, release: n
   const last = jsonIfReadable(join(metaFolder, NOTES_FILE), (notes: Notes) => notes);
   if (last?.release === release && last.epoch === epoch) return;
   const ends = last?.ends.filter((end) => end.release !== release) ?? [];
-  // In another epoch, the new release may have run on another node first.
+  // Record the cookies only if the data has not changed owner. Otherwise the new release may already have migrated it
+  // on another node.
   if (last?.epoch === epoch) ends.push({ release: last.release, atMs: Date.now(), cookies: [...readCookies(folder)] });
   replaceFile(join(metaFolder, NOTES_FILE), JSON.stringify({ release, epoch, ends: ends.slice(-NOTES_MAX) }));
 }

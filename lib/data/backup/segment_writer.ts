@@ -6,11 +6,14 @@ import type { WrittenSnapshot } from "./write_snapshot.ts";
 
 const SEGMENT_BYTES = 2 * MIB;
 
-/** Appends batches to a generation. It holds two segments at most: one that it uploads, and one that it fills. */
+/**
+ * Appends batches of changes to a backup, after its latest snapshot. The batches are grouped into objects called
+ * segments. It holds at most two in memory: one that it uploads, and one that it fills.
+ */
 export class SegmentWriter implements Disposable {
   /** The size of the changes since the snapshot. */
   bytes = 0;
-  /** The time of the last mark that was read, and of the last mark that was stored. */
+  /** The end time of the last batch that was read from the folder, and of the last batch that was uploaded. */
   markedMs: number;
   storedMs: number;
   #frames: Frame[] = [];

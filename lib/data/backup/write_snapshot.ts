@@ -17,8 +17,8 @@ export interface WrittenSnapshot {
 }
 
 /**
- * Writes a snapshot from a new reader, which begins a generation. Without `reusesChunks`, it relies on no stored
- * object.
+ * Writes a full snapshot of a data folder to the backup, which begins a new generation. `reader` must not have been
+ * read yet. Without `reusesChunks`, it uploads every chunk, even if the backup already has it.
  */
 export async function writeSnapshot(
   repository: Repository,

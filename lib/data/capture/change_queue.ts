@@ -14,7 +14,10 @@ const GROUPS_IN_MEMORY_MAX = 4 * MIB / GROUP_BYTES;
  * temporary file.
  */
 export class ChangeQueue implements Disposable {
-  /** Whether groups are held back, so that the reader can catch up with a program that is faster than the caller. */
+  /**
+   * Whether to buffer changes instead of passing them to the consumer, so that the reader can catch up with a program
+   * that writes faster than the consumer reads.
+   */
   isHeld = false;
   readonly #groups: Change[][] = [];
   #group: Change[] = [];

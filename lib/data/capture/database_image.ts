@@ -10,7 +10,8 @@ import type { Steps } from "./steps.ts";
 import { WalReader } from "./wal_reader.ts";
 
 /**
- * The image of a database's committed pages. It is valid until a gap, which is a write that no followed log explains.
+ * The hashes of a SQLite database's committed pages, kept current by following its WAL or rollback journal. The image
+ * becomes invalid at a gap: a write to the database that neither log explains.
  */
 export class DatabaseImage extends FileImage {
   #wal: WalReader | undefined;
@@ -22,7 +23,10 @@ export class DatabaseImage extends FileImage {
   /** All blocks before this index have known hashes. */
   #knownBlocks = 0;
 
-  /** Creates the image of a database file from known contents, which date from before its first file event. */
+  /**
+   * Creates a database's image from known page hashes. They must describe the file as it was before its first inotify
+   * event.
+   */
   static ofKnown(file: FileAccess, { blockBytes, size, hashes }: Contents): DatabaseImage {
     const image = Object.assign(new DatabaseImage(file, blockBytes), { size, hashes });
     image.#knownBlocks = image.blockCount;
@@ -58,7 +62,10 @@ export class DatabaseImage extends FileImage {
     this.#knownBlocks = Math.min(this.#knownBlocks, this.blockCount);
   }
 
-  /** Applies all commits from before this call. Returns false after a gap, which invalidates the image. */
+  /**
+   * Updates the page hashes with all commits from before this call. Returns false if the database had a write that its
+   * WAL or journal does not explain, which invalidates the image.
+   */
   *update(): Steps<boolean> {
     // A page that is overwritten while it is hashed here is in the log, which then corrects the hash.
     for (let startMs = performance.now(); yield* this.#followLogs(); startMs = performance.now()) {
@@ -117,7 +124,8 @@ export class DatabaseImage extends FileImage {
       const isFinished = restarts === 1 && (yield* wal!.finish(this));
       file.drain();
       if (file.atWalRemoval !== undefined) continue;
-      // A commit can leave the log unseen only by a checkpoint, which writes to the main file.
+      // Give up if a commit may have been missed. A commit can vanish from the WAL unread only through a checkpoint,
+      // which shows as a write to the main file.
       if (restarts === 0 || (!isFinished && file.writes !== this.#explainedWrites)) return false;
       [this.#wal, this.#readWalWrites] = [next, -1];
       if (next === undefined) return true;

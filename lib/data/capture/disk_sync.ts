@@ -23,7 +23,7 @@ export async function syncWithin(folder: ConfinedFolder, path: string): Promise<
 export class DiskSync implements PathListener {
   #unsynced = new Set<string>();
   #running = new Set<string>();
-  /** The `events` of each database when the last sync of its main file began. */
+  /** Each database's count of file events (`events`) when the last fsync of its main file began. */
   readonly #syncedEvents = new WeakMap<TrackedFile, number>();
   #hasRenamed = false;
   #overflows = -1;

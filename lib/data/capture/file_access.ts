@@ -26,7 +26,7 @@ export interface FileContext {
   log(line: string): void;
 }
 
-/** A database's write counts at the moment its log was removed. */
+/** The numbers of writes to a database and to its WAL at the moment when the WAL was removed. */
 export interface WalRemoval {
   readonly writes: number;
   readonly walWrites: number;
@@ -37,7 +37,10 @@ export interface WalRemoval {
 /** Thrown if a path no longer refers to the file that was being read. */
 export class FileReplaced extends Error {}
 
-/** The descriptors of a file and of its logs, and counts of their events. A descriptor is valid only within one step. */
+/**
+ * The descriptors of a file and of its SQLite WAL and journal, and counts of their inotify events. Do not keep a
+ * descriptor across a `yield`, since it may be closed meanwhile.
+ */
 export class FileAccess {
   /** Whether the file was replaced or removed, so that this object no longer receives its events. */
   isReplaced = false;
@@ -60,7 +63,7 @@ export class FileAccess {
    * file.
    */
   createsWal = false;
-  /** Whether the log's descriptor is known to be from before `atWalRemoval`. */
+  /** Whether the WAL's descriptor is known to have been opened before the program removed that WAL. */
   hasEarlyWal = false;
   #writesBeforeWal = -1;
   #fds: { [suffix in Suffix]?: number | undefined } = {};
@@ -81,7 +84,10 @@ export class FileAccess {
     return this.#fds[suffix] ?? this.#open(suffix);
   }
 
-  /** Opens the log before it has commits, so that they can be read after the program has removed it. Throws FileReplaced. */
+  /**
+   * Opens the WAL before it has commits, so that they can still be read after the program has removed it. Throws
+   * FileReplaced.
+   */
   openWalEarly(): void {
     if (this.hasEarlyWal) return;
     if (this.createsWal && !this.context.hasProgramEnded) this.#createWal();
@@ -161,7 +167,7 @@ export class FileAccess {
     if (fd === undefined) return;
     this.#fds[suffix] = undefined;
     if (suffix === "-wal") this.hasEarlyWal = false;
-    // The last close of a deleted file frees its blocks, which takes long.
+    // Close a large deleted file asynchronously, because the last close frees its blocks, which takes long.
     const { nlink, size } = fstatSync(fd);
     if (nlink === 0 && size > MIB) close(fd, () => {});
     else closeSync(fd);

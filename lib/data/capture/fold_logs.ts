@@ -13,9 +13,9 @@ import { runSteps, type Steps } from "./steps.ts";
 import { WalReader } from "./wal_reader.ts";
 
 /**
- * Merges the log of each database in a folder into its main file, leaving one synced file with the committed pages, as
- * in a copy. After a crash, SQLite or another call repeats the work. Throws UNAVAILABLE if a process is using one of
- * the databases.
+ * Merges the WAL or rollback journal of each SQLite database in a folder into its main file, leaving one synced file
+ * with the committed pages. After a crash, SQLite or another call repeats the work. Throws UNAVAILABLE if a process is
+ * using one of the databases.
  */
 export async function foldLogs(path: string): Promise<void> {
   using folder = new ConfinedFolder(path);

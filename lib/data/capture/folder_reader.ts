@@ -14,9 +14,9 @@ const FULL_ROUNDS = 3;
 const ROUNDS_MAX = 1000;
 
 /**
- * Reads a batch in rounds, until nothing changes during a round. If the program never pauses, one more round reads only
- * the plain files, so that they are no older than the database rows that refer to them. The last rounds follow files
- * that were renamed meanwhile.
+ * Reads the changes that one copy of a folder lacks. It reads the changed paths in rounds, until nothing changes during
+ * a round. If the program never pauses, one more round reads only the plain files, so that they are no older than the
+ * database rows that refer to them. The last rounds follow files that were renamed meanwhile.
  */
 export class FolderReader implements ChangeReader, PathListener {
   readonly #queue: ChangeQueue;
@@ -55,7 +55,8 @@ export class FolderReader implements ChangeReader, PathListener {
   }
 
   onChange(path: string): void {
-    // The names of temporary files must not pile up for a stalled reader.
+    // Forget a path that is neither in the folder nor in the copy, so that the names of temporary files do not pile up
+    // for a stalled reader.
     if (this.tracked.files.has(path) || this.table.entries.has(path) || this.#round.has(path)) this.#changed.add(path);
     else this.#changed.delete(path);
   }

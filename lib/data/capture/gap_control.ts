@@ -11,7 +11,8 @@ import type { Steps } from "./steps.ts";
 const BACKFILL_LOCK: ByteRange = [123, 1];
 const LEASE = "lease";
 /**
- * The minimum size of a database whose gaps can count as costly. Hashing a smaller database is faster than a commit.
+ * The minimum size of a database for which rehashing it after a missed write (a gap) can count as costly. Hashing a
+ * smaller database is faster than a commit.
  */
 const COSTLY_BYTES_MIN = 256 * KIB;
 const COSTLY_TOTAL_BYTES = 16 * MIB;
@@ -28,7 +29,7 @@ const LEASE_MS_MAX = 3 * SECOND;
 /** How long no new file lease is taken after one expired before hashing finished. */
 const LEASE_PAUSE_MS = 30 * SECOND;
 const GUARD_MS = 10 * SECOND;
-/** How long a new connection is expected after one has closed. */
+/** For how long after its last connection closed the program is expected to reopen a database. */
 const RECONNECT_MS = 2 * SECOND;
 
 /**
@@ -43,7 +44,7 @@ const RECONNECT_MS = 2 * SECOND;
 export class GapControl {
   /** Tracks the database's log. Set once Cell has switched the database to WAL. */
   orphanedLog: OrphanedLog | undefined;
-  /** The accumulated cost of gaps in the current journal mode. */
+  /** The accumulated cost of rehashing the database after missed writes (gaps), since its journal mode last changed. */
   #cost = { gaps: 0, bytes: 0, walRemovals: 0 };
   #wasWal = false;
   /** Whether the program has switched back from WAL mode. That switch fails while another connection is open. */
@@ -59,8 +60,8 @@ export class GapControl {
   constructor(private readonly file: FileAccess) {}
 
   /**
-   * Records a gap, and takes countermeasures if needed. `failures` counts the attempts since the image was last
-   * complete.
+   * Records a gap (a write that forces the database to be rehashed), and takes countermeasures if needed. `failures`
+   * counts the hashing attempts since the last successful one.
    */
   *onGap(size: number, failures: number): Steps {
     const { file } = this;
@@ -158,8 +159,9 @@ export class GapControl {
   }
 
   /**
-   * A transaction may have read the old header just before the switch. It must not write to the main file once another one uses a log.
-   * Only such a transaction needs the RESERVED lock. If it already holds that lock, a SHARED lock stops its commit.
+   * Holds locks after the switch to WAL, because a transaction may have read the old header just before it. That
+   * transaction must not write to the main file once another one uses the WAL. Only such a transaction needs the
+   * RESERVED lock, so this blocks that lock. If the transaction already holds it, a SHARED lock stops its commit.
    */
   #guardSwitch(): void {
     if (this.#guard === undefined) return;

@@ -133,7 +133,10 @@ class FolderCapture implements Capture, PathListener {
     }
   }
 
-  /** Rechecks an unsettled file. Releasing a lock causes no event, and the event of a close may have another name. */
+  /**
+   * Rechecks a file that was open for writing or could not be copied. Polling is needed because releasing a lock causes
+   * no inotify event, and a close may be reported under another file name.
+   */
   #review(file: TrackedFile): void {
     if (file.isDatabase) return this.tracked.announce(file.path);
     if (file.writer.isKnownClosed || this.tracked.hasProgramEnded) return;

@@ -10,7 +10,10 @@ import { PAUSE, type Steps } from "./steps.ts";
 import { CHANGED_IN_PLACE, type TrackedFile } from "./tracked_file.ts";
 import type { TrackedFolder } from "./tracked_folder.ts";
 
-/** The amount read in one step. It grows after each pass that the program has outrun. */
+/**
+ * The number of bytes of a file that are copied in one synchronous step. It grows after each pass during which the
+ * program changed the file faster than it was copied.
+ */
 const STEP_BYTES = MIB;
 const STEP_BYTES_MAX = 8 * MIB;
 const PASSES_MAX = 1000;
@@ -20,9 +23,12 @@ const PASSES_MAX = 1000;
  */
 const DELETION_PAUSE_MS = 50;
 
-/** Brings single paths of one copy up to date. */
+/** Computes, one path at a time, the changes that make a copy equal to the service's data folder. */
 export class PathCopier {
-  /** For each image, the version that a table entry is equal to. Each change of a file creates a new entry. */
+  /**
+   * For each database image (its page hashes), the image's version when the copy was last equal to it, and the copy's
+   * table entry at that time. Each change of a file creates a new entry.
+   */
   readonly #versions = new WeakMap<FileImage, { readonly entry: TableEntry | undefined; readonly version: number }>();
   /** Whether the copy has received only part of the current file's changes. */
   #isTorn = false;
@@ -180,7 +186,8 @@ export class PathCopier {
     } as const;
     if (entry?.kind === "file") {
       if (writes.length === 0 && entry.size === size && entry.mode === change.mode) return true;
-      // The table would keep the hash of a block that is cut short, although a later step may never write it.
+      // When a file shrinks, first truncate it to a block boundary. Otherwise the table would keep the old hash of the
+      // shortened last block, which a later step may never write.
       if (size < entry.size && size % blockBytes !== 0) this.queue.push({ ...change, size: size - size % blockBytes });
     }
     this.#isTorn = true;

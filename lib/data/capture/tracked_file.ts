@@ -11,16 +11,22 @@ import { GapControl } from "./gap_control.ts";
 import { PAUSE, type Steps } from "./steps.ts";
 import { WriterState } from "./writer_state.ts";
 
-/** The maximum wait for a readable state of a file. The output gate waits twice as long. */
+/**
+ * The maximum wait for a file to reach a consistent state that can be copied. A worker's held response waits twice as
+ * long for replication.
+ */
 const PATIENCE_MS = 5 * SECOND;
-/** The number of runs at the end of a file that are hashed in a single step. */
+/** How much of a file's end is hashed in a single step, in runs of blocks. A run is the amount of one read. */
 const TAIL_RUNS = 4;
 
-/** The reason given for an unprotected file that is not a database. */
+/** The reason shown to the user when a file that is not a database cannot be copied while the program runs. */
 export const CHANGED_IN_PLACE = "the program keeps it open and changes it in place";
 const LOCKED = "the program keeps the database locked, and has no journal on disk";
 
-/** Tracks a path from its creation to its removal. For a regular file, it keeps the image that all readers share. */
+/**
+ * Tracks a path from its creation to its removal. For a regular file, it keeps the block hashes (the image) that the
+ * readers of all copies share.
+ */
 export class TrackedFile extends FileAccess {
   writer = new WriterState();
   /** Why the file's changes cannot be copied, if that is so. */
@@ -33,9 +39,15 @@ export class TrackedFile extends FileAccess {
   #image: FileImage | undefined;
   /** The event counts and the time at which a plain file was last hashed. */
   #hashed = { writes: 0, closes: 0, atMs: 0 };
-  /** The result of the last update; undefined after a gap or an error. */
+  /**
+   * The result of the last attempt to update the file's block hashes. Undefined after a missed write (a gap) or an
+   * error.
+   */
   #outcome: "image" | "unreadable" | undefined;
-  /** The running update. Every caller advances it, so no caller depends on another's pace. */
+  /**
+   * The running update of the file's block hashes. Every caller advances this generator, so no caller depends on
+   * another's pace.
+   */
   #job: Steps | undefined;
 
   /** The hashes of an unchanged plain file, and the time at which they were right. */
@@ -66,7 +78,10 @@ export class TrackedFile extends FileAccess {
     this.writer.onEvent(mask);
   }
 
-  /** The image with all changes from before this call, valid until the next step. Undefined while the file cannot be read. */
+  /**
+   * Returns the file's block hashes, including all changes from before this call. They are valid until the caller
+   * yields. Undefined while the file cannot be read.
+   */
   *current(): Steps<FileImage | undefined> {
     yield* this.#finishJob();
     do {
@@ -76,7 +91,10 @@ export class TrackedFile extends FileAccess {
     return this.#outcome === "image" ? this.#image : undefined;
   }
 
-  /** Reads a database's log before SQLite restarts it. After a gap nothing is hashed until a reader asks. */
+  /**
+   * Reads the new commits in a database's WAL before SQLite overwrites them. If a write was missed, the database is not
+   * rehashed until a reader needs it.
+   */
   *followLog(): Steps {
     // A job whose reader has stalled or gone must still end, because it may hold a lock.
     if (this.#job !== undefined) return void this.#advanceJob();

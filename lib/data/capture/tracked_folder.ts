@@ -27,7 +27,7 @@ export class TrackedFolder implements FileContext, Disposable {
   readonly files = new Map<string, TrackedFile>();
   readonly opened = new Set<FileAccess>();
   readonly listeners = new Set<PathListener>();
-  /** The files that are open for writing, or unprotected. */
+  /** The files that are open for writing, or whose changes cannot be copied at the moment. */
   readonly unsettled = new Set<TrackedFile>();
   readonly watch: FolderWatch;
   hasProgramEnded = false;
@@ -36,7 +36,10 @@ export class TrackedFolder implements FileContext, Disposable {
   /** The number of calls of `startOver`. Paths that vanished before such a call are not announced to listeners. */
   overflows = 0;
   deletedAtMs = -Infinity;
-  /** Contents that a listing may adopt for a file that has not changed since `atMs`. */
+  /**
+   * Block hashes from earlier, by path. When a directory listing finds a file that has not changed since `atMs`, these
+   * spare hashing it again.
+   */
   readonly #known = new Map<string, Contents & { readonly atMs: number; readonly inode?: number | undefined }>();
   readonly #byInode = new Map<number, TrackedFile[]>();
   /** The source paths of renames whose target event is still to come, by inotify cookie. */
@@ -204,7 +207,8 @@ export class TrackedFolder implements FileContext, Disposable {
     }
     const gone = before === undefined ? [] : [before];
     if (mask & IN.ISDIR && mask & (IN.MOVED_FROM | IN.MOVED_TO)) {
-      // The files of a renamed folder keep their times.
+      // Discard the cached hashes. The files of a renamed folder keep their timestamps, so they could be mistaken for
+      // unchanged files.
       this.#known.clear();
       const prefix = `${path}/`;
       for (const file of this.files.values()) if (file.path.startsWith(prefix)) gone.push(file);

@@ -52,14 +52,20 @@ export class WalReader {
     return isPageSize(log.pageBytes) && hasSum(HEADER.sum, log.#add([0, 0], 0, HEADER.sum)) ? log : undefined;
   }
 
-  /** Reads the commits from before this call. False if the generation has ended, or a commit that was read has been overwritten. */
+  /**
+   * Reads the commits from before this call. Returns false if SQLite has restarted the WAL, or a commit that was read
+   * has been overwritten.
+   */
   *follow(listener?: PageListener): Steps<boolean> {
     yield* this.#readCommits(listener);
     return (this.size === undefined || this.#hasLastCommit()) &&
       readAt(this.fd(), 0, HEADER.length, scratch).equals(this.header);
   }
 
-  /** Reads the rest of an ended generation, which the next one overwrites from the front. False if some of it may be lost. */
+  /**
+   * Reads the remaining old commits after SQLite has restarted the WAL and begun to overwrite it from the front.
+   * Returns false if some of them may be lost.
+   */
   *finish(listener: PageListener): Steps<boolean> {
     return (yield* this.#readCommits(listener)) && this.size !== undefined && this.#hasLastCommit();
   }

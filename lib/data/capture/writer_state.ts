@@ -6,7 +6,10 @@ import { IN, isOpenForWriting } from "../../host/sys/file_events/mod.ts";
  * and the query could disturb the next open.
  */
 const REOPEN_MS = 50;
-/** How long a new file, such as an upload, may stay open for writing before it is reported as unprotected. */
+/**
+ * How long a new file, such as an upload, may stay open for writing before Cell reports that it is not being
+ * replicated.
+ */
 const NEW_FILE_OPEN_MS_MAX = 10 * SECOND;
 const OPEN_MS_MAX = 2 * SECOND;
 

@@ -9,7 +9,10 @@ import { Journal } from "./journal.ts";
 import { newSetAsideName, setAside, setAsideFolders } from "./set_aside.ts";
 import { ID_FILE, idIn, readCopyState, type StoredCopy, writeCopyState } from "./state_file.ts";
 
-/** How long a released owner trusts its last table. That covers a move; later, a user may have changed the files. */
+/**
+ * For how long after giving up ownership a node trusts its last block hashes of the data folder. That covers moving the
+ * service to another node; later, a user may have changed the files.
+ */
 const RELEASED_TABLE_MS = 10 * SECOND;
 
 /** The folders and dependencies of a `FolderCopy`. */
@@ -47,7 +50,7 @@ export class FolderCopy implements CopyDisk {
     return this.#stored;
   }
 
-  /** The folders with files that were set aside. */
+  /** The folders in which this node saved its own files before replication overwrote them. */
   get setAside(): string[] {
     return setAsideFolders(this.options.metaFolder);
   }
@@ -62,8 +65,8 @@ export class FolderCopy implements CopyDisk {
   }
 
   /**
-   * Prepares for the service to run here without replication. Only a released owner's files still count as its data;
-   * any other folder stops being a copy.
+   * Prepares for the service to run on this node without replication. If this node was the data's owner and released it
+   * cleanly, its files still count as the data. Otherwise the folder stops being a copy.
    */
   detach(): void {
     this.#released = undefined;
@@ -237,7 +240,8 @@ export class FolderCopy implements CopyDisk {
     const { journal, writer } = this.#openFiles();
     for (const one of [journal, writer]) files.use(one);
     const position = await replay(journal, writer, this.#stored.position);
-    // Somebody may have opened a database here. Its log would be replayed onto later pages.
+    // Merge any SQLite logs first. A user may have opened a database in this copy, and its WAL would be replayed onto
+    // newer pages.
     await foldLogs(this.options.folder);
     const table = await scanFolder(this.options.folder);
     const isDamaged = this.#stored.position !== undefined && position?.checksum !== table.checksum;

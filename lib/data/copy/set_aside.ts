@@ -6,19 +6,22 @@ import { syncPath } from "../../host/sys/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 
 /**
- * Why files were set aside. "tail": a former owner's files, whose extra writes were never acknowledged. "diverged":
- * files that may contain acknowledged writes.
+ * Why a node saved its files before replication overwrote them. "tail": a former owner's files, whose extra writes were
+ * never acknowledged. "diverged": files that may contain acknowledged writes.
  */
 export type SetAsideKind = "tail" | "diverged";
 
-/** The folders of a copy's files that were set aside. */
+/** Lists the folders in which a node saved its own files before replication overwrote them. */
 export function setAsideFolders(metaFolder: string): string[] {
   return orElse(() => readdirSync(metaFolder), []).filter((name) => /^(?:tail|diverged)-/.test(name)).sort().map((
     name,
   ) => join(metaFolder, name));
 }
 
-/** Returns the name for a new set-aside folder. A new "tail" deletes earlier tails, since each crash may leave one. */
+/**
+ * Returns the name of a new folder for saving files that replication will overwrite. For the kind "tail"
+ * (unacknowledged writes) it deletes the earlier folders of that kind, since each crash may leave one.
+ */
 export function newSetAsideName(metaFolder: string, kind: SetAsideKind): string {
   for (const folder of kind === "tail" ? setAsideFolders(metaFolder) : []) {
     if (folder.startsWith(join(metaFolder, kind))) rmSync(folder, { recursive: true, force: true });

@@ -13,7 +13,10 @@ const FORMAT = 1;
 
 /** The content of `state.json`. */
 export interface StoredCopy extends CopyState {
-  /** The position of a follower's synced files, without its journal. Undefined while the files are inconsistent. */
+  /**
+   * The replication position of a follower's synced files, not counting its journal. Undefined while the files are
+   * inconsistent.
+   */
   readonly position?: Position | undefined;
   readonly journalSalt?: number;
   /** The folder in which to set aside the files that the next batch changes. */

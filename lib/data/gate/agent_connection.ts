@@ -8,16 +8,16 @@ import { dialLocal } from "../../shm/mod.ts";
 
 const RETRY_MS = 20 * MS;
 /**
- * The timeout of a blocking sync. It allows for a slow copy to leave the in-sync set. A worker that blocks much longer
- * misses its heartbeats and its lease.
+ * How long a worker may block while it waits for its writes to be replicated. It allows for a slow copy to leave the
+ * in-sync set. A worker that blocks much longer misses its heartbeats and its lease.
  */
 const BLOCKING_MS_MAX = 3 * SECOND;
 /** The transient error codes, which mean that the agent is absent, stopping or frozen. */
 const PASSING: ReadonlySet<Code> = new Set(["UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED"]);
 
 /**
- * The gate's connection to the agent. It waits indefinitely for an absent agent, since the worker exits anyway when its
- * lease expires.
+ * The connection over which a worker's output gate asks the agent to replicate writes. It waits indefinitely for an
+ * absent agent, since the worker exits anyway when its lease expires.
  */
 export class AgentConnection {
   #client: RpcClient | undefined;

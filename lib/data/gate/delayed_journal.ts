@@ -13,7 +13,10 @@ const TABLE = `
   );
   CREATE INDEX IF NOT EXISTS delayed_by_key ON delayed (event, key);
   CREATE INDEX IF NOT EXISTS delayed_by_time ON delayed (dueAtMs)`;
-/** Deletes the events that were replaced by a given row or a later one. */
+/**
+ * SQL that deletes each delayed event that a newer event with the same name and key replaced before it was due. The
+ * parameter is the first row to consider as a replacement.
+ */
 const DELETE_REPLACED = `DELETE FROM delayed WHERE row IN (
   SELECT earlier.row FROM delayed later CROSS JOIN delayed earlier USING (event, key)
   WHERE later.row >= ? AND earlier.row < later.row AND earlier.dueAtMs > later.publishedAtMs)`;
@@ -21,10 +24,16 @@ const DELETE_REPLACED = `DELETE FROM delayed WHERE row IN (
 /** The dependencies of `DelayedJournal`. */
 export type DelayedPorts = Omit<JournalPorts, "publishEvents"> & Pick<EventsApi, "delayEvents" | "droppedEvents">;
 
-/** Like `EventJournal`, for delayed events. It asks the agent about an event only once the event is due. */
+/**
+ * Stores a service's delayed events in its replicated data folder until they are handled, as `EventJournal` does for
+ * immediate events. It asks the agent whether an event was handled only once the event is due.
+ */
 export class DelayedJournal {
   #database: Database | undefined;
-  /** The inherited rows after `#replayedRow`, up to `#inheritedRow`, have not been sent to the agent yet. */
+  /**
+   * The rows after `#replayedRow`, up to `#inheritedRow`, were left by earlier workers and have not been sent to the
+   * agent yet.
+   */
   #replayedRow = 0;
   #inheritedRow = 0;
   #replaying: Promise<void> | undefined;

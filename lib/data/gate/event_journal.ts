@@ -6,7 +6,10 @@ import type { EventsApi, OutgoingEvent, PublishOutcome } from "../../service/age
 /** The interval for deleting handled events. It grows with the number of waiting events. */
 const SWEEP_MS = 250 * MS;
 const SWEEP_MS_PER_EVENT = 0.1 * MS;
-/** The maximum number and total size of inherited events in one call to the agent. */
+/**
+ * The maximum number and total size of events in one call to the agent, when republishing the events that earlier
+ * workers left.
+ */
 export const PAGE_EVENTS_MAX = 1024;
 export const PAGE_BYTES_MAX = 4 * MIB;
 /** SQLite's busy timeout. Other threads of the worker may be writing. */

@@ -5,7 +5,10 @@ import { outsideCalls } from "../../rpc/mod.ts";
 import { endingFrames, frameAt, revealsNoData } from "./held_frames.ts";
 import type { OutputGate, SyncRound } from "./output_gate.ts";
 
-/** Consecutive frames that wait for the same sync, or only for the frames before them. */
+/**
+ * Consecutive outgoing frames that wait for the same replication round. Without a `round`, they wait only for the
+ * frames before them.
+ */
 interface Batch {
   readonly round: SyncRound | undefined;
   frames: Frame[];
@@ -24,7 +27,8 @@ export class GatedLink implements Link, LinkReceiver {
   #held: Batch[] = [];
   #heldBytes = 0;
   /**
-   * The bytes of dropped frames. They count as sent, or else a later request that has arrived could seem not to have.
+   * The total size of the frames that were dropped after a failed sync. They count as sent bytes, or else a later
+   * request that reached the peer could appear unsent.
    */
   #droppedBytes = 0;
   #closing: { readonly error: CellError | undefined } | undefined;

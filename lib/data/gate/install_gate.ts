@@ -14,8 +14,8 @@ import { type GatePorts, OutputGate } from "./output_gate.ts";
 /** The file name of the event journal. It has no extension, so that an `exclude` of "*.db" does not match it. */
 const EVENTS_FILE = ".cell-events";
 /**
- * The time limit of the final sweep. That sweep only avoids redeliveries, so an absent agent must not delay the
- * shutdown.
+ * The time limit for deleting handled events from the journal when a worker shuts down. That only avoids redeliveries,
+ * so an absent agent must not delay the shutdown.
  */
 const LAST_SWEEP_MS_MAX = 200 * MS;
 
@@ -28,8 +28,8 @@ export interface GateOptions extends Omit<DataOwner, "folder"> {
 }
 
 /**
- * Puts the output gate in front of this worker's output. Await it before any service code runs. Call the returned
- * function at the end of the drain, to wait for outputs that are still held.
+ * Installs the output gate, which holds this worker's output until its earlier writes are replicated. Await it before
+ * any service code runs. Call the returned function at the end of the drain, to wait for outputs that are still held.
  */
 export async function installGate(
   { service, fence, exclude, hasLease, log }: GateOptions,

@@ -14,7 +14,7 @@ export interface GatePorts {
   syncBlocking(): void;
 }
 
-/** One sync, which many outputs share. */
+/** One round of replicating the service's writes to its copies. Many held outputs wait for the same round. */
 export class SyncRound {
   outcome: "synced" | CellError | undefined;
   readonly #ended = Promise.withResolvers<void>();
@@ -28,7 +28,10 @@ export class SyncRound {
   }
 }
 
-/** Decides which sync an output has to wait for. One sync runs at a time, and the outputs of later writes share the next one. */
+/**
+ * Holds a worker's outputs, such as responses, until a sync has replicated the writes before them. One sync runs at a
+ * time, and the outputs of later writes share the next one.
+ */
 export class OutputGate implements OutputHold {
   /**
    * Whether there is a write that no started sync covers. Initially true, because an earlier process may have left such

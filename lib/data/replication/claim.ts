@@ -1,6 +1,6 @@
 /**
- * The operations with which a copy changes the store's record while no owner runs on its node. All pass on the errors
- * of the store and the disk.
+ * The operations with which a node claims a service's data by changing its ownership record in the Raft store. They run
+ * only while the node is not acting as the owner. All pass on the errors of the store and the disk.
  */
 import { CellError } from "../../base/mod.ts";
 import { type CopyState, firstRecord, type OwnerRecord, type StoredRecord, takenOver } from "./owner_record.ts";
@@ -8,7 +8,10 @@ import type { ReplicaPorts } from "./ports.ts";
 
 const SKIPPED_EPOCHS = 1000;
 
-/** The record that makes this node the owner. `revision` is undefined if the record is not in the store. */
+/**
+ * The ownership record that makes this node the owner of a service's data. `revision` is its revision in the Raft
+ * store, or undefined if it is not stored there.
+ */
 export interface Claim {
   readonly record: OwnerRecord;
   readonly revision: number | undefined;
@@ -45,14 +48,17 @@ export async function claim(ports: ReplicaPorts, stored: StoredRecord): Promise<
   return await swap(ports, stored, firstRecord(stored.store, { ...state, history: epoch, epoch }, nodeId()));
 }
 
-/** Returns the claim of a copy after a manual takeover, for use while the store is unavailable. */
+/**
+ * Returns an ownership record for this node after `cell data takeover`, without writing it to the Raft store. It is
+ * used while the store is unavailable.
+ */
 export function forcedClaim({ disk: { state }, nodeId }: ReplicaPorts): Claim {
   return { record: firstRecord("", { ...state!, epoch: state!.epoch + 1 }, nodeId()), revision: undefined };
 }
 
 /**
- * Starts a new history from this node's files, whatever their state. `known` has the highest epoch and fence of all
- * copies.
+ * Makes this node's files the service's authoritative data, whatever their state, for `cell data takeover`. `known` has
+ * the highest epoch and fencing token of all copies; the new ones exceed them.
  */
 export async function force(ports: ReplicaPorts, known: Pick<CopyState, "epoch" | "fence">): Promise<void> {
   const { disk, randomId } = ports;
@@ -88,8 +94,8 @@ export async function recordDetachment(ports: ReplicaPorts, stored: StoredRecord
 }
 
 /**
- * Returns the first epoch of a new history. Unreachable copies may have advanced, so it skips many epochs, or uses the
- * current time if that is larger.
+ * Returns the first epoch for data that is new or was taken over manually. It must exceed the epochs of unreachable
+ * copies, so it skips many epochs, or uses the current time if that is larger.
  */
 function firstEpoch({ disk, clock }: ReplicaPorts, known: number): number {
   return Math.max(Math.max(known, disk.state?.epoch ?? 0) + SKIPPED_EPOCHS, Math.floor(clock.wallMs()));

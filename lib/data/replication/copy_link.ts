@@ -10,7 +10,10 @@ export const HEARTBEAT_MS = 4 * SECOND;
 /** The maximum time that a write waits for a copy that makes no progress. */
 export const SYNC_MS_MAX = 10 * SECOND;
 const PIECE_BYTES = 256 * KIB;
-/** The delay of a batch with removals. It is extended, up to a limit, while each delay brings many more removals. */
+/**
+ * How long a batch that deletes files is held back, to detect an `rm -r` of the whole data folder before it reaches the
+ * copies. The delay repeats, up to a limit, while each one brings many more deletions.
+ */
 const REMOVAL_DELAY_MS = 20 * MS;
 const MASS_REMOVALS = 16;
 const REMOVAL_MS_MAX = 5 * SECOND;
@@ -25,7 +28,7 @@ export interface LinkOwner {
   /** The most recently issued ticket, which numbers a request to sync. */
   readonly ticket: number;
   isInSync(id: string): boolean;
-  /** Called when the copy `id` has every write from before `ticket`. */
+  /** Called when the copy `id` has every write from before the sync request with the number `ticket`. */
   onSynced(id: string, ticket: number): void;
   onLaterEpoch(): void;
 }
@@ -37,7 +40,10 @@ export class CopyLink {
   /** The error that ended the last session. It is cleared after a successful batch. */
   error: string | undefined;
   answeredAtMs = -Infinity;
-  /** The last ticket that the follower has confirmed in this session, or 0 before its first batch. */
+  /**
+   * The number of the last sync request (ticket) that the follower has confirmed in this session, or 0 before its first
+   * batch.
+   */
   #synced = 0;
   /** When the owner began to wait for the follower's answer to the current batch. */
   #owesSinceMs: number | undefined;
@@ -78,12 +84,14 @@ export class CopyLink {
     return this.#synced > 0 && isQuick && this.lagMs < SLOW_MS / 2;
   }
 
-  /** The follower's file table, or undefined unless it has confirmed the latest ticket. */
+  /** The block hashes of the follower's files, or undefined unless it has confirmed the owner's latest sync request. */
   get table(): FileTable | undefined {
     return this.#synced === this.owner.ticket ? this.#reader?.table : undefined;
   }
 
-  /** Wakes the send loop. Call it for each ticket, and periodically for heartbeats. */
+  /**
+   * Wakes the loop that sends changes to the follower. Call it for each sync request, and periodically for heartbeats.
+   */
   wake(): void {
     this.#woken.notify();
   }
@@ -117,7 +125,7 @@ export class CopyLink {
       throw error;
     });
     if (this.#isClosed) return;
-    // A follower with a full disk opens every session, and finishes no batch. Its lag has to go on growing.
+    // Do not reset the lag when a session opens. A follower with a full disk opens every session but finishes no batch.
     [this.id, this.#owesSinceMs] = [id, owedSinceMs];
     const before = this.#reader;
     const reader = this.#reader = owner.capture.reader(table);

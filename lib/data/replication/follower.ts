@@ -12,7 +12,10 @@ export class Follower implements CopyPeer {
   #isPaused = false;
   readonly #mutex = new KeyedMutex();
 
-  /** `onOwner` is called for each owner of the same or a later epoch, and `onStatus` whenever `isInSync` changes. */
+  /**
+   * `onOwner` is called whenever an owner of the same or a later epoch opens a session, and `onStatus` whenever
+   * `isInSync` changes.
+   */
   constructor(
     private readonly ports: ReplicaPorts,
     private readonly onOwner: () => void,

@@ -8,8 +8,8 @@ import type { RecordStore, ReplicaPorts } from "./ports.ts";
 
 const REVIEW_MS = 500 * MS;
 /**
- * How long the previous owner's report of unprotected files stays valid. A new capture needs time to find that a file
- * stays open.
+ * For how long a new owner keeps the previous owner's flag that some files cannot be replicated. The new owner needs
+ * time to find that the program keeps a file open.
  */
 const UNPROTECTED_KEPT_MS = 2 * MINUTE;
 
@@ -22,14 +22,20 @@ interface Waiter {
 
 /** The owner of a service's data for one epoch. It confirms writes, and keeps the in-sync set. */
 export class Owner implements LinkOwner {
-  /** The last ticket issued. It starts at 1, because the folder may have writes that no copy has. */
+  /**
+   * The number of the latest sync request (ticket). It starts at 1, because the folder may have writes that no copy
+   * has.
+   */
   ticket = 1;
   /** Whether another node owns the data by now. */
   isSuperseded = false;
   readonly links = new Map<string, CopyLink>();
-  /** `record`, and every later one that may be in the store. A ticket has to satisfy them all. */
+  /**
+   * The ownership records that may be in the store: `record`, and each later one whose write has an unknown outcome. A
+   * write is confirmed only when the in-sync copies of all of them have it.
+   */
   #possible: OwnerRecord[];
-  /** The last ticket that is durable, by copy. */
+  /** For each copy's id, the number of the last sync request (ticket) that is durable on that copy. */
   readonly #synced = new Map<string, number>();
   #confirmed = 0;
   #waiters: Waiter[] = [];
@@ -41,7 +47,7 @@ export class Owner implements LinkOwner {
   readonly #woken = new Notifier();
   readonly #beganAtMs: number;
 
-  /** `store` is undefined after a takeover without the store. */
+  /** `store` is undefined after a `cell data takeover` during which the Raft store was unavailable. */
   constructor(
     readonly ports: ReplicaPorts,
     readonly capture: Capture,
@@ -71,7 +77,7 @@ export class Owner implements LinkOwner {
     });
   }
 
-  /** Issues a new ticket, and starts sending the folder's changes to the copies. */
+  /** Starts sending the folder's changes to the copies, and returns the number (ticket) of this sync request. */
   nextTicket(): number {
     this.ticket++;
     for (const link of this.links.values()) link.wake();
@@ -94,7 +100,7 @@ export class Owner implements LinkOwner {
     this.isSuperseded = true;
   }
 
-  /** Stops confirming writes. Returns the folder's table if a follower has the last ticket. */
+  /** Stops confirming writes. Returns the folder's block hashes if some follower is fully up to date. */
   close(): FileTable | undefined {
     this.#isClosed = true;
     this.#woken.notify();
@@ -104,7 +110,10 @@ export class Owner implements LinkOwner {
     return table;
   }
 
-  /** Tells the store, after `close`, that all copies have everything. Throws like the store. */
+  /**
+   * Records in the Raft store that this owner has stopped and all copies are complete. Call it after `close`. Throws if
+   * the store does not answer.
+   */
   async markReleased(): Promise<void> {
     await this.#reviewing;
     await this.store?.swap(this.revision, { ...this.record, phase: "released" });
@@ -114,7 +123,7 @@ export class Owner implements LinkOwner {
     const { clock } = this.ports;
     while (!this.#isClosed) {
       const seen = this.#woken.count;
-      // A store that does not answer is asked again at the next review. The lease reports its absence.
+      // Ignore an unreachable store: the next review retries, and the lease's renewal reports the outage.
       this.#reviewing ??= this.#review().catch(() => {}).finally(() => this.#reviewing = undefined);
       void this.#syncOwn();
       this.#confirm();
@@ -127,14 +136,15 @@ export class Owner implements LinkOwner {
     if (this.#waiters.length === 0 || this.isSuperseded) return;
     const settings = this.ports.settings()!;
     if (this.#possible.some((record) => record.inSync.length < minCopiesOf(record, settings))) return;
-    // The batches have left such files out, so the store has to forbid a failover first.
+    // If some files cannot be replicated, confirm no write until the store's record has `hasUnprotected`, which forbids
+    // a failover.
     if (this.capture.unprotected.length > 0 && !this.#possible.every(({ hasUnprotected }) => hasUnprotected)) return;
     const confirmed = Math.min(...this.#possible.map((record) => this.#syncedOn(record)));
     this.#confirmed = Math.max(this.#confirmed, confirmed);
     while (this.#waiters.length > 0 && this.#waiters[0]!.ticket <= confirmed) this.#waiters.shift()!.resolve();
   }
 
-  /** The last ticket that all copies of a record have. */
+  /** Returns the number of the last sync request (ticket) that is durable on all in-sync copies of `record`. */
   #syncedOn(record: OwnerRecord): number {
     const needed = record.inSync.filter(({ id }) => id !== record.owner || needsOwnSync(record));
     return Math.min(...needed.map(({ id }) => this.#synced.get(id) ?? 0));
@@ -144,7 +154,10 @@ export class Owner implements LinkOwner {
     return [...this.links.values()].filter(({ id = "" }) => (this.#synced.get(id) ?? 0) < ticket);
   }
 
-  /** Whether a copy that is in sync lacks a ticket only because its batch is large. */
+  /**
+   * Whether an in-sync copy has not yet confirmed the sync request `ticket` only because it is still receiving a large
+   * batch.
+   */
   #isOnItsWay(ticket: number): boolean {
     return this.#linksBehind(ticket).some(({ id = "", isProgressing }) => isProgressing && this.isInSync(id));
   }
@@ -217,8 +230,8 @@ export class Owner implements LinkOwner {
   }
 
   /**
-   * Changes the record to `next`. From now on writes also wait for the copies of `next`. Once those have all earlier
-   * writes, the store is updated.
+   * Changes the ownership record to `next`. From now on writes also wait for the in-sync copies of `next`. Once those
+   * have all earlier writes, the store is updated.
    */
   async #change(next: OwnerRecord): Promise<void> {
     const { clock, disk, log, nodeName } = this.ports;
@@ -240,7 +253,10 @@ export class Owner implements LinkOwner {
     this.#confirm();
   }
 
-  /** Whether the copies that `next` newly relies on have the confirmed writes, those of earlier epochs included. */
+  /**
+   * Whether the copies that the ownership record `next` newly relies on have all confirmed writes, including those of
+   * earlier epochs.
+   */
   #hasAllWrites(next: OwnerRecord): boolean {
     const added = next.inSync.filter(({ id }) => id === next.owner ? needsOwnSync(next) : !this.isInSync(id));
     return added.every(({ id }) => (this.#synced.get(id) ?? 0) >= Math.max(1, this.#confirmed));

@@ -20,15 +20,18 @@ export interface OwnerRecord {
   /** The random, permanent id that ties the data to its backup. */
   readonly dataId: string;
   /**
-   * The epoch in which the data was created or manually taken over. Copies of another history may contain acknowledged
-   * writes.
+   * Identifies the data's lineage by the epoch in which it was created or manually taken over. A copy with another
+   * value may contain acknowledged writes that the owner lacks.
    */
   readonly history: number;
   readonly epoch: number;
   /** The id of the owner's copy. */
   readonly owner: string;
   readonly inSync: readonly CopyName[];
-  /** The reason why writes need only one copy until more have been in sync, or null. */
+  /**
+   * Why a write may temporarily be confirmed with only one copy: the data is new, or was taken over manually. Null once
+   * more copies have been in sync.
+   */
   readonly waiver: "new" | "takeover" | null;
   /** Whether all wanted copies are in sync, so that any other may be deleted. */
   readonly isComplete: boolean;
@@ -41,7 +44,10 @@ export interface OwnerRecord {
   readonly phase: "owned" | "released" | "detached";
 }
 
-/** The result of reading the store. `revision` is 0 without a record. */
+/**
+ * A service's ownership record as read from the Raft store, with that store's id. `revision` is 0 if there is no
+ * record.
+ */
 export interface StoredRecord {
   readonly store: string;
   readonly record: OwnerRecord | undefined;
@@ -49,8 +55,8 @@ export interface StoredRecord {
 }
 
 /**
- * A follower's replication position. `counter` is the owner's last ticket before the batch, and `checksum` covers the
- * whole folder.
+ * A follower's replication position. `counter` is the number of the owner's last sync request before the follower's
+ * latest batch, and `checksum` covers the whole folder.
  */
 export interface Position {
   readonly epoch: number;
@@ -100,8 +106,8 @@ export function isIrreplaceable({ inSync, hasUnprotected }: OwnerRecord): boolea
 }
 
 /**
- * Returns the counter that ranks a former owner among the followers of its epoch. It ranks first, unless it may have
- * lost writes in a crash.
+ * Returns the `Position.counter` of a former owner, for choosing the most recent copy of an epoch. The owner ranks
+ * above its followers, unless it may have lost writes in a crash.
  */
 export function counterOfOwner(state: CopyState): number {
   return state.role === "owner" && !state.isIrreplaceable ? 0 : Number.MAX_SAFE_INTEGER;
@@ -143,7 +149,10 @@ export function takenOver(record: OwnerRecord, id: string): OwnerRecord {
   return { ...record, epoch: record.epoch + 1, owner: id, inSync, isComplete: false, phase: "owned" };
 }
 
-/** Returns the first record of a new history, with this copy as its only one. */
+/**
+ * Returns the first ownership record for data that is new or was taken over manually. This copy is its owner and its
+ * only in-sync copy.
+ */
 export function firstRecord(store: string, state: CopyState, node: string): OwnerRecord {
   const { id, dataId, history, epoch, isForced } = state;
   const waiver = isForced ? "takeover" : "new";

@@ -30,7 +30,10 @@ export interface SessionHeader extends Pick<CopyState, "dataId" | "history" | "e
   readonly startChecksum: string;
 }
 
-/** A piece of a batch. Without changes and a checksum it is a heartbeat. */
+/**
+ * A message from the data's owner to a follower, with part of a batch of file changes. Without changes and a checksum
+ * it is a heartbeat.
+ */
 export interface CopyMessage {
   readonly session: string;
   readonly changes: Uint8Array;
@@ -47,7 +50,10 @@ export interface CopyPeer {
   send(message: CopyMessage): Promise<void>;
 }
 
-/** This node's copy. Its asynchronous methods run one after the other, and resolve when their change is durable. */
+/**
+ * This node's copy of a service's data on disk. Its asynchronous methods run one after the other, and resolve when
+ * their change is durable.
+ */
 export interface CopyDisk {
   readonly state: CopyState | undefined;
   /**
@@ -62,7 +68,7 @@ export interface CopyDisk {
    * files that the next batch changes are set aside first. A damaged copy gets a new id.
    */
   follow(state: CopyState, setAsideUnless: string | undefined): Promise<FileTable>;
-  /** Stores a piece of a batch. The last piece has a `position`. */
+  /** Stores part of a batch of file changes from the owner. Only the batch's last part has a `position`. */
   receive(changes: Uint8Array, position: Position | undefined): Promise<void>;
   /** Compares a follower's files with their checksums, while batches go on. A damaged copy gets a new id. */
   verify(): Promise<void>;
@@ -73,7 +79,7 @@ export interface CopyDisk {
   own(state: CopyState, onChange: () => void): Promise<{ capture: Capture; checksum: string }>;
   /** Ends the ownership after the files were synced. `table` describes the files, if known. */
   release(table: FileTable | undefined): Promise<void>;
-  /** Deletes the copy, or sets its files aside. */
+  /** Removes this node's copy of the data. With `keepsFiles`, the files are saved in a separate folder. */
   discard(keepsFiles: boolean): Promise<void>;
 }
 

@@ -7,8 +7,8 @@ import { type CopyState, isIrreplaceable, type StoredRecord, whyNoOwner } from "
 import type { ReplicaPorts } from "./ports.ts";
 
 /**
- * The intervals of the replica's loop: on the chosen node, on a node with an owner or a service, and after the service
- * was removed.
+ * The intervals of the replica's control loop. The first applies on the node chosen to run the service, the second on
+ * other nodes, and the third once the service was removed.
  */
 const CHOSEN_STEP_MS = 250 * MS;
 const STEP_MS = 2 * SECOND;
@@ -37,7 +37,7 @@ export class Replica {
   readonly follower: Follower;
   owner: Owner | undefined;
   wantsLease: boolean;
-  /** Whether the service may run here. */
+  /** Whether the service may run on this node. */
   mayRun: boolean;
   /** Why this copy may not become the owner, as far as it knows. */
   problem: string | undefined;
@@ -46,13 +46,19 @@ export class Replica {
   #placement: Placement;
   /** Whether the folder is that of an owner, and may have lost writes that were not synced. */
   #hasCrashed: boolean;
-  /** The fence of a worker adopted from the previous agent, for as long as an owner may still confirm its writes. */
+  /**
+   * The fencing token of a worker that survived the agent's restart. It is kept for as long as this node may resume
+   * ownership and confirm that worker's writes.
+   */
   #resumedFence: number | undefined;
   #isVerified = false;
   #verifiedAtMs: number;
-  /** The epoch during which another copy reported a later epoch. The store may not know the later one yet. */
+  /**
+   * The epoch in which this node, as the owner, learned from another copy that a later epoch exists. The store may not
+   * know the later one yet.
+   */
   #supersededEpoch = -1;
-  /** Work on the folder that waits until no owner runs. */
+  /** Pending work on the data folder, such as a restore. It runs once this node has stopped acting as the owner. */
   #task: (() => Promise<void>) | undefined;
   #isClosed = false;
   readonly #woken = new Notifier();
@@ -94,7 +100,7 @@ export class Replica {
         failure = "";
       } catch (error) {
         const { code, message } = toCellError(error);
-        // A store that does not answer changes nothing, and the lease reports it.
+        // An unreachable store is not a fault of this copy, and the lease's renewal reports it.
         if (code === "UNAVAILABLE" || code === "ABORTED") this.wantsLease = this.#placement === "chosen";
         else {
           [this.problem, this.wantsLease, this.mayRun] = [message, false, false];
@@ -207,7 +213,8 @@ export class Replica {
       return this.#placement === "unused" ? await recordDetachment(this.ports, stored) : undefined;
     }
     const { record } = stored;
-    // An outdated or damaged copy may be the last one that is left.
+    // Delete this copy only if live nodes have a complete set of copies without it. Even an outdated or damaged copy
+    // may be the last one.
     const isSurplus = record?.isComplete && record.store === stored.store && record.epoch >= epoch &&
       record.inSync.every((copy) =>
         copy.id !== id && copy.node !== this.ports.nodeId() && this.ports.hasLiveCopy(copy.node)
@@ -253,19 +260,23 @@ export class Replica {
   }
 
   /**
-   * Returns the fence if this node is ready to claim the data. An earlier process has to exit first, unless it was
-   * resumed.
+   * Returns the lease's fencing token if this node is ready to claim the data, or else undefined. A running process of
+   * the service has to exit first, unless it was adopted after an agent restart.
    */
   #fenceToOwn(): number | undefined {
     this.#publish();
     const fence = this.wantsLease ? this.ports.fence() : undefined;
     this.mayRun &&= fence !== undefined;
-    // A late renewal leaves a gap without a fence. The same fence afterwards proves that no other node had the lease.
+    // After a late renewal of the lease, the node briefly has no fencing token. Getting the same token again proves
+    // that no other node had the lease.
     const isResumed = this.mayRun || (this.#isResuming && fence === this.#resumedFence);
     return this.ports.settings() !== undefined && (isResumed || !this.ports.isRunning()) ? fence : undefined;
   }
 
-  /** Acts as the data's owner for as long as placement chooses this node and it holds this fence. */
+  /**
+   * Acts as the data's owner for as long as this node is chosen to run the service and holds the lease with the fencing
+   * token `fence`.
+   */
   async #own({ record, revision }: Claim, fence: number): Promise<void> {
     const { ports, ports: { disk, clock } } = this;
     const { dataId, history, epoch, owner: id } = record;

@@ -9,7 +9,10 @@ export const CACHE_TAG = "CACHEDIR.TAG";
 const CACHE_SIGNATURE = "Signature: 8a477f597d28d172789f06886806bc55";
 const CELL_FILE_OR_CACHE =
   /(?:^|\/)(?:(?:(?:\.[^/]*)?\.here|\.draft-\d+|__pycache__)(?:\/|$)|\.cache\/)|^\.bun\/install\/cache\//;
-/** The gate's journal of events, which no pattern of the user excludes. */
+/**
+ * Matches the database in which a worker stores the events that it has published. It is replicated regardless of the
+ * user's `exclude` patterns.
+ */
 const EVENT_JOURNAL = /^\.cell-events(?:-wal|-journal|-shm)?$/;
 /** The number of lookups after which the matcher is recreated, because it caches every path. */
 const MATCHES_MAX = 10_000;
