@@ -19,7 +19,8 @@ import { APP_MAIN_FILE, appFiles } from "./app_template.ts";
 import { DEFAULT_COMPILER_OPTIONS } from "./check/mod.ts";
 
 /**
- * The text of a new .gitignore. The rest of `.cell` is committed, so that a clone builds while no other service runs.
+ * The text of a new project's .gitignore. `.cell/types` is meant to be committed, so that a clone builds while the
+ * services that it imports are not running.
  */
 const IGNORED = "node_modules/\n.env\n";
 
@@ -80,7 +81,10 @@ async function create(name: string, root: string, template: Template): Promise<C
   }
 }
 
-/** Adds each file to `created` as soon as it exists. */
+/**
+ * Writes a template's files and the editor configuration into `root`. Appends each path to `created` at once, so that
+ * the caller can clean up after a failure.
+ */
 async function writeTemplate(root: string, { files, main }: Template, created: string[]): Promise<CreatedService> {
   const file = join(root, main);
   const kept: string[] = [];
@@ -105,7 +109,8 @@ async function writeTemplate(root: string, { files, main }: Template, created: s
   writeSdkDeclaration(project);
   writeTestDeclaration(project);
   if (!hasInstalledRuntimeTypes(file)) await writeRuntimeTypes(join(typesFolder(project), "node_modules"));
-  // In a shared folder, other users' programs would import this package.
+  // Do not write `node_modules/cell` into a folder that other users can write to, since their programs would import it
+  // too.
   if (!canOthersAddTo(project, usersThatCount(file))) await provideSdk(project, file);
   const configFile = kept.length === 0 ? undefined : configFileOf(file);
   const editor = configFile === undefined

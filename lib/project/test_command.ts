@@ -49,7 +49,10 @@ export async function testCommand(paths: readonly string[], options: readonly st
   };
 }
 
-/** The runner heeds the tsconfig.json by itself, but decorator metadata needs the compiling of `cell run`. */
+/**
+ * Returns the environment variable that makes `cell test` compile sources as `cell run` does, if the project sets
+ * `emitDecoratorMetadata`. Bun's test runner applies the other options of tsconfig.json by itself.
+ */
 function metadataOptions(project: ProjectConfig | undefined): Record<string, string> {
   if (project?.options.emitDecoratorMetadata !== true) return {};
   const { compiler, options, path } = project;

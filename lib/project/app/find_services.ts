@@ -25,7 +25,8 @@ export function findServiceFolders(root: string): string[] {
   try {
     search(root);
   } catch (error) {
-    // A service in an unreadable folder would seem to have left the application, and --prune would remove it.
+    // Fail instead of skipping an unreadable folder. A service in it would seem to have left the application, and
+    // `--prune` would remove it.
     throw new CellError("INVALID_ARGUMENT", `looking for services in ${root}: ${toCellError(error).message}`, {
       cause: error,
     });

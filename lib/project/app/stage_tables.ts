@@ -29,7 +29,8 @@ export function readStageTables(
         throw reader.refused(keys, `the application has no such service.${advice}`);
       }
       checkOverrides(reader, keys);
-      // With a longer path, the stage would get some of production's requests.
+      // Refuse a host name that production uses. Even under another path prefix, the stage would get some of
+      // production's requests.
       const place = [...keys, "http", "hosts"];
       const { hosts } = reader.read({ hosts: { ...CELL_KEYS.http.hosts, path: place.join(".") } });
       const taken = hosts.find((host) => productionHosts.includes(host));

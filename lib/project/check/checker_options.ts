@@ -42,7 +42,7 @@ export function checkerOptions({ compiler, options }: ProjectConfig, source: str
   const { ModuleKind, ModuleResolutionKind, ScriptTarget } = compiler;
   const { baseUrl, module, moduleResolution, target } = options;
   const changed: Record<string, unknown> = Object.fromEntries(UNSET.map((name) => [name, null]));
-  // The declarations of the runtime need not agree with those of the project.
+  // Skip checking declaration files, because Bun's type declarations may conflict with the project's.
   changed["skipLibCheck"] = true;
   if (baseUrl !== undefined) {
     const paths = Object.entries({ "*": ["*"], ...options.paths });
@@ -54,7 +54,7 @@ export function checkerOptions({ compiler, options }: ProjectConfig, source: str
   const isOldModule = module !== undefined && module < ModuleKind.ES2015;
   if (isOldResolution || isOldModule) Object.assign(changed, { module: "preserve", moduleResolution: "bundler" });
   if (target !== undefined && target < ScriptTarget.ES2022) {
-    // The runtime is the target, whatever the project's own build makes.
+    // Check against ESNext, because the code runs on Bun whatever target the project's own build has.
     Object.assign(changed, { target: "esnext", useDefineForClassFields: options.useDefineForClassFields ?? false });
   }
   if (usesTypeScript5(source)) {

@@ -23,7 +23,7 @@ export function modelOf(schema: Schema): Model {
   };
 }
 
-/** The model of the type that a macro is given. */
+/** Builds the code generators' model of the type that a macro is applied to. */
 export function typeModelOf(input: MacroInput, constraints: Constraints = "dropped"): TypeModel {
   const types = typesWithRoot(input);
   const table = new ShapeTable(types, constraints);

@@ -44,7 +44,7 @@ export interface Operation {
   /** The method's name on the wire. */
   readonly name: string;
   readonly doc: Doc;
-  /** The method's index on a server of the same species. */
+  /** The method's index in request frames. It is valid for a server with the same schema fingerprint (species). */
   readonly index: number;
   /** The fingerprint of the method's signature, as 16 hex digits. */
   readonly gene: string;
@@ -58,9 +58,8 @@ export interface Operation {
 }
 
 /**
- * A property, an element of a tuple, or a parameter. It is "optional, or null" if one of `isOptional` and
- * `shape.kind === "nullable"` holds, and "both" if both do. In an optional slot nil is read as absent, unless
- * `takesNil(shape)`.
+ * A property, an element of a tuple, or a parameter. It may be optional (`isOptional`), nullable (`shape.kind ===
+ * "nullable"`), or both. In an optional slot, nil on the wire is read as absent, unless `takesNil(shape)`.
  */
 export interface Slot {
   /** A property's name on the wire, a parameter's name, or `item0` for an element. */
@@ -68,7 +67,10 @@ export interface Slot {
   readonly doc: Doc;
   readonly shape: Shape;
   readonly isOptional: boolean;
-  /** Whether the shape contains the slot's owner by value. Rust then needs a box, and C and Go need a pointer. */
+  /**
+   * Whether the slot's type contains, by value, the struct that the slot belongs to. To break that cycle, Rust needs a
+   * box, and C and Go need a pointer.
+   */
   readonly isIndirect: boolean;
 }
 
@@ -186,7 +188,7 @@ export interface RecursiveShape extends Named {
 export interface UnionShape extends Named {
   readonly kind: "union";
   readonly variants: readonly Variant[];
-  /** The indexes of the candidate variants for each of `ROWS`. */
+  /** For each category of wire value in `ROWS`, the indexes of the variants that such a value may be. */
   readonly byRow: readonly (readonly number[])[];
   readonly mapTests: readonly PlaceTest<string>[];
   /** The tests of list elements, by ascending index. */
@@ -223,9 +225,9 @@ export interface PlaceTest<Place extends string | number = string | number> {
   readonly at: Place;
   /** The expected value, as error messages describe it. */
   readonly expected: string;
-  /** The outcome for a value of the row `string` or `number` that equals one of these. */
+  /** The variants that remain if the tested property or element equals one of these strings or numbers. */
   readonly literals: readonly ({ readonly value: string | number } & Outcome)[];
-  /** The outcome for any other value, for each of `ROWS`. */
+  /** The variants that remain if the tested value is not in `literals`, for each category of wire value in `ROWS`. */
   readonly rows: readonly Outcome[];
 }
 

@@ -16,7 +16,10 @@ export interface Language {
   requiredFileName?(model: Model): string;
   /** Why a client could not be used under a file's name; undefined if it can. */
   fileNameProblem?(fileName: string): string | undefined;
-  /** Whether `existing`, which an earlier release has generated, is as good as `current` although its text differs. */
+  /**
+   * Whether the client source `existing`, which an earlier version of Cell generated, behaves like the newly generated
+   * `current` although its text differs.
+   */
   isEquivalent?(existing: string, current: string): boolean;
   /**
    * Generates the client's file without its header, and with a trailing newline. The output is deterministic. Throws

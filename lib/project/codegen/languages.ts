@@ -13,15 +13,10 @@ import { typescript } from "./typescript/mod.ts";
 /** Every language, in the order of the help. */
 export const LANGUAGES: readonly Language[] = [
   python,
-  //
   go,
-  //
   typescript,
-  //
   rust,
-  //
   java,
-  //
   c,
 ];
 

@@ -23,5 +23,8 @@ export function refuse(message: string): never {
   throw new CellError("INVALID_ARGUMENT", message);
 }
 
-/** Discards the warnings about numbered names. A macro's answer cannot carry warnings, and the file shows the names. */
+/**
+ * A `warn` callback that discards the warnings about clashing identifiers that got a numeric suffix. A macro's result
+ * cannot carry warnings, and the generated file shows the names.
+ */
 export function unreported(): void {}

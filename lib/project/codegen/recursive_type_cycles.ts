@@ -16,8 +16,8 @@ function partsOf(declaration: Declaration): Declaration[] {
 }
 
 /**
- * Returns the slots whose shape contains their owner by value. It finds them as strongly connected components
- * (Kosaraju).
+ * Returns the fields whose type contains, by value, the struct that they belong to. It finds these cycles as strongly
+ * connected components (Kosaraju).
  */
 export function cyclicSlots(declarations: readonly Declaration[]): Slot[] {
   const owners = new Map(declarations.map((declaration) => [declaration, [] as Declaration[]]));

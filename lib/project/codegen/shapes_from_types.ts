@@ -25,7 +25,10 @@ const SCALAR_TEXTS: { readonly [Kind in ScalarKind]?: string } = {
   date: "Date",
 };
 
-/** Whether types that differ only in constraints are one shape ("dropped"), or each a shape with a `source` ("kept"). */
+/**
+ * Whether the generators' model includes constraints such as `@minLength`. With "dropped", types that differ only in
+ * constraints share one shape. With "kept", each gets its own shape, whose `source` has the constraints.
+ */
 export type Constraints = "dropped" | "kept";
 
 /** Converts a schema's types to shapes, creating each shape only once. */

@@ -2,7 +2,7 @@ import { jsonText } from "../../base/mod.ts";
 import { type Decision, type ResolvedType, Row, type Test, type UnionPlan } from "../../schema/mod.ts";
 import { type Literal, type Outcome, type PlaceTest, ROWS, type UnionShape } from "./intermediate_model.ts";
 
-/** A member of a union, and how a reader finds it. */
+/** A member of a union: its type, and the tag by which a decoder recognizes it. */
 export interface Member {
   readonly type: ResolvedType;
   /** The member's tag value, if the union has a common tag property. */
@@ -87,8 +87,8 @@ function testsOf<Place extends string | number>(
 }
 
 /**
- * Returns the "expected" text of a failed test. The tested value may be valid on its own, and only conflict with the
- * rest.
+ * Returns the "expected ..." text for a property or element that rules out all remaining variants of a union. Its value
+ * may be valid on its own, and only conflict with the rest.
  */
 function expectedAt({ at }: Test): string {
   return `a value that goes with the other ${typeof at === "string" ? "properties" : "elements"}`;

@@ -1,4 +1,6 @@
-/** Runs while Cell is built, never in a built Cell: it is imported `with { type: "macro" }`, and by `scripts/npm.ts`. */
+/**
+ * This file runs only at build time: it is imported as a Bun macro (`with { type: "macro" }`), and by `scripts/npm.ts`.
+ */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { bundledForNode } from "../codegen/node_bundle/mod.ts";

@@ -16,26 +16,29 @@ export interface AppliedTag {
   tag: Tag;
   project: string;
   pin: Pin;
-  /** Whether the lock file already had this pin. */
+  /** Whether the lock file already recorded this answer of the macro (its pin). */
   wasPinned: boolean;
   added: AddedProperty[];
-  /** The texts of the files to write, or undefined if the files on disk already match the pin. */
+  /** The texts of the macro's output files, by path. Undefined if the files on disk already match the lock file. */
   texts: { [path: string]: string } | undefined;
 }
 
-/** Supplies the macros' answers, and sets when pinned answers are reused. */
+/** Calls macros for `applyTags`, and controls when the answers recorded in the lock file (pins) are reused instead. */
 export interface AnswerSource {
-  /** Whether to call a macro even if its pin is up to date, and accept a newer answer. */
+  /** Whether to call a macro even if its answer in the lock file is up to date, and accept a newer answer. */
   update: boolean;
   /** Whether to regenerate a file that was changed by hand. */
   force: boolean;
-  /** Calls the macro of a tag that has no usable pin. `why` explains why the pin is not usable. */
+  /**
+   * Calls the macro of an `@expand` tag for which the lock file has no usable answer. `why` gives the reason, for error
+   * messages.
+   */
   ask(tag: Tag, input: MacroInput, why: string): Promise<Answered>;
 }
 
 /**
- * Applies every tag in order, in memory. Throws as `source.ask` and `types.read` do, and if a macro adds a property
- * that already exists.
+ * Applies every `@expand` tag in order, without writing files. Throws as `source.ask` and `types.read` do, and if a
+ * macro adds a property that already exists.
  */
 export async function applyTags(scope: ExpandScope, types: TaggedTypes, source: AnswerSource): Promise<AppliedTag[]> {
   const applied: AppliedTag[] = [];
@@ -63,7 +66,8 @@ async function answerTo(
   const key = { file: relative(project, tag.on.file), type: tag.on.name, macro: tag.macro };
   const digest = digestOf(JSON.stringify(input));
   const earlier = pins.filter(({ file, type, macro }) => file === key.file && type === key.type && macro === key.macro);
-  // The file's path is no part of the input, so a type that has moved finds its pin.
+  // Match recorded answers by macro and input, not by path, so that a type that has moved to another file reuses its
+  // answer.
   const pinned = [...earlier, ...pins].filter((pin) => pin.macro === key.macro && pin.input === digest);
   const fitting = pinned.find((pin) => unfitFile(project, pin) === undefined);
   if (fitting !== undefined && !update) {

@@ -3,13 +3,13 @@ import { pinsFit } from "./lock_freshness_cache.ts";
 
 /** The options of `expand`. */
 export interface ExpandOptions {
-  /** Calls every macro even if its pin is up to date, and accepts newer answers. @default false */
+  /** Calls every macro even if its answer in the lock file is up to date, and accepts newer answers. @default false */
   update?: boolean;
   /** Replaces files that a user wrote or changed. @default false */
   force?: boolean;
   /**
-   * Whether the expansion is part of another command. An invalid tag without a pin may then be prose, and only gets a
-   * warning. @default false
+   * Whether the expansion runs as part of a command other than `cell expand`. An invalid `@expand` tag that is not in
+   * the lock file then only gets a warning, since it may be ordinary comment text. @default false
    */
   isImplied?: boolean;
 }
@@ -25,8 +25,8 @@ export async function expand(files: readonly string[], options: ExpandOptions = 
 }
 
 /**
- * Checks that the pins are up to date, and returns warnings. Otherwise throws FAILED_PRECONDITION, which names `cell
- * expand`. Calls no macro and changes no file of the project.
+ * Checks that the macro answers in the lock file (pins) are up to date for these files, and returns warnings. Otherwise
+ * throws FAILED_PRECONDITION, which names `cell expand`. Calls no macro and changes no file of the project.
  */
 export async function verifyPins(files: readonly string[]): Promise<string[]> {
   if (pinsFit(files)) return [];

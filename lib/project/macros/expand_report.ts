@@ -20,8 +20,8 @@ export interface ExpandReport {
 }
 
 /**
- * Formats a report with a line for each changed file, and no lines if nothing changed. A macro's line also covers its
- * pin and the declaration of its properties.
+ * Formats the output of `cell expand`: a line for each changed file, and no lines if nothing changed. If a macro has a
+ * line, the lock file and the declaration file that it changed get none.
  */
 export function reportLines({ expanded, written, removed }: ExpandReport): string[] {
   const told = new Set(expanded.flatMap(({ file, properties, files }) => [

@@ -28,13 +28,15 @@ export interface Pin {
   question: MacroInput;
 }
 
-/** The digest of a source file's declaration. */
+/** An entry of the lock file: the digest of the declaration file that `cell expand` generated for the source `file`. */
 export interface DeclarationPin {
   file: string;
   declaration: string;
 }
 
-/** The content of `.cell/expand.lock`. After a merge it holds the pins of both sides. */
+/**
+ * The content of `.cell/expand.lock`. After a git merge it may hold the recorded macro answers (pins) of both branches.
+ */
 export interface ExpandLock {
   pins: Pin[];
   declarations: DeclarationPin[];
@@ -67,7 +69,9 @@ export function readLock(project: string, force: boolean): ExpandLock {
   return lock;
 }
 
-/** The text of a lock, one sorted line for each pin; undefined if it has none. */
+/**
+ * Serializes `.cell/expand.lock`, with one sorted line for each entry. Returns undefined if it records no macro answer.
+ */
 export function lockText({ pins, declarations }: ExpandLock): string | undefined {
   if (pins.length === 0) return undefined;
   const lines = new Set([...pins, ...declarations].map((entry) => JSON.stringify(entry)));

@@ -6,7 +6,10 @@ import { projectRootOf, realPath } from "../../host/file_trust/mod.ts";
 import { digestOf, digestOfFile, notePath } from "./text_digest.ts";
 import { isPlainlyUntagged } from "./tag_prescan.ts";
 
-/** The state of the disk when a file's pins were last found to be up to date. */
+/**
+ * The state of the disk when a file's macro expansions were last found to be up to date. It is cached so that the next
+ * check needs no compiler.
+ */
 export interface FitStamp {
   /** The digest of each file that was involved; null for one that was not there. */
   digests: [path: string, digest: string | null][];
@@ -16,7 +19,10 @@ export interface FitStamp {
   projects: [file: string, project: string][];
 }
 
-/** Whether the files have no tags, or their pins are known to be up to date. Loads no compiler and calls no macro. */
+/**
+ * Whether the files have no `@expand` tags, or the cache shows that their expansions are up to date. Loads no compiler
+ * and calls no macro.
+ */
 export function pinsFit(files: readonly string[]): boolean {
   return files.every((file) => {
     try {
@@ -35,7 +41,10 @@ function isCurrent(stamp: FitStamp | undefined): boolean {
     !stamp.absent.some((path) => existsSync(path));
 }
 
-/** Caches that a file's pins are up to date. Write errors are ignored, since a missing stamp only costs time. */
+/**
+ * Records in the cache that a file's macro expansions are up to date. Write errors are ignored, since a missing entry
+ * only costs time.
+ */
 export function storeStamp(file: string, stamp: FitStamp): void {
   const path = stampPath(file);
   const body = JSON.stringify(stamp);
@@ -48,7 +57,10 @@ export function storeStamp(file: string, stamp: FitStamp): void {
   }
 }
 
-/** Reads a file's stamp. Returns undefined if it is missing, damaged, or from another version. */
+/**
+ * Reads the cached `FitStamp` of a source file. Returns undefined if it is missing, damaged, or from another version of
+ * Cell.
+ */
 function readStamp(file: string): FitStamp | undefined {
   const path = stampPath(file);
   if (!existsSync(path)) return undefined;

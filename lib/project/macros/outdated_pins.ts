@@ -4,7 +4,7 @@ import type { Pin } from "./lock_file.ts";
 import { digestOf } from "./text_digest.ts";
 import type { Answered } from "./macro_caller.ts";
 
-/** An answer as a pin holds it. */
+/** A macro's answer as the lock file records it, with digests instead of the files' texts. */
 export type PinnedAnswer = Pick<Pin, "properties" | "files">;
 
 /** The answer with a digest in place of each file's text. */
@@ -18,8 +18,9 @@ export function isSameAnswer(a: PinnedAnswer, b: PinnedAnswer): boolean {
 }
 
 /**
- * Returns a pin whose answer the macro no longer gives. It repeats the inputs of the pins that the new pin `fresh`
- * would replace, or else the input of one other pin. Throws as `ask` does, unless the macro rejects the input.
+ * Detects that a macro has changed: returns a recorded answer (pin) that the macro no longer gives for the same input.
+ * It tests the pins that the new pin `fresh` would replace, or else one other pin of the macro. Throws as `ask` does,
+ * unless the macro rejects the input.
  */
 export async function outdatedPin(
   fresh: Pin,

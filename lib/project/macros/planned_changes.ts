@@ -18,7 +18,10 @@ export interface ProjectPlan {
   project: string;
   /** The changes in order: removals first, and the lock file last. */
   changes: Change[];
-  /** The expected digest of each file of the tags in scope after the changes. Null for a file that must not exist. */
+  /**
+   * The digest that each generated file of the expanded tags will have after the changes. Null for a file that must not
+   * exist.
+   */
   digests: [path: string, digest: string | null][];
   warnings: string[];
 }
@@ -26,7 +29,10 @@ export interface ProjectPlan {
 /** The options of `planChanges`, on conflicting and obsolete files. */
 export interface PlanOptions {
   force: boolean;
-  /** Whether to also drop the pins of deleted sources, which concern no file in scope. */
+  /**
+   * Whether to also drop the lock file's entries for deleted source files, which are not among the files being
+   * expanded.
+   */
   tidy: boolean;
 }
 
@@ -120,7 +126,8 @@ class Planner {
     if (isSource(path, current)) {
       return "that is a source file, which no macro replaces. Move it, or let the macro write elsewhere";
     }
-    // The macro's own pins were verified by calling it. The pins of other macros may be forged.
+    // Trust only this macro's entries in the lock file, which were verified by calling it. The entries of other macros
+    // may be forged.
     const isGenerated = this.#claimsOf(path, current).some((pin) => pin.macro === macro) ||
       wasWrittenHere(whole, current);
     if (this.force || isGenerated || digestOf(current) === digest) return undefined;
@@ -160,7 +167,7 @@ class Planner {
     return this.#old.pins.some(({ files }) => Object.hasOwn(files, path));
   }
 
-  /** Returns the pins that record this text as their output at `path`. */
+  /** Returns the lock file's entries that record this text as a macro's output at `path`. */
   #claimsOf(path: string, text: string): Pin[] {
     const digest = digestOf(text);
     return this.#old.pins.filter(({ files }) => files[path] === digest);

@@ -9,8 +9,8 @@ import type { ProjectPlan } from "./planned_changes.ts";
 import type { TaggedTypes } from "./tagged_type_reader.ts";
 
 /**
- * Caches that the pins are up to date. It records the files as the comparison saw them, since a source may have been
- * saved since.
+ * Records in the cache that the files' macro expansions are up to date. It uses the texts that the check read, since a
+ * source may have been saved since.
  */
 export function recordStamp(
   files: readonly string[],

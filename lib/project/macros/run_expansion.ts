@@ -49,13 +49,19 @@ export async function runExpansion(named: readonly string[], options: ExpandOpti
   return report;
 }
 
-/** Extends the error for a missing macro with the reason why its pin is not usable. */
+/**
+ * Extends the error for an unavailable macro with `why`, the reason why its answer in the lock file cannot be used
+ * instead.
+ */
 function withReason(error: unknown, why: string): unknown {
   const isMissing = error instanceof CellError && ["NOT_FOUND", "UNAVAILABLE"].includes(error.code);
   return isMissing ? new CellError(error.code, `${error.message}\nThe macro is needed, because ${why}.`) : error;
 }
 
-/** A warning for each built-in macro that has written its model before a later tag added to the type. */
+/**
+ * Returns a warning for each built-in `codegen` macro whose generated file lacks properties, because a later tag on the
+ * same type adds them.
+ */
 function earlyModels(applied: readonly AppliedTag[]): string[] {
   return applied.flatMap(({ tag, wasPinned }, index) => {
     const later = applied.slice(index + 1).filter((other) =>

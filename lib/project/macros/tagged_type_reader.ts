@@ -133,7 +133,10 @@ function unsendable(tag: Tag, own: readonly AddedProperty[], { path, message, hi
   return tagError(tag, `${tag.macro} adds ${texts} to ${tag.on.name}, which cannot be sent: ${why}`);
 }
 
-/** Rewrites the schema reader's problems without the probe's names and lines, which the user did not write. */
+/**
+ * Rewrites the schema reader's problems so that they do not mention the probe: the synthetic function that Cell adds to
+ * read a tagged type.
+ */
 function withoutProbe(tag: Tag, text: string, { problems: all }: SchemaErrors): Error {
   const { file, name } = tag.on;
   const lines = text.split("\n").length;

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { errorCode, textEncodingOf } from "../../base/mod.ts";
 import { cacheDirectory } from "../../host/home/mod.ts";
 
-/** The path of the lock file with the pins, relative to a project. */
+/** The path of the lock file that records the macros' answers, relative to a project. */
 export const LOCK_FILE = join(".cell", "expand.lock");
 
 /** Normalizes text by removing the byte-order mark and converting CRLF to LF. */
@@ -35,7 +35,10 @@ export function digestOfFile(path: string): string | null {
   return text === undefined ? null : digestOf(text);
 }
 
-/** Returns the cache file that holds this kind of record about a real path. */
+/**
+ * Returns the path of the cache file in which `cell expand` keeps a record about `path`: its freshness stamp, its write
+ * journal, or the digest of the text last written there. `path` must have its links resolved.
+ */
 export function notePath(kind: "stamp" | "journal" | "written", path: string): string {
   return join(cacheDirectory(), "expanded", `${digestOf(path).slice(0, 32)}.${kind}`);
 }

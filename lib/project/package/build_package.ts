@@ -24,16 +24,25 @@ export interface BuildOptions {
   stage?: BuildStage | undefined;
   /** See `RunOptions.schemaCommand`. */
   schemaCommand?: readonly string[];
-  /** A command that calls `runTrial` and supports `TRIAL_LAUNCHER`. Without it, npm packages are not test-loaded. */
+  /**
+   * The command line of the child process that test-loads the service's npm packages. It must call `runTrial` and
+   * support `TRIAL_LAUNCHER`. Without it, npm packages are not test-loaded.
+   */
   trialCommand?: readonly string[];
-  /** The package is for the registry, so its trial gets the sandbox of an installed service. @default false */
+  /**
+   * Whether the package is built for the registry. Its npm packages are then test-loaded in the sandbox of an installed
+   * service. @default false
+   */
   isPublished?: boolean;
   /**
-   * A command that calls `serveMacroRun`. Without it, calling a Bun macro is an error. Apart from macros and the trial,
-   * a build runs none of the source's code.
+   * The command line of the child process that runs Bun macros. It must call `serveMacroRun`. Without it, calling a Bun
+   * macro is an error. A build runs none of the source's code, except for macros and the test load of npm packages.
    */
   macroCommand?: readonly string[];
-  /** The absolute paths of files that an earlier trial found. An unbundled package includes them. @default [] */
+  /**
+   * The absolute paths of the files that npm packages opened during an earlier test load. An unbundled package includes
+   * them. @default []
+   */
   opened?: readonly string[];
   /** Gives a source without a `cell.toml` the access list and the sandbox of its service's current release. */
   guardsOf?: (service: string) => Promise<Pick<ServiceConfig, "allow" | "capsid">>;
@@ -117,7 +126,10 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
   };
 }
 
-/** The notes for an entry without methods. */
+/**
+ * Returns the note that an entry file without exported methods will run as a plain program. There is none with
+ * `[cell.http]`.
+ */
 function programNotes(file: string, config: ServiceConfig): string[] {
   const { http, isTcp } = programSettings(config);
   if (http !== undefined) return [];
@@ -201,7 +213,7 @@ async function consistentSource(
       macroCommand,
       opened,
     });
-    // Unless something has changed this is answered from the cache.
+    // Read the schema again to detect an edit during the build. Without an edit, it comes from the cache.
     const later = await readSourceSchema(file, name, schemaCommand);
     if (isSame(source, later)) return { source, code };
     source = later;

@@ -6,11 +6,14 @@ import { type Refusal, refuseForeignCode } from "../../host/file_trust/mod.ts";
 import { markSandboxed, SANDBOX_VARIABLE } from "../../host/home/mod.ts";
 import { scopeOwnSignals } from "../../host/sys/mod.ts";
 
-/** The argument that makes the trial's command call `launchConfined` with the remaining arguments. */
+/**
+ * The argument of `cell __trial`, the command that test-loads npm packages, that makes it start a sandbox: it calls
+ * `launchConfined` with the remaining arguments.
+ */
 export const TRIAL_LAUNCHER = "confine";
 /**
- * The service name of a sandboxed trial. No real service has it, so the agent and the services grant the trial no
- * identity.
+ * The service name of the sandboxed process that test-loads npm packages. No real service has it, so the agent and the
+ * services grant that process no identity.
  */
 const NO_SERVICE = "";
 
@@ -24,19 +27,19 @@ export interface TrialImport {
   readonly addons: readonly string[];
 }
 
-/** The imports that a trial loads. */
+/** The npm imports to test-load in a child process (a trial). */
 export interface TrialRequest {
   /** The service's file. It is not run. */
   readonly source: string;
   readonly imports: readonly TrialImport[];
 }
 
-/** The content of `orders.json` in a trial's folder. */
+/** The content of `orders.json`, the input of the child process that test-loads npm packages. */
 export interface TrialOrders extends TrialRequest {
   readonly refusals: readonly Refusal[];
 }
 
-/** The result of a trial, stored as `report.json` in its folder. */
+/** The result of test-loading npm packages, which the child process writes to `report.json`. */
 export interface TrialReport {
   /** For each import that was finished: why it failed, or null. */
   readonly failures: readonly (TrialFailure | null)[];
@@ -49,7 +52,10 @@ export interface TrialReport {
 /** Why a package does not load. */
 export interface TrialFailure {
   readonly message: string;
-  /** Whether a module or an addon is missing or unusable. Other failures may be due to the trial's empty environment. */
+  /**
+   * Whether the npm package would certainly fail when deployed, because a module or an addon is missing or unusable.
+   * Other failures may be due to the empty environment of the test load.
+   */
   readonly isCertain: boolean;
 }
 
@@ -59,8 +65,8 @@ const CERTAIN =
   /MODULE_NOT_FOUND|ERR_DLOPEN_FAILED|Cannot find (?:module|package)|native (?:build|binding)|bindings file/i;
 
 /**
- * The child process's side of a trial: loads the npm packages that the request in `folder` names, and writes a report
- * there.
+ * Test-loads the npm packages that `orders.json` in `folder` names, and writes `report.json` there. It runs in a child
+ * process of the build.
  */
 export async function runTrial(folder: string, sdk: object): Promise<void> {
   const { source, imports, refusals } = JSON.parse(readFileSync(join(folder, "orders.json"), "utf8")) as TrialOrders;

@@ -78,7 +78,10 @@ export function needsTree(config: ServiceConfig, graph: ImportGraph): boolean {
     graph.files.some((input) => locationDependence(input) !== undefined) || renamesOwnCode(graph);
 }
 
-/** Returns a warning for each call of a Bun macro. A tree holds the source, so there the macros run at every start. */
+/**
+ * Returns a warning for each call of a Bun macro. An unbundled package (a tree) contains the source, so its macros run
+ * again at every start.
+ */
 function macroWarnings({ macros }: ImportGraph, { tree }: PackedCode): string[] {
   const what = tree === undefined
     ? "a macro has run here. Anything that it read of clock, environment or files is now part of the package"

@@ -132,7 +132,10 @@ function testCode({ at, expected, literals, rows }: PlaceTest): string {
   ]);
 }
 
-/** Generates an array with an element for each row of a union's table. Rows without variants are omitted. */
+/**
+ * Generates a C array for decoding a union, with an element for each category of wire value (`ROWS`). Categories that
+ * match no variant are omitted.
+ */
 function byRows(member: string, rows: readonly (string | false)[]): Lines {
   return rows.some((row) => row) &&
     block(`.${member} =`, rows.map((row, index) => row && `[${index}] = ${row},`), "},");

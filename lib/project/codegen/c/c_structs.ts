@@ -64,7 +64,7 @@ export function typeDeclarations(model: Declarations, types: CTypes): Lines {
   return [
     structs.length > 0 && ["", structs.map(({ name }) => `typedef struct ${name} ${name};`)],
     enums.map((code) => ["", code]),
-    // C has no struct without members.
+    // Give an empty struct a dummy member, because C does not allow a struct without members.
     structs.map((
       { name, body, doc },
     ) => ["", doc && documented(doc), block(`struct ${name}`, lines(body) || "cell_unit unused;", "};")]),

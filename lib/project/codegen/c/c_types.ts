@@ -35,7 +35,9 @@ const SCALAR_TYPES: Readonly<Record<string, string>> = {
   f64: "double",
 };
 
-/** The members of a struct that hold a slot. */
+/**
+ * The members of a generated C struct that represent one property or tuple element (a slot): its value and its flags.
+ */
 export interface Member {
   readonly slot: Slot;
   /** The value's shape, without nullability. */
@@ -116,7 +118,7 @@ export class CTypes {
     });
   }
 
-  /** The members for the slots of one struct. */
+  /** Returns the C struct members for the properties or tuple elements `slots`. Their names avoid those in `taken`. */
   members(slots: readonly Slot[], taken: readonly string[]): Member[] {
     const values = this.localNames(slots, taken);
     const flags = new Scope(new Set([...values, ...taken]), this.#warn);
@@ -166,12 +168,12 @@ function wordsOf(shape: Shape): string {
   return SCALAR_TYPES[shape.kind]?.replace("cell_", "") ?? shape.kind;
 }
 
-/** The list that holds the rest of a tuple or of the arguments. */
+/** Returns the shape of a list of `items`, which holds a tuple's rest elements or a method's rest arguments. */
 export function listOf(items: Shape): ListShape {
   return { kind: "list", id: -1, text: "an array", items };
 }
 
-/** The one slot of the struct for a nullable value. */
+/** Returns the only field, `value`, of the C struct that wraps a nullable value. */
 export function nullableSlot(shape: Shape): Slot {
   return { name: "value", doc: { lines: [] }, shape, isOptional: false, isIndirect: false };
 }

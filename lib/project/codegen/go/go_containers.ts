@@ -1,4 +1,7 @@
-/** A model's lists, maps and bytes have types of their own, because `encoding/json` writes a plain nil one as null. */
+/**
+ * The Go source of the list, map and byte types that the `codegen.go` macro uses. They are needed because
+ * `encoding/json` writes a plain nil slice or map as null.
+ */
 export const CONTAINERS: Readonly<Record<string, string>> = {
   ListOf: `// ListOf is a slice that JSON always has as an array.
 type ListOf[T any] []T

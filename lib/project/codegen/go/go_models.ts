@@ -82,7 +82,7 @@ function jsonTag({ name, isOptional }: Slot, type: string, owner: string): strin
   return `\`json:"${[name, ...options].join(",")}${name === "-" && options.length === 0 ? "," : ""}"\``;
 }
 
-/** The types of `SUPPORT` that the code uses, under this file's names. */
+/** Returns the Go source of the helper types (`SUPPORT`) that `code` uses, with this file's prefix on their names. */
 function supportFor(code: string, { prefix }: GoNames): string[] {
   const between = (first: string, next: string): string => {
     const start = RUNTIME_TEXT.indexOf(first);

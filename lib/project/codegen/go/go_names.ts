@@ -23,10 +23,13 @@ const RESERVED_METHODS = ("Close Connect GobDecode GobEncode MarshalJSON Marshal
 /** The identifiers that the body of a generated method uses, apart from the package's names. */
 const RESERVED_PARAMETERS = "c ctx args elements nil true false int8 int16 int32 uint8 uint16 uint32".split(" ");
 
-/** The types that a model's declarations use, and their constructors. */
+/** The names of the helper types and constructors that generated Go declarations use. */
 export const SUPPORT: readonly string[] = ["Maybe", "MapEntry", "Some", "Null", ...Object.keys(CONTAINERS)];
 
-/** Whether a slot needs a struct field. A required slot with only one possible value does not. */
+/**
+ * Whether a property or tuple element needs a field in its Go struct. A required one with only one possible value does
+ * not.
+ */
 export function hasField({ isOptional, shape }: Slot): boolean {
   return isOptional || (shape.kind !== "constant" && shape.kind !== "nil");
 }
@@ -82,7 +85,10 @@ export class GoNames {
     }
   }
 
-  /** The slots that have a field. A client's codec writes a literal by itself; `encoding/json` needs a field for it. */
+  /**
+   * Returns the properties or tuple elements that get a field in the Go struct. A constant gets none in a client, whose
+   * codec writes it, but needs one in a macro's output, for `encoding/json`.
+   */
   fieldsOf({ fields }: ObjectShape | TupleShape): Slot[] {
     return fields.filter((slot) => hasField(slot) || (!this.isClient && slot.shape.kind === "constant"));
   }

@@ -63,7 +63,10 @@ function contained(plain: Spelling, container: string, { isClient, prefix }: GoN
   return isClient ? plain : { ...plain, type: prefix + container, bare: plain.type, isNilable };
 }
 
-/** Whether a recursive type of a model writes its nil as an empty list or map. */
+/**
+ * Whether a shape is a recursive list or map in a macro's output, whose nil value must be written to JSON as an empty
+ * list or map.
+ */
 export function isRecursiveContainer(shape: Shape, names: GoNames): boolean {
   return !names.isClient && shape.kind === "recursive" && ["list", "map"].includes(shape.of.kind);
 }
@@ -163,13 +166,16 @@ export function untypedLiteral(value: Literal): string {
   return typeof value === "string" ? quoted(value) : String(value);
 }
 
-/** A literal as the runtime's tables hold it. */
+/**
+ * Returns the Go expression for a literal in the codec tables, where numbers are `float64` and bigints are
+ * `bigLiteral`.
+ */
 export function wireLiteral(value: Literal): string {
   if (typeof value === "bigint") return `bigLiteral("${value}")`;
   return typeof value === "number" ? `float64(${value})` : untypedLiteral(value);
 }
 
-/** The only value of a shape that needs no field. */
+/** Returns the Go expression for the only possible value of a constant or nil shape. */
 export function onlyValue(shape: Shape): string {
   return shape.kind === "constant" ? untypedLiteral(shape.value) : "struct{}{}";
 }

@@ -22,7 +22,10 @@ interface Component extends SlotSpelling {
   readonly lines: readonly string[];
 }
 
-/** Whether a slot needs a record component. A required slot with only one possible value does not. */
+/**
+ * Whether a property or tuple element needs a component in its Java record. A required one with only one possible value
+ * does not.
+ */
 function hasComponent({ isOptional, shape }: Slot): boolean {
   return isOptional || (shape.kind !== "constant" && shape.kind !== "nil");
 }
@@ -135,7 +138,10 @@ function conveniences(record: string, components: readonly Component[]): Lines {
   );
 }
 
-/** A record around one value: a variant that is no record itself, or a list or map that contains itself. */
+/**
+ * Generates a Java record that wraps one value. It is used for a union variant that is not a record itself, and for a
+ * list or map that contains itself.
+ */
 export function wrapperType(name: string, doc: Doc, { type, codec }: Spelling, unions: readonly string[]): JavaType {
   return {
     name,

@@ -5,7 +5,7 @@ import support from "./pydantic_support.py" with { type: "text" };
 import { PydanticTypes } from "./pydantic_types.ts";
 import { MODULE_NAMES, PYTHON_FILES, pythonModule, wordsIn } from "./python_module.ts";
 
-/** The builtins with a capital that the support code uses. */
+/** The capitalized Python builtins that the generated helper code uses, and that a generated class must not shadow. */
 const BUILTINS = ["OverflowError", "ValueError"];
 
 /**

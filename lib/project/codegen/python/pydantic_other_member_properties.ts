@@ -1,6 +1,9 @@
 import type { Literal, ObjectShape, Shape, UnionShape } from "../intermediate_model.ts";
 
-/** Maps each object of a union to the properties that it would drop: those that only overlapping objects declare. */
+/**
+ * Maps each object variant of a union to the properties that Pydantic would drop if it chose that variant. These are
+ * the properties that only other variants declare, if no literal tag tells those variants apart from it.
+ */
 export function otherMemberProperties({ variants }: UnionShape): Map<ObjectShape, string[]> {
   const objects = variants.map(({ shape }) => shape).filter((shape) => shape.kind === "object");
   const foreign = new Map<ObjectShape, string[]>();

@@ -30,7 +30,10 @@ const BASE_MODEL_NAMES = `
 /** The kinds that JSON encodes as a string or a number. A union tries them last, in the same order as `cell call`. */
 const CONVERTED = ["i64", "u64", "bigint", "date", "bytes"];
 
-/** The annotations of a Python client, with constraints, and with conversions from and to the JSON of `cell call`. */
+/**
+ * Generates Pydantic type annotations. They extend those of a Python client with constraints, and with conversions from
+ * and to the JSON of `cell call`.
+ */
 export class PydanticTypes extends PythonTypes {
   #reserved: ReadonlySet<string> | undefined;
 

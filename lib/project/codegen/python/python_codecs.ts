@@ -11,7 +11,7 @@ import {
 } from "../intermediate_model.ts";
 import { hexString, listed, literal } from "./python_syntax.ts";
 
-/** The runtime's names for `ROWS`. */
+/** The Python runtime's constants for the categories of wire values, in the order of `ROWS`. */
 const ROW_NAMES = "_ABSENT _NONE _FALSE _TRUE _NUMBER _LONG _TEXT _BINARY _TIME _LIST _MAP".split(" ");
 
 const CLASSES = { list: "_List", map: "_Map", object: "_Object", tuple: "_Tuple", union: "_Union" } as const;
@@ -119,7 +119,7 @@ function test({ at, expected, literals, rows }: PlaceTest): string {
   );
 }
 
-/** The name of the runtime's object for a method. */
+/** Returns the name of the generated Python variable that describes a method to the runtime, such as `_M0`. */
 export function methodObject({ index }: Operation): string {
   return `_M${index}`;
 }

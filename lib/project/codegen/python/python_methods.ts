@@ -22,7 +22,10 @@ interface Signature {
   /** The name of the stream parameter. */
   readonly items?: string | undefined;
   readonly described: (readonly [name: string, slot: Slot])[];
-  /** Dict entries that give the keyword argument for each wire name that is not valid as one. */
+  /**
+   * The source of Python dict entries that map property names to keyword arguments, for the names that are not valid as
+   * keywords.
+   */
   readonly renamed?: string[];
 }
 
@@ -139,6 +142,7 @@ function keywordsOf({ params: [only, ...others] }: Operation): ObjectShape | und
   if (only?.form !== "single" || others.length > 0) return undefined;
   const { shape, isOptional } = only;
   if (shape.kind !== "object" || shape.index !== undefined) return undefined;
-  // Without a keyword to give, an optional object could never be sent.
+  // Do not use keywords for an optional object that has only constant properties. The caller would have no keyword to
+  // pass, so the object could never be sent.
   return isOptional && !shape.fields.some(isChosen) ? undefined : shape;
 }

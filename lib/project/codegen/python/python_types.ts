@@ -77,7 +77,8 @@ export class PythonTypes {
     switch (shape.kind) {
       case "object": {
         if (shape.index === undefined) return this.#typedDict(shape, name);
-        // Before Python 3.15 a TypedDict cannot have further keys.
+        // Use a plain dict for an object with an index signature. Before Python 3.15, a TypedDict cannot have
+        // undeclared keys.
         const isUniform = shape.fields.every((field) => field.shape === shape.index);
         return alias("dict[", ["str", isUniform ? this.quoted(shape.index) : "Any"], "]");
       }

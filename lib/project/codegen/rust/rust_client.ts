@@ -93,7 +93,7 @@ function parameterType({ shape, form, isOptional }: Parameter, types: RustTypes)
   return isOptional ? `Option<${borrowed(shape, types)}>` : borrowed(shape, types);
 }
 
-/** The call of the runtime's `Elements` that writes an argument. */
+/** Returns the Rust call that encodes one argument, a method of the runtime's `Elements`. */
 function argumentCode({ shape, form, isOptional }: Parameter, name: string, types: RustTypes): string {
   if (form === "stream") return "optional::<()>(None)";
   if (form === "rest") return `rest::<${types.codec(shape)}>(${name})`;

@@ -5,18 +5,18 @@ import { block, documented, literalCode, quoted } from "./rust_syntax.ts";
 import type { NamedShape, RustTypes } from "./rust_types.ts";
 import { unionDeclaration } from "./rust_union.ts";
 
-/** The code for a named shape. */
+/** The generated Rust code for one named type: its declaration and its codec. */
 export interface RustDeclaration {
   /** The public declaration of the type. */
   readonly type: string;
-  /** The bodies of `Codec::write`, which has `w` and `value`, and of `Codec::read`, which has `r`. */
+  /** The Rust bodies of `Codec::write(w, value)` and `Codec::read(r)`. */
   readonly write: Lines;
   readonly read: Lines;
   /** Further items that only the codec needs. */
   readonly support?: Lines;
 }
 
-/** The code for any named shape. */
+/** Generates the Rust declaration and codec of a named type. */
 export function declarationOf(shape: NamedShape, types: RustTypes): RustDeclaration {
   switch (shape.kind) {
     case "object":

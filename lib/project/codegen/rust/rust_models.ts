@@ -7,7 +7,10 @@ import { declarationOf } from "./rust_declaration.ts";
 import { ALLOWED, ALLOWED_OF_SCHEMA, block, KEYWORDS } from "./rust_syntax.ts";
 import { RustTypes } from "./rust_types.ts";
 
-/** The runtime's declaration of `unknown`, without its methods. */
+/**
+ * The Rust source of the enum `Value`, which represents TypeScript's `unknown`. It is taken from the client runtime,
+ * without its methods.
+ */
 const VALUE = `/// Anything that can cross the wire.\n${/^#\[derive.*\npub enum Value \{[^]*?^\}/m.exec(value)![0]}`;
 
 /** The file names that are special to Cargo. */

@@ -3,7 +3,10 @@ import { type Lines, lines } from "../source_lines.ts";
 import { block, documented, literalCode, quoted } from "./rust_syntax.ts";
 import type { RustTypes } from "./rust_types.ts";
 
-/** The only value that a required property can have. Such a property has no field. */
+/**
+ * Returns the value of a required property that can have only one value, or else undefined. Such a property gets no
+ * field in the Rust struct.
+ */
 function fixedValue({ shape, isOptional }: Slot): Literal | null | undefined {
   return isOptional ? undefined : shape.kind === "constant" ? shape.value : shape.kind === "nil" ? null : undefined;
 }

@@ -34,7 +34,7 @@ export function byteString(bytes: Uint8Array): string {
   return `b"${rows.join("\\\n    ")}"`;
 }
 
-/** A `Literal` of the runtime. */
+/** Returns the Rust expression for a literal, as a variant of the client runtime's enum `Literal`. */
 export function literalCode(value: Literal | null): string {
   if (value === null) return "rt::Literal::Nil";
   if (typeof value === "string") return `rt::Literal::Text(${quoted(value)})`;
@@ -66,10 +66,7 @@ export function documented({ lines: text, deprecated }: Doc): Lines {
   ];
 }
 
-/**
- * The lints to allow in generated code, of which a program uses only a part. `cargo fmt` must leave the file as
- * `--check` expects it.
- */
+/** The Rust lints to silence in generated code, since a program uses only a part of that code. */
 export const ALLOWED = "dead_code, unused_imports, unreachable_pub, clippy::all, clippy::pedantic, clippy::nursery";
 /** The lints to allow because names, descriptions and deprecations come from the schema. */
 export const ALLOWED_OF_SCHEMA =

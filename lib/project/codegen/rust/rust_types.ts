@@ -16,7 +16,10 @@ const TAKEN_TYPES = ("Call CellError ClientOptions Code Stream Value BTreeMap Bo
   "Clone Copy Drop From Into Iterator None Ok Option Result Self Send Some String Sync SystemTime Vec METHODS SERVICE")
   .split(" ");
 
-/** The standard library compares and prints tuples up to this length. */
+/**
+ * The maximum length of a native Rust tuple. The standard library implements comparison and `Debug` only up to this
+ * length.
+ */
 const TUPLE_LENGTH_MAX = 12;
 
 const SCALAR_TYPES: Readonly<Record<string, string>> = {
@@ -124,7 +127,8 @@ export class RustTypes {
   }
 
   /**
-   * Returns the codec that reads a slot, and the suffix that converts an `Option` of its result to the slot's value.
+   * Returns the Rust codec that reads a property or tuple element, and the code to append to an `Option` of its result
+   * to get the field's value.
    */
   slotReader({ shape, isOptional, isIndirect }: Slot): { codec: string; suffix: string } {
     const codec = this.codec(shape, isIndirect);

@@ -62,7 +62,10 @@ const parseIdleOption = (text: string): number => {
   }
   return parseValue(IDLE_TIME, text);
 };
-/** More than one core needs the percent sign: a bare 60 is meant as 60 %. */
+/**
+ * The value type of `cpu_target`. A value above 1 needs a percent sign, because a user who writes a bare 60 means 60 %
+ * and not 60 cores.
+ */
 const CPU_TARGET = scalingRule("cpuTarget", (value) => {
   const share = typeof value === "string" ? parsePercentage(value) : numberIn(value);
   return share !== undefined && (share <= 1 || String(value).includes("%")) ? share : undefined;
@@ -78,7 +81,10 @@ const INJECTED_DELAY = refined(
   { expected: 'a duration in quotes such as "200ms", of at most 10 minutes', read: durationOrZero },
   (delayMs) => [delayMs].find(ROUTING_RULES.injectDelayMs.holds),
 );
-/** Each path is a mount, which costs every start some time. */
+/**
+ * The value type of a list of paths that a sandbox exposes. It is limited because each path is a mount, which slows
+ * every start.
+ */
 const PATHS = listOf(text("a list of at most 100 paths in quotes", () => true), 100);
 const MEMORY = between(
   32 * MIB,
@@ -86,7 +92,10 @@ const MEMORY = between(
   "a size in quotes of at least 32MB, which an idle worker needs",
   fromText(parseSizeBytes),
 );
-/** The kernel grants no less than 1 ms in each 100 ms. A bare 50 is refused: it could mean half a core or fifty. */
+/**
+ * The value type of a sandbox's CPU limit. The minimum is 1 %, since the kernel grants no less than 1 ms in each 100
+ * ms. A bare 50 is refused: it could mean half a core or fifty.
+ */
 const CPU = between(
   0.01,
   1024,
@@ -138,7 +147,7 @@ export const CELL_KEYS = {
       flag: {
         short: "-e",
         help: "set a variable; replaces all earlier ones; repeatable",
-        // The deploy parses the texts, together with those of `--env-file`.
+        // Only collect the `--env` arguments here. The deploy parses them later, together with `--env-file`.
         parse: (text, before: string[] = []) => [...before, text],
       },
       doc: "Environment variables, also written as the table `[cell.env]`. They are not part of the package.",
@@ -186,7 +195,7 @@ export const CELL_KEYS = {
       doc: "How long `before_release` may take.",
     }),
   },
-  // The manifest holds these two groups, too: see `programSettings`.
+  // The package's manifest also stores the groups `program` and `http`: see `programSettings`.
   program: {
     command: key("cell.command", COMMAND, {
       unset: "the TypeScript entry",
@@ -248,7 +257,7 @@ export const CELL_KEYS = {
     }),
     methods: key("cell.http.methods", PATH_PREFIX, { doc: "The path below which browsers call the typed methods." }),
   },
-  // The manifest holds this group, too: see `dataSettings`.
+  // The package's manifest also stores the keys of `[cell.data]`: see `dataSettings`.
   data: {
     copies: key("cell.data.copies", wholeNumber(1, 7), {
       default: 3,
@@ -311,7 +320,8 @@ export const CELL_KEYS = {
     }),
   },
   access: {
-    // A table without the key, or a misspelt one, must not pass for a service that answers everybody.
+    // `allow` is required in `[cell.access]`, so that omitting or misspelling it cannot leave the service open to all
+    // callers.
     allow: key("cell.access.allow", ACCESS_LIST, {
       isRequired: true,
       doc: 'The services that may call. Add `"cell"` for `cell call`.',
@@ -400,7 +410,7 @@ export const CELL_KEYS = {
       example: '"50%"',
       doc: "The CPU limit of one instance, including its child processes.",
     }),
-    // Linux has no more pids.
+    // The upper bound is the maximum number of process ids on Linux.
     processes: key("cell.capsid.processes", wholeNumber(1, 2 ** 22), {
       example: "64",
       doc: "The maximum number of processes of one instance.",

@@ -17,7 +17,7 @@ export const CONFIG_FILE = "cell.toml";
 /** The maximum number of dependencies of one service. */
 const DEPENDENCIES_MAX = 256;
 
-/** The settings of `[cell.cluster]`: how the cluster keeps a service. */
+/** The settings of `[cell.cluster]`: how many replicas of a service the cluster runs, and on which nodes. */
 export type ClusterConfig = Values<typeof CELL_KEYS.cluster>;
 
 /** The configuration of a dependency: a registry service that this service calls. */

@@ -21,11 +21,20 @@ export const PROGRAM_FORMAT = 3;
  * that would run the service without copies refuses this number.
  */
 const DATA_FORMAT = 4;
-/** Like DATA_FORMAT, for a package with a schedule. An older Cell would restart a scheduled program endlessly. */
+/**
+ * The manifest `format` of a package with a cron schedule. An older Cell refuses this number; it would otherwise
+ * restart a scheduled program endlessly.
+ */
 const SCHEDULE_FORMAT = 5;
-/** Like DATA_FORMAT, for a package of a stage. An older Cell would let it call production. */
+/**
+ * The manifest `format` of a package that was built for a stage. An older Cell refuses this number; it would otherwise
+ * let the service call production.
+ */
 const STAGE_FORMAT = 6;
-/** Like DATA_FORMAT, for a package with `before_release`. An older Cell would start it without that command. */
+/**
+ * The manifest `format` of a package with `before_release`. An older Cell refuses this number; it would otherwise start
+ * the release without running that command.
+ */
 const BEFORE_RELEASE_FORMAT = 7;
 /** The key among the written settings which records that `[cell.data]` is present, even if it is empty. */
 export const DATA_TABLE = "cell.data";
@@ -196,7 +205,7 @@ function checked(value: unknown, path: string): PackageManifest {
     ...(fields["routing"] === undefined ? {} : { routing: usableServiceRouting(fields["routing"]) }),
     ...(fields["capsid"] === undefined ? {} : { capsid: parseCapsidSettings(fields["capsid"]) }),
     ...(fields["events"] === undefined ? {} : { events: parseServiceEvents(fields["events"]) }),
-    // Drop a value from a later version, so that the agent decides.
+    // Ignore a value of `swap` that only a later version knows, so that the agent chooses how to replace the instances.
     ...(fields["swap"] === "beside" || fields["swap"] === "after" ? { swap: fields["swap"] } : {}),
     ...(fields["isSingle"] === true && { isSingle: true }),
     ...(fields["settings"] === undefined ? {} : { settings: record(fields["settings"], "settings") }),

@@ -94,7 +94,10 @@ export function verifiedPackage(path: string, sha256: string): PackageManifest {
   return atOnce(verification(path, sha256));
 }
 
-/** `verifiedPackage`, in steps. */
+/**
+ * Verifies all files of a package against its hash, and returns its manifest. It yields between chunks, so that the
+ * event loop can run.
+ */
 export function* verification(path: string, sha256: string): DiskSteps<PackageManifest> {
   const manifest = verifiedManifest(path, sha256);
   const chunk = Buffer.allocUnsafe(CHUNK_BYTES);

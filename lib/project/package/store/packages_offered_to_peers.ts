@@ -18,7 +18,10 @@ export function offerPackage(sha256: string, { isPinned = false }: { isPinned?: 
   write(markOf(sha256), isPinned || isPinnedPackage(sha256) ? PINNED : "");
 }
 
-/** Whether this node offers a package. A package that was deployed by hand is never offered. */
+/**
+ * Whether other nodes may download a package from this node. That applies only to registry packages, never to those
+ * deployed from source.
+ */
 export function isOffered(sha256: string): boolean {
   return existsSync(markOf(sha256)) && existsSync(packagePath(sha256));
 }

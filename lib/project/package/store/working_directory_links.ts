@@ -21,20 +21,20 @@ import { textIfReadable, tryLockExclusive } from "../../../host/sys/mod.ts";
 import type { Package } from "./open_package.ts";
 
 /**
- * How often the links are checked. It bounds how long the working directory shows a failed release's files after a
- * rollback.
+ * How often an instance checks that the links in its working directory point into the right release's package. It
+ * bounds how long a failed release's files stay visible after a rollback.
  */
 const POLL_MS = 1 * SECOND;
 /**
- * How long the links stay held for a release's first instance; see `holdFiles`. The record's mtime is the end of this
- * time.
+ * How long the working directory's links stay reserved for a new release while its first instance starts; see
+ * `holdFiles`. The deadline is stored as the mtime of `RECORD_FILE`.
  */
 const HAND_OVER_MS = 10 * SECOND;
 /** Matches the target of a link that Cell made from a service's working directory into a package. */
 const INTO_PACKAGE = /^(?:\.\.\/)+packages\/[0-9a-f]{64}\//;
 /**
- * The file that records the linked package's hash, and then the paths of the links. The folder may be too large to
- * search for them.
+ * The file in a service's working directory that lists Cell's links there: first the hash of the package that they
+ * point into, then their paths. The directory may be too large to search for them.
  */
 const RECORD_FILE = `.shown${HERE_SUFFIX}`;
 const SEPARATOR = "\0";
@@ -76,7 +76,10 @@ export function holdFiles(opened: Package): (() => void) | undefined {
   return () => futimesSync(fd, new Date(), new Date(Date.now() + HAND_OVER_MS));
 }
 
-/** Creates the links of `linkFiles` once, unless `holdFiles` is holding other links. */
+/**
+ * Links a package's files into the service's working directory, unless `holdFiles` has reserved the links for a release
+ * that is starting.
+ */
 export function showFilesUnlessHeld(opened: Package): void {
   const fd = orElse(() => openSync(join(dataDirectory(opened.manifest.service), RECORD_FILE), "r"), undefined);
   try {

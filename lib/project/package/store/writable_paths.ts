@@ -8,11 +8,11 @@ import { isBehindLink } from "../format/tree_manifest.ts";
 import type { DiskSteps } from "./disk_steps.ts";
 
 /**
- * Matches the names that get no link. Modules and caches belong to one release, and SQLite finds its journals beside
- * the real database.
+ * Matches the names in a program's data folder that are not linked into its package. Modules and caches belong to one
+ * release, and SQLite finds its journals beside the real database.
  */
 const UNLINKED_NAME = /^(?:node_modules|__pycache__|\.draft-\d+)$|-(?:wal|shm|journal)$/;
-/** The maximum number of links for one folder. */
+/** The maximum number of links to a program's data files that are created in one folder of its package. */
 const LINKS_MAX = 1000;
 /** The maximum folder depth of the search for data files. */
 const DEPTH_MAX = 8;

@@ -11,8 +11,9 @@ import { isInside, kindOf } from "./file_patterns.ts";
 const SOURCE_NAME = /\.(?:[cm]?[jt]s|py|rb|php|sh|sql)$/;
 
 /**
- * The files that `before_release` names, absolute: the script that Cell runs, and the program and the sources among the other
- * words. Throws INVALID_ARGUMENT if the first word names a missing file.
+ * Returns the absolute paths of the files that the `before_release` command names. `script` is its first word, if Cell
+ * runs that file itself. `others` are the project's own program and the source files among its arguments. Throws
+ * INVALID_ARGUMENT if the first word names a missing file.
  */
 export function beforeReleaseFiles(folder: string, config: ServiceConfig): { script?: string; others: string[] } {
   const { command: [word = "", ...args] = [], script } = beforeReleaseOf(config) ?? {};

@@ -19,7 +19,9 @@ const KEEP_NAME = /^\.(?:git)?keep$/;
 /** Matches code that stores data in Flask's `instance` folder. */
 const FLASK_INSTANCE = /\binstance_path\b|sqlite:\/\/\/\w/;
 
-/** The absolute paths in a program's folder that link into its data folder. */
+/**
+ * The absolute paths in a program's source folder that become links into its writable data folder once it is deployed.
+ */
 export interface DataPaths {
   readonly folders: string[];
   /** The packed databases, which the data folder gets as initial copies. */

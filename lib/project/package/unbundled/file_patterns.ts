@@ -67,7 +67,7 @@ export function matcherOf(folder: string, patterns: readonly string[]): (path: s
     });
 }
 
-/** Whether `path` is `folder` or is inside it. */
+/** Whether `path` equals `folder` or is inside it. */
 export function isInside(path: string, folder: string): boolean {
   return `${path}/`.startsWith(join(folder, "/"));
 }

@@ -192,7 +192,8 @@ export class NeededFiles {
       if (kind === "write") this.#written.add(pattern!);
     }
     for (const { file, references, requirements } of found) {
-      // Any file may use a folder that another one exports.
+      // Follow path references in every file, since any file may use a folder path that another one exports. Computed
+      // imports count only in location-dependent files.
       const open = references.filter(({ kind }) => dependent.has(file) || kind !== "import");
       for (const reference of open) this.#addReference(reference, file);
       for (const same of Map.groupBy(requirements, ({ specifier }) => specifier).values()) {
@@ -250,7 +251,8 @@ export class NeededFiles {
     const base = pattern === undefined ? undefined : baseOf(pattern);
     const isAround = base !== undefined && isInside(dirname(file), base);
     if (base === undefined || (isAround && (/^[/*]*$/.test(pattern!.slice(base.length)) || !this.#isOwn(base, file)))) {
-      // Do not warn if cell.toml has a list, which shows that the user has considered such files.
+      // Do not warn if cell.toml sets `files` (or, for an import, `external`), which shows that the user has considered
+      // such files.
       if (this.request.config.files !== undefined || (kind === "import" && this.request.config.external)) return;
       const what = kind === "import" ? "the name of this import" : "the path that this makes from its own folder";
       return void this.warnings.push(`${place}: ${what} is only known when it runs. ${FILES_ADVICE}`);
@@ -276,7 +278,8 @@ export class NeededFiles {
       this.warnings.push(`${place}: ${unasked} is left out: a link leads out of the project. ${FILES_ADVICE}`);
     }
     for (const path of found) this.#addByPath(path);
-    // Beside the source a pattern may catch what was not meant, so the note names each file.
+    // A pattern that starts at the source's own folder or above may match unintended files, so the deploy's note lists
+    // each file instead of the pattern.
     for (const name of found.length <= 1 || isAround ? found : [pattern!]) this.named.add(name);
     if (kind === "path" && kindOf(base) === "folder" && readdirSync(base).length === 0) {
       this.warnings.push(`${place}: the empty folder ${base} is not packed. ${STATE_ADVICE}`);

@@ -17,13 +17,13 @@ import {
 import type { CodeRequest } from "../pack_bundle_or_tree.ts";
 
 /**
- * The timeout of a trial, enough for the largest packages on a small board. A service with a longer start timeout gets
- * that time.
+ * The timeout for test-loading a service's npm packages, enough for the largest packages on a small board. A service
+ * with a longer start timeout gets that time.
  */
 const TRIAL_MS = 1 * MINUTE;
 /**
- * The variables that a trial inherits, with which packages find their tools and libraries. No other variable affects
- * what is packed.
+ * The environment variables that are passed to the process that test-loads npm packages, so that they find their tools
+ * and libraries. No other variable affects what is packed.
  */
 const INHERITED = ["PATH", "HOME", "LD_LIBRARY_PATH", "DYLD_LIBRARY_PATH"];
 /** The signals that indicate native code that is incompatible with this runtime. */
@@ -36,7 +36,7 @@ const SIGNALLED = 128;
 export class TrialStarts {
   readonly sandbox: TrialSandbox;
 
-  /** `command` calls `runTrial`. */
+  /** `command` is the command line of the child process, which must call `runTrial`. */
   constructor(private readonly command: readonly string[], private readonly code: CodeRequest) {
     const request = { settings: code.config.capsid, isInstalled: code.isPublished === true };
     this.sandbox = new TrialSandbox(request, [...command, TRIAL_LAUNCHER]);

@@ -17,7 +17,7 @@ import { assertSize, listed, sizeText } from "./tree_size.ts";
 import { TrialStarts } from "./npm_trial_start.ts";
 import { trialPaths } from "./trial_paths.ts";
 
-/** The most commonly used package that cannot load, because its addon is written against V8. */
+/** The most commonly used npm package that Bun cannot load, because its native addon is written against V8. */
 const SQLITE = "better-sqlite3";
 /** The errors of a write to a stored package, under bubblewrap and under Landlock. */
 const READ_ONLY = /\b(?:EROFS|EACCES)\b/;
@@ -85,7 +85,10 @@ export async function packTree(request: CodeRequest): Promise<PackedCode> {
   };
 }
 
-/** The files of a service's tree, the links on the way to them, and the files that only a trial start has found. */
+/**
+ * Lists the inputs of an unbundled package: its files, the symbolic links that lead to them, and the services that it
+ * imports. `opened` has the files that only a test load of its npm packages found.
+ */
 export async function listTreeInputs(
   request: CodeRequest,
 ): Promise<Record<"files" | "links" | "services" | "opened", string[]>> {
@@ -103,7 +106,10 @@ export async function listTreeInputs(
   };
 }
 
-/** Creates the trial runner. Returns undefined if there is nothing to load, or no trial command. */
+/**
+ * Creates the runner that test-loads a service's npm packages. Returns undefined if it imports none, or without
+ * `trialCommand`.
+ */
 function trialsOf({ request, packageImports }: NeededFiles): TrialStarts | undefined {
   const { trialCommand } = request;
   return trialCommand === undefined || packageImports.length === 0 ? undefined : new TrialStarts(trialCommand, request);

@@ -6,7 +6,7 @@ import { commonFolder } from "../bundler/source_map.ts";
 import { LINKED_FOLDER, PROJECT_FOLDER } from "../format/tree_manifest.ts";
 import { isInside, kindOf } from "./file_patterns.ts";
 
-/** The files and the links that a tree will hold, by their paths on this machine. */
+/** The files and symbolic links that an unbundled package will contain, by their paths on this machine. */
 export class TreeContent {
   /** The real paths of the files. */
   readonly files = new Set<string>();
@@ -57,9 +57,9 @@ export class TreeContent {
 }
 
 /**
- * Maps each path of a tree to its name in the package. The innermost folder that contains the user's files becomes
- * `app`. A linked `node_modules` outside it gets a numbered folder below `linked`, so that no name contains a path of
- * this machine.
+ * Maps each local path of an unbundled package to its name inside the package. The innermost folder that contains the
+ * user's files becomes `app`. A linked `node_modules` outside it gets a numbered folder below `linked`, so that no name
+ * contains a path of this machine.
  */
 export class TreeLayout {
   readonly root: string;

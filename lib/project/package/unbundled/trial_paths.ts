@@ -7,15 +7,15 @@ import { isInside } from "./file_patterns.ts";
 import type { NeededFiles } from "./needed_files.ts";
 
 /**
- * The maximum number of entries in a project folder, each of which costs a mount. A larger folder, such as /tmp, is not
- * a project, and the trial sees only its needed files.
+ * The maximum number of a project folder's entries that are mounted into the sandbox that test-loads npm packages. A
+ * larger folder, such as /tmp, does not count as a project, and the sandbox sees only the needed files.
  */
 const PROJECT_ENTRIES_MAX = 256;
 
 /**
- * Returns the paths that a sandboxed trial in the source folder may read: everything that could become part of the
- * package. These are the resolvable npm packages, the needed files, and the project folder's entries except dotfiles. A
- * home inside the project is excluded.
+ * Returns the paths that the sandbox may read while it test-loads npm packages in the source folder: everything that
+ * could become part of the package. These are the resolvable npm packages, the needed files, and the project folder's
+ * entries except dotfiles. A Cell home inside the project is excluded.
  */
 export function trialPaths({ content, projectFolder }: NeededFiles): string[] {
   const folders = new Set([...new Set([...content.files].map(dirname))].flatMap(foldersAbove));
