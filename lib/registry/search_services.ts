@@ -58,7 +58,7 @@ interface AuthorFiles {
   readonly authority: PublicKey;
   readonly name: string | undefined;
   readonly responses: readonly SourceResponse[];
-  /** The offered files and the stored one. */
+  /** The copies of the author's history file: those from the sources, and the locally stored one. */
   readonly files: readonly Uint8Array[];
   readonly newBytes: number;
 }

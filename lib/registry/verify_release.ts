@@ -44,7 +44,8 @@ export async function verifyRelease(
       const source = await provider.fetchSource(release.package);
       if (source === undefined) continue;
       isFound = true;
-      // The package's hash does not cover cell.toml's dependencies, nor files that the build leaves unread.
+      // Check the source's own signed hash too. The package's hash does not cover cell.toml's dependencies, nor files
+      // that the build leaves unread.
       const bytes = sourceBytes(source);
       assertSigned(bytes, seals);
       const { sha256 } = await buildIsolated(source, buildCommand);

@@ -17,7 +17,10 @@ import { registrySettings } from "./registry_settings.ts";
 import { storedHistory, storeHistory } from "./stored_histories.ts";
 import { trustedAuthors } from "./trusted_authors.ts";
 
-/** The timeout for each kind of source. A mirror sends all its authors at once, and a peer sends one file. */
+/**
+ * The timeout for fetching an author's signed history, by kind of source. A git mirror sends the histories of all its
+ * authors at once, and a peer sends only one.
+ */
 const ANSWER_MS_MAX = { mirror: 120 * SECOND, peer: 30 * SECOND } as const;
 
 /**
@@ -26,19 +29,25 @@ const ANSWER_MS_MAX = { mirror: 120 * SECOND, peer: 30 * SECOND } as const;
  */
 export const GRACE_MS = { mirror: 20 * SECOND, peer: 2 * SECOND } as const;
 
-/** A place that may have an author's file: a git mirror, a node of the cluster, a peer from the DHT. None is trusted. */
+/**
+ * A place that may have an author's signed history: a git mirror, a node of the cluster, or a peer from the DHT. None
+ * is trusted.
+ */
 export interface HistorySource extends SourceName {
   /**
-   * Returns the author's file unverified, or undefined if the source has none. Stops reading beyond
+   * Returns the author's history file unverified, or undefined if the source has none. Stops reading beyond
    * `HISTORY_BYTES_MAX`.
    */
   history(authority: PublicKey, signal: AbortSignal): Promise<Uint8Array | undefined>;
 }
 
-/** The history to install from. */
+/** An author's verified, up-to-date history of releases, from which services may be installed. */
 export interface CurrentHistory extends HistoryChoice {
   readonly history: History;
-  /** One line for each source that lags, is damaged or forked, and for each mirror that is silent. Print them. */
+  /**
+   * A warning for each source whose copy of the history is outdated, damaged or forked, and for each mirror that did
+   * not answer. The caller should print them.
+   */
   readonly warnings: readonly string[];
   /** The mirrors whose repository does not exist. */
   readonly lost: readonly string[];
@@ -86,7 +95,10 @@ function forReaders(response: SourceResponse, authority: PublicKey): SourceRespo
   };
 }
 
-/** Like `currentHistory`, but rejects nothing. It is for the author, whose own mirrors may lag or be empty. */
+/**
+ * Asks all sources for an author's history and stores the best. Unlike `currentHistory`, it does not throw for outdated
+ * or empty mirrors, so it suits the author's own commands.
+ */
 export async function refreshHistory(authority: PublicKey, sources: readonly HistorySource[]): Promise<HistoryChoice> {
   return await storeBestHistory(authority, await askSources(authority, sources));
 }
@@ -134,7 +146,7 @@ async function answerOf(
     if (bytes !== "silent") return bytes;
     const isLate = waitedMs >= ANSWER_MS_MAX[source.kind];
     if (!isLate && !canDoWithout()) continue;
-    // Other authors may still wait for the same fetch of a mirror.
+    // Abort a mirror's fetch only at its full timeout, because lookups of other authors may share that fetch.
     if (isLate || source.kind === "peer") asking.abort();
     return new CellError("DEADLINE_EXCEEDED", `${waitedMs / SECOND} s have passed`);
   }

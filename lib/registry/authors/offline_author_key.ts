@@ -10,8 +10,8 @@ import { AUTHORITY_FILE, type OwnSigner, signingKeyIn, signingKeyPem } from "./o
 const FILE_BYTES_MAX = 4 * LINE_BYTES_MAX;
 
 /**
- * Moves the authority's key into a new file. The key is deleted from the home only after the file was synced and read
- * back. Throws ALREADY_EXISTS or FAILED_PRECONDITION.
+ * Moves the author's root (authority) private key out of the home into a new file. The key is deleted from the home
+ * only after the file was synced and read back. Throws ALREADY_EXISTS or FAILED_PRECONDITION.
  */
 export function exportAuthority({ authorityKey }: OwnSigner, file: string): void {
   const attempt = `exporting the authority's key to ${file}`;
@@ -59,7 +59,10 @@ export function authorityKeyOf(signer: OwnSigner, file: string | undefined): Sig
   throw new CellError("PERMISSION_DENIED", `using the key of the authority ${shortKey(signer.authority)}: ${why}`);
 }
 
-/** The text of a small file that people carry or mail, in UTF-8 or UTF-16. It may be a pipe. Throws INVALID_ARGUMENT. */
+/**
+ * Reads a small text file that users pass between machines, such as a key or a partly signed record. It may be in UTF-8
+ * or UTF-16, and may be a pipe. Throws INVALID_ARGUMENT.
+ */
 export function readCarriedFile(file: string): string {
   const bytes = new Uint8Array(FILE_BYTES_MAX + 1);
   let length = 0;

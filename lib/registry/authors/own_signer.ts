@@ -80,7 +80,8 @@ export function ownSigner(): Promise<OwnSigner> {
     const authorityKey = madeKey(AUTHORITY_FILE);
     const authority = authorityKey.publicKey;
     const body = { kind: "keys", authority, keys: [releaseKey.publicKey], threshold: 1 } as const;
-    // The keys may predate a lost author file. Writing a new first line would then overrule their existing history.
+    // Start a history only if none is stored. The keys may have outlived a lost `registry-author.json`, and a new first
+    // line would then overrule their existing history.
     if (storedHistoryBytes(authority) === undefined) {
       writeHistory(appendRecord(undefined, body, [authorityKey], Date.now()));
     }
@@ -118,7 +119,10 @@ export function noteOwnAuthor({ authority, mirrors }: Omit<OwnAuthor, "services"
   });
 }
 
-/** Rewrites the file of the author for whom this machine signs. The file must exist. */
+/**
+ * Updates `keys/registry-author.json`, which records the author for whom this machine signs and that author's mirrors.
+ * The file must exist.
+ */
 export function changeOwnAuthor(change: (author: OwnAuthor) => OwnAuthor): Promise<void> {
   return underRegistryLock(() => writeAuthor(change(ownAuthor()!)));
 }

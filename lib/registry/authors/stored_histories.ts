@@ -24,7 +24,10 @@ export function storedAuthorities(): PublicKey[] {
   return names.filter((name) => /^[0-9a-f]{64}$/.test(name)).sort().map((name) => `ed25519:${name}`);
 }
 
-/** The stored file of an author, to serve to peers. Undefined if there is none, or `authority` is no key. */
+/**
+ * Returns an author's locally stored history file, to serve to peers. Undefined if there is none, or if `authority` is
+ * not a valid key.
+ */
 export function storedHistoryBytes(authority: PublicKey): Uint8Array | undefined {
   return /^ed25519:[0-9a-f]{64}$/.test(authority) ? bytesIfThere(pathOf(authority)) : undefined;
 }
@@ -64,7 +67,7 @@ export function storeHistory(history: History): Promise<History> {
   });
 }
 
-/** Replaces an author's file. The caller must hold the registry lock. */
+/** Replaces an author's locally stored history file. The caller must hold the registry lock. */
 export function writeHistory(history: History): History {
   const path = join(registryDirectory(), authorPath(history.authority));
   mkdirSync(dirname(path), { recursive: true, mode: 0o700 });

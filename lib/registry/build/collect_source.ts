@@ -20,8 +20,8 @@ export interface WorkingSource {
 }
 
 /**
- * Copies exactly the files that a build reads, and returns them with the species that they have in the working folder.
- * Throws like `reproducibleFiles`.
+ * Copies exactly the files that a service's build reads. Also returns the schema fingerprint (species) that the service
+ * has in the author's working folder. Throws like `reproducibleFiles`.
  */
 export async function collectSource(working: WorkingSource): Promise<{ source: PackageSource; species: string }> {
   const entry = withoutLinksAbove(sourceEntry(working.path, working.name));
@@ -77,7 +77,11 @@ function publicConfig({ folder, config }: SourceEntry): Uint8Array {
   return Buffer.from(Bun.TOML.stringify({ cell })!);
 }
 
-/** `cell check` records the schema of whatever runs on this machine. A release is built against the locked release. */
+/**
+ * Throws FAILED_PRECONDITION if the schema of `service` in `.cell/types` differs from that of its release in
+ * `cell.lock`. `cell check` records the schema of whatever runs on this machine, but a published build must use the
+ * locked release.
+ */
 function assertNotRecordedElsewhere({ file, name }: SourceEntry, service: string, locked: Schema | undefined): void {
   const recorded = findPinnedSchema(file, service);
   if (recorded === undefined || recorded.species === locked?.species) return;

@@ -98,7 +98,10 @@ async function buildIn(folder: string, working: WorkingSource | undefined): Prom
   );
 }
 
-/** A folder for temporary files with nothing above it that a build would read. */
+/**
+ * Returns a system temporary folder that has no tsconfig.json, package.json, `node_modules` or `.cell/types` in or
+ * above it, since those would affect a build.
+ */
 function bareFolder(): string {
   const folders = [...new Set([tmpdir(), "/tmp", "/var/tmp"])].filter(existsSync).map((path) => realpathSync(path));
   const foundAbove = (folder: string): string | undefined =>

@@ -21,7 +21,8 @@ export async function rebuildSource(
   parent: string,
   trialCommand?: readonly string[],
 ): Promise<BuiltPackage> {
-  // The bundler names the default export of an index.ts after its folder.
+  // Name the build folder after the service, so that the output is reproducible: the bundler names the default export
+  // of an index.ts after its folder.
   const folder = join(parent, source.service);
   layOut(source, folder);
   const start = join(folder, source.start);

@@ -26,8 +26,8 @@ export function reproducibleFiles({ folder, name, config }: SourceEntry, inputs:
     "leads over a symbolic link",
     "Put a copy in its place. For packages: npm install --install-links, or pnpm install --node-linker=hoisted",
   );
-  // The isolated build has no package.json above its folder. If one mattered, that build fails or reads different
-  // files.
+  // Tolerate a package.json above the service's folder. The isolated build runs without it, so if it matters, that
+  // build fails or reads different files.
   const outside = inputs.files.filter((path) => !isInside(path) && basename(path) !== "package.json");
   refuse(
     outside.find((path) => path.includes("/node_modules/")),

@@ -38,7 +38,10 @@ export interface SourceProvider {
   fetchSource(sha256: string): Promise<PackageSource | undefined>;
 }
 
-/** The files of a commit below `refs/cell/source/`. */
+/**
+ * Returns the files under which a release's source is committed to `refs/cell/source/` of a mirror: `source.json` with
+ * the build recipe, and the sources below `files/`.
+ */
 export function sourceTree({ service, start, executables, opened, files }: PackageSource): GitFiles {
   const recipe = `${JSON.stringify({ format: SOURCE_FORMAT, service, start, executables, opened }, null, 2)}\n`;
   return new Map([

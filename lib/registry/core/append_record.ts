@@ -7,8 +7,8 @@ import { type SigningKey, signJson } from "./record_signature.ts";
 import { type RecordBody, recordText, shortKey } from "./registry_record.ts";
 
 /**
- * Thrown if a line has fewer signatures than the author's threshold. Other signers complete `proposal` with
- * `appendProposal`.
+ * Thrown if a new record for an author's history has fewer signatures than the author requires. Other signers complete
+ * `proposal` with `appendProposal`.
  */
 export class SignaturesMissing extends CellError {
   constructor(readonly proposal: HistoryLine, readonly threshold: number) {
@@ -77,7 +77,10 @@ function complete(history: History | undefined, line: HistoryLine, keys: readonl
   return readHistory(authority, Buffer.concat([history?.bytes ?? new Uint8Array(), Buffer.from(text)]), history);
 }
 
-/** The line's signatures and those of `keys`, in the quorum's order and no more than it needs. */
+/**
+ * Signs a history line with `keys`, and returns its old and new signatures. They are in the order of `quorum.keys`, and
+ * limited to the threshold.
+ */
 function signaturesOf(line: HistoryLine, quorum: Quorum, keys: readonly SigningKey[]): string[] {
   const usable = keys.filter(({ publicKey }) => quorum.keys.includes(publicKey));
   if (usable.length === 0) throw noKey(line.record, quorum);

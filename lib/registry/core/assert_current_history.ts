@@ -3,7 +3,10 @@ import type { History } from "./author_history.ts";
 import type { HistoryChoice, SourceReport } from "./choose_history.ts";
 import { type PublicKey, shortKey } from "./registry_record.ts";
 
-/** How far in the future a line may be dated. A later date would make a history look fresh for too long. */
+/**
+ * How far in the future a record in an author's history may be dated. A later date would make the history look fresh
+ * for too long.
+ */
 const CLOCK_SKEW_MS_MAX = 24 * 60 * MINUTE;
 
 /** The conditions that a history must meet to be installed from. */

@@ -6,17 +6,20 @@ import { type KeysRecord, type PublicKey, type RegistryRecord, shortKey } from "
 
 const LINE_FEED = 10;
 
-/** All lines that one author has signed, in order. A history has at least one line. */
+/**
+ * An author's history: the hash-chained log of signed records, such as releases and key changes, with one record on
+ * each line. It has at least one line.
+ */
 export interface History {
   readonly authority: PublicKey;
-  /** The author's file. */
+  /** The raw bytes of the history file. */
   readonly bytes: Uint8Array;
   readonly lines: readonly HistoryLine[];
 }
 
 /**
- * Reads an author's file and checks every rule and signature. Lines that it shares with `known`, a history that was checked
- * before, are not checked again. Throws `HistoryError`.
+ * Parses an author's history file and checks every rule and signature. Lines that it shares with `known`, a history
+ * that was checked before, are not checked again. Throws `HistoryError`.
  */
 export function readHistory(authority: PublicKey, bytes: Uint8Array, known?: History): History {
   const history = parseHistory(authority, bytes, known);
@@ -73,7 +76,7 @@ export function sharedLines(a: History, b: History): number {
   return divergesAt === -1 ? a.lines.length : divergesAt;
 }
 
-/** The `keys` record that governs the next line. */
+/** Returns the history's latest `keys` record, which lists the keys that may sign the next line. */
 export function keysInForce(history: History): KeysRecord {
   return history.lines.findLast(({ record }) => record.kind === "keys")!.record as KeysRecord;
 }

@@ -13,7 +13,7 @@ export interface SourceName {
   readonly kind: "mirror" | "peer";
 }
 
-/** A source's answer: the author's file, undefined if it has none, or why it could not be asked. */
+/** The answer of a mirror or peer: the author's history file, undefined if it has none, or the error of the request. */
 export interface SourceResponse {
   readonly source: SourceName;
   readonly answer: Uint8Array | undefined | Error;
@@ -27,11 +27,16 @@ export interface SourceReport {
   readonly text: string;
 }
 
-/** The outcome of asking all sources. */
+/**
+ * The outcome of comparing the copies of an author's history from all mirrors and peers with the locally stored one.
+ */
 export interface HistoryChoice {
   /** The chosen history: the stored one or a better one. Undefined if there is neither. */
   readonly history: History | undefined;
-  /** Whether the sources offer forks that neither the authority nor the stored history resolves. */
+  /**
+   * Whether the sources offer diverging histories, and neither a `keys` record of the author nor the locally stored
+   * history decides between them.
+   */
   readonly isSplit: boolean;
   readonly reports: readonly SourceReport[];
 }

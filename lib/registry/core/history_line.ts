@@ -9,7 +9,7 @@ import type { KeysRecord, PublicKey, RecordBody, RegistryRecord } from "./regist
 const SIGNATURE = /^[A-Za-z0-9_-]{85}[AQgw]$/;
 const UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
-/** One line of an author's file. */
+/** One line of an author's history file: a record and its signatures. */
 export interface HistoryLine {
   readonly record: RegistryRecord;
   /** The exact text that was signed. */

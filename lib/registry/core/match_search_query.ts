@@ -1,7 +1,7 @@
 import type { History } from "./author_history.ts";
 import { type PublishedRelease, releasesByService } from "./author_releases.ts";
 
-/** How well a service matches. */
+/** How well a service matches a search query. */
 export interface Claim {
   readonly service: string;
   /**
@@ -33,13 +33,13 @@ export function matchServices(history: History, author: string, words: readonly 
 }
 
 /**
- * Returns the best match in an author's file without verifying the file. That bounds the result of `matchServices` at a
- * fifth of its cost. Earlier and withdrawn releases count too.
+ * Returns the best match for a search in an author's history file, without verifying the file. `matchServices` can find
+ * no better match, and costs five times as much. Earlier and withdrawn releases count too.
  */
 export function bestClaim(bytes: Uint8Array, author: string, words: readonly string[]): Claim | undefined {
   const text = new TextDecoder().decode(bytes);
   const lower = folded(text);
-  // JSON may spell any character as an escape.
+  // Skip a file that lacks a query word, unless it has a backslash: JSON may spell any character as an escape.
   if (!lower.includes("\\") && words.some((word) => !lower.includes(word) && !author.includes(word))) return undefined;
   let best = { service: "", rank: Infinity };
   for (const line of text.split("\n")) {

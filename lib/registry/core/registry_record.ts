@@ -2,8 +2,8 @@
 export type PublicKey = string;
 
 /**
- * Names the keys that may sign the following lines. Only the authority signs such a record, and every history begins
- * with one.
+ * A history record that names the keys that may sign the following lines. Only the author's root key (the authority)
+ * signs such a record, and every history begins with one.
  */
 export interface KeysBody {
   readonly kind: "keys";
@@ -21,7 +21,10 @@ export interface ReleaseDependency {
   /** The service's name in its author's history. */
   readonly service: string;
   readonly authority: PublicKey;
-  /** The species that the release was compiled against. Without it the newest release is taken. */
+  /**
+   * The schema fingerprint (species) of the dependency that the release was compiled against. Without it, the
+   * dependency's newest release is chosen.
+   */
   readonly species?: string;
   /** Mirrors that may have the dependency. They are only hints; trust comes from the authority's key. */
   readonly mirrors: readonly string[];
@@ -62,7 +65,10 @@ export interface WithdrawBody {
   readonly reason?: string;
 }
 
-/** Attests that the history was complete at this time. One key's signature is enough, whatever the threshold. */
+/**
+ * A history record by which the author attests that the history was complete at this time. One key's signature is
+ * enough, whatever the threshold.
+ */
 export interface AliveBody {
   readonly kind: "alive";
 }
@@ -80,7 +86,7 @@ export interface RecordPlace {
   readonly time: string;
 }
 
-/** The JSON of one line. */
+/** A record of an author's history: the JSON part of one line. */
 export type RegistryRecord = RecordPlace & RecordBody;
 export type KeysRecord = RecordPlace & KeysBody;
 export type ReleaseRecord = RecordPlace & ReleaseBody;
@@ -91,7 +97,7 @@ export function shortKey(key: PublicKey): string {
   return `${key.slice(0, "ed25519:".length + 8)}...`;
 }
 
-/** The path of an author's file, in a mirror's branch `main` and below `registry/` of the home. */
+/** Returns the relative path of an author's history file, both in a git mirror and below `registry/` of the home. */
 export function authorPath(authority: PublicKey): string {
   const digits = authority.slice("ed25519:".length);
   return `authors/${digits.slice(0, 2)}/${digits}`;

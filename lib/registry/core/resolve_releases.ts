@@ -9,8 +9,8 @@ import { type PublicKey, type ReleaseDependency, shortKey } from "./registry_rec
  */
 export const RESOLVED_MAX = 1024;
 /**
- * After this many rounds, the requirements of dropped callers still count. Choices then cannot oscillate, so the
- * resolution ends.
+ * The number of rounds of dependency resolution in which a release that is no longer chosen loses its requirements. In
+ * later rounds they still count, so that the choices cannot oscillate and the resolution ends.
  */
 const FREE_ROUNDS_MAX = 8;
 
@@ -19,7 +19,10 @@ const FREE_ROUNDS_MAX = 8;
  * newest.
  */
 export interface Want extends Omit<ReleaseDependency, "name"> {
-  /** The schema that the caller was compiled against. No release needs to have exactly that species. */
+  /**
+   * The dependency's schema that the caller was compiled against. Any compatible release will do, even if none has
+   * exactly this schema.
+   */
   readonly schema?: Schema | undefined;
 }
 
@@ -31,10 +34,16 @@ export interface LockedRelease {
   readonly package: string;
 }
 
-/** Everything that a resolution reads. Each author and each package is asked for once. */
+/**
+ * The source of the histories and schemas that dependency resolution reads. Each author and each package is asked for
+ * once.
+ */
 export interface ReleaseCatalog {
   history(authority: PublicKey, mirrors: readonly string[]): Promise<History>;
-  /** Receives each caller's mirrors before a package is requested, even if the author's history is known. */
+  /**
+   * Called with each requirement before a package is requested, so that the catalog learns of the mirrors that it
+   * names, even if the author's history is already known.
+   */
   hint?(want: Want): void;
   /** Returns a release's schema. Called only if the release's species differs from a caller's. */
   schema(release: PublishedRelease): Promise<Schema>;
@@ -58,7 +67,9 @@ export interface Resolution {
    * different species.
    */
   readonly releases: readonly PublishedRelease[];
-  /** The release for a want, or for one of the `dependencies` of a chosen release. */
+  /**
+   * The release chosen for each requirement: each requested `Want`, and each of the `dependencies` of a chosen release.
+   */
   readonly chosen: ReadonlyMap<Want, PublishedRelease>;
   /** Warnings: locked releases that were withdrawn, releases that `minAgeMs` held back. */
   readonly notes: readonly string[];
@@ -209,7 +220,7 @@ class ReleaseResolver {
   ): Promise<boolean> {
     const species = want.schema?.species ?? want.species ?? usual?.species;
     if (species === release.species) return true;
-    // A caller that names no species is never given an older interface for the sake of another caller.
+    // A caller that requires no particular schema does not get an older interface just because another caller needs it.
     if (want.schema === undefined && want.species === undefined) return false;
     const origin = all.findLast((one) => one.species === species);
     const compiled = want.schema ?? (origin && await this.#schema(origin));

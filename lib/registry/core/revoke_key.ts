@@ -8,7 +8,9 @@ import { type KeysBody, type PublicKey, type RegistryRecord, shortKey } from "./
 /** The parameters for revoking a stolen key. */
 export interface Revocation {
   readonly stolen: PublicKey;
-  /** The number of the last line to keep. Later releases and withdrawals are cancelled. */
+  /**
+   * The number of the last line of the author's history that stays valid. Later releases and withdrawals are cancelled.
+   */
   readonly lastKept: number;
   /** The release keys after the revocation. */
   readonly next: KeysBody;

@@ -12,16 +12,16 @@ export const UNPACKED_BYTES_MAX = 128 * MIB;
 export const OBJECTS_MAX = 100_000;
 /** The idle timeout for a server. A server needs many seconds to pack a large repository. */
 export const SILENCE_MS_MAX = 30 * SECOND;
-/** The timeout of one job. It allows for the largest push at 60 KB/s. */
+/** The timeout of one git fetch or push. It allows for the largest push at 60 KB/s. */
 export const JOB_MS_MAX = 10 * MINUTE;
 /**
- * The maximum number of concurrent jobs for addresses named by untrusted authors. Each has a thread, and may use the
- * full limits above.
+ * The maximum number of concurrent git fetches from addresses named by untrusted authors. Each has a thread, and may
+ * use the full limits above.
  */
 export const ANONYMOUS_JOBS_MAX = 8;
-/** The maximum number of requests that one job retries after `Retry-After`. */
+/** The maximum number of HTTP requests that one git fetch or push retries after `Retry-After`. */
 export const RETRIES_MAX = 5;
-/** The maximum total time that one job waits for `Retry-After`. Rate limits often count by the minute. */
+/** The maximum total time that one git fetch or push waits for `Retry-After`. Rate limits often count by the minute. */
 export const RETRY_WAIT_MS_MAX = 1 * MINUTE;
 /** The maximum length of a server's message that an error quotes. */
 export const COMPLAINT_LENGTH_MAX = 500;

@@ -9,7 +9,10 @@ type Report =
 
 declare const self: Worker;
 
-/** Runs a job in a new thread. Throws the errors of `host` as they are, and the reason of `signal` when it aborts. */
+/**
+ * Runs a git operation in a new thread. Rethrows the errors of `host` unchanged, and throws the reason of `signal` when
+ * it aborts.
+ */
 export async function runInThread<Job extends GitJob>(
   job: Job,
   host: JobHost,

@@ -21,7 +21,10 @@ export interface RepositoryOptions {
 /** Decides on the next content of a file, given the present one. Undefined leaves the file as it is. */
 export type Change = JobHost["change"];
 
-/** Counts the running jobs for untrusted addresses. Other jobs never wait for them. */
+/**
+ * Counts the running git operations on addresses named by untrusted authors, to limit them. Operations on other
+ * addresses never wait for these.
+ */
 const anonymousJobs = { running: 0, ends: new Notifier() };
 
 /**

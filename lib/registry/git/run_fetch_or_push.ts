@@ -14,13 +14,15 @@ import { listRefs, refClient } from "./ref_client.ts";
 
 /** The fixed committer of all commits. The signatures in a history identify the publisher. */
 const COMMITTER = { name: "cell", email: "cell@localhost", timezoneOffset: 0 };
-/** The time of every snapshot, so that the same files make the same commit. */
+/**
+ * The fixed timestamp of the commits that hold a package or its source, so that the same files make the same commit.
+ */
 const SNAPSHOT_SECONDS = 946_684_800;
 /** Matches the messages of git servers for a ref that moved or was locked during a push. */
 const LOST_RACE =
   /failed to (?:update|lock)|cannot lock|non-fast-forward|fetch first|incorrect old value|already exists/i;
 
-/** Does a job in this thread. */
+/** Runs a git operation in the current thread: listing refs, reading files, or pushing. */
 export async function runJob(job: GitJob, host: JobHost): Promise<JobResults[GitJob["kind"]]> {
   switch (job.kind) {
     case "list":

@@ -6,7 +6,9 @@ export type GitFiles = ReadonlyMap<string, Uint8Array>;
 /** The paths of the files and folders to read from a commit. The empty path selects everything. */
 export type Selection = readonly string[];
 
-/** One piece of work for a thread. `gitdir` names a repository that is read in place. */
+/**
+ * A git operation for a worker thread. `gitdir` names a local repository, which is read in place instead of fetched.
+ */
 export type GitJob =
   & { readonly gitdir?: string | undefined }
   & (

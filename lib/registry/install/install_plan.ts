@@ -16,11 +16,14 @@ export interface PlanInput {
   readonly releases: readonly PublishedRelease[];
   /** The releases that the node has. */
   readonly present: readonly NamedRelease[];
-  /** Whether the caller provides a service itself: then nothing is installed under the name. */
+  /** Whether the user already runs this service from source, so that nothing is installed under its name. */
   isProvided(name: string, authority: string): boolean;
   /** The packages to install even if the node has a later, compatible release. @default none */
   readonly pinned?: ReadonlySet<string> | undefined;
-  /** Whether an installed service outside of `releases` was built against a species that came after this release. */
+  /**
+   * Whether an installed service outside of `releases` was built against a newer schema of this service than `release`
+   * has.
+   */
   isTooOldForOthers(release: PublishedRelease): boolean;
   /** Whether an installed release is in its author's history, and not withdrawn. */
   isStanding(origin: Origin, sha256: string): boolean;
@@ -132,7 +135,10 @@ function stepsOf(name: string, releases: readonly PublishedRelease[], input: Pla
   });
 }
 
-/** The origin of a release that is installed under a name. */
+/**
+ * Builds the record of where an installed release came from: its author, service and number, and the local names of the
+ * services that it imports.
+ */
 export function originOf(name: string, release: PublishedRelease, input: PlanInput): Origin {
   const { authority, service, dependencies } = release;
   const names = new Map([

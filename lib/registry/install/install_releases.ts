@@ -16,7 +16,7 @@ export interface Installation extends Pick<PlanInput, "roots" | "releases" | "is
   readonly agent: AgentClient;
   /** The environment variables of the requested services. They replace the previous ones. */
   readonly env?: Record<string, string> | undefined;
-  /** The hosts of the requested services. They replace the previous ones. */
+  /** The HTTP host names of the requested services. They replace the previous ones. */
   readonly hosts?: string[] | undefined;
 }
 
@@ -36,8 +36,8 @@ export interface InstallOutcome {
   readonly package: string;
   readonly species: string;
   /**
-   * What was done with the release. "beside": other species of the service stay installed. "superseded": the node keeps
-   * a later, compatible release.
+   * What was done with the release. "beside": it was installed, and releases with other schemas (species) stay
+   * installed too. "superseded": the node keeps a later, compatible release.
    */
   readonly action: "installed" | "beside" | "unchanged" | "superseded";
   /** For "superseded", the number of the later release. */
@@ -135,7 +135,10 @@ function isRoot({ name, release }: PlanStep, { roots }: Pick<Installation, "root
   return roots.some((root) => root.name === name && root.release === release);
 }
 
-/** Whether an installed release was built against a species of the service that first came after `release`. */
+/**
+ * Whether the installed release `caller` was built against a schema of the given service that first appeared after
+ * `release`.
+ */
 function needsLater(caller: Origin, { authority, service, release }: PublishedRelease): boolean {
   const dependencies = storedReleases(caller)[caller.release - 1]?.dependencies ?? [];
   return dependencies.some((one) =>

@@ -177,7 +177,8 @@ async function choose(
   const linesOf = ({ authority, service }: Named) =>
     locked?.filter((line) => line.authority === authority && line.service === service);
   let wants = listed.map(([name, dependency]) => {
-    // A lock file that came with a merge is newer than the recorded types.
+    // If cell.lock has exactly one release of the dependency, ignore the schema in `.cell/types`. After a git merge,
+    // the lock file may be newer than that schema.
     const schema = locked === undefined || linesOf(dependency)!.length === 1 ? undefined : findPinnedSchema(file, name);
     return { authority: dependency.authority, service: dependency.service, mirrors: [], schema };
   });
@@ -185,7 +186,8 @@ async function choose(
   const options = { nowMs: Date.now(), locked: locked ?? [], minAgeMs: registrySettings().minAgeMs };
   const resolve = () => resolveReleases(wants, withoutDependencies(catalog, isCut), options);
   const first = await resolve();
-  // The recorded types choose among several locked releases. Types that fit none belong to another lock file, and are ignored.
+  // If cell.lock has several releases of a dependency, the schema in `.cell/types` chooses among them. A schema that
+  // fits none of them dates from another lock file, and is ignored.
   const isPassedOver = first.roots.map((root) => {
     const lines = linesOf(root) ?? [];
     return lines.length > 1 && !lines.some((line) => line.package === root.package);
@@ -211,7 +213,10 @@ async function providerOf(
   return (name, authority) => authority === own && isFromFiles(name);
 }
 
-/** Writes the lock file and the types. An unwritable folder fails only an update. */
+/**
+ * Writes `cell.lock` and the dependencies' types, and returns their schemas. An unwritable folder is an error only with
+ * `isUpdate`.
+ */
 async function record(
   { file, folder, isPartial }: DependentProject,
   { roots, releases }: Choice,

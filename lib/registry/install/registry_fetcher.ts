@@ -77,7 +77,10 @@ export class RegistryFetcher implements ReleaseCatalog {
     return await packageSchema(release.package);
   }
 
-  /** See `fetchPackage`. */
+  /**
+   * Fetches a release's package at most once, with `fetchPackage`. Resolves to the name of its source, or to undefined
+   * if it was already stored.
+   */
   package(release: PublishedRelease): Promise<string | undefined> {
     const key = `${release.authority}/${release.service}/${release.release}`;
     const hints = this.#hintsOf.get(`${release.authority}/${release.service}`);
@@ -103,7 +106,7 @@ export class RegistryFetcher implements ReleaseCatalog {
     this.name(authority, []);
     const mirrors = this.#mirrorsOf.get(authority)!;
     for (const mirror of this.#mirrorsCalled(hints.slice(0, MIRRORS_MAX))) mirrors.add(mirror);
-    // Authors may share a repository.
+    // If no mirror is known for this author, try those of other authors, since authors may share a repository.
     if (mirrors.size === 0) {
       for (const mirror of [...this.#named.values()].slice(0, MIRRORS_MAX)) {
         mirrors.add(mirror);

@@ -60,13 +60,15 @@ async function checkedStages(
   const requests = stages.flat();
   const isUpdate = ({ name, origin }: InstallRequest): boolean =>
     before.some((one) => one.name === name && one.origin !== null && isSame(one.origin, origin));
-  // A new service does not start until it is called, so there is no trial to wait for.
+  // If all services are new, deploy them together. A new service does not start until it is called, so there is no
+  // observation period to wait for.
   if (!requests.some(isUpdate)) return [requests];
   for (const { package: sha256 } of node === undefined ? [] : requests) {
     await agent.storePackage(sha256, readArchive(sha256));
   }
   if (await unlessTooOld(agent.previewInstall(requests)) !== undefined) return stages;
-  // An agent without previews checks names only when it installs, so it gets the new names first.
+  // An agent that is too old for previews detects name conflicts only when it installs, so install the new services
+  // before updating any.
   return [requests.filter((one) => !isUpdate(one)), ...stages.map((stage) => stage.filter(isUpdate))]
     .filter((stage) => stage.length > 0);
 }

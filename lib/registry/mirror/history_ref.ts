@@ -5,9 +5,12 @@ import { runChild } from "../../host/sys/mod.ts";
 import { authorPath, type PublicKey } from "../core/mod.ts";
 import { type GitAddress, parseGitAddress, type RemoteGitRepository } from "../git/mod.ts";
 
-/** The ref with the histories in a repository that holds nothing else. The release fdf4ef19 reads only this ref. */
+/**
+ * The git ref for authors' histories in a repository that holds nothing else. Cell's release fdf4ef19 reads only this
+ * ref.
+ */
 export const MAIN_REF = "refs/heads/main";
-/** The ref with the histories in a project's repository, whose branches belong to its developers. */
+/** The git ref for authors' histories in a repository that also holds a project, whose branches must stay untouched. */
 export const AUTHORS_REF = "refs/cell/authors";
 
 const HISTORY_PATH = /^authors\/[0-9a-f]{2}\/[0-9a-f]{64}$/;
@@ -34,7 +37,7 @@ export async function findHistoryRef(
     // A branch that is too large to read must belong to a project.
     if (toCellError(error).code !== "RESOURCE_EXHAUSTED") throw error;
   });
-  // A project may begin with an empty commit.
+  // Leave an empty `main` alone too, since a project may begin with an empty commit.
   if (main === undefined || main.size === 0) return AUTHORS_REF;
   return main.has(path) || main.keys().every((name) => HISTORY_PATH.test(name)) ? MAIN_REF : AUTHORS_REF;
 }

@@ -8,7 +8,10 @@ import { adoptValidParts, damageOf } from "./valid_history_prefix.ts";
 
 /** The options of `pushHistory`. */
 export interface PushOptions {
-  /** The release being published. Only `mirrors` get its files before the line is signed. */
+  /**
+   * The release being published. Its files are pushed before its record is signed, to the `mirrors` argument but not to
+   * `followers`.
+   */
   readonly release?: NewRelease;
   /**
    * Mirrors that get the history only after another mirror has accepted the new line. Their failures are only warnings.
@@ -22,7 +25,7 @@ export interface PushOptions {
 export interface PushedHistory {
   /** The new history, which has been stored locally. */
   readonly history: History;
-  /** The mirrors of `mirrors` that have the history now. */
+  /** Those of the `mirrors` passed to `pushHistory` that accepted the history. It excludes `followers`. */
   readonly pushed: readonly string[];
   /** An error with the mirror's name for each mirror that failed. */
   readonly failures: readonly CellError[];

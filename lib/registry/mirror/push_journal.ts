@@ -6,7 +6,10 @@ import { readJsonFile, refreshHistory, storeHistory } from "../authors/mod.ts";
 import { compareHistories, type History, parseHistory, type PublicKey, recordText } from "../core/mod.ts";
 import { GitMirror } from "./git_mirror.ts";
 
-/** The maximum wait for the lock, whose owner may be pushing a large package. */
+/**
+ * The maximum wait for the lock that serializes this home's pushes to mirrors. Its owner may be pushing a large
+ * package.
+ */
 const WAIT_MS_MAX = 15 * MINUTE;
 const RETRY_MS = 50 * MS;
 

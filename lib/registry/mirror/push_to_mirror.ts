@@ -37,8 +37,8 @@ export interface NewRelease {
   /** The folder of the author's project. */
   readonly folder: string;
   /**
-   * The release's package and source, by ref. A mirror gets them before the line is signed, which may need more
-   * signers.
+   * The files of the release's package and source, by git ref. They are pushed before the release's record is signed,
+   * since signing may have to wait for other signers.
    */
   readonly snapshots: ReadonlyMap<string, GitFiles>;
 }
@@ -52,7 +52,7 @@ export interface Push {
   readonly folder: string;
   /** The service being published, which the mirror gets in addition to its recorded services. */
   readonly service: string | undefined;
-  /** See `NewRelease`. */
+  /** The files of the new release's package and source, by git ref. */
   readonly snapshots: ReadonlyMap<string, GitFiles>;
   readonly next: HistoryChange;
   readonly journal: PushJournal;
@@ -65,7 +65,7 @@ interface Target {
   readonly repository: RemoteGitRepository;
   /** The mirror's refs, including those pushed so far. */
   readonly refs: Set<string>;
-  /** See `UpdatedMirror`. */
+  /** The services whose missing releases have been pushed to the mirror so far. */
   readonly completed: Set<string>;
 }
 
@@ -124,7 +124,8 @@ export async function pushToMirror(name: string, push: Push): Promise<UpdatedMir
   } catch (error) {
     if (isOwnFault) throw error;
     const failure = mirrorError(name, error);
-    // After any other error, the mirror may still have accepted the line.
+    // Only a denied push has certainly failed, so only then clear the journal. After any other error, the mirror may
+    // have accepted the line.
     if (failure.code === "PERMISSION_DENIED" || failure.code === "UNAUTHENTICATED") journal.end(name);
     return failure;
   }

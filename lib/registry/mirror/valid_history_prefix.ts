@@ -13,7 +13,10 @@ const LINE_FEED = 10;
 /** Matches the number of a record. Quotes inside JSON strings are escaped, so it cannot match there. */
 const RECORD_NUMBER = /"number":\s*(\d+)/g;
 
-/** Truncates a response's file to its valid leading lines. An author must not sign different lines in their place. */
+/**
+ * Truncates the history file in a mirror's or peer's response to its valid leading lines. An author must not sign
+ * different lines in their place.
+ */
 export function validPart(authority: PublicKey, response: SourceResponse, known: History | undefined): SourceResponse {
   if (!(response.answer instanceof Uint8Array)) return response;
   // The form of all lines is checked before any signature, so the first error need not be the earliest.
@@ -31,7 +34,10 @@ export function validPart(authority: PublicKey, response: SourceResponse, known:
   return { ...response, answer: undefined };
 }
 
-/** Throws DATA_LOSS if a damaged file has records beyond `known`. Others may have read them, so a new line would be a fork. */
+/**
+ * Throws DATA_LOSS if a mirror's damaged history file has more records than `known`. Other users may have read those
+ * records, so signing a new one in their place would fork the history.
+ */
 function assertNothingUnread(file: Uint8Array, damage: string, known: History | undefined): void {
   const count = known?.lines.length ?? 0;
   if (new TextDecoder().decode(file).matchAll(RECORD_NUMBER).every(([, number]) => Number(number) <= count)) return;
@@ -54,7 +60,10 @@ export async function adoptValidParts(
     .history;
 }
 
-/** Describes the damage of a response; undefined if it has none. Throws as `assertNothingUnread`. */
+/**
+ * Describes the damage of the history file in a mirror's response, or returns undefined if it has none. Throws like
+ * `assertNothingUnread`.
+ */
 export function damageOf(
   authority: PublicKey,
   response: SourceResponse,

@@ -5,11 +5,15 @@ import { callDht } from "./dht_peers.ts";
 
 /** How often the server checks for new packages, and for a newly started `dht` role. */
 const POLL_MS = 2 * SECOND;
-/** How long the role keeps repeating an announcement. So announcements expire if the server is killed. */
+/**
+ * How long the `dht` role keeps repeating an announcement of `cell registry serve`. It is limited so that announcements
+ * expire if that server is killed.
+ */
 const TTL_MS = 60 * MINUTE;
 const RENEW_MS = TTL_MS / 2;
 /**
- * The maximum number of keys that one server announces, authors first. The role holds 10,000 publications of all kinds.
+ * The maximum number of author keys and package hashes that `cell registry serve` announces in the DHT, authors first.
+ * The `dht` role holds 10,000 publications of all kinds.
  */
 const ANNOUNCED_MAX = 4000;
 

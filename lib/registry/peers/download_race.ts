@@ -1,25 +1,34 @@
 import { CellError, KIB, MIB, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 
-/** The number of sources that send concurrently in the probe phase. The first to answer may be the slowest to send. */
+/**
+ * The number of sources from which a package is downloaded concurrently at first, to find the fastest. The first to
+ * answer may be the slowest to send.
+ */
 export const PROBE_SLOTS = 3;
-/** The amount that ends the probe phase. The first source to send it continues, and the others stop. */
+/**
+ * The number of bytes that decides a race of concurrent downloads. The first source to send that many continues, and
+ * the others stop.
+ */
 export const PROBE_BYTES = 1 * MIB;
 /**
  * The head start of peers over mirrors. A peer on the same network delivers a small package within it, so no git thread
  * is started.
  */
 export const HEAD_START_MS = 250 * MS;
-/** The time without progress after which another source is started. */
+/** The time without download progress after which the package is also requested from another source. */
 export const SILENCE_MS = 2 * SECOND;
 /** The minimum progress per `SILENCE_MS`, so that a trickle of bytes cannot stall a download. */
 const PROGRESS_BYTES_MIN = 16 * KIB;
 
 /**
- * The duration of a round. Bytes are verified only at the end of a file, so after each round without a winner, another
- * source is tried alongside the leader.
+ * The interval at which an unfinished package download is also tried from one more source. Bytes are verified only at
+ * the end of a file, so the leading source may be sending garbage.
  */
 export const ROUND_MS = 10 * SECOND;
-/** How many times faster than all others a source on trial must be to stay. A slower one only takes their bandwidth. */
+/**
+ * How many times faster than all others an additional download source must be in its first round to be kept. A slower
+ * one only takes their bandwidth.
+ */
 const TRIAL_LEAD_MIN = 2;
 
 /** A machine or a mirror that may have a package. */
@@ -141,7 +150,10 @@ class DownloadRace<Kind extends DownloadSource> {
     this.#changes.notify();
   }
 
-  /** Decides whether the peer on trial is fast enough to stay, and starts the next trial. Each peer gets one trial. */
+  /**
+   * Stops the download from the most recently added peer unless it is much faster than the others, and tries the next
+   * peer. Each peer is tried in this way once.
+   */
   #nextRound(): void {
     this.#isFirstRound = false;
     const [trial, all] = [this.#trial, [...this.#downloads.keys()]];

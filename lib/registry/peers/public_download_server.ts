@@ -8,7 +8,7 @@ export const ADDRESS_DOWNLOADS_MAX = 32;
 /** The idle timeout after which a peer that reads nothing is disconnected. */
 const IDLE_SECONDS = 30;
 
-/** Where an item server listens. */
+/** The options of the HTTP server that offers packages and histories to peers. */
 export interface ItemServerOptions {
   readonly host: string;
   /** The port to listen on, or 0 for any free port. */

@@ -11,12 +11,15 @@ import {
 import { type PushedHistory, pushHistory } from "../mirror/mod.ts";
 
 /**
- * The age of the last line at which `alive` is signed. It is half a day short of a week, because the agent checks only
- * periodically.
+ * The age of a history's last record at which the author signs an `alive` record to show that the history is current.
+ * It is half a day short of a week, because the agent checks only periodically.
  */
 const ALIVE_AFTER_MS = 6.5 * 24 * 60 * MINUTE;
 
-/** This machine's keys, and the mirrors to push to. */
+/**
+ * The inputs for appending to the user's own history in the registry: this machine's signing keys, and the mirrors to
+ * push to.
+ */
 export interface Amendment {
   readonly signer: OwnSigner;
   /** Extra mirrors, in addition to those that the signer has pushed to before. */
@@ -62,15 +65,18 @@ export function withdrawRelease(
   });
 }
 
-/** Whether the last line is about a week old, or dated so far ahead that a clock was wrong. */
+/**
+ * Whether a history needs a new `alive` record: its last line is about a week old, or is dated so far ahead that a
+ * clock was wrong.
+ */
 export function isAliveDue({ lines }: History, nowMs: number): boolean {
   const ageMs = nowMs - Date.parse(lines.at(-1)!.record.time);
   return Math.abs(ageMs) >= ALIVE_AFTER_MS;
 }
 
 /**
- * Signs an `alive` line. With `onlyIfDue`, it signs none if another of the author's machines has signed a line
- * recently.
+ * Signs and pushes an `alive` record, which attests that the author's history is current. With `onlyIfDue`, it signs
+ * none if the history has a recent line, such as from another of the author's machines.
  */
 export function signAlive(amendment: Amendment, onlyIfDue: boolean): Promise<PushedHistory> {
   return amendHistory(
@@ -100,7 +106,10 @@ export function readProposal(file: string): HistoryLine {
   }
 }
 
-/** Adds this machine's signature, and pushes the line if that completes it. Throws as `appendProposal`. */
+/**
+ * Adds this machine's signature to a partly signed history line, and pushes the line if it now has enough signatures.
+ * Throws like `appendProposal`.
+ */
 export function signProposal(amendment: Amendment, proposal: HistoryLine): Promise<PushedHistory> {
   return amendHistory(amendment, (history) => {
     const isDone = history.lines[proposal.record.number - 1]?.json === proposal.json;

@@ -14,7 +14,7 @@ import {
 import type { PushedHistory } from "../mirror/mod.ts";
 import { adoptNextReleaseKey, newSigningKey, nextReleaseKey } from "../authors/mod.ts";
 
-/** A change that the authority signs. */
+/** A change of an author's release keys, which is signed with the author's root (authority) key. */
 export interface KeyChange extends Amendment {
   readonly authorityKey: SigningKey;
   /** The number of signatures that a release needs. @default the threshold in force */

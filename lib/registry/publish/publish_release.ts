@@ -35,7 +35,7 @@ const METHODS_LISTED_MAX = 100;
 
 /** A service to publish, and where to. */
 export interface PublishRequest extends Omit<WorkingSource, "name" | "schemas"> {
-  /** `sourceEntry` of the path. */
+  /** The service's entry file, name and configuration, as `sourceEntry` finds them for `path`. */
   readonly entry: SourceEntry;
   /**
    * The mirrors to push to, normalized by `mirrorText`. If undefined, `defaultMirrors` chooses. If empty, nothing is
@@ -92,8 +92,8 @@ export async function publishRelease(request: PublishRequest): Promise<Publicati
     isNew = !isSame(releases.at(-1), content);
     return isNew ? signRecord(history, { ...content, release: releases.length + 1 }, signer) : history;
   };
-  // Offer the package now, so that peers find it as soon as a line names it. Pinning cannot be undone, so it waits for
-  // the push.
+  // Offer the package to peers now, so that they find it as soon as the release is signed. Pin it against pruning only
+  // after the push, since pinning cannot be undone.
   offerPackage(sha256);
   storeSource(sha256, source);
   // Push the history to the other mirrors too, or a client that has seen the new line would report them as rolled back.
