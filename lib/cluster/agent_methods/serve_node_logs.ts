@@ -30,7 +30,7 @@ export function logLines(
   signal: AbortSignal | undefined = currentCall()?.signal,
 ): AsyncGenerator<RemoteLogLine, void, void> {
   const { service, instance, last, since, follow } = query;
-  // An access log is empty until its first request.
+  // Do not require an access log to exist: it has no lines until the first request.
   const isService = service !== ALL_SERVICES && !isAccessLogName(service);
   if (isService) assertServiceName(service);
   assertWhole("last", last, 0, LINES_MAX);

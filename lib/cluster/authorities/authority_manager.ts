@@ -97,7 +97,8 @@ export class AuthorityManager implements Disposable {
   }
 
   /**
-   * Returns `member` with its authority flags taken from the root list. The member's own record may be stale or false.
+   * Returns `member` with its authority flags taken from the signed list of root keys. Its own record may be stale or
+   * false.
    */
   marked(member: Member): Member {
     const { list } = this.signedRoots;
@@ -119,8 +120,8 @@ export class AuthorityManager implements Disposable {
   }
 
   /**
-   * Returns the tags of all nodes other than `except` that may still have a valid certificate. A demotion lists these
-   * tags.
+   * Returns the member tags (see `memberTagOf`) of all nodes other than `except` that may still have a valid
+   * certificate. The demotion of an authority lists them as the members that stay trusted.
    */
   memberTags(except?: string): Set<string> {
     const { nodeId, name } = this.#identity;

@@ -131,7 +131,7 @@ export class AuthorityService implements AuthorityApi, MembershipApi {
         members: authorities.memberTags(),
       });
     } finally {
-      // Other nodes need the new list even if only a vote was added.
+      // Send the root key list to the other nodes even if the demotion only gained a vote.
       await authorities.sync.tellAll();
     }
     return { holder: described, promoted: below.map((root) => names.nameOf(root)) };
@@ -165,7 +165,8 @@ export class AuthorityService implements AuthorityApi, MembershipApi {
   }
 
   /**
-   * Returns the authorities to which a node without a key can forward a demotion: the ones that need no votes for it.
+   * Returns the authorities to which a node without a signing key can forward a demotion: those above all `targets` in
+   * the chain of promotions, which need no votes.
    */
   #forwardTargets({ signers, network: { authorities } }: CallContext, targets: readonly RootId[]): Member[] {
     const { list } = authorities.signedRoots;

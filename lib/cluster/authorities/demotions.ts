@@ -14,12 +14,12 @@ import type { AuthorityNames } from "./authority_names.ts";
 export interface DemotionRequest {
   /** The operation's description in error messages, such as "demoting bob". */
   readonly what: string;
-  /** The command that casts a vote. */
+  /** The command with which another authority votes for this demotion, for use in messages. */
   readonly command: string;
   readonly target: RootId;
   /** This node's key, a recovery key, or both. */
   readonly signers: readonly Authority[];
-  /** Tags of the members that stay. */
+  /** The tags (see `memberTagOf`) of the members that stay trusted after the demotion. */
   readonly members: ReadonlySet<string>;
   /**
    * True if another node forwarded the call. Such a call casts no vote: only an authority above the target signs it.

@@ -23,6 +23,6 @@ export interface AuthorityCluster {
   networkFor(what: string): AuthorityNetwork;
   /** Returns the stored root list. Works while the network is off, too. */
   rootStore(): Promise<RootStore>;
-  /** Makes a token on this node. */
+  /** Creates a join token on this node. */
   createToken(request: TokenRequest): Promise<IssuedToken>;
 }

@@ -43,7 +43,10 @@ export interface Readiness {
   agentOf(member: Member): Pick<PeerApi, "outdated">;
 }
 
-/** Throws FAILED_PRECONDITION, with the reasons in `data.waitsFor`, unless all agents and workers understand several roots. */
+/**
+ * Throws FAILED_PRECONDITION, with the reasons in `data.waitsFor`, unless all agents and workers support multiple root
+ * keys.
+ */
 export async function assertReady(what: string, cluster: Readiness): Promise<void> {
   const reasons = await Promise.all(cluster.members.map((member) => reasonOf(member, cluster)));
   const waitsFor = abridged(reasons.filter((reason) => reason !== undefined), REASONS_MAX);

@@ -23,7 +23,8 @@ export interface PromotionRequest {
 export async function promoteMember(request: PromotionRequest, member: Member): Promise<RootId> {
   const { what, network: { authorities, remoteNodes } } = request;
   if (member.state === "failed" || member.state === "left") {
-    // The command waits, because an agent that restarts for its update can count as failed for a moment.
+    // `waitsFor` makes the promote command wait, because an agent that restarts for an upgrade may briefly count as
+    // failed.
     const reason = `Node ${member.name} has ${member.state}, and has to run to make its key. Start it first`;
     throw new CellError("UNAVAILABLE", `${what}: ${reason}.`, { data: { waitsFor: [reason] } });
   }

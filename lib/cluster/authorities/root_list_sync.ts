@@ -2,11 +2,14 @@ import { answerWithin, mapConcurrent, SECOND } from "../../base/mod.ts";
 import { shortId, type SignedRootList } from "../../net/identity/mod.ts";
 import type { PeerApi, PeerValue } from "../peer_api/mod.ts";
 
-/** The number of nodes to which a received change is forwarded. Other nodes get it by their next gossip exchange. */
+/**
+ * The number of nodes to which a received change of the root key list is forwarded. Other nodes get it by their next
+ * gossip exchange.
+ */
 const FANOUT = 4;
 /** The number of nodes that the author of a change notifies concurrently. */
 const TOLD_AT_ONCE = 16;
-/** The maximum time for which a command that changed the list waits for unresponsive nodes. */
+/** The maximum time for which a command that changed the root key list waits for unresponsive nodes. */
 const TELL_ALL_MS_MAX = 3 * SECOND;
 const NOTHING = new Uint8Array(0);
 
@@ -35,7 +38,7 @@ export class RootListSync {
     return { digest, list: digest === message.digest ? NOTHING : signedRoots.encode() };
   }
 
-  /** Compares lists with one agent; afterwards each has the other's statements. Throws what the calls throw. */
+  /** Syncs the root key list with one agent, in both directions. Rethrows the errors of the calls. */
   async compare(agent: Pick<PeerApi, "roots">): Promise<void> {
     const { signedRoots } = this.options;
     const answer = await agent.roots({ digest: signedRoots.digest(), list: NOTHING });
@@ -45,15 +48,15 @@ export class RootListSync {
     }
   }
 
-  /** Syncs the list with a few random members. */
+  /** Syncs the root key list with a few random members. */
   tellSome(): void {
     const ranked = this.options.listeners().map((node) => ({ node, rank: Math.random() }));
     for (const { node } of ranked.sort((a, b) => a.rank - b.rank).slice(0, FANOUT)) void this.#tell(node);
   }
 
   /**
-   * Syncs the list with all members. Resolves when all have answered, or after a few seconds while the sync continues
-   * in the background.
+   * Syncs the root key list with all members. Resolves when all have answered, or after a few seconds while the sync
+   * continues in the background.
    */
   async tellAll(): Promise<void> {
     const telling = mapConcurrent(this.options.listeners().toReversed(), TOLD_AT_ONCE, (node) => this.#tell(node));
@@ -64,7 +67,7 @@ export class RootListSync {
     try {
       await this.compare(this.options.agentOf(node));
     } catch {
-      // A node that cannot be reached now compares its list before its next exchange.
+      // Skip an unreachable node. It syncs its root key list before its next gossip exchange.
     }
   }
 

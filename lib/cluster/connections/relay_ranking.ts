@@ -2,7 +2,7 @@ import { isIP } from "node:net";
 import { CellError, isPrivateAddress } from "../../base/mod.ts";
 import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
 
-/** How many members carry connections to a node behind a router. With two, one may fail. */
+/** How many members relay connections to a node behind NAT. With two, one may fail. */
 export const RELAYS_PER_NODE = 2;
 
 const LOOPBACK = /^(?:127\.|::1$|localhost$)/;

@@ -2,7 +2,10 @@ import { answerWithin, CellError, Notifier } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import type { Link } from "../../net/mod.ts";
 
-/** A drain leaves these services alone: leases and copies of data need them, and their callers retry. */
+/**
+ * The services whose relayed connections are not drained before an agent restart. Leases and data replication need
+ * them, and their callers retry.
+ */
 const EXEMPT_SERVICES: readonly string[] = [NUCLEUS, "consensus"];
 
 /** A connection that this agent relays. */
@@ -23,7 +26,7 @@ export class RelayTable {
   /** `dismiss` tells a caller to start no more calls over its connection. */
   constructor(private readonly dismiss: (peer: Link["peer"], why: string) => void) {}
 
-  /** Lists a connection until the result is disposed. Throws UNAVAILABLE during a drain, and the caller tries again. */
+  /** Registers a relayed connection until the result is disposed. Throws a retryable UNAVAILABLE during a drain. */
   add(relay: Relay): Disposable {
     if (this.#isDraining && isDrained(relay)) {
       throw new CellError("UNAVAILABLE", `relaying to ${relay.instance}: the agent is restarting`, {
@@ -42,7 +45,8 @@ export class RelayTable {
   dismissCallersOf(node: string, which: "all" | "drained"): void {
     for (const relay of this.#relays) {
       if (relay.node !== node || (which === "drained" && !isDrained(relay))) continue;
-      // Another agent uses one connection to this one for everything. It hears of the drain inside the relayed connection.
+      // Do not dismiss another agent, whose single connection carries all its calls. It learns of the drain inside the
+      // relayed connection.
       if (relay.instance === NUCLEUS) continue;
       this.dismiss(relay.peer, "the agent behind it is restarting");
     }

@@ -4,13 +4,13 @@ import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
 import { rankRelays, RELAYS_PER_NODE } from "./relay_ranking.ts";
 import type { PeerApi } from "../peer_api/mod.ts";
 
-/** How often relays that have not answered are asked again. */
+/** How often this node asks unresponsive relays again whether it is behind NAT. */
 const CHECK_MS = 15 * SECOND;
 /**
  * The interval between gossip pings to a relay. They let the relay detect and report a restart of this node's router.
  */
 const PING_MS = 4 * SECOND;
-/** The delay before a check, so that one check covers a burst of membership changes. */
+/** The delay before the relays are re-evaluated, so that one check covers a burst of membership changes. */
 const SETTLE_MS = 100 * MS;
 /** The pause before a reverse tunnel that has ended is made again. */
 const RETRY_MS = 1 * SECOND;
@@ -133,7 +133,7 @@ export class ReverseTunnels implements Disposable {
       }
       this.#announce();
     } catch (error) {
-      // An agent of 5e40779 has no such method.
+      // Do not retry after NOT_FOUND: an agent of version 5e40779 has no `isBehindRouter` method.
       if (toCellError(error).code !== "NOT_FOUND" && ++state.failures <= QUICK_RETRIES_MAX) this.checkSoon(RETRY_MS);
     } finally {
       state.isAsking = false;
@@ -145,7 +145,8 @@ export class ReverseTunnels implements Disposable {
     const { link, ended } = tunnelLink((bytes) => agent.tether(bytes), this.options.peerOf(node));
     state.link = link;
     this.options.accept(link);
-    // After a power cut, an agent of fdf4ef19 answers the pings of a node that it does not know. Only a hello makes the two meet.
+    // Send a gossip hello. After a power cut, an agent of version fdf4ef19 answers an unknown node's pings, but adds
+    // that node as a member only after a hello.
     this.options.greet(node);
     const pings = setInterval(() => this.options.ping(node), PING_MS).unref();
     void ended.then(() => {

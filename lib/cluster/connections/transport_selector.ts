@@ -1,6 +1,6 @@
 import { MS } from "../../base/mod.ts";
 
-/** Two nodes switch to TLS if their round trip is below this. They keep TLS while it is below `FAR_MS`. */
+/** Two nodes switch from QUIC to TLS if their round trip is below this. They keep TLS while it is below `FAR_MS`. */
 export const NEAR_MS = 5 * MS;
 export const FAR_MS = 10 * MS;
 /** The number of samples whose minimum is used as the round-trip time. Load can only inflate a sample. */
@@ -10,7 +10,8 @@ export const TRIPS_KEPT = 8;
  */
 export const LOSS_MEMORY_ANSWERS = 256;
 /**
- * The number of remembered losses at which TLS is abandoned. A single loss may be just a restart of the other agent.
+ * The number of recently lost pings at which a node switches from TLS back to QUIC. A single loss may be just a restart
+ * of the other agent.
  */
 export const LOSSES_MIN = 2;
 /**
@@ -24,7 +25,7 @@ export interface PathRecord {
   readonly transport: "quic" | "tls";
   /** The latest round trips. */
   readonly tripsMs: readonly number[];
-  /** For each of the latest losses, the number of answers since. */
+  /** For each recently lost ping, the number of pings answered since. */
   readonly lossAges: readonly number[];
   /** Whether the latest ping was not answered. */
   readonly isSilent: boolean;

@@ -13,14 +13,17 @@ import { decodeSample, encodeSample, signStatement } from "./signed_coordinate.t
  * coordinate.
  */
 export const SAMPLES_MIN = 8;
-/** The minimum pause between two broadcasts, or two fetches, is this time multiplied by the number of live members. */
+/**
+ * Multiplied by the number of live members, this gives the minimum pause between two coordinate broadcasts, or two
+ * coordinate fetches, of one node.
+ */
 export const PAUSE_PER_MEMBER_MS = 250 * MS;
 /**
- * The pause between broadcasts also grows with the time since the first sample, so that a noisy network becomes quiet. It grows
- * faster for a small move, which changes no caller's choice.
+ * The pause between coordinate broadcasts is also at least `share` of the time since the first sample, up to `maxMs`,
+ * so that a noisy network becomes quiet. It is longer for a small coordinate change, which affects no caller's routing.
  */
 const PAUSES = { large: { share: 0.1, maxMs: 30 * SECOND }, small: { share: 0.75, maxMs: 30 * MINUTE } };
-/** The file is first written after this time, and then seldom: it may be on an SD card. */
+/** When the coordinate is first saved to disk, and how often afterwards. Saves are rare, to spare SD cards. */
 export const SAVE = { firstMs: 1 * MINUTE, againMs: 30 * MINUTE };
 
 /** The report of a node whose network is off. */
@@ -50,7 +53,9 @@ export interface CoordinateManagerOptions {
   log(line: string): void;
 }
 
-/** Keeps this node's coordinate up to date, and knows those of the others. */
+/**
+ * Maintains this node's Vivaldi network coordinate and tracks the other nodes' coordinates, to estimate round trips.
+ */
 export class CoordinateManager {
   readonly #vivaldi: Vivaldi;
   readonly #table: CoordinateTable;
@@ -192,7 +197,7 @@ export class CoordinateManager {
     const { published: coordinate, stats } = this.#vivaldi;
     this.#firstSampleAtMs ??= nowMs;
     if (coordinate === this.#told || stats.samples < this.#samplesMin) return;
-    // Nodes that have started together do not broadcast together.
+    // Add jitter, so that nodes that started together do not broadcast together.
     this.#toldAtMs ??= nowMs - Math.random() * this.#intervalMs;
     const isSmall = this.#told !== undefined && movementMs(this.#told, coordinate) < SHOWN_MS_MIN;
     const { share, maxMs } = isSmall ? PAUSES.small : PAUSES.large;
@@ -213,7 +218,7 @@ export class CoordinateManager {
   }
 
   #onStatement(node: string): void {
-    // A statement of an earlier run has to be replaced.
+    // This node's own coordinate came back from before a restart, so broadcast the current one again.
     if (node === this.options.gossip.id) this.#told = undefined;
     else if (this.#estimate(node)) this.options.onEstimate(node);
   }
@@ -228,7 +233,7 @@ export class CoordinateManager {
     for (const { id } of this.#table.takeFetched(statements)) this.#onStatement(id);
   }
 
-  /** Brings a node's estimate up to date. Returns whether callers should hear of it soon. */
+  /** Updates the round-trip estimate for a node. Returns whether callers should be notified soon. */
   #estimate(node: string): boolean {
     const { gossip } = this.options, vivaldi = this.#vivaldi;
     if (node === gossip.id || vivaldi.roundTrips < this.#samplesMin) return false;

@@ -1,7 +1,7 @@
 import type { Coordinate } from "../../vivaldi/mod.ts";
 import { decodeStatement, signedPartsOf, type Statement } from "./signed_coordinate.ts";
 
-/** How the table checks a statement. */
+/** The checks with which `CoordinateTable` validates a signed coordinate. */
 export interface StatementChecks {
   /** Whether a node is this one or a live member. That bounds the table. */
   isLive(node: string): boolean;
@@ -44,8 +44,8 @@ export class CoordinateTable {
   }
 
   /**
-   * Takes the statements that a node has sent on request, and returns the new ones. An honest node sends one for each node,
-   * and none with a bad signature. So this checks at most one signature for each live node, and stops at a bad one.
+   * Stores the signed coordinates fetched from another node, and returns the new ones. An honest node sends one per
+   * node, all validly signed. So this checks at most one signature per live node, and stops at a bad one.
    */
   takeFetched(list: readonly Uint8Array[]): Statement[] {
     const taken = new Map<string, Statement>();
@@ -63,7 +63,10 @@ export class CoordinateTable {
     this.#heardAtMs.delete(node);
   }
 
-  /** Makes every check but that of the signature, which costs the most. */
+  /**
+   * Decodes a signed coordinate, and returns it if it is plausible and newer than the stored one. Skips the costly
+   * signature check.
+   */
   #ifNewer(bytes: Uint8Array): Statement | undefined {
     const statement = decodeStatement(bytes);
     if (statement === undefined) return void this.rejected.malformed++;

@@ -17,7 +17,7 @@ export class ExtraPings {
   #sent = 0;
   #timer: ReturnType<typeof setInterval> | undefined;
   #answers = 0;
-  /** The near peer whose answer is not to cause a further ping. */
+  /** The near peer that was last sent an extra ping. Its answer must not trigger another. */
   #asked: string | undefined;
 
   /** `nearPeer` gives the near peer to sample next. */
@@ -49,7 +49,7 @@ export class ExtraPings {
     this.#owed = 0;
   }
 
-  /** Whether the cluster has more peers than Vivaldi keeps springs for. */
+  /** Whether the cluster has more peers than `SPRINGS_MAX`, the number whose measurements Vivaldi retains. */
   get #isLarge(): boolean {
     return this.gossip.live - 1 > SPRINGS_MAX;
   }

@@ -6,7 +6,9 @@ const ID_BYTES = 16;
 const VERSION_BYTES = 6;
 const SIGNATURE_BYTES = 64;
 
-/** The attachment of a ping's answer: the version of the node's statement (0 without one), and its coordinate. */
+/**
+ * The payload of a ping's answer: the node's current coordinate, and the version of its last published one (0 if none).
+ */
 export interface Sample {
   readonly version: number;
   readonly coordinate: Coordinate;

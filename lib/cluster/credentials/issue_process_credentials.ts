@@ -20,7 +20,7 @@ export interface CredentialsIssuer {
   readonly identity: NodeIdentity;
   /** Ids of the nodes that were removed. */
   revoked(): string[];
-  /** The list of roots, encoded; empty while the founder is the only one. */
+  /** Returns the encoded list of the cluster's root keys; empty while the founder's key is the only one. */
   roots(): Uint8Array;
   /** Where processes of this node listen. */
   readonly host: string;

@@ -91,7 +91,10 @@ export class CertificateRenewer implements Disposable {
     this.options.adopt({ key: node.key, certificatePem, authorityPem: node.authorityPem });
   }
 
-  /** Asks one agent after the other, and checks each answer: an agent may be wrong about being an authority. */
+  /**
+   * Requests a certificate from each authority in turn, and verifies each answer: a node may wrongly believe that it is
+   * an authority.
+   */
   async #ask(request: Uint8Array, node: NodeIdentity): Promise<string> {
     const { key, authorityPem, notAfterMs } = node;
     const failures: string[] = [];

@@ -56,7 +56,7 @@ export class ProcessAttestor {
       this.assertInstance(service, instance);
       return { service, instance };
     }
-    // In a pid namespace, a process does not know the pid that it has here.
+    // Skip the pid check for a sandboxed process: inside a pid namespace, it does not know its outer pid.
     if (this.sandbox === undefined && instance !== String(this.pid)) {
       throw denied(this.what, `the caller is process ${this.pid} and calls itself ${instance.slice(0, 16)}`);
     }

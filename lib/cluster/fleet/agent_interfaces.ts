@@ -1,4 +1,4 @@
-/** The interfaces through which the fleet uses the rest of the agent. */
+/** The interfaces through which the fleet, the cluster's service scheduler, uses the rest of the agent. */
 import type { KeepRequest } from "../../service/agent_api/mod.ts";
 import type { FleetLeases, ListedName, Release, SecretChange } from "./core/mod.ts";
 import type { RuleCheck } from "./deploy_scaling_rules.ts";
@@ -20,7 +20,7 @@ export interface PreparedSettings {
   readonly warnings: readonly string[];
 }
 
-/** Brings packages and sealed settings to the nodes that need them. */
+/** Transfers the packages and encrypted settings of releases to the nodes that need them. */
 export interface ArtifactsPort {
   /**
    * Stores the package on enough nodes and seals the settings. The writing node calls this before it publishes a
@@ -56,7 +56,7 @@ export interface LeasePort extends FleetLeases {
 
 /** Gives the fleet the agent's deploy checks, and information about locally deployed services. */
 export interface DeployPort {
-  /** Checks a request as a deploy to one node does. Returns the species of its package. */
+  /** Validates a cluster-wide deploy like a single-node one. Returns the package's species, the hash of its API. */
   inspect(request: KeepRequest): Promise<string>;
   /** The conditions that a node has to meet to run a release, with `env` in place of its variables. Fetches the package. */
   conditionsOf(release: Omit<ReleaseArtifacts, "where">, env?: KeepRequest["env"]): Promise<string[]>;
@@ -74,7 +74,10 @@ export interface DeployPort {
    * settings.
    */
   environmentOf(service: string): Readonly<Record<string, string>> | undefined;
-  /** The sealed settings of the release that runs here, and whether the fleet has started it. */
+  /**
+   * Returns the hash of the local release's encrypted settings. `isMarked` is true if the cluster placed that release
+   * here.
+   */
   sealedOf(service: string): { readonly settings: string; readonly isMarked: boolean } | undefined;
   /** Whether a service has files in `data/`. */
   hasData(service: string): boolean;

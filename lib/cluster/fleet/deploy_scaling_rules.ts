@@ -28,8 +28,8 @@ export function withRules(sizing: Sizing, request: KeepRequest, check: RuleCheck
 }
 
 /**
- * Throws FAILED_PRECONDITION for a size with `near` whose service cannot have further replicas. `before` is its size so far, and
- * `filesOn` names a node on which it has files.
+ * Throws FAILED_PRECONDITION if the settings use `near`, which starts replicas close to callers, for a service that
+ * cannot have more replicas. `before` are its current settings, and `filesOn` names a node on which it has files.
  */
 export function assertMayFollowCallers(
   service: string,
@@ -38,7 +38,8 @@ export function assertMayFollowCallers(
   filesOn: string | undefined,
 ): void {
   if (decodeRules(policy).rules.nearMs === undefined) return;
-  // A service that has `near` already is not refused for files: they only keep its near replicas from starting.
+  // Refuse a service with files only when `near` is newly set. Otherwise the files merely keep extra replicas from
+  // starting.
   const isNew = before === undefined || decodeRules(before.policy).rules.nearMs === undefined;
   const why = hasCopies(where) || isOnePerNode(where)
     ? "it has data, which a further replica would lack"
@@ -52,14 +53,14 @@ export function assertMayFollowCallers(
   throw new CellError("FAILED_PRECONDITION", message, { data: { started: false } });
 }
 
-/** Returns the size with the replica count fixed at `keep`. An autoscaled service remembers its previous count. */
+/** Returns the settings with the replica count fixed at `keep`. An autoscaled service remembers its previous count. */
 export function withFixedNumber(before: Sizing, keep: number): Sizing {
   const { rules, fixedAfter = typeof before.keep === "number" ? before.keep : 1 } = decodeRules(before.policy);
   const policy = encodeRules({ rules, fixedAfter });
   return { ...before, keep, policy, isFixed: policy.length > 0 };
 }
 
-/** Returns the size with autoscaling turned back on, and with the given rules and bounds. */
+/** Returns the settings with autoscaling turned back on, and with the given rules and bounds. */
 export function withFreeNumber(before: Sizing, { rules: given, ...bounds }: ScalingChange, check: RuleCheck): Sizing {
   const { rules: old, fixedAfter } = decodeRules(before.policy);
   const rules = rulesAfter(old, given);

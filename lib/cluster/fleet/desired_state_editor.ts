@@ -101,8 +101,8 @@ export class DesiredStateEditor {
   }
 
   /**
-   * Validates a request like `keep`, without applying it. Returns the size before and after, and the release whose
-   * variables are inherited.
+   * Validates a deploy request like `keep`, without applying it. Returns the service's settings before (`size`) and
+   * after (`sizing`), and the release whose variables are inherited.
    */
   async check(request: KeepRequest): Promise<{ size: Sizing | undefined; sizing: Sizing; tried: Release | undefined }> {
     const { service } = request;
@@ -137,7 +137,10 @@ export class DesiredStateEditor {
     });
   }
 
-  /** Ends one species. The newest of the others becomes a new release. Throws NOT_FOUND and FAILED_PRECONDITION. */
+  /**
+   * Removes one API version (species) of a service, by republishing the newest remaining release without it. Throws
+   * NOT_FOUND or FAILED_PRECONDITION.
+   */
   removeSpecies(service: string, species: string): Promise<KeepAnswer> {
     return this.#serialized(service, async (session) => {
       await this.#mergeIfPossible(session, service);
@@ -177,7 +180,7 @@ export class DesiredStateEditor {
     this.#assertStill(session, service, current);
     const code = changes.rollback(service, earlier, settings, beside);
     const runsAlready = trial === undefined && current?.package === earlier.package && current.settings === settings;
-    // The code that is being replaced has never run beside another instance.
+    // Keep `exactly-one` during the rollback: the code that is being replaced has never run beside another instance.
     const isExactlyOne = hasCopies(where) || (size.keep === "exactly-one" && !runsAlready);
     const sizing = {
       ...restored ? changes.sizing(service, { ...restored, where }) : changes.require(service).size,
@@ -257,7 +260,7 @@ export class DesiredStateEditor {
     return this.#serialized(service, (session) => this.#merge(session, service), writer);
   }
 
-  /** Changes the size of a kept service. Throws NOT_FOUND. */
+  /** Changes a kept service's replica count, placement or scaling settings. Throws NOT_FOUND. */
   resize(service: string, change: (before: Sizing) => Partial<Sizing>): Promise<void> {
     return this.#edit(service, ({ changes }) => {
       const sizing = changes.adjusted(service, change);
@@ -313,7 +316,10 @@ export class DesiredStateEditor {
     return this.#serialized(service, move, from);
   }
 
-  /** Refuses a deploy that the cluster cannot take. `sizingNow` applies the request to the size at the time of its call. */
+  /**
+   * Throws if the cluster cannot run a deploy. The returned `sizingNow` applies the request to the service's settings
+   * as they are when it is called.
+   */
   async #checked(
     { changes, core }: FleetSession,
     request: KeepRequest,
@@ -356,15 +362,15 @@ export class DesiredStateEditor {
     changes.assertOnePerNode(service, sizing);
     changes.assertOneSetOfFiles(service, sizing);
     if (!request.leaveData) changes.assertDataStays(service, sizing);
-    // Skip this check for `[cell.data]`: the command creates the store after its preview.
+    // Skip the check for a Raft store with `[cell.data]`: the deploy command creates the store after its preview.
     if (sizing.keep === "exactly-one" && before?.size.keep !== sizing.keep && !hasCopies(sizing.where)) {
       await leases.assertPossible(service);
     }
     const [current] = before?.releases ?? [];
-    // A release that runs nowhere and fails has no callers that another one could break.
+    // Skip the compatibility check if the current release fails on all nodes, since it has no callers to break.
     const holders = before && core.report(before).service.holders;
     const isDown = holders?.every(({ state, up }) => state === "failed" && up === 0) && holders.length > 0;
-    // The failure of the newest release says nothing of the callers of old species.
+    // Still check compatibility if earlier API versions are running, since they may have callers.
     const running = runningSpeciesOf(before?.releases ?? []);
     const isReplacing = !request.parallel && (!isDown || running.length > 1);
     if (!request.force && isReplacing) await deploys.assertCompatible(request, running);
@@ -401,8 +407,8 @@ export class DesiredStateEditor {
   }
 
   /**
-   * Throws ABORTED unless `current` is still the current release. The new settings are based on it, and could lack a
-   * secret of a newer release.
+   * Throws ABORTED if another release has replaced `current`. The change in progress is based on `current`, and could
+   * lack a secret of the newer release.
    */
   #assertStill(session: FleetSession, service: string, current: Release | undefined): void {
     const isSame = session.changes.current(service)?.releases[0]?.id === current?.id;

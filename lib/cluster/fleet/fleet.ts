@@ -22,7 +22,7 @@ import type { ArtifactsPort, LeasePort, ReleaseArtifacts } from "./agent_interfa
 /** The debounce time for changes of members and instances, which come in bursts. */
 const BURST_MS = 20 * MS;
 
-/** The maximum time for which the hand-over delays shutdown, as when the node is partitioned. */
+/** The maximum time for which sending this node's final service statuses delays shutdown, as when it is partitioned. */
 const HAND_OVER_MS_MAX = 1 * SECOND;
 
 /** The dependencies of a `Fleet`. */
@@ -36,22 +36,26 @@ export interface FleetOptions {
   readonly leases: LeasePort;
   /** This node's X25519 public key. */
   sealKey(): Uint8Array;
-  /** Called when the code, size or secrets of a service change. Without an argument, any service may have changed. */
+  /**
+   * Called when the releases, settings or secrets of a service change. Without an argument, any service may have
+   * changed.
+   */
   onDesiredState(service?: string): void;
   /** Called when a site record is added or removed, or a new session begins. */
   onSites(): void;
   log(line: string): void;
 }
 
-/** A node's note on a service. */
+/** A node's gossiped message about a service, such as the autoscaler's load report. */
 export interface HeardNote {
   readonly node: string;
   readonly bytes: Uint8Array;
 }
 
 /**
- * Runs this node's part of the fleet, whether its network is on or off. It costs nothing on a standalone machine
- * without kept services. After a node leaves its cluster, its kept services continue as single-node deployments.
+ * Runs this node's part of the fleet, the scheduler that keeps services running across the cluster. It works with the
+ * network on or off, and costs nothing on a standalone machine without kept services. After a node leaves its cluster,
+ * its kept services continue as single-node deployments.
  */
 export class Fleet {
   /** Notified after each step of the core. */
@@ -127,7 +131,10 @@ export class Fleet {
     return this.#session;
   }
 
-  /** Whether the cluster keeps a service. Every deploy asks this, so a name that this node has no record of does not wait. */
+  /**
+   * Whether the cluster manages (keeps) a service. Every deploy asks this, so it waits for the other nodes' records
+   * only if this node already has a record of the service.
+   */
   async isKept(service: string): Promise<boolean> {
     if (!(await this.loaded())?.core.records.table.subjects.has(service)) return false;
     await this.informed();
@@ -180,7 +187,10 @@ export class Fleet {
     return [...this.#session?.core.membership.values() ?? []];
   }
 
-  /** The plan of a kept service; undefined for any other name. A name whose first release was undone is not kept. */
+  /**
+   * Returns the placement plan of a service that the cluster manages. Undefined for any other service, including one
+   * whose first release failed.
+   */
   plan(service: string): Plan | undefined {
     const plan = this.#session?.changes.current(service);
     return plan?.releases.length === 0 ? undefined : plan;
@@ -227,19 +237,25 @@ export class Fleet {
     return this.#session.core.names().flatMap((service) => releaseArtifactsOf(this.desiredState(service)));
   }
 
-  /** The settings that hold the latest values of secrets. A merge may need them after their release is forgotten. */
+  /**
+   * Returns the hashes of the encrypted settings that hold each secret's latest value. Merging secrets may need them
+   * after their release has left the history.
+   */
   secretSettings(): string[] {
     const { core, secrets } = this.#session ?? {};
     return core?.names().flatMap((service) => secrets!.latest(service).flatMap(({ settings }) => settings ?? [])) ?? [];
   }
 
-  /** Broadcasts this node's note about a service, best effort. Empty bytes withdraw the note. */
+  /**
+   * Broadcasts a small message about a service, such as its load, on a best-effort basis. Empty bytes withdraw the
+   * message.
+   */
   note(service: string, bytes: Uint8Array): void {
     if (bytes.length > NOTE_BYTES_MAX) throw new RangeError(`a note has ${NOTE_BYTES_MAX} bytes at most`);
     this.#session?.core.records.write(service, { kind: "note", bytes });
   }
 
-  /** The notes of live nodes on a service, this node's too. */
+  /** Returns the live nodes' latest messages about a service (see `note`), including this node's. */
   notes(service: string): HeardNote[] {
     const core = this.#session?.core;
     return (core?.records.table.group("note", service) ?? [])
@@ -286,7 +302,8 @@ export class Fleet {
     await before?.stop();
     if (isWanted) {
       const identity = await cluster.identity();
-      // The network may have changed meanwhile, and has sent a notification for that.
+      // Read the transport again: the network may have changed during the wait. Such a change also triggers another
+      // pass.
       const link = cluster.network?.fleet;
       this.#session = new FleetSession({ ...this.#sessionOptions(), identity, link });
       [this.#isUsed, this.#isRetained, this.#failure] = [true, false, undefined];

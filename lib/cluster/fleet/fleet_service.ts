@@ -20,7 +20,10 @@ import type { Fleet } from "./fleet.ts";
 import type { DesiredStateEditor } from "./desired_state_editor.ts";
 import type { DeployPort } from "./agent_interfaces.ts";
 
-/** The maximum interval between a stream's polls. Timeouts of silent and lost nodes raise no event. */
+/**
+ * The maximum interval between status polls of a progress stream. Polling is needed because node timeouts raise no
+ * event.
+ */
 const POLL_MS_MAX = 500 * MS;
 /** The number of services that `fleet` describes before it yields to the event loop. */
 const SERVICES_PER_SLICE = 20;
@@ -32,7 +35,7 @@ export interface FleetServiceOptions {
   readonly deploys: DeployPort;
   readonly merger: SecretMerger;
   members(): Promise<Member[]>;
-  /** Returns the `KeptHolder.near` text for each node, by node id. */
+  /** Returns why each node runs an extra replica near its callers (`KeptHolder.near`), by node id. */
   nearReasons(service: string): ReadonlyMap<string, string>;
   /** See `FleetApi.keptFailure`. */
   failureText(service: string, reason: string): string | undefined;
@@ -85,7 +88,7 @@ export class FleetService implements Omit<FleetApi, "releases"> {
     const hasFilesHere = isRecordSubject(service) && this.options.deploys.hasData(service);
     const core = (await this.options.fleet.loaded())?.core;
     if (core === undefined) return { absence: null, deployedOn: [], filesOn: [], hasFilesHere };
-    // A user may have deleted the files since their node last looked.
+    // Ask for fresh statuses, since a user may have deleted the files after their node's last check.
     if (whereaboutsOf(service, core).filesOn.length > 0) await readRepair(core, service);
     return { ...whereaboutsOf(service, core), hasFilesHere };
   }

@@ -3,7 +3,10 @@ import type { NodeSettings } from "../../host/home/mod.ts";
 import { hasProgram } from "../../project/package/mod.ts";
 import { type FleetCoreOptions, MANAGERS_BYTES_MAX } from "./core/mod.ts";
 
-/** The facts that this node publishes of itself. */
+/**
+ * Returns the description that this node publishes for placement: its location, labels, capacity, managers and
+ * encryption key.
+ */
 export function localNodeSpec(
   settings: NodeSettings,
   sealKey: Uint8Array,

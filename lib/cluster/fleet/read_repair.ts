@@ -3,7 +3,9 @@ import type { FleetCore } from "./core/mod.ts";
 
 /** The maximum number of nodes asked for their records before a change. In a small cluster, that is all nodes. */
 const ASKED_MAX = 4;
-/** A node that is cut off delays a change by no more than this. */
+/**
+ * The timeout for syncing records with other nodes before a change, so that an unreachable node delays it only briefly.
+ */
 const REPAIR_MS_MAX = 500 * MS;
 /** The longer timeout for the `source` node, whose records the change depends on. */
 const SOURCE_MS_MAX = 10 * REPAIR_MS_MAX;

@@ -10,9 +10,9 @@ const FORMAT = 1;
 const KINDS = ["record", "certificate"] as const;
 /** The size of an entry's header: checksum, kind and length. */
 const ENTRY_HEAD_BYTES = 7;
-/** Records from others are written together after this time. */
+/** The delay before records received from other nodes are written to disk, so that one write covers several. */
 const WRITE_AFTER_MS = 200 * MS;
-/** The file is written anew when it has grown to twice its size, and by this much at least. */
+/** The record file is compacted when it has doubled in size, and has grown by at least this much. */
 const GROWTH_BYTES_MIN = 64 * KIB;
 
 /** The content of a record file. */
@@ -131,7 +131,7 @@ export class RecordFile {
       await file.datasync();
       flushDriveCache(file.fd);
     } catch (error) {
-      // A change that was refused must not come back after a restart.
+      // Undo the partial write, so that a change that was reported as failed does not reappear after a restart.
       await file.truncate(size);
       throw error;
     }

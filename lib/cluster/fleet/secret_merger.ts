@@ -3,7 +3,10 @@ import { outsideCalls } from "../../rpc/mod.ts";
 import type { DesiredStateEditor } from "./desired_state_editor.ts";
 import type { Fleet } from "./fleet.ts";
 
-/** An outdated release is looked at again after this time: the node that should merge it may have failed. */
+/**
+ * The delay before a release that lacks a secret change is checked again. The node that should republish it may have
+ * failed.
+ */
 const RETRY_MS = 3 * SECOND;
 
 /** Watches for releases that lack a change of a secret, and has them merged. See `core/secret_changes.ts`. */
@@ -48,7 +51,10 @@ export class SecretMerger {
     this.#retries.set(service, setTimeout(() => this.review(service), RETRY_MS).unref());
   }
 
-  /** Returns whether the current release lacks nothing. */
+  /**
+   * Republishes the current release with the secret changes that it lacks, if that is this node's job. Returns whether
+   * it lacked none.
+   */
   async #merge(service: string): Promise<boolean> {
     const missed = await this.editor.missedSecrets(service).catch(() => undefined);
     if (missed === undefined) return false;

@@ -42,9 +42,9 @@ export async function waitForSecretsRollout(
 }
 
 /**
- * Returns the sealed settings that a first release inherits from the locally running release. That release is from
- * another cluster, or a non-manager has replaced its records. Replaced records lose the placement conditions, so the
- * request must repeat them; throws FAILED_PRECONDITION if it does not.
+ * Returns the encrypted settings that a service's first release inherits from the release that runs here. That happens
+ * if the running release is from another cluster, or if a node that is not a manager has replaced its records. The
+ * latter loses the placement conditions, so this throws FAILED_PRECONDITION unless the request repeats them.
  */
 export function inheritedSettings(
   { core }: FleetSession,
@@ -54,7 +54,7 @@ export function inheritedSettings(
   const sealed = deploys.sealedOf(service);
   const plan = core.plan(service);
   if (sealed === undefined || !sealed.isMarked || plan === undefined) return sealed?.settings;
-  // The service was removed, or its first release has failed, and this node is about to end it.
+  // Inherit nothing if the service was removed or its first release failed: this node is about to remove it.
   if (plan.authors.every((author) => obeys(core.self, author))) return undefined;
   if (where !== undefined) return sealed.settings;
   throw new CellError(

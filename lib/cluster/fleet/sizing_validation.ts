@@ -6,8 +6,8 @@ import { REPLICAS_MAX, type Sizing } from "./core/mod.ts";
 const REPLACE_AFTER_MS_MIN = 1 * SECOND;
 
 /**
- * Returns the size settings that a request changes. `keptAs` is the service's current mode. Throws INVALID_ARGUMENT for
- * an invalid setting.
+ * Returns the placement and scaling settings that a deploy request changes. `keptAs` is the service's current replica
+ * count or mode. Throws INVALID_ARGUMENT for an invalid setting.
  */
 export function sizingOf(request: KeepRequest, keptAs?: Keep): Partial<Sizing> {
   const keep = keepOf(request, keptAs);

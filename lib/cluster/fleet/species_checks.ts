@@ -12,7 +12,10 @@ import {
 import { OLD_SPECIES_MAX, type Release, runningSpeciesOf, type Sizing } from "./core/mod.ts";
 import type { DeployPort } from "./agent_interfaces.ts";
 
-/** Returns a release's `own` placement conditions, plus those needed to run the `others` on the same nodes. */
+/**
+ * Returns a release's `own` placement conditions, plus those of the `others`, the releases that must run on the same
+ * nodes.
+ */
 export async function conditionsBeside(
   service: string,
   own: readonly string[],
@@ -37,7 +40,9 @@ export function assertMayOverlap(what: string, ...sizings: readonly Pick<Sizing,
   }
 }
 
-/** Throws FAILED_PRECONDITION unless a release of `species` can be added to those that run. */
+/**
+ * Throws FAILED_PRECONDITION unless `--parallel` can add a release of API version `species` to the running releases.
+ */
 export function assertParallel(service: string, species: string, proved: readonly Release[]): void {
   const what = `deploying ${service} beside what runs`;
   const running = runningSpeciesOf(proved);
@@ -86,7 +91,10 @@ export function assertCanary(
   }
 }
 
-/** Throws FAILED_PRECONDITION for `--parallel` or `--canary` in a take-over, which replaces every deployment by hand. */
+/**
+ * Throws FAILED_PRECONDITION if a deploy that converts single-node deployments into a kept service has `--parallel` or
+ * `--canary`.
+ */
 export function assertPlainTakeover({ service, parallel, canary }: KeepRequest): void {
   if (!parallel && canary === undefined) return;
   const option = parallel ? "--parallel" : "--canary";

@@ -7,11 +7,11 @@ const Kind = { CATALOG: 1, REVOCATION: 2, KEY: 3, SAMPLE: 4, COORDINATE: 5, RECO
 export type BroadcastPayload =
   | { readonly kind: "catalog"; readonly record: Uint8Array }
   | { readonly kind: "revocation"; readonly bytes: Uint8Array }
-  /** The sender's coordinate of this moment. It goes with the answer to a ping, and is not passed on. */
+  /** The sender's current network coordinate. It is attached to the answer to a ping, and is not forwarded. */
   | { readonly kind: "sample"; readonly bytes: Uint8Array }
   /** A node's published coordinate, signed. */
   | { readonly kind: "coordinate"; readonly bytes: Uint8Array }
-  /** A signed record of kept services. */
+  /** A signed record of the cluster's service scheduler (`lib/cluster/fleet`). */
   | { readonly kind: "record"; readonly bytes: Uint8Array }
   /** Announces a new cluster key by its id and creation time. Never contains the key itself. */
   | { readonly kind: "key"; readonly id: number; readonly createdAtMs: number };

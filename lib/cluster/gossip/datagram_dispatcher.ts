@@ -34,7 +34,7 @@ export interface DispatcherDependencies {
   exchange(target: StreamTarget): void;
   /** Sends a signed revocation to the node that it is about. */
   tellRevoked(revocation: Uint8Array, to: string): void;
-  /** Tells a member that its datagrams come from another address than before. */
+  /** Tells a member that its datagrams now arrive from a different address, because its NAT mapping has changed. */
   tellRemapped(to: string): void;
   /** Called when a member reports that this node's datagrams now come from a different address. */
   onRemapped(sender: NodeId): void;
@@ -93,7 +93,10 @@ export class DatagramDispatcher {
     return true;
   }
 
-  /** An unknown sender may know an earlier run of this node. A hello shows it the new one, and then it connects. */
+  /**
+   * Sends a hello to a sender that is not a known member. It may know this node from before a restart; the hello makes
+   * it reconnect.
+   */
   #introduceIfUnknown(sender: NodeId, from: string): void {
     if (this.state.membership.member(sender) !== undefined) return;
     const source = parseAddress(from);
@@ -153,8 +156,8 @@ export class DatagramDispatcher {
   }
 
   /**
-   * Answers a skewed node's hello, so that it can learn why it finds no members. Rate-limited, because that node
-   * answers in turn.
+   * Answers the hello of a node that is ignored for clock skew, so that it can detect the skew. Rate-limited, because
+   * that node answers in turn.
    */
   #tellSkewed({ sender, kind }: DatagramHeader, from: string): void {
     const source = parseAddress(from);

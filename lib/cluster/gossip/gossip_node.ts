@@ -216,7 +216,10 @@ export class GossipNode {
     this.#schedule();
   }
 
-  /** Says hello to a member. If its agent has started anew, the answer shows that, and the two exchange what they know. */
+  /**
+   * Sends a hello to a member. If its agent has restarted, the answer reveals that, and the two nodes exchange their
+   * state.
+   */
   greet(node: NodeId): void {
     const to = parseAddress(this.#state.routes.resolve(node) ?? "");
     if (to !== undefined) this.#datagramSender.sayHello(to, true);
@@ -233,7 +236,7 @@ export class GossipNode {
     this.#schedule();
   }
 
-  /** Broadcasts a record of kept services, in the place of one with the same key that still waits. */
+  /** Broadcasts a signed record of the service scheduler, replacing any queued broadcast with the same key. */
   tellRecord(key: string, record: Uint8Array): void {
     this.#state.tellRecord(key, record);
     this.#schedule();
@@ -270,8 +273,8 @@ export class GossipNode {
   }
 
   /**
-   * Forgets a node whose issuer was demoted and that the demotion does not list as a member. Other nodes do the same
-   * when they receive the demotion.
+   * Forgets a node that is no longer trusted: the authority that certified it was demoted, and the demotion does not
+   * list it as a member. Other nodes do the same when they receive the demotion.
    */
   evict(node: NodeId): void {
     this.#state.evict(node);

@@ -48,7 +48,10 @@ export interface GossipEvents {
   onRoundTrip?(node: NodeId, rttMs: number, sample: Uint8Array | undefined): void;
   /** A member has not answered a probe in time, so it is tried in other ways. */
   onUnanswered?(node: NodeId): void;
-  /** A member hears this node from a new address. This node's router has restarted or moved, and has forgotten its connections. */
+  /**
+   * Called when a member receives this node's datagrams from a new address. That means that this node's NAT router has
+   * restarted or changed its address, and has dropped its connections.
+   */
   onRemapped?(node: NodeId): void;
   /** Called with an unverified broadcast from `tellCoordinate`. The handler decides whether to forward it. */
   onCoordinate?(statement: Uint8Array): void;
@@ -105,7 +108,7 @@ export interface GossipOptions {
   readonly absent?: () => readonly AbsentMember[];
   /** Whether and where nodes are looked for on the local network; false for nowhere. @default 239.255.42.1:9042 */
   readonly multicast?: Partial<MulticastOptions> | false;
-  /** Returns the `seekKeyOf` key of each valid join token of this node. @default none */
+  /** Returns the LAN discovery key (see `seekKeyOf`) of each of this node's valid join tokens. @default none */
   readonly seekKeys?: () => readonly Uint8Array[];
   /** Returns the HOST:PORT join addresses to send to a machine that searches the LAN for the cluster. @default none */
   readonly joinAddresses?: () => readonly string[];

@@ -224,7 +224,8 @@ export class GossipState implements ExchangeState {
   isKnown({ nodeId, incarnation, startedAtMs }: NodeRecord): boolean {
     const member = this.membership.member(nodeId);
     if (member === undefined || !isLive(member) || member.incarnation < incarnation) return false;
-    // The verifier may hold the very record in question, because reading a record of the same incarnation replaces its copy.
+    // Compare with the member list's copy of the record. The verifier's cache may already hold the record being
+    // checked.
     return decodeRecord(new ByteReader(member.record), member.record).facts.startedAtMs === startedAtMs;
   }
 
@@ -337,7 +338,8 @@ export class GossipState implements ExchangeState {
         if (effect.id === this.#sender) this.options.events.onRoundTrip?.(effect.id, effect.rttMs, this.#sample);
         return;
       case "conflict":
-        // A machine that boots before its network has only its loopback address for a moment.
+        // Do not report a copied key if one address is loopback: a machine that boots before its network briefly has
+        // only that.
         if (effect.addresses.filter((address) => address.startsWith("127.")).length === 1) return;
         this.copiedKey = { node: effect.id, addresses: effect.addresses, atMs: this.options.clocks.steadyMs() };
         return this.limitedLog.say(

@@ -10,7 +10,7 @@ import { renewCertificate } from "./grant_certificate_renewal.ts";
  * have been lost, and the same machine may retry with a new key.
  */
 export const ARRIVAL_MS_MAX = 10 * SECOND;
-/** The maximum number of name reservations on one node. */
+/** The maximum number of names that this node reserves for newly admitted nodes. */
 export const ARRIVING_MAX = 1024;
 
 /** The dependencies of `Admission`. */

@@ -71,7 +71,7 @@ export async function askToJoin(attempt: JoinAttempt, dialer: JoinDialer): Promi
       tried.add(candidate);
       signal.throwIfAborted();
       const link = await dialOrTell(() => dialer.dial(candidate, token.fingerprint, signal, token.node), failures);
-      // The node that is asked takes a use of the token, so its answer is waited for even after `signal`.
+      // Wait for the answer even if `signal` is aborted, because the request consumes one use of the token.
       if (link !== undefined) return await ask(link, attempt);
     }
   }
@@ -118,7 +118,8 @@ async function ask(link: Link, attempt: JoinAttempt): Promise<Joined> {
     let secret = token.node === undefined ? token.secret : marked;
     const askAs = (name: string) =>
       askWith(secret, name).catch((error: unknown) => {
-        // The token was made before the first promotion.
+        // If the cluster has gained more authorities since the token was created, ask again and declare support for
+        // them.
         const { needsRoots } = (toCellError(error).data ?? {}) as { needsRoots?: unknown };
         if (needsRoots !== true || secret === marked) throw error;
         return askWith(secret = marked, name);
@@ -148,7 +149,7 @@ async function askAsNext<Answer>(name: string, ask: (name: string) => Promise<An
     } catch (error) {
       const { code, data } = toCellError(error);
       if (code !== "ALREADY_EXISTS" || number > NAMES_MAX) throw error;
-      // A node of an earlier version does not say which one is free.
+      // An earlier version does not suggest a free name, so fall back to the next number.
       const free = (data as { free?: unknown } | undefined)?.free;
       called = typeof free === "string" && isNumbered(free, name) ? free : numbered(name, number);
     }

@@ -8,7 +8,7 @@ export const NETWORKS_MAX = 256;
  * count.
  */
 export const LINES_MAX = 10;
-/** A network is logged at its first invalid token, then at the 10th, the 100th and so on. */
+/** A source network is logged at its first invalid join token, then at the 10th, the 100th and so on. */
 const LINE_FACTOR = 10;
 
 interface Tally {

@@ -27,7 +27,7 @@ const FINGERPRINT_BYTES = 32;
 export interface TokenTarget {
   /** The fingerprint of the founder's key. */
   readonly fingerprint: Uint8Array;
-  /** This node's id. Set only in a cluster with several roots. */
+  /** This node's id. Set only in a cluster with several root keys, that is, once an authority has been added. */
   readonly node?: string | undefined;
   /** The HOST:PORT addresses that accept join requests. */
   readonly addresses: readonly string[];

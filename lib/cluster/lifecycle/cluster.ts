@@ -102,7 +102,7 @@ export class Cluster {
       copy: this.#network?.copy,
       trouble: this.#network?.authorities.trouble,
       failure: this.#failure,
-      // Reading the file can throw, so use it only after `begin` has succeeded.
+      // Reading `cluster.json` can throw, so use it only after `begin` has succeeded.
       memory: this.#hasBegun && this.#failure === undefined ? this.#file.memory : undefined,
     });
   }
@@ -153,7 +153,7 @@ export class Cluster {
     if (!this.#hasBegun) throw closing(`${what}: the node agent is starting`);
   }
 
-  /** The list of roots, also while the network is off. */
+  /** Returns the stored list of the cluster's root keys. Works while the network is off, too. */
   rootStore(): Promise<RootStore> {
     return this.#identity.rootStore();
   }
@@ -217,7 +217,7 @@ export class Cluster {
     return undefined;
   }
 
-  /** Makes a token here. Throws FAILED_PRECONDITION on a member that is no authority. */
+  /** Creates a join token on this node. Throws FAILED_PRECONDITION on a member that is not an authority. */
   createToken(request: TokenRequest): Promise<IssuedToken> {
     return this.#queue.run(async () => {
       // Validate first, so that an invalid request does not turn the network on.
@@ -442,7 +442,7 @@ export class Cluster {
   async #onRemoved(network: Network): Promise<void> {
     try {
       await this.#queue.run(async () => {
-        // It may have joined another cluster while this waited in the queue.
+        // This node may have joined another cluster while this operation waited in the queue.
         if (this.#network !== network) return;
         await this.#turnOff("silently");
         this.#tellOrLog(false);

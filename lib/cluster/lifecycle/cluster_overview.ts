@@ -95,7 +95,7 @@ export class ClusterOverview {
     return this.#watchers.watch(service, signal);
   }
 
-  /** Returns the schema of a species as JSON. Throws NOT_FOUND if no node has it. */
+  /** Returns, as JSON, the API schema whose fingerprint is `species`. Throws NOT_FOUND if no node has it. */
   async speciesSchema(species: string): Promise<string> {
     const network = this.options.network();
     const schema = await (network === undefined ? this.options.node.schemaOf(species) : network.schemas.find(species));

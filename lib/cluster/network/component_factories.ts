@@ -57,7 +57,7 @@ export function makeAdmission(context: NetworkContext, authorities: AuthorityMan
   return admission;
 }
 
-/** The cache of the schemas of species. */
+/** Creates the cache that looks up services' API schemas by fingerprint (species). */
 export function makeSchemas(context: NetworkContext): SchemaCache {
   const schemas = new SchemaCache({
     deployed: (species) => context.options.node.schemaOf(species),

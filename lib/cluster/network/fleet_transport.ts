@@ -2,18 +2,18 @@ import type { GossipNode } from "../gossip/mod.ts";
 import { type NodeIdentity, readCertificate, type Trust, verifyNode } from "../../net/identity/mod.ts";
 import type { RemoteNodes } from "../service_discovery/mod.ts";
 
-/** The facts about a cluster member that the fleet uses. */
+/** The facts about a cluster member that the service scheduler (the fleet) uses. */
 export interface LinkedMember {
   readonly id: string;
   readonly name: string;
   readonly isLive: boolean;
-  /** For how long it has been in its state. */
+  /** How long the member has been in its current gossip state. */
   readonly forMs: number;
   /** When its agent joined the gossip, by its own clock; 0 for one that gossip does not know. */
   readonly startedAtMs: number;
 }
 
-/** Gives the fleet access to the cluster's members, broadcasts and record exchanges. */
+/** Gives the service scheduler (the fleet) access to the cluster's members, broadcasts and record exchanges. */
 export class FleetTransport {
   constructor(
     private readonly gossip: GossipNode,

@@ -23,7 +23,10 @@ export function onMember(context: NetworkContext, member: ClusterMember): void {
   context.transports.forget(id);
 }
 
-/** This node's router has forgotten its connections to a member. The agent and all callers of this node make new ones. */
+/**
+ * Makes the agent and all local callers reconnect to a member, after this node's NAT router has dropped their
+ * connections.
+ */
 export function onRemapped(context: NetworkContext, node: string): void {
   if (context.gossip?.member(node) === undefined) return;
   context.peers.doubt(node);

@@ -36,7 +36,9 @@ import {
 import { shutOut } from "./member_change_handlers.ts";
 import { NetworkContext, type NetworkInputs } from "./network_context.ts";
 
-/** The time that relayed calls get to finish. It equals the time for calls to a draining instance. */
+/**
+ * How long the calls that this agent relays may take to finish before it restarts. It equals an instance's drain time.
+ */
 const RELAY_DRAIN_MS_MAX = 8 * SECOND;
 
 /** The inputs of a `Network`, and the callbacks for when it has to stop. */
@@ -146,7 +148,7 @@ export class Network implements CredentialsIssuer {
     return this.#context.coordinates;
   }
 
-  /** The fleet's transport. It is the same object for as long as the network is on. */
+  /** The transport for the service scheduler's records. It is the same object for as long as the network is on. */
   get fleet(): FleetTransport {
     const own = { identity: () => this.identity, trust: () => this.#context.trust };
     return this.#fleet ??= new FleetTransport(this.#context.startedGossip(), this.remoteNodes, own);
@@ -239,7 +241,7 @@ export class Network implements CredentialsIssuer {
     this.#periodicRefresh?.[Symbol.dispose]();
     context.renewer?.[Symbol.dispose]();
     context.coordinates?.stop();
-    // The workers go on, and their calls in flight need the reverse tunnels.
+    // Drain before closing the reverse tunnels: the workers keep running, and their calls in flight use those tunnels.
     if (how === "silently" && (context.reverseTunnels?.isBehindRouter || context.peers.hasReverseTunnels)) {
       await context.listener.drain();
     }

@@ -84,7 +84,7 @@ export function pipeMethods(ends: PipeEnds): PeerAnswers {
   };
 }
 
-/** Makes a link of the two streams of a call from `peer`, and gives it to `use`. */
+/** Wraps the request and response streams of a call from `peer` as a `Link`, and passes the link to `use`. */
 async function* carry(
   peer: RemotePeer,
   bytes: AsyncIterable<Uint8Array>,

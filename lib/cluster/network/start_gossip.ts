@@ -114,7 +114,7 @@ function gossipAt(port: number, options: AgentGossipOptions): Promise<GossipNode
 function streamsOver({ peers, authorities }: AgentGossipOptions): GossipStreams {
   return {
     async exchange(target, request, signal) {
-      // A hello may have shown that the node has rebooted, and its old connection would stay silent until it times out.
+      // Drop the connection to a node that has rebooted or moved, since it would hang until it timed out.
       if (target.node !== undefined) peers.dropMoved(target.node);
       const agent = peers.of(target);
       // Sync the root list first, since records and removals may depend on it. An agent of version 5e40779 lacks this

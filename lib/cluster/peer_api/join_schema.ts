@@ -7,8 +7,9 @@ const secret: Type = { kind: "bytes", maxLength: 64 };
 const pem: Type = { kind: "string", maxLength: 16 * 1024 };
 
 /**
- * A joining machine appends this byte to the secret to say that it understands several roots. It cannot be a property of the
- * request: unauthenticated peers do not negotiate schemas, so a changed schema would keep machines of 5e40779 from joining.
+ * The byte that a joining machine appends to the token's secret to declare that it supports multiple root keys. It
+ * cannot be a field of the request: unauthenticated peers do not negotiate schemas, so a changed schema would keep
+ * machines of version 5e40779 from joining.
  */
 export const KNOWS_ROOTS = 1;
 

@@ -16,7 +16,7 @@ export interface LocalNode {
   readonly fleet?: { onRecord(bytes: Uint8Array): void } | undefined;
   /** Whether a call of a service starts an instance here: it is deployed, and does not fail to start. */
   startsHere(service: string): boolean;
-  /** The schema of a species that runs or is deployed here, as JSON; undefined when there is none. */
+  /** Returns, as JSON, the API schema whose fingerprint is `species`, if such a service runs or is deployed here. */
   schemaOf(species: string): Promise<string | undefined>;
   /** Returns the condition of each deployed instance, by instance name. */
   conditions(): ReadonlyMap<string, Condition>;

@@ -12,21 +12,27 @@ export interface PeerMethod extends Pick<Method, "params" | "result" | "resultSt
   readonly from: "member" | "agent" | "manager";
   /** How long the caller waits. @default 30 s, and no limit for a method with a stream */
   readonly timeoutMs?: number;
-  /** The released schema states `timeoutMs` for this method. New methods leave it out, so that their limit can change. */
+  /**
+   * Whether `timeoutMs` is part of this method's wire schema, as in a released version. New methods omit it, so that
+   * their timeout can change.
+   */
   readonly isTimeoutInSchema?: true;
   /** The handler answers at once, so the duration of a call measures the round trip. */
   readonly isInstant?: true;
 }
 
-/** The maximum size of one file of sealed settings. */
+/** The maximum size of one file of a service's encrypted variables or secrets. */
 export const SEALED_FILE_BYTES_MAX = 1 * MIB;
 /** The maximum number of processes in an answer to `outdated`. */
 export const OUTDATED_MAX = 16;
-/** The maximum number of certificate records on a node. A host has two, and one for each node that has ordered for it. */
+/**
+ * The maximum number of TLS certificate records on a node. Each host name has two, plus one for each node that has
+ * ordered a certificate for it.
+ */
 export const CERTIFICATE_RECORDS_MAX = 8192;
 /** The maximum number of certificate records in one call. */
 export const CERTIFICATE_BATCH_MAX = 16;
-/** The maximum number of callers that a node remembers of one species. */
+/** The maximum number of calling services that a node tracks for one API version (species) of a service. */
 export const SPECIES_CALLERS_MAX = 128;
 
 const bytes = (maxLength: number) => ({ kind: "bytes", maxLength } as const);
@@ -121,7 +127,10 @@ export const PEER_METHODS = {
     timeoutMs: 500 * MS,
     isInstant: true,
   },
-  /** Whether a service is installed here, or runs in a sandbox with only its own files. */
+  /**
+   * Whether a service counts as untrusted here: it was installed from a registry, or its sandbox shows only its own
+   * files.
+   */
   isUntrusted: {
     from: "agent",
     params: [{ name: "service", type: name }],
@@ -131,7 +140,10 @@ export const PEER_METHODS = {
   },
   /** Starts an instance of a sleeping service. Returns false if the service is not deployed here. */
   wake: { from: "agent", params: [{ name: "service", type: name }], result: boolean, idempotent: true },
-  /** Starts an instance of one species of a kept service. Returns false if this node does not have the species. */
+  /**
+   * Starts an instance of one API version (species) of a kept service. Returns false if this node does not have that
+   * version.
+   */
   wakeSpecies: {
     from: "agent",
     params: [{ name: "service", type: name }, { name: "species", type: name }],
@@ -146,7 +158,7 @@ export const PEER_METHODS = {
     idempotent: true,
     timeoutMs: 3 * SECOND,
   },
-  /** The schema of a species as JSON; empty if this node does not have it. */
+  /** Returns, as JSON, the API schema whose fingerprint is `species`; empty if this node does not have it. */
   speciesSchema: {
     from: "agent",
     params: [{ name: "species", type: name }],
@@ -163,7 +175,7 @@ export const PEER_METHODS = {
     idempotent: true,
     timeoutMs: 10 * SECOND,
   },
-  /** Merges the caller's list of roots. Returns this node's list if the digests still differ. */
+  /** Merges the caller's list of the cluster's root keys. Returns this node's list if the digests still differ. */
   roots: {
     from: "agent",
     params: [{ name: "message", type: roots }],
@@ -173,7 +185,7 @@ export const PEER_METHODS = {
   },
   /** Makes the key that this node will hold as an authority, and returns its public half. */
   holderKey: { from: "manager", params: [], result: bytes(PUBLIC_KEY_BYTES), timeoutMs: 10 * SECOND },
-  /** The processes of this node that are not known to understand several roots. */
+  /** Returns the processes of this node that are not known to support multiple root keys. */
   outdated: {
     from: "agent",
     params: [],
@@ -182,7 +194,7 @@ export const PEER_METHODS = {
     timeoutMs: 5 * SECOND,
   },
 
-  /** One step of comparing the records of kept services. */
+  /** Performs one step of the anti-entropy exchange that syncs the service scheduler's records. */
   records: {
     from: "agent",
     params: [{ name: "request", type: bytes(2 * MIB) }],
@@ -202,7 +214,10 @@ export const PEER_METHODS = {
   },
   /** The archive of a kept service's package. Throws NOT_FOUND if this node does not have it. */
   keptPackage: { from: "agent", params: [{ name: "sha256", type: name }], result: bytes(1 * MIB), resultStream: true },
-  /** A file of sealed settings; empty if this node lacks it. If the caller may read the settings, the file is sealed for it too. */
+  /**
+   * Returns a file of a service's encrypted settings; empty if this node lacks it. If the caller may read the settings,
+   * the file includes a key for it.
+   */
   sealedFile: {
     from: "agent",
     params: [{ name: "id", type: name }],
@@ -211,7 +226,10 @@ export const PEER_METHODS = {
     timeoutMs: 10 * SECOND,
     isTimeoutInSchema: true,
   },
-  /** The variables and secrets of a service that is deployed here by hand, sealed for the caller; no bytes for any other name. */
+  /**
+   * Returns the variables and secrets of a single-node deployment here, encrypted for the caller; empty for any other
+   * service.
+   */
   takeoverSettings: {
     from: "manager",
     params: [{ name: "service", type: name }],
@@ -219,7 +237,10 @@ export const PEER_METHODS = {
     idempotent: true,
     timeoutMs: 5 * SECOND,
   },
-  /** Takes, renews or gives up the lease on an application. Returns the node through which another command has it, or "". */
+  /**
+   * Takes, renews or releases the lease that locks an application for one command. Returns the name of the node through
+   * which another command holds it, or "".
+   */
   leaseApp: {
     from: "manager",
     params: [{ name: "app", type: name }, { name: "token", type: name }, { name: "isWanted", type: boolean }],
@@ -227,10 +248,15 @@ export const PEER_METHODS = {
     idempotent: true,
     timeoutMs: 5 * SECOND,
   },
-  /** An item of the registry, such as "packages/HASH". Throws NOT_FOUND if this node does not offer it. */
+  /**
+   * Streams an item of the package registry, such as "packages/HASH". Throws NOT_FOUND if this node does not offer it.
+   */
   lend: { from: "agent", params: [{ name: "item", type: name }], result: piece, resultStream: true },
 
-  /** The versions of a public node's certificate records. Any other node throws NOT_FOUND; a public one answers only managers. */
+  /**
+   * Returns the versions of this node's TLS certificate records, to managers only. Throws NOT_FOUND unless this node
+   * has a public gateway.
+   */
   certificateVersions: {
     from: "agent",
     params: [],
@@ -259,14 +285,20 @@ export const PEER_METHODS = {
     timeoutMs: 4 * SECOND,
   },
 
-  /** Makes this node a follower of the caller's data. Returns the id of its copy, and then its table of files in pieces. */
+  /**
+   * Starts replicating a service's data from the caller to this node. Streams the id of this node's copy, and then its
+   * file table in pieces.
+   */
   openCopy: {
     from: "manager",
     params: [{ name: "service", type: name }, { name: "header", type: sessionHeader }],
     result: piece,
     resultStream: true,
   },
-  /** A piece of a batch. The last piece is answered when the batch is on the disk, which takes long for a whole folder. */
+  /**
+   * Applies one piece of a batch of changes to this node's copy of a service's data. The last piece is answered when
+   * the batch is on disk, which takes long for a whole folder.
+   */
   sendChanges: {
     from: "manager",
     params: [{ name: "service", type: name }, { name: "message", type: copyMessage }],

@@ -32,7 +32,9 @@ export class IdentityStore {
     });
   }
 
-  /** The list of roots, and this node's own key as an authority. Throws as `get` and `RootStore`. */
+  /**
+   * Returns the store of the cluster's root keys and of this node's authority key. Throws like `get` and `RootStore`.
+   */
   async rootStore(): Promise<RootStore> {
     const { node } = await this.get();
     return this.#rootStore ??= new RootStore(this.keys, node, this.log);

@@ -91,7 +91,10 @@ export class KnownMembers {
     return [...this.#members.values(), ...this.#recentlyDeparted()];
   }
 
-  /** Whether a member, or a node that has left recently, is behind a router. This node cannot tell it of new ports. */
+  /**
+   * Whether a member, or a node that has left recently, is behind NAT. This node could not tell such a node that its
+   * own ports have changed.
+   */
   get hasNodeBehindRouter(): boolean {
     return [...this.#members.values(), ...this.#recentlyDeparted()].some(({ listensAt }) => listensAt === null);
   }
@@ -118,8 +121,8 @@ export class KnownMembers {
   }
 
   /**
-   * The nodes to look for: all that may come back and are not `present`. One behind a router is left out, because it cannot be reached
-   * and looks for the others itself.
+   * Returns the nodes to dial: the remembered members that are not `present`. Omits nodes behind NAT, which cannot be
+   * reached and dial the others themselves.
    */
   absent(present: ReadonlySet<string>): AbsentMember[] {
     const nodes = [
@@ -136,8 +139,8 @@ export class KnownMembers {
   }
 
   /**
-   * Returns HOST:GOSSIPPORT/NODEPORT for every remembered member. The gossip port is just the default, so each is
-   * reached by its node port.
+   * Returns HOST:GOSSIPPORT/NODEPORT for every remembered member. The gossip port is only assumed to be the default;
+   * the node port is the recorded one.
    */
   contacts(): string[] {
     return [...this.#members.values()].flatMap(({ address }) => {

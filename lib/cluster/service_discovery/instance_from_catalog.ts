@@ -39,7 +39,7 @@ export function catalogInstance(
   };
 }
 
-/** hello@2 before hello@10. */
+/** Compares instance names numerically, so that hello@2 sorts before hello@10. */
 const byNumber = new Intl.Collator("en", { numeric: true });
 
 /** Sorts by service, node and instance. */

@@ -6,7 +6,7 @@ import type { AdvertisementTable } from "./advertisement_table.ts";
 
 /** The condition assumed for a running instance about which the agent knows nothing else. */
 export const DEFAULT_CONDITION: Condition = { health: "up", load: 0 };
-/** How long a scan is reused, unless a change is notified. */
+/** How long a scan of this node's running instances is cached, unless a change is notified. */
 const CACHE_MS = 1000;
 
 /** The instances on this node, with their health and load. */

@@ -120,7 +120,10 @@ export class RemoteNodes {
     return this.gossip().members().filter(({ isSelf, state }) => !isSelf && states.includes(state)).map(({ id }) => id);
   }
 
-  /** Callers reach this node's own relay at `localHost`: a public address that the provider translates does not work from inside. */
+  /**
+   * Returns the relays to `node` for local callers. If this node is a relay, its address is replaced by `localHost`,
+   * because a public address behind the provider's NAT is unreachable from inside.
+   */
   #relaysForCallers(node: string): NodeRecord[] {
     return this.relaysOf(node).map((relay) =>
       relay.nodeId === this.gossip().id ? { ...relay, addresses: [this.localHost] } : relay

@@ -13,7 +13,7 @@ const KEPT_MS = 10 * MINUTE;
 export interface SchemaSources {
   /** Returns the schema of a species that is deployed on this node. */
   deployed(species: string): Promise<string | undefined>;
-  /** The service that an instance of this species serves here. */
+  /** Returns the name of a local service that is running with the schema fingerprint `species`, if any. */
   servedHere(species: string): string | undefined;
   /** Returns the ids of the other nodes that have the species. */
   sourcesOf(species: string): string[];

@@ -5,9 +5,9 @@ import { CellError, SECOND, setBounded, toCellError } from "../../base/mod.ts";
  * on more nodes helps.
  */
 export const ASKED_NODES_MAX = 32;
-/** How long a name that no node has is not searched for again. */
+/** How long a failed search for a service on other nodes is cached. */
 export const UNKNOWN_MS = 1 * SECOND;
-/** The maximum number of unknown names that are remembered for `UNKNOWN_MS`. */
+/** The maximum number of service names whose failed search is cached. */
 export const UNKNOWN_NAMES_MAX = 1000;
 
 /** The maximum number of concurrent searches. Each search asks many nodes. */
@@ -37,7 +37,7 @@ export interface SearchedNodes {
  */
 export class SleepingServiceSearch {
   readonly #running = new Map<string, Promise<boolean>>();
-  /** Until when a name counts as unknown. */
+  /** For each service that no node has, the time until which it is not searched for again. */
   readonly #unknown = new Map<string, number>();
 
   constructor(private readonly nodes: SearchedNodes) {}

@@ -52,8 +52,8 @@ export class CoordinateSnapshot {
   }
 
   /**
-   * Like `member`, for a node to sort from. Throws for another node without a coordinate, since the order would mean nothing.
-   * The agent's own node needs none: a single machine has no coordinate.
+   * Like `member`, for the node from which distances are measured. Throws if that is another node and has no
+   * coordinate. The agent's own node needs none, because a standalone machine has no coordinate.
    */
   source(node?: string): Member {
     const member = this.member(node);

@@ -10,19 +10,22 @@ import { asEnvelope, EnvelopeStore } from "./secret_envelope_store.ts";
 import type { ArtifactSet, ClusterPort, KeptArtifactSet, PackageStore } from "./cluster_interface.ts";
 
 /**
- * The delays between requests for an envelope's key. The nodes that have the key may receive the record slightly later
- * than this node.
+ * The delays between requests for the key to a release's encrypted settings. The nodes that have the key may learn of
+ * the release slightly later than this node.
  */
 const SHARE_PAUSES_MS = [100 * MS, 400 * MS, 1 * SECOND];
 
-/** How long a package is served although no record refers to it. Packages arrive before their records. */
+/**
+ * How long a package is served to other nodes although no release record refers to it. Packages arrive before their
+ * records.
+ */
 const AWAITS_RECORD_MS_MAX = 60 * MINUTE;
 
 /** The dependencies of `ArtifactManager`. */
 export interface ArtifactManagerOptions {
   readonly cluster: ClusterPort;
   readonly packages: PackageStore;
-  /** The folder that stores envelope lists and envelopes. */
+  /** The folder that stores the encrypted variables and secrets (envelopes) and their lists. */
   readonly folder: string;
   readonly key: SealKey;
 }
@@ -44,7 +47,7 @@ export class ArtifactManager {
   readonly #store: EnvelopeStore;
   readonly #fetcher: Fetcher;
   readonly #prefetcher: Prefetcher;
-  /** When each package was last held for a release, the oldest first. */
+  /** When `hold` was last called for each package, oldest first. */
   readonly #heldAtMs = new Map<string, number>();
   #kept: readonly KeptArtifactSet[] = [];
 
@@ -62,8 +65,8 @@ export class ArtifactManager {
   }
 
   /**
-   * Copies an artifact set to three nodes before its record is written, or to as many live nodes as accept it. Throws
-   * only if this node cannot get the artifacts itself.
+   * Copies a release's package and settings to three nodes, or to as many live nodes as accept them, before the release
+   * is published. Throws only if this node cannot get them itself.
    */
   async spread(artifacts: ArtifactSet): Promise<Spread> {
     await this.hold(artifacts);
@@ -135,7 +138,10 @@ export class ArtifactManager {
     yield* this.#packages.read(sha256);
   }
 
-  /** Answers `PeerApi.sealedFile`. A new reader is stored before it gets the key, so that `secretsOf` knows of it. */
+  /**
+   * Implements `PeerApi.sealedFile`: returns a file of encrypted settings, and shares its key with `caller` if that
+   * node may run the service. The caller is recorded as a reader first, so that `secretsOf` can list it.
+   */
   serveFile(id: string, caller: string): Uint8Array {
     const bytes = this.#store.read(id);
     const envelope = asEnvelope(bytes, id);
@@ -157,8 +163,9 @@ export class ArtifactManager {
   }
 
   /**
-   * Whether a release that can still start has an envelope. A rollback brings back old variables and no old secrets. A
-   * service that was removed and made anew does not inherit the old one's envelopes.
+   * Whether an envelope (an encrypted value) belongs to a release that can still start. A rollback restores old
+   * variables but not old secrets. A service that was removed and deployed again does not inherit its earlier
+   * envelopes.
    */
   #isNeeded(service: string, envelope: string): boolean {
     return this.#kept.some((artifacts) => {

@@ -6,7 +6,7 @@ export interface ArtifactSet {
   readonly service: string;
   /** SHA-256 of the package. */
   readonly package: string;
-  /** The hash of its list of envelopes; undefined without variables and secrets. */
+  /** The hash that identifies the release's encrypted variables and secrets; undefined if it has none. */
   readonly settings?: string | undefined;
 }
 

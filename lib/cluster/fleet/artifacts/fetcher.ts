@@ -10,7 +10,7 @@ import type { ArtifactSet, ClusterPort, PackageStore } from "./cluster_interface
 /** The maximum number of unresponsive nodes listed in an error. */
 const NAMED_MAX = 3;
 
-/** Gets packages, lists and envelopes by their hashes: from this node's disk, else from one node after the other. */
+/** Fetches packages and encrypted settings by their hashes: from this node's disk, or else from other nodes in turn. */
 export class Fetcher {
   readonly #arriving = new Map<string, Promise<void>>();
 

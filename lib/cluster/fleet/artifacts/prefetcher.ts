@@ -3,7 +3,7 @@ import { outsideCalls } from "../../../rpc/mod.ts";
 import { rankSources, SOURCE_COUNT } from "./source_ranking.ts";
 import type { ClusterPort, KeptArtifactSet } from "./cluster_interface.ts";
 
-/** The delay before a failed round is retried. It doubles up to `RETRY_MS_MAX`. */
+/** The delay before a failed prefetch of artifacts is retried. It doubles up to `RETRY_MS_MAX`. */
 const RETRY_MS_MIN = 1 * SECOND;
 const RETRY_MS_MAX = 1 * MINUTE;
 const PRUNE_MS = 10 * MINUTE;
@@ -34,7 +34,7 @@ export class Prefetcher {
 
   constructor(private readonly cluster: ClusterPort, private readonly tasks: PrefetchTasks) {}
 
-  /** Starts a round. Call it when the releases or the nodes change. */
+  /** Starts a round of prefetching. Call it when the releases or the nodes change. */
   wake(): void {
     this.#isDue = true;
     this.#running ??= outsideCalls(() => this.#run());
@@ -62,7 +62,7 @@ export class Prefetcher {
     this.#retry = setTimeout(() => this.wake(), backoffMs(++this.#failures, RETRY_MS_MIN, RETRY_MS_MAX)).unref();
   }
 
-  /** Returns whether nothing is missing. */
+  /** Fetches the missing artifacts and keys once. Returns whether all fetches succeeded. */
   async #round(): Promise<boolean> {
     const done = new Set<string>();
     const failed = new Set<string>();
@@ -71,7 +71,7 @@ export class Prefetcher {
         if (!this.#done.has(task)) await work();
         done.add(task);
       } catch (error) {
-        // The first failure is usual: the other nodes may not have the record yet.
+        // Do not log the first failure, which is normal: the other nodes may not know the release yet.
         const shouldLog = this.#failures > 0 && !this.#told.has(task);
         if (shouldLog) this.cluster.log(`warn: ${toCellError(error).message}; trying again`);
         if (shouldLog) this.#told.add(task);

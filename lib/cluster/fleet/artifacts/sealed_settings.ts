@@ -70,9 +70,10 @@ export class SealedSettings {
   ) {}
 
   /**
-   * Stores the settings of a new release; returns their hash, undefined for none. Values that this node can read and that are
-   * the same as before keep their envelope, so a deploy that changes nothing is recognised. Throws INVALID_ARGUMENT,
-   * NOT_FOUND for the removal of an unknown secret, and UNAVAILABLE when no node has the settings before.
+   * Encrypts and stores the settings of a new release, and returns their hash; undefined if there are none. Unchanged
+   * values that this node can decrypt keep their ciphertext, so a deploy that changes nothing gives the same hash.
+   * Throws INVALID_ARGUMENT, NOT_FOUND for the removal of an unknown secret, and UNAVAILABLE if no node has the
+   * previous settings.
    */
   async seal(change: SettingsChange): Promise<string | undefined> {
     const { service, before, readers, env, envOf, secrets } = change;
@@ -131,7 +132,7 @@ export class SealedSettings {
     this.store.setWaiting(service, undefined);
   }
 
-  /** Drops the waiting secrets of the chosen services; returns their number. */
+  /** Deletes the secrets that were set before the first deploy of the chosen services. Returns how many it deleted. */
   dropAllWaiting(isChosen: (service: string) => boolean): number {
     let count = 0;
     for (const service of this.store.waitingServices().filter(isChosen)) {
@@ -141,7 +142,7 @@ export class SealedSettings {
     return count;
   }
 
-  /** Whether this node has the list of these settings. */
+  /** Whether this node stores the `EnvelopeList` with the hash `settings`. */
   has(settings: string): boolean {
     return this.store.list(settings) !== undefined;
   }
@@ -212,7 +213,10 @@ export class SealedSettings {
     return takenBy === undefined || takenBy === this.cluster.failedFirstOf(service) ? settings : undefined;
   }
 
-  /** The inherited and the waiting settings of a first release, sealed for its readers as well. */
+  /**
+   * Returns the settings that a first release starts with: those inherited from a local deployment, and the secrets set
+   * before the deploy. Shares their keys with the release's `readers`.
+   */
   async #firstList({ service, inheritFrom, readers, env }: SettingsChange): Promise<EnvelopeList> {
     if (this.#waitingSettings(service) === undefined) this.dropWaiting(service);
     const inherited = inheritFrom && await this.#listOf(service, inheritFrom);
@@ -246,7 +250,7 @@ export class SealedSettings {
       throw new CellError("NOT_FOUND", `${service} has no secret ${JSON.stringify(name.slice(0, 80))}.${near}`);
     }
     checkSecret(service, name, value, others.length);
-    // The same value again keeps its envelope, and with it the list of nodes that could read this value.
+    // An unchanged value keeps its ciphertext, and with it the list of nodes that could decrypt it.
     const old = secrets.find((secret) => secret.name === name);
     const envelope = await this.#envelopeFor(service, value, old?.envelope, readers);
     return envelope === old?.envelope

@@ -6,8 +6,8 @@ import { hashOf } from "./content_hash.ts";
 import { SealKey, WRAPPED_BYTES } from "./node_seal_key.ts";
 
 /**
- * The maximum number of readers of an envelope. Even with the longest names and text, the envelope fits into
- * `SEALED_FILE_BYTES_MAX`.
+ * The maximum number of nodes that can decrypt one envelope (an encrypted value). Even with the longest names and text,
+ * the envelope fits into `SEALED_FILE_BYTES_MAX`.
  */
 export const READERS_MAX = 2048;
 

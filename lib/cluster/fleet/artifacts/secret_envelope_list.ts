@@ -20,7 +20,10 @@ export interface ListedSecret {
   readonly setBy: string;
 }
 
-/** The settings of a release: which envelopes belong to it. A release names the hash of this list. */
+/**
+ * The list of a release's envelopes, the encrypted values of its variables and secrets. A release stores this list's
+ * hash.
+ */
 export interface EnvelopeList {
   readonly service: string;
   /** The id of the envelope with the variables of `--env` and `--env-file`; undefined if there are none. */

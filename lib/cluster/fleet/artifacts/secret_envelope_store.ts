@@ -8,7 +8,10 @@ import { hashOf, isHash } from "./content_hash.ts";
 
 /** The age at which an unreferenced file may be pruned. Files arrive before the record that refers to them. */
 const FORGOTTEN_AGE_MS_MIN = 60 * MINUTE;
-/** How long pending settings are kept. Fixing a failed first deploy may take days. */
+/**
+ * How long secrets that were set before a service's first deploy are stored. Fixing a failed first deploy may take
+ * days.
+ */
 const WAITING_AGE_MS_MAX = 7 * DAY;
 const WAITING_SUFFIX = ".waiting";
 const FOLDER_MODE = 0o700;
@@ -20,7 +23,10 @@ export interface Waiting {
   readonly takenBy?: string | undefined;
 }
 
-/** The folder `sealed/`: lists and envelopes, each in a file with its hash as the name. A damaged file counts as missing. */
+/**
+ * Stores encrypted settings (envelopes) and their lists in `sealed/`, each in a file named by its hash. A damaged file
+ * counts as missing.
+ */
 export class EnvelopeStore {
   /** `folder` is made by the first write. */
   constructor(private readonly folder: string) {}
@@ -82,7 +88,9 @@ export class EnvelopeStore {
     utimesSync(join(this.folder, id), now, now);
   }
 
-  /** Removes old files that belong to none of these lists, and to no settings that wait. */
+  /**
+   * Removes old files of encrypted settings, except those that `lists` or the secrets pending a first deploy refer to.
+   */
   prune(lists: ReadonlySet<string>): void {
     if (!existsSync(this.folder)) return;
     const names = readdirSync(this.folder);

@@ -21,7 +21,7 @@ import { askedOf } from "./size_trial.ts";
 /** A deploy continues an interrupted deploy only if the interrupted deploy's releases are at most this old. */
 const CONTINUE_MS_MAX = 1 * DAY;
 
-/** Reads the records of applications, and drafts the next ones. It changes nothing itself. */
+/** Reads the cluster's records of application deploys, and drafts new ones. The caller publishes the drafts. */
 export class AppJournal {
   constructor(private readonly core: FleetCore, private readonly sha256: Sha256) {}
 
@@ -37,7 +37,10 @@ export class AppJournal {
     });
   }
 
-  /** Returns a service's pending record, or else its finished record. Ignores records from before a `cell rm`. */
+  /**
+   * Returns a service's record of a pending application deploy, or else of the last finished one. Ignores records from
+   * before a `cell rm`.
+   */
   latest(service: string): AppRecord | undefined {
     return this.#recordsOf(service)[0];
   }
@@ -91,7 +94,7 @@ export class AppJournal {
     });
   }
 
-  /** The pending records of an application's kept services, as `#withContinued` gives them. */
+  /** Returns the records of an application's unfinished deploy, one per kept service. See `#withContinued`. */
   #pendingOf(app: string): AppRecord[] {
     return this.members().filter((one) => one.app === app && one.isPending && one.isKept)
       .map(({ service }) => this.#withContinued(this.latest(service)!));
@@ -108,7 +111,7 @@ export class AppJournal {
   }
 
   #finished(record: AppRecord, deploy: number): AppRecord {
-    // A rollback must not undo a later `cell scale` if the deploy has brought no settings.
+    // Save the previous settings only if the deploy changed them. Otherwise a rollback would undo a later `cell scale`.
     const isSame = isSameBody(record, { ...record, sizing: this.#snapshot(record.app, record.service).sizing });
     return { ...record, isPending: false, deploy, sizing: isSame ? undefined : record.sizing };
   }
@@ -148,7 +151,10 @@ export class AppJournal {
     throw new CellError("ALREADY_EXISTS", `deploying ${app}: ${service} belongs to the application ${record.app}`);
   }
 
-  /** A pending record with the service as it is now. A release on trial does not count, because the next one replaces it. */
+  /**
+   * Returns a pending journal record with the service's current release and settings. Skips a release that is still
+   * rolling out, because the next deploy replaces it.
+   */
   #snapshot(app: string, service: string): AppRecord {
     const plan = this.core.plan(service);
     const isOnTrial = plan !== undefined && plan.releases.length > 1 && this.core.report(plan).service.isRollingOut;
@@ -169,8 +175,8 @@ export class AppJournal {
   }
 
   /**
-   * Returns the service's `life` number. For a service that is not kept, returns the number that its first release will
-   * get.
+   * Returns the number that distinguishes this service from removed services of the same name (see `lifeOf`). For a
+   * service that is not kept, returns the number that its first release will get.
    */
   #lifeOf(service: string): number {
     const code = this.core.records.table.get("code", service)?.body;
@@ -201,7 +207,10 @@ export class AppJournal {
   }
 }
 
-/** The settings that a deploy can change. Moves and restarts are not among them. */
+/**
+ * Returns the placement and scaling settings that a deploy can change. Omits the state of `cell move` and `cell
+ * restart`.
+ */
 export function deployedSettings(sizing: Sizing): Partial<Sizing> {
   const { keep, spread, where, replaceAfterMs, isReplaceAfterSet, isStopped } = sizing;
   const { minReplicas, maxReplicas, idleMs, isFixed, policy } = sizing;

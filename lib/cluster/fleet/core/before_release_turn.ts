@@ -18,8 +18,8 @@ export const BEFORE_RELEASE_REASONS = {
 } as const;
 
 /**
- * The attempt that a node reports for a stopped service whose `before_release` has not run yet. No release has this id,
- * so it does not block the roll-out.
+ * The `Attempt` that a node publishes for a stopped service whose `before_release` hook has not run yet. Its release id
+ * matches no real release, so it does not block the roll-out.
  */
 export const BEFORE_RELEASE_OWED: Attempt = {
   release: "ffffffffffffffff",
@@ -48,8 +48,8 @@ export function beforeReleaseTurn(
   const isPending = local?.awaitingBeforeRelease?.includes(release.id) === true;
   if (!isNew && !isPending && runners.length === 0 && !isOwed(plan, release)) return undefined;
   if (!isPending && [local?.active, local?.candidate].includes(release.id)) return "done";
-  // Success on a node that is now gone counts too. A stopped service rolls out without the hook, which runs before its
-  // first start.
+  // The hook counts as done even if it succeeded on a node that is now gone. A settled but stopped service proves
+  // nothing: it rolls out without the hook, which runs before its first start.
   const showsSuccess = ({ node, status }: Report): boolean =>
     status.attempt?.release === release.id
       ? status.attempt.reason === BEFORE_RELEASE_REASONS.done
@@ -63,8 +63,8 @@ export function beforeReleaseTurn(
 }
 
 /**
- * Reports whether the hook is still outstanding: a node has this package stopped before the hook, and no node has got
- * past it. This carries over a move or a change of secrets.
+ * Reports whether a package's `before_release` hook has yet to run: one node has the service stopped with the hook
+ * pending, and no node has completed it. This stays true after a move or a change of secrets.
  */
 function isOwed({ releases, reports }: Pick<Plan, "releases" | "reports">, release: Release): boolean {
   const holders = [...reports.values()].map(({ status }) => status).filter((status) =>

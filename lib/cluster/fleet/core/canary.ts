@@ -36,7 +36,7 @@ export function isCanaryStopped(plan: Plan): boolean {
   return plan.size.isStopped && canaryOf(plan) !== undefined;
 }
 
-/** Returns the observation time for a node that starts the trial release now. */
+/** Returns how long a node that starts the new release now must run it beside the old one before promoting it. */
 export function observeMsOf(plan: Plan): number {
   const { canary, observeMs } = plan.code;
   return canary === undefined || canaryOf(plan) !== undefined ? observeMs : Math.min(observeMs, OBSERVE_MS_DEFAULT);

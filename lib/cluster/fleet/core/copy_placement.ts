@@ -1,7 +1,7 @@
 /**
- * Placement of a service with `[cell.data]`, and of its data copies. The Raft store decides which copy may take over.
- * The copy hints in the node statuses only choose which node asks the store, so a stale hint can cause delay but never
- * data loss.
+ * Places a service with `[cell.data]`, and the copies of its data. The Raft store decides which copy may take over.
+ * Each node gossips its copy's state as a `CopyHint`. The hints only choose which node asks the store, so a stale hint
+ * can cause delay but never data loss.
  */
 import { hasCopies, programsIn, unmetCondition } from "../../../base/mod.ts";
 import { type MemberNode, obeys, obeysAll, unfitness } from "./fleet_membership.ts";
@@ -9,28 +9,35 @@ import { scoreOf } from "./placement.ts";
 import type { SizeRecord } from "./record_types.ts";
 import type { DesiredState, Plan, PlanContext, Report } from "./service_plan.ts";
 
-/** The placement of a service with `[cell.data]`, computed from the nodes' hints. */
+/** The placement of a service with `[cell.data]`, computed from the nodes' reports on their data copies. */
 export interface CopyPlan {
-  /** The live nodes whose copies may run the service, the best first. Without one, the service waits. */
+  /**
+   * The live nodes whose data copy is current enough to run the service, best first. If there is none, the service
+   * waits.
+   */
   readonly candidates: readonly MemberNode[];
-  /** The live target of a move, until the service has run there. */
+  /** The live node to which `cell move` is moving the service. Undefined once the service has run there. */
   readonly target: MemberNode | undefined;
   /** Whether the service leaves its node as soon as another copy is ready. */
   readonly isMoving: boolean;
 }
 
-/** The highest epoch of any hint; -Infinity without hints. */
+/**
+ * Returns the highest ownership epoch that any node reports for its copy of a service's data; -Infinity if none has a
+ * copy.
+ */
 export function highestEpoch(reports: Iterable<Report>): number {
   return Math.max(...[...reports].flatMap(({ status }) => status.copy?.epoch ?? []));
 }
 
 /**
- * Reports whether the service is placed by the nodes' copy hints. Otherwise it is placed by the location of its files.
+ * Reports whether a service's node is chosen among those with a replicated copy of its data. Otherwise it is chosen by
+ * the location of its unreplicated files.
  */
 export function isPlacedByCopies(where: readonly string[], reports: Plan["reports"]): boolean {
   if (!hasCopies(where)) return false;
   const epoch = highestEpoch(reports.values());
-  // The first follower's hint may arrive before the hint of the node that has just created the data.
+  // When the data is first replicated, a follower's report of its copy may arrive before the owner's report.
   const isFounding = reports.values().every(({ status: { copy } }) => copy?.state !== "owner") &&
     reports.values().some(({ isFresh, status: { isHeld, share, copy } }) =>
       isFresh && isHeld && share > 0 && (copy === undefined || copy.state === "detached")
@@ -39,7 +46,7 @@ export function isPlacedByCopies(where: readonly string[], reports: Plan["report
     !reports.values().some(({ status: { copy } }) => copy?.epoch === epoch && copy.state === "detached");
 }
 
-/** Whether a node says that its copy may run the service. */
+/** Whether a node reports that its copy of a service's data is current enough to run the service. */
 export function hasUsableCopy(report: Report | undefined): boolean {
   return report?.status.copy?.state === "owner" || report?.status.copy?.state === "ready";
 }
@@ -49,12 +56,15 @@ export function areMutualManagers(one: MemberNode, other: MemberNode): boolean {
   return obeys(one, other) && obeys(other, one);
 }
 
-/** The id of the node that the last move has named. */
+/** Returns the id of the target node of the last `cell move`, if any. */
 export function moveTargetOf({ moves }: SizeRecord): string | undefined {
   return moves.find(({ replicas }) => replicas > 0)?.node;
 }
 
-/** Computes the placement of a service from its copy hints. Returns undefined unless `isPlacedByCopies`. */
+/**
+ * Computes a service's placement from the nodes' reports on their data copies. Returns undefined unless
+ * `isPlacedByCopies`.
+ */
 export function copyPlanOf(
   { service, size, authors }: DesiredState,
   reports: Plan["reports"],
@@ -127,7 +137,10 @@ export function copyNodesOf(
   return chosen.map(({ id }) => id);
 }
 
-/** Whether a drained node's copy is about to be replaced: fewer than `count` others are current, and the owner can make another. */
+/**
+ * Whether a drained node's data copy is about to be replaced: fewer than `count` other copies are current, and the
+ * owner can copy the data to another node.
+ */
 export function isCopyBeingReplaced(
   plan: Plan,
   drained: MemberNode,
@@ -145,7 +158,7 @@ export function isCopyBeingReplaced(
   return owner !== undefined && others.length < count && membership.values().some(isNext);
 }
 
-/** Why no copy can run a service, and what to do. Undefined if one can. */
+/** Returns a message that explains why no node's data copy can run a service, and what to do. Undefined if one can. */
 export function copyWaitText({ service, copies, reports }: Plan): string | undefined {
   if (copies === undefined || copies.candidates.length > 0) return undefined;
   const nodes = [...reports.values()].filter(({ status }) => status.copy !== undefined).map((report) => {
@@ -162,7 +175,7 @@ export function copyWaitText({ service, copies, reports }: Plan): string | undef
     `To go on with the most recent copy that is left: cell data takeover ${service}`;
 }
 
-/** Sorts by the first merit in which two items differ, the higher one first. */
+/** Sorts items by the values that `meritsOf` returns, compared in order, highest first. */
 function bestFirst<Item>(items: readonly Item[], meritsOf: (item: Item) => (number | boolean)[]): Item[] {
   return items.map((item) => ({ item, merits: meritsOf(item).map(Number) }))
     .sort((one, other) => other.merits.map((merit, index) => merit - one.merits[index]!).find(Boolean) ?? 0)

@@ -21,7 +21,7 @@ export function isReplaceAfterChosen(size: Pick<SizeRecord, "isReplaceAfterSet" 
   return size.isReplaceAfterSet || size.replaceAfterMs !== DEFAULT_REPLACE_AFTER_MS;
 }
 
-/** How long a service with one replica waits for the node with its files. */
+/** Returns how long a single-replica service waits for the absent node with its files before it starts elsewhere. */
 export function filesWaitMs(size: SizeRecord): number {
   return isReplaceAfterChosen(size) ? size.replaceAfterMs : Infinity;
 }
@@ -31,14 +31,15 @@ export function isMoveSource({ moves }: Pick<SizeRecord, "moves">, id: string): 
   return moves.some(({ node, replicas }) => node === id && replicas === 0);
 }
 
-/** Whether the source of a move has been chosen again since the last move. */
+/** Whether the placement has chosen a node again after the last `cell move` took the service off it. */
 export function isBackSinceMove(size: SizeRecord, status: NodeStatus): boolean {
   return status.isBack && (size.movesId === NO_VERSION || status.movesId === size.movesId || status.size === size.id);
 }
 
 /**
- * Reports whether a user has moved the service off a node, abandoning the files there. A record with `movesId` lists
- * the nodes that `--where` excluded as moves, so a later label change does not separate a service from its files.
+ * Reports whether a user has taken the service off a node, abandoning its files there: by a move, a drain or `--where`.
+ * A record with `movesId` lists the nodes that `--where` excluded as moves, so a later label change alone does not
+ * count.
  */
 export function isTakenOff(size: SizeRecord, node: MemberNode, status: NodeStatus): boolean {
   if (isMoveSource(size, node.id) && !isBackSinceMove(size, status)) return true;
@@ -64,7 +65,8 @@ export function dataReportsOf(size: SizeRecord, reports: Iterable<Report>): Repo
   const rankOf = ({ status }: Report): number => (status.isHeld ? 0 : status.isByHand ? 1 : 2);
   const ageOf = (report: Report): number => (rankOf(report) === 2 ? -report.status.sinceMs : report.status.sinceMs);
   const withData = [...reports].filter(({ status }) => hasWantedData(status));
-  // A machine that joins again has another id, and the same disk.
+  // Ignore an absent node if a live node with files has its name: a machine that rejoins has a new id but the same
+  // disk.
   const isSucceeded = ({ isLive, name }: MemberNode): boolean =>
     !isLive && withData.some(({ node }) => node.isLive && node.name === name);
   return withData.filter(({ node, status }) => !isTakenOff(size, node, status) && !isSucceeded(node))
@@ -73,13 +75,16 @@ export function dataReportsOf(size: SizeRecord, reports: Iterable<Report>): Repo
     );
 }
 
-/** The node on which a service with one replica has to run, or for which it waits. Undefined if it may run anywhere. */
+/**
+ * Returns the node whose files a single-replica service must use; the service waits if that node is down. Undefined if
+ * it may run anywhere.
+ */
 export function dataNodeOf(size: SizeRecord, reports: Iterable<Report>, nowMs: number): MemberNode | undefined {
   if (!isSingle(size)) return undefined;
   const all = dataReportsOf(size, reports);
   const waitMs = filesWaitMs(size);
-  // A restarted node times other nodes' absence from zero. Prefer a replacement that already has files, so that it does
-  // not wait again.
+  // Prefer a live node that has already replaced the absent one and has files. Otherwise a restarted agent, which
+  // counts the absence from zero, would wait for the absent node again.
   const replacement = waitMs === Infinity ? undefined : all.find(({ node, status }) => node.isLive && status.isHeld);
   return (replacement ?? all.find(({ node }) => node.isLive || nowMs < node.goneSinceMs + waitMs))?.node;
 }

@@ -2,13 +2,16 @@ import { SECOND } from "../../../base/mod.ts";
 import type { ActionFailure } from "./pending_action_retry.ts";
 import type { Plan } from "./service_plan.ts";
 
-/** While no node runs the service, a node that has failed leaves the lease to the others for this long. */
+/**
+ * How long a node on which an `exactly-one` service failed lets other nodes take the lease before it tries again. Time
+ * in which another node runs the service does not count.
+ */
 const PAUSE_MS = 30 * SECOND;
 
 /**
  * Remembers that an `exactly-one` service failed on this node, even after the node releases the lease. A retry would
- * interrupt the instance on another node, so this node waits for a new release, a new size record, or the end of that
- * instance.
+ * interrupt the instance on another node, so this node waits for a new release, new placement settings, or the end of
+ * that instance.
  */
 export class ExactlyOneFailureBackoff {
   #failure: ActionFailure | undefined;

@@ -14,11 +14,14 @@ import { type ReconcilerOptions, ServiceReconciler, unheldStatus } from "./servi
 import type { LocalState } from "./supervisor_interface.ts";
 import type { FleetKeys } from "./writer_certificates.ts";
 
-/** One `tick` places services until it has scored this many nodes, which takes 1 to 2 ms. Each service counts as a few more. */
+/**
+ * The work limit of one `tick`, in placement scores computed (one per service and node); it takes 1 to 2 ms. Each
+ * service also counts `SCORES_PER_SERVICE`.
+ */
 export const SCORES_PER_TICK = 1500;
 const SCORES_PER_SERVICE = 50;
 const SWEEP_MS = 10 * MINUTE;
-/** How often a node looks for the machine's programs that kept services need. */
+/** How often a node checks whether the external programs that the cluster's services need are installed. */
 const PROGRAMS_POLL_MS = 10 * SECOND;
 
 /** The dependencies of a `FleetCore`. It does no I/O except through them. */
@@ -37,7 +40,10 @@ export interface FleetCoreOptions extends Omit<ReconcilerOptions, "requestReconc
   readonly hasJoined: boolean;
   /** The services whose start is delayed until this node has finished waiting for other nodes' records. */
   readonly heldBack: readonly string[];
-  /** The labels for the machine's processor, and for those of `programs` that it lacks. The labels of `spec` win. */
+  /**
+   * Returns the node labels that describe the machine's CPU and which of `programs` it lacks. Labels in `spec` override
+   * them.
+   */
   machineLabels(programs: readonly string[]): Labels;
   store(entry: StoredEntry): void;
   /** Called when a record is added or removed. */
@@ -48,7 +54,8 @@ export interface FleetCoreOptions extends Omit<ReconcilerOptions, "requestReconc
 }
 
 /**
- * One node's fleet state machine. It stores and replicates the records, and reconciles the local services with them.
+ * One node's state machine of the fleet, the cluster's service scheduler. It stores and replicates the desired-state
+ * records, and reconciles the local services with them.
  */
 export class FleetCore {
   readonly records: RecordStore;
@@ -104,7 +111,7 @@ export class FleetCore {
     return this.membership.get(this.options.keys.self)!;
   }
 
-  /** The inputs of plans, as they are now. */
+  /** The current inputs for computing placement plans. */
   get context(): PlanContext {
     return {
       records: this.records,
@@ -173,8 +180,8 @@ export class FleetCore {
   }
 
   /**
-   * Publishes this node's data files and single-node deployments before shutdown, since a service may have written its
-   * first file while it drained. Starts and stops no service.
+   * Before shutdown, reports to other nodes which services have data files or single-node deployments here, since a
+   * service may have written its first file while it drained. Starts and stops no service.
    */
   handOver(done: () => void): void {
     const { host, keys } = this.options;
@@ -245,8 +252,8 @@ export class FleetCore {
   }
 
   /**
-   * Publishes this node's status of a service that is not kept. Callers need it while this node is away, and so does a
-   * deploy that makes the service kept.
+   * Publishes this node's status of a service that the cluster does not manage. Callers need it while this node is
+   * down, and so does a deploy that hands the service to the cluster.
    */
   #tellOfUnkept(service: string, local: LocalState | undefined): void {
     // If only some of a service's records have arrived, leave the published status unchanged.
@@ -258,8 +265,8 @@ export class FleetCore {
   }
 
   /**
-   * Publishes this node's status of a service. A copy hint or a first data file is sent urgently: if this node failed
-   * before the others knew, they would start the service without the file.
+   * Publishes this node's status of a service. The state of a data copy, or a first data file, is pushed to other nodes
+   * at once: if this node failed before they knew, they would start the service without the data.
    */
   #publishStatus(service: string, status: NodeStatus): void {
     const said = () => this.records.table.get("holding", service, this.options.keys.self);
@@ -294,8 +301,8 @@ export class FleetCore {
     const said = this.records.table.get(body.kind, subject, keys.self);
     const isStale = said === undefined ||
       (refreshMs !== undefined && said.clock < Math.max(startedAtMs, wallMs() - refreshMs));
-    // Statuses dated before the agent's start are ignored, so a clock that was set back past that time needs an agent
-    // restart.
+    // Rewrite a record that is dated in the future, unless the clock was set back past the agent's start. Statuses
+    // dated before that start are ignored, so that case needs an agent restart.
     const isMisdated = !isStale && startedAtMs <= wallMs() && this.records.isMisdated(said);
     if (isStale || isMisdated || !isSameBody(said.body, body)) this.records.write(subject, body, startedAtMs);
   }

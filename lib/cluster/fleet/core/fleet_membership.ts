@@ -10,7 +10,7 @@ const NODE_ID_PATTERN = /^[0-9a-f]{32}$/;
 export interface FleetMember {
   readonly id: string;
   readonly name: string;
-  /** Alive or suspect. */
+  /** Whether gossip lists the member as alive or suspect. */
   readonly isLive: boolean;
   /** When the member stopped being live, by the monotonic clock. Meaningful only if `isLive` is false. */
   readonly goneSinceMs: number;
@@ -60,7 +60,7 @@ export function obeys({ id, spec }: MemberNode, author: Author): boolean {
     (managers.includes(author.name) && !NODE_ID_PATTERN.test(author.name));
 }
 
-/** Whether a node carries out records that these nodes have written and signed. */
+/** Whether `node` accepts all of `authors` as managers, and so applies their records. */
 export function obeysAll(node: MemberNode, authors: readonly Author[]): boolean {
   return authors.every((author) => obeys(node, author));
 }

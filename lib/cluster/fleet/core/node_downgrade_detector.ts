@@ -3,12 +3,15 @@ import type { FleetMember } from "./fleet_membership.ts";
 import type { RecordTable } from "./record_table.ts";
 
 /**
- * How long to wait for a restarted node's new spec. An agent writes its spec at startup and sends it to the first
- * members that it meets.
+ * How long a restarted node may take to publish a new `NodeSpec` before it counts as downgraded to an older Cell. An
+ * agent writes its spec at startup and sends it to the first members that it meets.
  */
 export const SPEC_WAIT_MS = 20 * SECOND;
 
-/** Finds the live nodes whose spec is from an earlier run: their binary was replaced by one without kept services. */
+/**
+ * Detects live nodes that were downgraded to a version of Cell without kept services. Such a node publishes no new
+ * `NodeSpec` after it restarts.
+ */
 export class DowngradeDetector {
   nodes: ReadonlySet<string> = new Set();
   /** The next time at which `follow` can change its result without new input. */

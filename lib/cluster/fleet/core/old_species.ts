@@ -7,7 +7,10 @@
 import { RELEASES_KEPT } from "./record_body_codec.ts";
 import type { CodeRecord, Release } from "./record_types.ts";
 
-/** The maximum number of old species. The record also needs room for the newest release and its fallback. */
+/**
+ * The maximum number of earlier API versions (old species) that run beside the newest release. The release history also
+ * needs room for the newest release and its fallback.
+ */
 export const OLD_SPECIES_MAX: number = RELEASES_KEPT - 2;
 
 /**
@@ -20,7 +23,10 @@ export const OLD_SPECIES_MAX: number = RELEASES_KEPT - 2;
  */
 export type Succession = "deploy" | "parallel" | "rollback";
 
-/** The releases that run beside `release`, newest first. `releases` are the remembered ones. */
+/**
+ * Returns the releases of earlier API versions that run beside `release`, newest first. `releases` is the release
+ * history.
+ */
 export function oldSpeciesOf(release: Release | undefined, releases: readonly Release[]): Release[] {
   return releases.filter(({ number }) => release?.beside?.includes(number));
 }
@@ -31,8 +37,8 @@ export function runningSpeciesOf(releases: readonly Release[]): Release[] {
 }
 
 /**
- * Returns the releases that keep running beside a new release of `species`. `proved` excludes `trial`, which the new
- * release replaces.
+ * Returns the releases that keep running beside a new release of API version `species`. `proved` is the release history
+ * without `trial`, the release that is still rolling out and that the new one replaces.
  */
 export function survivorsOf(
   proved: readonly Release[],

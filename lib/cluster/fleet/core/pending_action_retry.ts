@@ -1,6 +1,6 @@
 import { backoffMs, SECOND } from "../../../base/mod.ts";
 
-/** A node tries again after this time, which doubles with each failure. */
+/** The first retry delay after a failed attempt to start, change or remove a service. It doubles with each failure. */
 const RETRY_MS_MIN = 5 * SECOND;
 /**
  * The maximum retry delay. An action may fail because another machine reboots, and must be retried within 30 s of its
@@ -33,7 +33,10 @@ export class PendingAction {
     return this.#isDone && key === this.#key;
   }
 
-  /** Sets the goal that later actions serve. A new goal clears an earlier failure and its retry delay. */
+  /**
+   * Sets the desired state that the next actions work toward. A different `goal` clears an earlier failure and its
+   * retry delay.
+   */
   setGoal(goal: string): void {
     if (goal !== this.#goal && this.failure !== undefined) this.reset();
     this.#goal = goal;
@@ -55,7 +58,7 @@ export class PendingAction {
     });
   }
 
-  /** Notes a failure, once for each try. */
+  /** Records a failure and schedules a retry. Does nothing if a retry is already scheduled. */
   fail(failure: ActionFailure): void {
     if (this.retryAtMs !== Infinity) return;
     this.failure = failure;

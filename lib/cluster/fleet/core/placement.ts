@@ -17,7 +17,9 @@ export type Sha256 = (text: string) => Uint8Array;
 export interface PlacementRules {
   readonly service: string;
   readonly spread: Spread;
-  /** Nodes that get replicas before all others, in this order. An entry with 0 gives its node the lowest score. */
+  /**
+   * The nodes that get replicas before all others, in this order. An entry with 0 replicas ranks its node last instead.
+   */
   readonly pins: readonly Move[];
   /** No node gets a second replica, even if the count is not reached. @default false */
   readonly isOnePerNode?: boolean;

@@ -39,9 +39,9 @@ const NONE_16 = 0xffff;
 const NONE_32 = 0xffff_ffff;
 
 /**
- * The index in each of these lists is the number on the wire. For the same version, a later phase replaces an earlier
- * phase. "done" replaces "undone", because a release may fail on a partitioned node long after the other nodes have
- * finished it.
+ * The phases of a code record. In this list and those below, an item's index is its number on the wire. For the same
+ * version, a later phase replaces an earlier one. "done" replaces "undone", because a release may fail on a partitioned
+ * node long after the other nodes have finished it.
  */
 const PHASES = ["rolling", "undone", "done", "removed"] as const;
 const SECRET_PHASES = ["rolling", "undone", "done"] as const;
@@ -56,16 +56,25 @@ const ATTEMPTS = ["none", "starting", "standby", "skipped", "failed"] as const;
  * services.
  */
 const SECRET_CHANGE = "secret";
-/** Marks a site record, which is encoded as a size conflict for the same reason as `SECRET_CHANGE`. */
+/**
+ * Marks a `SiteRecord` on the wire. It is encoded as a conflict record, because earlier versions of Cell reject unknown
+ * record kinds.
+ */
 const SITE_CHANGE = "site";
-/** Marks an application record, which is encoded as a conflict for the same reason as `SECRET_CHANGE`. */
+/**
+ * Marks an `AppRecord` on the wire. It is encoded as a conflict record, because earlier versions of Cell reject unknown
+ * record kinds.
+ */
 const APP_CHANGE = "app";
 /**
- * The byte that starts a code record's extension: its canary and old species. As with `TRIAL_MARK`, a record without it
- * loses a tie.
+ * The byte that starts the optional end of an encoded `CodeRecord`: its canary and old species. Ties between records
+ * are broken by their bytes, so a copy that an older node re-signed without this part loses.
  */
 const EXTENSION_MARK = 0xff;
-/** The maximum size of an undone record's extension: the mark, the canary's share, and one byte per release. */
+/**
+ * The maximum size of the optional end of a rolled-back `CodeRecord`: `EXTENSION_MARK`, the canary's share, and one
+ * byte per release.
+ */
 const EXTENSION_BYTES_MAX = 1 + 4 + RELEASES_KEPT;
 const NODE_NAME_BYTES_MAX = 63;
 /** A canary's share is encoded in millionths. */
@@ -177,8 +186,8 @@ function readCode(reader: ByteReader): CodeRecord {
 const SIZE_FLAGS = ["isStopped", "isFixed", "isReplaceAfterSet", "isNeverOnWire"] as const;
 
 /**
- * The byte that starts a size record's trial. An earlier version of Cell that re-signs the record omits the trial and
- * writes the endorsement count at this offset. Its record therefore sorts first and loses.
+ * The byte that starts the encoded `SizeRecord.trial`. An earlier version of Cell that re-signs the record omits that
+ * field and writes the endorsement count at this offset. Ties are broken by bytes, so its shorter record loses.
  */
 const TRIAL_MARK = 0xff;
 
@@ -195,7 +204,10 @@ function readSize(reader: ByteReader): SizeRecord {
   return hasTrial ? { ...size, trial: readTrial(reader, size) } : size;
 }
 
-/** Writes a size trial. Long fields of the previous settings are left empty if they equal the record's own. */
+/**
+ * Encodes a `SizeTrial`, which holds the settings to restore if a release fails. Long fields are left empty if they
+ * equal those of `size`.
+ */
 function writeTrial(writer: ByteWriter, { release, keep, before, home }: SizeTrial, size: Sizing): void {
   const isSame = (field: "where" | "moves" | "policy") => JSON.stringify(before[field]) === JSON.stringify(size[field]);
   writeKeep(writer.hex(release), keep);
@@ -222,7 +234,7 @@ function readTrial(reader: ByteReader, { where, moves, policy }: Sizing): SizeTr
   return { release, keep, before, home };
 }
 
-/** Writes all but the id of the moves, which is optional at the end of a record. */
+/** Encodes a service's placement and scaling settings, except `movesId`, which is optional at the end of a record. */
 function writeSizing(writer: ByteWriter, size: Sizing): void {
   const replaceAfterMs = size.isNeverOnWire ? Infinity : size.replaceAfterMs;
   writeKeep(writer, size.keep);
@@ -322,7 +334,9 @@ function readCopy(reader: ByteReader): Pick<NodeStatus, "copy" | "arrivedBy"> {
   return { copy: { state, epoch: parseInt(reader.hex(8, "the epoch"), 16) }, arrivedBy: readAppendedId(reader) };
 }
 
-/** An id at the end of a body, which records of earlier releases lack. */
+/**
+ * Reads an optional id at the end of a record's body. Returns `NO_VERSION` if an earlier version of Cell omitted it.
+ */
 function readAppendedId(reader: ByteReader): VersionId {
   return reader.left < 8 ? NO_VERSION : reader.hex(8, "the id of the moves");
 }

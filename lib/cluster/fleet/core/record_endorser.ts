@@ -1,7 +1,7 @@
 /**
- * Re-signs (endorses) code and size records. A node applies a record only if it accepts both the author and the signer
- * as managers, so re-signing never makes a node run more than the author's signature would. A deputy node signs when
- * the author cannot, and the author signs its record again when it returns.
+ * Re-signs (endorses) the records of a service's releases (`CodeRecord`) and settings (`SizeRecord`). A node applies a
+ * record only if it accepts both the author and the signer as managers, so re-signing grants no extra rights. Another
+ * node, the deputy, signs when the author cannot, and the author signs its record again when it returns.
  */
 import { hasOldSpecies, withOldSpeciesOf } from "./old_species.ts";
 import type { Author, CodeRecord, NodeStatus, RecordBody, Signed } from "./record_types.ts";
@@ -42,9 +42,9 @@ export class RecordEndorser {
   }
 
   /**
-   * Re-signs the roll-out result that a deputy signed for this node's release, for nodes that accept only the author.
-   * Also rewrites this node's record if it was replaced by a writer that the replica nodes do not accept; that writer
-   * may have been partitioned and known no replica node.
+   * Takes back this node's records that another node has replaced. If the other node signed the result of this node's
+   * roll-out, re-signs that result for the nodes that accept only this node as a manager. If the nodes that run the
+   * service do not accept the other writer, as can happen after a partition, writes this node's record again.
    */
   reclaim(service: string, context: PlanContext): void {
     const { records } = context;
@@ -61,7 +61,10 @@ export class RecordEndorser {
     }
   }
 
-  /** Signs the result of a roll-out, and re-signs the records of a removed signer, if this node is their deputy. */
+  /**
+   * Signs the result of a roll-out, and re-signs records whose signer was removed from the cluster, if `deputyOf`
+   * chooses this node.
+   */
   endorse(plan: Plan, rolloutResult: CodeRecord | undefined, { records, membership }: PlanContext): void {
     for (const kind of KINDS) {
       const [record, body] = [records.table.get(kind, plan.service)!, kind === "code" ? rolloutResult : undefined];
@@ -70,7 +73,10 @@ export class RecordEndorser {
     }
   }
 
-  /** Restores the old species that a deputy running an earlier version of Cell dropped from the code record. */
+  /**
+   * Restores the list of earlier API versions (old species) that an older node dropped when it re-signed a service's
+   * code record.
+   */
   restoreOldSpecies(plan: Plan, { records, membership }: PlanContext): void {
     const replaced = this.#stripped.get(plan.service);
     if (replaced === undefined) return;
@@ -83,8 +89,9 @@ export class RecordEndorser {
   }
 
   /**
-   * Signs the size that results from a trial, for nodes with an earlier version of Cell. A size record can arrive
-   * before its release, so only its author may conclude that a release missing from the code record is gone.
+   * Signs the settings that apply after a release has passed or failed, because earlier versions of Cell cannot derive
+   * them. A `SizeRecord` can arrive before its release, so only its author may conclude that a release missing from the
+   * code record is gone.
    */
   endorseSize(plan: Plan, { records, membership }: PlanContext): void {
     const { service, code, size, failure } = plan;
@@ -96,8 +103,8 @@ export class RecordEndorser {
   }
 
   /**
-   * Re-signs the size record so that nodes with an earlier version of Cell wait for the service's files. The record's
-   * version is unchanged, so it overrides no user's change.
+   * Re-signs a service's settings with `isNeverOnWire`, so that earlier versions of Cell also wait for the node with
+   * its files. The record's version is unchanged, so it overrides no user's change.
    */
   endorseWait(plan: Plan, { records, membership }: PlanContext): void {
     const record = records.table.get("size", plan.service)!;
@@ -159,8 +166,9 @@ function isOutcomeOf(own: RecordBody, other: RecordBody): boolean {
 }
 
 /**
- * Reports whether a replica node is stuck at `own` because it does not accept the writers of `other`. False if each
- * record has replica nodes that refuse the other record, or the two authors would overwrite each other forever.
+ * Reports whether a node that runs the service is stuck at record `own`, because the writers of its replacement,
+ * `other`, are not its managers. False if other nodes likewise refuse `own`, since the two authors would overwrite each
+ * other forever.
  */
 function isUsurped(own: Signed, other: Signed, context: PlanContext): boolean {
   const [ours, theirs] = [authorsOf(own, context.records), authorsOf(other, context.records)];

@@ -43,8 +43,8 @@ export function answerExchange(request: Uint8Array, answerer: Answerer): Uint8Ar
   const ask = reader.uint8("the kind of request");
   if (ask === Ask.COMPARE) return differences(reader, answerer);
   if (ask !== Ask.TRADE) throw new MalformedError("the kind of request is unknown");
-  // Look up the wanted records first: the caller's records may replace them, and the caller needs the loser to report a
-  // conflict.
+  // Look up the requested records before storing the caller's, which may replace them. The caller needs the replaced
+  // record to report a conflict.
   const wanted = readList(reader, BATCH_RECORDS_MAX, () => records.table.find(reader.uint48("a fingerprint")));
   readBatch(reader, records, take);
   return writeBatch(new ByteWriter(KIB), wanted.filter((record) => record !== undefined), records).finish();

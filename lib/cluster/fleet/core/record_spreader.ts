@@ -6,14 +6,14 @@ import { keyOf } from "./signed_record.ts";
 
 /** A starting node waits this long for the records of a node that was there before it. */
 export const LISTEN_MS_MAX = 5 * SECOND;
-/** The pause between two exchanges is half the time since the last change, within these bounds. */
+/** The bounds on the pause between anti-entropy exchanges. The pause is half the time since the last record change. */
 const PAUSE_MS_MIN = 1 * SECOND;
 const PAUSE_MS_MAX = 30 * SECOND;
 /** The maximum number of concurrent exchanges. An unresponsive node blocks only one of them. */
 const EXCHANGES_MAX = 3;
 /**
- * New records from an exchange are also broadcast, unless there are more than this, as when a returning node catches
- * up.
+ * The maximum number of new records from one anti-entropy exchange that are also broadcast. With more, as when a
+ * returning node catches up, none is.
  */
 const PASSED_ON_MAX = 16;
 /** The maximum number of members to which an urgent record is sent directly. They then broadcast it. */
@@ -153,7 +153,7 @@ export class RecordSpreader {
     this.options.wire.exchange(node, exchange.begin(service), onAnswer);
   }
 
-  /** Begins an exchange, unless too many are going on. */
+  /** Begins an anti-entropy exchange with `node`, unless `EXCHANGES_MAX` are running. */
   #meet(node: string): void {
     if (this.#exchanging.has(node) || this.#exchanging.size >= EXCHANGES_MAX) return;
     this.#exchanging.add(node);

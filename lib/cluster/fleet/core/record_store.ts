@@ -25,13 +25,13 @@ export const DELETION_KEPT_MS = 91 * DAY;
 /** A node writes its own records again after this time, so that only those of nodes that are gone expire. */
 export const REFRESH_MS = 30 * DAY;
 /**
- * How long the status of a service that a node has given up is kept. This can be short, because the node corrects any
- * old status that reappears.
+ * How long a node's status record of a service is retained after the service has left that node. This can be short,
+ * because the node corrects any old status that reappears.
  */
 const GIVEN_UP_KEPT_MS = 1 * DAY;
 /**
- * The refresh interval for the status of a service that the node does not hold. Earlier versions of Cell drop such
- * statuses after a day.
+ * How often a node republishes its status of a service that it does not run for the cluster, such as one that only has
+ * files there. Earlier versions of Cell drop such statuses after a day.
  */
 export const UNHELD_REFRESH_MS = GIVEN_UP_KEPT_MS / 2;
 /**
@@ -78,7 +78,8 @@ export class RecordStore {
       if (kind === "certificate") this.writers.restore(bytes);
       const record = kind === "record" ? ifWellFormed(() => readRecord(bytes)) : undefined;
       if (record === undefined) continue;
-      // The clock steps back this far only where a record has replaced a misdated one.
+      // A later entry with a much earlier clock has replaced a record that was wrongly dated in the future, so accept
+      // it.
       const isRedated = (this.#held(record)?.clock ?? 0) - record.clock > MISDATED_MS - FUTURE_MS_MAX;
       if (isRedated || this.#isNewer(record)) this.table.put(record);
     }
@@ -143,7 +144,7 @@ export class RecordStore {
   /** Stores and announces a drafted record, unless a newer record has arrived since it was drafted. */
   publish(record: Signed): void {
     if (!this.#isNewer(record)) return;
-    // The own certificate is stored with the first own record.
+    // Looking up this node's certificate stores it in the record file, before its first record.
     this.writers.get(record.writer);
     this.#put(record);
     this.options.onWritten(record);
@@ -162,7 +163,7 @@ export class RecordStore {
     this.publish(this.#sign({ ...record, body, endorsements, writer: this.options.keys.self }));
   }
 
-  /** Forgets records that have expired, the own records of removed nodes, and certificates that sign nothing. */
+  /** Drops expired records, the records that removed nodes wrote about themselves, and unused certificates. */
   sweep(): void {
     for (const record of [...this.table.all()]) {
       const isDisowned = isPersonal(record.body.kind) && this.writers.get(record.writer)?.isVouched !== true;

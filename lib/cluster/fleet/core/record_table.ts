@@ -8,11 +8,14 @@ const SUM_END = 2 ** 48;
 /** The record body type of the given `Kind`. */
 export type BodyOf<Kind extends RecordBody["kind"]> = RecordBody & { readonly kind: Kind };
 
-/** The newest record of each key, and the sums by which two nodes find their differences. Notes have no part in the sums. */
+/**
+ * Holds the newest record for each key, and per-bucket checksums with which two nodes find their differences. `Note`
+ * records are not in the checksums.
+ */
 export class RecordTable {
-  /** For each bucket the sum of its fingerprints. */
+  /** The checksum of each bucket: the sum of its records' fingerprints. */
   readonly sums = new Float64Array(BUCKETS);
-  /** The subjects of code records. */
+  /** The names of the services that have a `CodeRecord`. */
   readonly subjects = new Set<string>();
   readonly #records = new Map<string, Signed>();
   /** The records by kind and service, then by key. */

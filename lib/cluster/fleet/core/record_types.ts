@@ -2,8 +2,8 @@ import type { Keep, Spread } from "../../../service/agent_api/mod.ts";
 import { SECOND } from "../../../base/mod.ts";
 
 /**
- * A random id of 16 hexadecimal digits for one version of a service's code or size. Unlike version numbers, ids do not
- * collide.
+ * A random id of 16 hexadecimal digits for one version of a `CodeRecord` or `SizeRecord`. Unlike version numbers, ids
+ * do not collide.
  */
 export type VersionId = string;
 
@@ -35,16 +35,22 @@ export interface Release {
    */
   readonly again: number;
   readonly createdAtMs: number;
-  /** The numbers of the releases of other species that run beside it. See old_species.ts. @default none */
+  /**
+   * The numbers of the releases of other API versions (species) that run beside this one. See old_species.ts. @default
+   * none
+   */
   readonly beside?: readonly number[] | undefined;
 }
 
-/** The code that a service runs. The subject is the service. */
+/** The replicated record of a service's releases and roll-out state. Its `subject` is the service's name. */
 export interface CodeRecord extends Lineage {
   readonly kind: "code";
-  /** "rolling": `releases[0]` is on trial. "undone": it has failed and is gone from `releases`. */
+  /**
+   * The roll-out state. "rolling": `releases[0]` is rolling out and may still fail. "undone": the newest release has
+   * failed and was removed from `releases`.
+   */
   readonly phase: "rolling" | "done" | "undone" | "removed";
-  /** Newest first. Empty for a removed service, and when the first release was undone. */
+  /** The release history, newest first. Empty for a removed service, and if the first release failed. */
   readonly releases: readonly Release[];
   /** The highest release number assigned so far. */
   readonly lastNumber: number;
@@ -68,7 +74,10 @@ export interface Move {
 /** The default time to wait for a missing node before its replicas are replaced. */
 export const DEFAULT_REPLACE_AFTER_MS = 30 * SECOND;
 
-/** How many replicas a service has, and where. The subject is the service. */
+/**
+ * The replicated record of a service's replica count, placement and scaling settings. Its `subject` is the service's
+ * name.
+ */
 export interface SizeRecord extends Lineage {
   readonly kind: "size";
   readonly keep: Keep;
@@ -85,8 +94,8 @@ export interface SizeRecord extends Lineage {
   readonly isNeverOnWire: boolean;
   readonly moves: readonly Move[];
   /**
-   * An id that changes with each move and each change of conditions. `NO_VERSION` if an earlier version of Cell wrote
-   * the record.
+   * An id that changes with each `cell move` and each change of the placement conditions. `NO_VERSION` if an earlier
+   * version of Cell wrote the record.
    */
   readonly movesId: VersionId;
   /** The minimum number of replicas in the whole cluster. */
@@ -104,21 +113,26 @@ export interface SizeRecord extends Lineage {
   readonly isFixed: boolean;
   /** The autoscaler's policy, in its own encoding; empty for none. */
   readonly policy: Uint8Array;
-  /** Set while the settings depend on the outcome of a release. */
+  /** Set while the release that came with these settings is rolling out. Holds the settings to restore if it fails. */
   readonly trial?: SizeTrial | undefined;
 }
 
-/** The settings in a size record. */
+/** A service's replica count, placement and scaling settings: the content of a `SizeRecord`. */
 export type Sizing = Omit<SizeRecord, "kind" | keyof Lineage>;
 
-/** Ties the settings of a size record to the release that they came with. See size_trial.ts. */
+/**
+ * Links a service's new settings to the release that was deployed with them, so that both are rolled back together. See
+ * size_trial.ts.
+ */
 export interface SizeTrial {
   readonly release: VersionId;
-  /** The value of `keep` once the release has passed its trial. */
+  /** The replica count or mode (`keep`) that applies once the release has rolled out successfully. */
   readonly keep: Keep;
   /** The settings to restore if the release fails. `isStopped` and `restarts` are not restored. */
   readonly before: Sizing;
-  /** The node of the single replica under `before`. */
+  /**
+   * The node that ran the service's single replica before this release. The replica returns there if the release fails.
+   */
   readonly home: string | undefined;
 }
 
@@ -176,16 +190,19 @@ export interface NodeStatus {
   readonly kind: "holding";
   /** Whether the node currently has the service. False once it has given the service up. */
   readonly isHeld: boolean;
-  /** The release that is active there; `NO_VERSION` for none, and for one that was deployed by hand. */
+  /** The id of the node's active release; `NO_VERSION` if it has none, or only a single-node deployment. */
   readonly release: VersionId;
   /** The number of the active release; 0 for none. */
   readonly number: number;
   readonly attempt: Attempt | undefined;
-  /** The version of the size record that the node has carried out. */
+  /** The id of the `SizeRecord` (the service's settings) that the node has applied. */
   readonly size: VersionId;
-  /** The `restarts` count of the size record that the node has applied. */
+  /** The number of `cell restart` commands (`SizeRecord.restarts`) that the node has carried out. */
   readonly restarts: number;
-  /** The replicas that placement gives the node, without the autoscaler's and without substitutes. */
+  /**
+   * The number of replicas that the placement assigns to the node, excluding those added by the autoscaler or on behalf
+   * of failing nodes.
+   */
   readonly share: number;
   readonly replicas: number;
   readonly up: number;
@@ -203,13 +220,16 @@ export interface NodeStatus {
   /** Whether the service is deployed directly on this node instead of being kept by the cluster. */
   readonly isByHand: boolean;
   /**
-   * Whether the kept service took over a single-node deployment here. After an undone first release: whether that
-   * deployment still exists.
+   * Whether the cluster-wide service replaced a single-node deployment on this node. If its first release was rolled
+   * back: whether that deployment still exists.
    */
   readonly isTakenOver: boolean;
-  /** Whether placement has chosen the node although a move had emptied it. Its data counts again then. */
+  /**
+   * Whether the placement has chosen the node again after a `cell move` took the service off it. Its files then affect
+   * placement again.
+   */
   readonly isBack: boolean;
-  /** The `movesId` of the size record that was current when `isBack` was set. */
+  /** The `SizeRecord.movesId` at the time when `isBack` was set, so that a later move invalidates `isBack`. */
   readonly movesId: VersionId;
   /** The node that had the service's data when this node started the service without it; empty for none. */
   readonly emptyAfter: string;
@@ -220,7 +240,7 @@ export interface NodeStatus {
   readonly arrivedBy?: VersionId | undefined;
 }
 
-/** The status of a node that has nothing. */
+/** The status of a service on a node that has neither its instances nor its files. */
 export const EMPTY_STATUS: NodeStatus = {
   kind: "holding",
   isHeld: false,
@@ -250,13 +270,16 @@ export interface Conflict {
   readonly kind: "code-conflict" | "size-conflict";
   /** The id of the winning version. The conflict is shown while that version is current. */
   readonly winner: VersionId;
-  /** The name of the node that wrote the loser. */
+  /** The name of the node that wrote the losing change. */
   readonly node: string;
   readonly change: string;
   readonly atMs: number;
 }
 
-/** A node's signed note on a service for another part of the agent, such as its demand. It is never stored on a disk. */
+/**
+ * A small signed message about a service that a node gossips for another part of the agent, such as the autoscaler's
+ * load report. It is never stored on disk.
+ */
 export interface Note {
   readonly kind: "note";
   /** The note's content. An empty array withdraws the note. */
@@ -270,8 +293,8 @@ export interface SecretValue {
   /** The hash of settings that have the value; undefined for a removal. */
   readonly settings: string | undefined;
   /**
-   * Whether a merge may add the secret to a release that lacks it. True if all members wrote secret records at the
-   * time, so that none can have removed it unrecorded.
+   * Whether the secret may be added to a release that lacks it. True if, at the time of the change, every member's
+   * version of Cell recorded secret changes, so that none can have removed the secret without a record.
    */
   readonly mayAdd: boolean;
 }
@@ -284,7 +307,7 @@ export interface SecretRecord {
   /** The state of that release's roll-out, as last recorded by any node. */
   readonly phase: "rolling" | "undone" | "done";
   readonly service: string;
-  /** See `lifeOf`. */
+  /** Distinguishes the service from removed services of the same name. See `lifeOf`. */
   readonly life: number;
   readonly name: string;
   readonly value: SecretValue;
@@ -298,12 +321,15 @@ export interface SiteClaim {
   /** The claimed host name. Empty in a claim that only announces that the service serves HTTP. */
   readonly host: string;
   readonly path: string;
-  /** The path of the typed methods; empty for none. */
+  /** The URL path at which the service's RPC methods are published; empty for none. */
   readonly methods: string;
   readonly isKept: boolean;
 }
 
-/** A claim of a service on the writer's node. The subject is derived from the service, the node, the host and the path. */
+/**
+ * The replicated record of a service's claim to an HTTP host and path, written by a node that has the service. The
+ * subject is derived from the service, the node, the host and the path.
+ */
 export interface SiteRecord extends SiteClaim {
   readonly kind: "site";
   /** When the service first made the claim, on any node. */
@@ -318,7 +344,7 @@ export interface AppRecord {
   /** The application's name. Empty in a pending record whose deploy has ended. */
   readonly app: string;
   readonly isPending: boolean;
-  /** See `lifeOf`. */
+  /** Distinguishes the service from removed services of the same name. See `lifeOf`. */
   readonly life: number;
   /**
    * The deploy's finish time, always greater than the previous deploy's; 0 if it is pending or did not change the

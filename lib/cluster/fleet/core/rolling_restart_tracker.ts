@@ -1,6 +1,6 @@
 /** This node's part of `cell restart`. A restart counts when its fresh instances are up, so one that fails is tried again. */
 export class RollingRestartTracker {
-  /** The number of completed restarts; undefined before the node's first order. */
+  /** The number of completed restarts; undefined until the first call of `isDue`. */
   #done: number | undefined;
   #begun: number | undefined;
 
@@ -10,11 +10,11 @@ export class RollingRestartTracker {
   }
 
   /**
-   * Reports whether the node still has to restart the service. `wanted` is the restart count in the size record. `told`
-   * is the count in the node's last status, or undefined if the node starts new instances anyway.
+   * Reports whether the node still has to restart the service. `wanted` is the cluster's count of `cell restart`
+   * commands. `told` is the count in the node's last status, or undefined if the node starts new instances anyway.
    */
   isDue(wanted: number, told: number | undefined): boolean {
-    // The count falls when a restart has lost a conflict. That is no new restart.
+    // `wanted` decreases if a concurrent change has overwritten a `cell restart`. That must not trigger a restart.
     this.#done = told === undefined ? wanted : Math.min(this.#done ?? told, wanted);
     return this.#done !== wanted;
   }

@@ -25,7 +25,8 @@ export class RolloutTracker {
 
   follow(plan: Plan, nowMs: number): void {
     const { trial, size, reports, live } = plan;
-    // A node can restart before gossip notices. Reset the timeout then too, as for a node that returns.
+    // Include each agent's start time, so that a restart resets the silence timeout even if gossip never saw the node
+    // fail.
     const starts = live.map((node) => `${node}@${reports.get(node)?.node.startedAtMs}`);
     const change = [plan.releases[0]?.id, size.id, ...starts].join();
     if (change !== this.#change) [this.#change, this.#changedAtMs] = [change, nowMs];
@@ -71,8 +72,8 @@ export class RolloutTracker {
   }
 
   /**
-   * Updates `#unheard`. A silent node stays marked when it is no longer chosen, or it would be chosen as a substitute
-   * again and again.
+   * Updates `#unheard`, the chosen nodes that have not reported. A node that has timed out stays listed when it is no
+   * longer chosen, or the placement would choose it again and again.
    */
   #followUnheard({ live, candidates, reports, silent }: Plan, nowMs: number): void {
     for (const node of live) if (!this.#unheard.has(node)) this.#unheard.set(node, nowMs);

@@ -1,6 +1,6 @@
 import { SECOND } from "../../../base/mod.ts";
 
-/** A live node that says nothing about a change for this long is skipped. */
+/** How long a roll-out waits for a live node to report on a change before it skips that node. */
 export const SILENCE_MS_MAX = 60 * SECOND;
 
 /**

@@ -70,12 +70,15 @@ export function missedChanges(
   });
 }
 
-/** Whether a member runs a release of Cell that keeps services, but neither waits for files nor merges secrets. */
+/**
+ * Whether any member runs an earlier version of Cell that has kept services, but neither waits for the node with a
+ * service's files nor merges concurrent secret changes.
+ */
 export function hasEarlierRelease(membership: PlanContext["membership"]): boolean {
   return membership.values().some(({ spec }) => spec?.guardsData === false);
 }
 
-/** The id of the node that writes an outdated release again. */
+/** Returns the id of the node that must republish a release with the secret changes that it lacks. */
 export function mergerOf(plan: Plan, [change]: readonly SecretChange[], context: PlanContext): string | undefined {
   const authors = authorsOf(context.records.table.get("code", plan.service)!, context.records);
   return deputyOf(authors, plan, context.membership, ({ spec }) => spec?.guardsData === true) ?? change?.writer;
@@ -95,7 +98,7 @@ export function markOutcome(plan: Plan, self: MemberNode, context: PlanContext):
   }
 }
 
-/** Returns the secret records that belong to the service's current life and have an authorized writer. */
+/** Returns a service's secret records that have an authorized writer and were written since its last `cell rm`. */
 export function secretRecordsOf({ service, code }: Plan, context: PlanContext): Signed<SecretRecord>[] {
   return context.records.table.group("secret", service)
     .filter(({ body, writer }) => body.life === lifeOf(code) && maySignSecrets(writer, service, context));

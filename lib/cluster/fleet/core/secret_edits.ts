@@ -39,7 +39,7 @@ export class SecretEdits {
     return plan === undefined || plan.releases.length === 0 ? [] : secretChangesOf(plan, release, this.core.context);
   }
 
-  /** The changes that a release with these secrets lacks. */
+  /** Returns the secret changes that a release lacks. `listed` are the secrets that it has. */
   missed(service: string, release: VersionId, listed: readonly ListedName[]): SecretChange[] {
     return missedChanges(this.latest(service, release), listed, this.core.context);
   }

@@ -48,7 +48,9 @@ import { SILENCE_MS_MAX } from "./rollout_waves.ts";
 /** The maximum number of kept services in a cluster. */
 export const KEPT_SERVICES_MAX = 1000;
 
-/** The records that a command produces. The size record is first, so that no node sees a release without its size. */
+/**
+ * The records that a command produces. The `SizeRecord` is first, so that no node sees a release without its settings.
+ */
 export type Change = readonly (SizeRecord | CodeRecord)[];
 
 /** The code of a new release. */
@@ -64,7 +66,10 @@ interface Arrival {
   readonly beside: readonly Release[];
 }
 
-/** Turns commands into records, or refuses them with the reason of each node. It changes nothing itself. */
+/**
+ * Converts commands such as deploy, move and rollback into cluster records, or throws with the reason why each node
+ * cannot comply. The caller publishes the records.
+ */
 export class ServiceChanges {
   constructor(
     private readonly core: FleetCore,
@@ -106,8 +111,8 @@ export class ServiceChanges {
   }
 
   /**
-   * Returns a service's settings after `change`. Changing the conditions or the spread clears the moves. Nodes whose
-   * files the service leaves are listed as move sources until they have seen the change.
+   * Returns a service's settings after `change`. New placement conditions or a new spread clear earlier `cell move`
+   * pins. Nodes whose files the service leaves are listed as move sources until they have seen the change.
    */
   sizing(service: string, change: Partial<Sizing>): Sizing {
     const plan = this.current(service);
@@ -115,7 +120,7 @@ export class ServiceChanges {
     const after = { ...before, ...change };
     const isKept = plan !== undefined && plan.releases.length > 0;
     const { context, records } = this.core;
-    // `--parallel` and `--canary` end no move, unless their condition excludes a node.
+    // `--parallel` and `--canary` add a placement condition. It clears earlier moves only if it excludes a node.
     const areAllNew = context.membership.values().every((node) => node.spec === undefined || knowsSpecies(node));
     const placeOf = ({ spread, where }: Sizing): string =>
       [spread, ...where.filter((condition) => !areAllNew || condition !== SPECIES_CONDITION)].join();
@@ -127,8 +132,8 @@ export class ServiceChanges {
       leaving.includes(node) || (last !== undefined && isMoveSource(last, node.id) && !isBackSinceMove(last, status))
     ).map(({ node }): Move => ({ node: node.id, replicas: 0 }));
     const size = nextSize(undefined, { ...after, moves: sources, movesId: this.newId() }, this.newId());
-    // Pin the nodes with files: earlier versions of Cell see only the files of a held service, but they do follow
-    // moves.
+    // Pin a new service to the nodes with its files. Earlier versions of Cell follow pins, but ignore files on a node
+    // that does not run the service yet.
     const targets = isKept || !hasEarlierRelease(context.membership) ? [] : dataReportsOf(size, reports);
     const moves = [...sources, ...targets.map(({ node }) => ({ node: node.id, replicas: 1 }))].slice(0, MOVES_MAX);
     return { ...after, moves, movesId: size.movesId };
@@ -136,8 +141,8 @@ export class ServiceChanges {
 
   /**
    * Throws FAILED_PRECONDITION unless a live node can run the service, and RESOURCE_EXHAUSTED at the limit of kept
-   * services. A service that does not move may be changed while its nodes are down, so that they do not come back with
-   * a leaked secret.
+   * services. A service that stays on its nodes may be changed while they are down, so that a leaked secret can be
+   * replaced before they return.
    */
   assertPlaceable(service: string, sizing: Sizing): void {
     const { context, self } = this.core;
@@ -155,8 +160,8 @@ export class ServiceChanges {
   }
 
   /**
-   * Throws FAILED_PRECONDITION if new conditions take a service off a node with its data, if a first deploy cannot go there, or
-   * if more replicas would end the wait for that node.
+   * Throws FAILED_PRECONDITION if the settings would start a service without its files: new conditions exclude the node
+   * with the files, a first deploy cannot use that node, or more replicas would start while it is down.
    */
   assertDataStays(service: string, sizing: Sizing): void {
     const plan = this.current(service);
@@ -198,7 +203,7 @@ export class ServiceChanges {
     if (!isOnePerNode(where)) return;
     if (policy.length > 0) throw refusal(`keeping ${service} with a target for its load: ${ONE_PER_NODE_TEXT}`);
     const before = this.current(service)?.size;
-    // A service that has lost nodes may still be changed in other ways.
+    // Allow an unchanged replica count, even if too few nodes remain for it.
     if (before?.keep === keep && isOnePerNode(before.where)) return;
     const { membership, self } = this.core;
     const count = [...membership.values()].filter((node) => unfitness(node, where, [self]) === undefined).length;
@@ -217,8 +222,8 @@ export class ServiceChanges {
   }
 
   /**
-   * Returns the records for a deploy that changes only settings. If the current code is on trial, the settings join
-   * that trial.
+   * Returns the records for a deploy that changes only settings. If a release is still rolling out, the settings are
+   * reverted if it fails.
    */
   configure(service: string, sizing: Sizing): Change {
     const plan = this.require(service);
@@ -226,8 +231,8 @@ export class ServiceChanges {
   }
 
   /**
-   * Returns the size record for new settings. Returns no record if they are unchanged and other nodes still accept the
-   * existing record.
+   * Returns a `SizeRecord` with new settings. Returns no record if the settings are unchanged and other nodes still
+   * accept the existing record's signer and date.
    */
   resize(service: string, sizing: Sizing): Change {
     this.#assertObeyed(service);
@@ -252,7 +257,7 @@ export class ServiceChanges {
   ): CodeRecord {
     const plan = this.current(service);
     const beside = this.survivors(service, releaseSpec.species, parallel ? "parallel" : "deploy");
-    // A merge of secrets must not cut a canary short.
+    // A release that only updates a running canary's secrets keeps the canary's share and observation time.
     const running = plan !== undefined && again === plan.trial?.number ? canaryOf(plan) : undefined;
     const trial = running === undefined
       ? { observeMs, canary }
@@ -305,8 +310,8 @@ export class ServiceChanges {
     if (code.phase === "rolling" && !sizing.isStopped && (size.isStopped || size.id === trial?.id)) {
       return [this.#size(service, size, { ...sizing, isStopped: true }, code.id), code];
     }
-    // Write a new size record, or an old stop or trial would apply again once the release that ended it leaves the
-    // history.
+    // Replace a `SizeRecord` that refers to a release. Otherwise its stop flag or fallback settings would apply again
+    // once that release drops out of the history.
     const isTied = releases.some(({ id }) => id === size.id) ||
       this.core.records.table.get("size", service)!.body.trial !== undefined;
     return [...isTied ? [this.#size(service, size, sizing, this.newId())] : this.resize(service, sizing), code];
@@ -316,7 +321,7 @@ export class ServiceChanges {
   earlier(service: string, to: number | undefined): Release {
     const { releases } = this.require(service);
     const [newest, ...older] = withoutRepeats(releases);
-    // Where species run side by side, each has its own line of releases.
+    // If several API versions (species) run side by side, prefer an earlier release of the newest one's species.
     const isOfLine = ({ species }: Release): boolean => newest!.beside !== undefined && species === newest!.species;
     const found = to === undefined
       ? (this.current(service)!.trial === undefined ? older.find(isOfLine) : undefined) ?? older[0]
@@ -396,8 +401,8 @@ export class ServiceChanges {
   }
 
   /**
-   * This node's spec once it is drained. Throws FAILED_PRECONDITION if a service that it holds has nowhere else to go, or
-   * would leave its data.
+   * Returns this node's spec, marked as drained. Throws FAILED_PRECONDITION if one of its services can run on no other
+   * node, or would leave its data behind without `leavesData`.
    */
   drain(hasData: (service: string) => boolean, leavesData: boolean): NodeSpec {
     const { self } = this.core;
@@ -491,8 +496,8 @@ export class ServiceChanges {
   }
 
   /**
-   * Builds the next size record. Without `SizeRecord.isNeverOnWire`, earlier versions of Cell would start the service
-   * without waiting for its files.
+   * Builds a service's next `SizeRecord`. Sets `isNeverOnWire` where earlier versions of Cell would otherwise start the
+   * service without waiting for the node with its files.
    */
   #size(service: string, before: SizeRecord | undefined, sizing: Sizing, id: VersionId): SizeRecord {
     const { context } = this.core;
@@ -511,8 +516,8 @@ export class ServiceChanges {
   #code(service: string, releaseSpec: ReleaseSpec, arrival: Arrival): CodeRecord {
     this.#assertObeyed(service);
     const proved = this.proved(service);
-    // Keep the running species in the history, since the new release may fail. They take priority over an application's
-    // rollback targets.
+    // Keep all running releases in the bounded history, since the new release may fail. They take priority over an
+    // application's rollback targets.
     const needed = arrival.beside.length > 0 || proved[0]?.beside !== undefined ? runningSpeciesOf(proved) : [];
     const targets = new AppJournal(this.core, this.core.context.sha256).rollbackTargets(service);
     const pinned = [...new Set([...needed.map(({ number }) => number), ...targets])].slice(0, RELEASES_KEPT - 1);
@@ -564,7 +569,10 @@ function assertOwnerStays({ service, copies, reports }: Plan): void {
   );
 }
 
-/** The settings that go with `code`, which replaces or is the code record of `plan`. */
+/**
+ * Returns the settings to publish with `code`. While its release rolls out, they include the previous settings from
+ * `plan` as a fallback.
+ */
 function tiedTo({ id, phase, releases: [release, fallback] }: CodeRecord, sizing: Sizing, plan: Plan): Sizing {
   const asked = askedOf(sizing);
   if (phase !== "rolling") {

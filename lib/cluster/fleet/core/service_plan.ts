@@ -56,11 +56,16 @@ export interface Plan extends DesiredState {
   readonly reports: ReadonlyMap<string, Report>;
   /** The replicas of each chosen node, in the order of placement. One node has 0 when the service is scaled to 0. */
   readonly shares: ReadonlyMap<string, number>;
-  /** Like `shares`, but without the autoscaler's replicas and the substitutes for stranded nodes. */
+  /**
+   * The replica count of each chosen node, excluding replicas added by the autoscaler or on behalf of `stranded` nodes.
+   */
   readonly ownShares: ReadonlyMap<string, number>;
   /** The desired number of replicas in the whole cluster. */
   readonly wanted: number;
-  /** Chosen nodes that run nothing, and cannot start or are silent. Other nodes run their replicas meanwhile. */
+  /**
+   * The chosen nodes that have no instance up, and fail to start one or do not respond. Other nodes run their replicas
+   * meanwhile.
+   */
   readonly stranded: readonly string[];
   /** The chosen nodes that live, in the order of placement. */
   readonly live: readonly string[];
@@ -71,7 +76,7 @@ export interface Plan extends DesiredState {
   readonly dataNode: MemberNode | undefined;
   /** The placement by data copies, for a service with `[cell.data]`. Set instead of `dataNode`. */
   readonly copies: CopyPlan | undefined;
-  /** The release on trial, unless it has failed. */
+  /** The release that is rolling out and can still be undone; undefined once it has failed. */
   readonly trial: Release | undefined;
   /** The plan to restore if the release on trial fails; undefined unless that release also changed the settings. */
   readonly before: Plan | undefined;
@@ -80,8 +85,8 @@ export interface Plan extends DesiredState {
   /** The releases that have not failed, newest first. The first is the release to run. */
   readonly releases: readonly Release[];
   /**
-   * Whether old species may scale to zero when idle. Callers on a node with an earlier version of Cell could not wake
-   * them.
+   * Whether the instances of earlier API versions (old species) may stop when idle. Callers on a node with an earlier
+   * version of Cell could not wake them.
    */
   readonly maySpeciesSleep: boolean;
   /** The next time at which the wait for a missing node ends. */
@@ -144,7 +149,8 @@ export function planOf(recorded: DesiredState, context: PlanContext): Plan {
     releases.length === 0 ? [] : copies?.candidates ?? candidatesOf(desired, reports, dataNode, context),
   );
   const shares = new Map(ownShares);
-  // If the code fails on a new owner, do not wait for that node's data as long as the former owner can take over again.
+  // If the release fails on the data's new owner, allow a substitute despite that node's data, as long as the former
+  // owner can take over again.
   const canGoBack = copies !== undefined &&
     copies.candidates.filter(({ id }) => reports.get(id)!.status.isHeld).length > 1;
   const unable = [...reports.values()]
@@ -202,7 +208,7 @@ export function hasPassed(report: Report | undefined, release: Release | undefin
     report.status.attempt?.release !== release.id;
 }
 
-/** The state of a node's try of a release; undefined if it has not begun, or has passed. */
+/** Returns a node's attempt to start `release`; undefined if the attempt has not begun or has already succeeded. */
 export function attemptOf(report: Report | undefined, release: Release | undefined): NodeStatus["attempt"] {
   const attempt = report?.isFresh ? report.status.attempt : undefined;
   return attempt?.release === release?.id ? attempt : undefined;
@@ -214,7 +220,10 @@ export function areChosenUp(plan: Plan): boolean {
   return areChosenReady(plan) && !plan.shares.keys().some(isStandby);
 }
 
-/** Whether the lease may pass on: each chosen node runs its share of the current release, or only lacks the lease. */
+/**
+ * Whether an `exactly-one` lease may be handed over: each chosen node runs its replicas of the current release, or
+ * lacks only the lease.
+ */
 export function areChosenReady({ shares, reports, releases: [release], size, stranded }: Plan): boolean {
   return shares.size > 0 && [...shares].every(([node, share]) => {
     if (stranded.includes(node)) return true;
@@ -231,7 +240,8 @@ export function isUndoneRelease({ code, releases }: Pick<Plan, "code" | "release
 }
 
 /**
- * Returns the effective size, given the outcome in the code record. See `SizeRecord.trial` and `SizeRecord.isStopped`.
+ * Returns a service's effective settings, which depend on whether the release deployed with them has passed or failed.
+ * See `SizeRecord.trial` and `SizeRecord.isStopped`.
  */
 function sizeWith({ subject, body: size }: Signed<SizeRecord>, code: CodeRecord, records: RecordStore): SizeRecord {
   const { releases, phase } = code;
@@ -243,7 +253,9 @@ function sizeWith({ subject, body: size }: Signed<SizeRecord>, code: CodeRecord,
   return size.isStopped && releases.some(({ id }) => id === size.id) ? { ...size, isStopped: false } : size;
 }
 
-/** The nodes that have a service, but none of the releases from before a trial. */
+/**
+ * Returns the nodes that got a service only with a failed release: they have it, but run none of the `older` releases.
+ */
 function newcomersOf(service: string, older: readonly Release[], records: RecordStore): string[] {
   return records.table.group("holding", service)
     .filter(({ body }) => body.isHeld && !older.some(({ id }) => id === body.release)).map(({ writer }) => writer);
@@ -267,7 +279,7 @@ export function reportsOf(service: string, { records, membership }: PlanContext)
     if (node === undefined) continue;
     reports.set(writer, { node, status: body, isFresh: node.isLive && clock >= node.startedAtMs });
   }
-  // Files from an earlier epoch are a stale copy, not a diverged set, so ignore them.
+  // Ignore the files of a data copy from an earlier ownership epoch. They are merely stale, and have not diverged.
   const epoch = highestEpoch(reports.values());
   for (const [id, report] of reports) {
     if ((report.status.copy?.epoch ?? epoch) === epoch) continue;
@@ -276,7 +288,10 @@ export function reportsOf(service: string, { records, membership }: PlanContext)
   return reports;
 }
 
-/** The nodes that fit and live, the missing ones that have the service and are still waited for, and the one with its files. */
+/**
+ * Returns the nodes on which a service may be placed: live nodes that meet its conditions, absent nodes that have it
+ * and are within `replace_after`, and the node with its files.
+ */
 function candidatesOf(
   { size, authors }: DesiredState,
   reports: Plan["reports"],

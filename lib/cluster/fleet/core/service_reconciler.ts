@@ -70,13 +70,19 @@ export class ServiceReconciler {
   #waitsSinceMs = Infinity;
   readonly #restarts = new RollingRestartTracker();
   readonly #leaseBackoff = new ExactlyOneFailureBackoff();
-  /** The `beforeRelease` of the last order started, and a counter that increments when the host needs a new order. */
+  /**
+   * The state of the `before_release` hook in the last order to the supervisor. `#turns` increments to force a new
+   * order when that state changes.
+   */
   #orderedTurn: Order["beforeRelease"];
   #turns = 0;
   #wantsLease: boolean | undefined;
-  /** Whether the service has left its logs here without being removed. */
+  /** Whether this node may still have logs of the service, which must be deleted after `cell rm`. */
   #hasLeftLogs = false;
-  /** Nodes that had data at the last step: a removed node's reports are gone when its replacement starts. */
+  /**
+   * The nodes that had the service's files at the last step. Remembered because a removed node's status is gone by the
+   * time its replacement starts.
+   */
   #withData: readonly MemberNode[] = [];
 
   constructor(private readonly service: string, private readonly options: ReconcilerOptions) {
@@ -116,14 +122,14 @@ export class ServiceReconciler {
     const isChosen = plan.shares.has(self.id);
     const isObeyed = plan.authors.every((author) => obeys(self, author));
     const isByHand = local?.active === NO_VERSION && local.candidate === undefined;
-    // A node that does not obey the new records keeps the lease of the instance that it has.
+    // If the new records are not from this node's managers, leave the lease of its running instance as it is.
     if (isObeyed) this.#wantLease(input);
     if (isObeyed) this.#tidy(input);
     const isSpared = plan.releases.length === 0 && isByHand && !local.canGoBack;
     if (!isObeyed || (!isChosen && local === undefined) || isSpared) {
       this.#action.reset();
       if (local?.isHeldBack) this.options.host.resume(this.service);
-      // A service that was removed counts until its last process has ended.
+      // Keep reporting a removed service as present until its last process has exited.
       const isGone = (local === undefined && !this.#action.isRunning) || isByHand;
       return isGone ? this.#givenUp(input) : this.#status(input, before);
     }
@@ -136,7 +142,8 @@ export class ServiceReconciler {
     this.#upSinceMs = isUnneeded ? Math.min(this.#upSinceMs, nowMs) : Infinity;
     const mayEnd = this.#hasCome(this.#upSinceMs + SURPLUS_MS, nowMs);
     if (!isChosen && mayEnd && !isFirstTrial(plan)) return this.#remove(input, "moved");
-    // A node with a stray release has no fallback. It serves until the chosen nodes are up, unless they need its lease.
+    // An unchosen node with a failed or dropped release has nothing to fall back to. It serves until the chosen nodes
+    // are up, unless they need its lease.
     const isStray = !isChosen && !isByHand && hasStrayRelease(input);
     if (isStray && (local!.up === 0 || before.hasLease || plan.size.keep === "exactly-one")) {
       return this.#remove(input, "moved");
@@ -158,11 +165,15 @@ export class ServiceReconciler {
     this.#hasLeftLogs = !isRemoved && plan.reports.has(self.id);
   }
 
-  /** The release to run now; undefined while the node waits for its wave, and leaves all as it is. */
+  /**
+   * Returns the release that this node should run now; undefined if it should change nothing until its roll-out wave
+   * begins.
+   */
   #releaseFor(input: StepInput, nowMs: number): Release | undefined {
     const { plan, self, local } = input;
     const { trial, releases: [newest, fallback] } = plan;
-    // The trial runs on the node to which the data moves. This node may be unable to run the new release.
+    // If the new release moves the data to another node, run the previous release here: this node may be unable to run
+    // the new one.
     const isLeft = plan.copies !== undefined && plan.before !== undefined &&
       unmetCondition(plan.size.where, self.labels) !== undefined && (plan.copies.isMoving || !plan.shares.has(self.id));
     if (isLeft || isCanaryStopped(plan)) return fallback;
@@ -173,7 +184,8 @@ export class ServiceReconciler {
     }
     this.#waitsSinceMs = Math.min(this.#waitsSinceMs, nowMs);
     if (local !== undefined && !local.isHeldBack) {
-      // A canary lasts too long for a stopped node to wait for its wave.
+      // During a canary, start the previous release even where it is stopped, because the wait for this node's wave is
+      // long.
       const mayRun = !local.isStopped || plan.code.canary !== undefined;
       return local.active === fallback?.id && mayRun ? fallback : undefined;
     }
@@ -198,7 +210,7 @@ export class ServiceReconciler {
     const canary = this.#ownCanary(input);
     // On the canary's node, the previous release must not scale to zero.
     const least = Number(canary !== undefined);
-    // During a trial, the previous release keeps its own settings. It needs the lease if the trial release does.
+    // During a roll-out, the previous release keeps its own settings. It needs the lease if the new release does.
     const own = release === plan.trial ? plan : plan.before ?? plan;
     const { where, minReplicas, maxReplicas, idleMs } = own.size;
     const share = Math.max(own.shares.get(self.id) ?? 0, least);
@@ -231,8 +243,8 @@ export class ServiceReconciler {
     const { plan, local, before } = input;
     const [{ size }, { release }] = [plan, order];
     const isPending = local?.awaitingBeforeRelease?.includes(release.id) === true;
-    // Change the key only while the release waits for its hook. A new key after the hook would reinstall a failed
-    // release.
+    // The hook's state changes the action key, and so repeats the order, only while the release waits for
+    // `before_release`. Repeating the order later would reinstall a failed release.
     const turn = isPending && order.beforeRelease !== this.#orderedTurn ? ++this.#turns : this.#turns;
     const key = JSON.stringify([
       { ...order, observeMs: 0, canary: undefined, beforeRelease: turn },
@@ -240,7 +252,7 @@ export class ServiceReconciler {
       order.isRestart && size.restarts,
     ]);
     const action = this.#action;
-    // A new size, or a stop after a lost lease, changes the goal and so skips the retry delay.
+    // New settings, or a stop after a lost lease, count as a new goal, which skips the retry delay.
     action.setGoal(`${release.id} ${size.id} ${order.isStopped && local?.isStopped === false}`);
     if (action.isDone(key)) this.#judge(order, input);
     action.run(key, (done) => {
@@ -272,7 +284,7 @@ export class ServiceReconciler {
     return this.#status(input, { ...before, ...told, size: isHeard ? size.id : before.size });
   }
 
-  /** Checks what has become of an order that the host has begun. */
+  /** Checks the result of an order that the supervisor has started, and records its success or failure. */
   #judge({ release, replicas, isRestart }: Order, { plan, local }: StepInput): void {
     if (local?.candidate === release.id) return;
     const isActive = local?.active === release.id;
@@ -311,13 +323,14 @@ export class ServiceReconciler {
     const isNew = !before.isHeld;
     const isByHand = local?.active === NO_VERSION;
     const release = local?.active ?? NO_VERSION;
-    // A copy that turns up after the roll-out must not displace the data of the kept service.
+    // A single-node deployment that appears after the roll-out does not count as older, or its files would displace the
+    // cluster's data.
     const isOld = local !== undefined && (!isByHand || plan.trial !== undefined);
     const isReplaced = before.release !== NO_VERSION && before.release !== release;
     const isUndone = (local?.number ?? 0) < before.number;
     const isOwn = plan.ownShares.has(self.id);
     const isBack = isOwn && isMoveSource(plan.size, self.id);
-    // A node that has lost its share by `cell rm` was not left by a move.
+    // After `cell rm`, keep the previous `isBack`: the service left this node by removal, not by a move.
     const back = plan.releases.length === 0 ? before : { isBack, movesId: isBack ? plan.size.movesId : NO_VERSION };
     return {
       ...told,
@@ -383,14 +396,17 @@ export class ServiceReconciler {
   }
 }
 
-/** The status of a name that this node does not run for the cluster: whether it is deployed by hand, and whether it has files. */
+/**
+ * Returns this node's status of a service that it does not run for the cluster: whether it has a single-node
+ * deployment, and whether it has files.
+ */
 export function unheldStatus(
   service: string,
   local: LocalState | undefined,
   before: NodeStatus,
   { host, wallMs }: Pick<ReconcilerOptions, "host" | "wallMs">,
 ): NodeStatus {
-  // A role looks after its own files: the store's members copy theirs, and no deploy has to follow them.
+  // Ignore the files of a built-in role, which do not affect placement: the Raft store replicates its own.
   const hasData = local === undefined ? host.hasData(service) : local.hasData && !local.isRole;
   const isByHand = local !== undefined;
   if (!hasData) return { ...EMPTY_STATUS, isByHand };
@@ -400,8 +416,8 @@ export function unheldStatus(
 }
 
 /**
- * Reports whether a node without a share has only a failed release, or has a dropped release and does not meet the
- * current conditions.
+ * Reports whether a node that the placement did not choose runs a release outside the history: one that has failed, or
+ * any such release if the node no longer meets the placement conditions.
  */
 function hasStrayRelease({ plan, self, local }: StepInput): boolean {
   if (local === undefined || isFirstTrial(plan) || plan.releases.some(({ id }) => id === local.active)) return false;

@@ -13,7 +13,7 @@ import {
 import { MOVES_MAX, RELEASES_KEPT } from "./record_body_codec.ts";
 import type { Plan } from "./service_plan.ts";
 
-/** The default size settings of a new service. */
+/** The default replica count and placement settings of a new service. */
 export const DEFAULT_SIZING: Sizing = {
   keep: 1,
   spread: "node",
@@ -42,7 +42,7 @@ export interface ReleaseEdit extends Omit<Release, "number"> {
   readonly history: readonly Release[];
 }
 
-/** The size record that follows `before`. */
+/** Returns the `SizeRecord` that replaces `before`, with the settings `sizing`. */
 export function nextSize(before: SizeRecord | undefined, sizing: Sizing, id: VersionId): SizeRecord {
   return { ...sizing, kind: "size", ...lineageAfter(before, id) };
 }
@@ -69,7 +69,10 @@ export function withoutRepeats(releases: readonly Release[]): Release[] {
   return releases.filter(({ number }, index) => releases[index - 1]?.again !== number);
 }
 
-/** The history of the next release. To keep the releases with the numbers `pinned`, it forgets the oldest of the others. */
+/**
+ * Returns the release history to store with the next release. Drops the oldest releases as needed to make room for
+ * those whose numbers are in `pinned`.
+ */
 export function historyOf(releases: readonly Release[], pinned: readonly number[]): Release[] {
   const distinct = withoutRepeats(releases);
   const isPinned = ({ number }: Release): boolean => pinned.includes(number);

@@ -87,7 +87,7 @@ export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanConte
     holders.some(({ nodeId, state, wanted }) =>
       state === "leaving" || (state === "up" && reports.get(nodeId)!.status.replicas > wanted)
     );
-  // A service that stops being `exactly-one` gains replicas only once the code record has the trial's result.
+  // A service that stops being `exactly-one` gains replicas only once the roll-out's result is in its code record.
   const isGrowing = !isRollingOut && size.trial !== undefined && size.trial.keep !== size.keep &&
     context.nowMs < tracker.silenceEndsAtMs;
   const isCopying = plan.copies?.isMoving === true && plan.live.some((id) => reports.get(id)!.status.hasLease);
@@ -143,7 +143,10 @@ export function waitText(plan: Plan, context: PlanContext): string | undefined {
   return `${wait} for ${dataNode.name}, which is away and has its files. To start it ${files}: ${command} --leave-data`;
 }
 
-/** Ends a sentence about a service that leaves its files: it starts "without them", or with those that `target` has already. */
+/**
+ * Returns the end of a message about a service that moves away from its files: it starts "without them", or with the
+ * files that node `target` already has.
+ */
 export function filesAtTargetText({ reports }: Plan, target: string | undefined): string {
   const report = target === undefined ? undefined : reports.get(target);
   return report?.status.hasData ? `with the other files that ${report.node.name} has` : "without them";
@@ -214,10 +217,10 @@ function stateOf(node: MemberNode, plan: Plan, tracker: RolloutTracker, nowMs: n
   const report = plan.reports.get(node.id);
   if (share === undefined || (plan.copies?.isMoving && plan.before && report!.status.up > 0)) return ["leaving"];
   const isLate = nowMs >= tracker.silenceEndsAtMs;
-  // The status that carries a node's hint was written before that hint made the node chosen, so `isLeaving` is stale.
+  // Ignore `isLeaving` for a node that was chosen for its data copy: it wrote this status before it was chosen.
   if (plan.copies !== undefined && report!.status.isLeaving && !isLate) return ["waiting"];
   const attempt = attemptOf(report, release);
-  // A failure under an earlier size is being tried again.
+  // Ignore an attempt that failed under earlier settings, because the node is retrying it.
   if (attempt !== undefined && report!.status.size === size.id) {
     return attempt.state === "standby"
       ? [isLate ? "skipped" : "waiting", attempt.reason]
@@ -297,7 +300,8 @@ function notesOf(
     .filter(({ status }) => plan.copies === undefined || status.copy === undefined)
     .filter(({ node }) => !plan.shares.has(node.id) && !forked.includes(node)).map(({ node }) => node.name);
   const byHandText = release === null ? "not kept, but still deployed by hand" : "taken over from a deployment by hand";
-  // A user has deleted the files if their node lives and reports none. The files of a removed node stay worth a note.
+  // Assume that a user deleted the files if their node is live and reports none. Files on a removed node are still
+  // reported.
   const isDeletedOn = (name: string): boolean =>
     membership.values().some((node) => node.isLive && node.name === name) &&
     !all.some(({ node, status }) => node.name === name && status.hasData);
@@ -317,8 +321,8 @@ function notesOf(
 }
 
 /**
- * Returns a note if a record's signer was removed and no deputy has re-signed it. Nodes that lack such a record reject
- * it.
+ * Returns a note if the signer of a service's record was removed from the cluster and no other node has re-signed it.
+ * Nodes that do not have the record yet reject it.
  */
 function orphanNotesOf({ service, code }: Plan, { records }: PlanContext): string[] {
   const signers = (["code", "size"] as const).flatMap((kind) => records.table.get(kind, service)?.writer ?? []);

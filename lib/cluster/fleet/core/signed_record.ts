@@ -3,7 +3,10 @@ import type { Sha256 } from "./placement.ts";
 import type { RecordBody, Signed, SiteClaim } from "./record_types.ts";
 import { readBody, writeBody } from "./record_body_codec.ts";
 
-/** The maximum size of a record. With the byte for the broadcast kind, it fits the 900 bytes of a broadcast. */
+/**
+ * The maximum size of a signed record. With the byte for the broadcast kind, it fits the 900 bytes of a gossip
+ * broadcast.
+ */
 export const RECORD_BYTES_MAX = 899;
 
 const FORMAT = 1;
@@ -77,7 +80,10 @@ export function siteSubject({ service, host, path }: SiteClaim, writer: string, 
   return `site-${sha256(`${service}/${writer}/${host}${path}`).toHex().slice(0, 32)}`;
 }
 
-/** Whether a record could replace the claim of another node, or is a claim under a subject that is not its own. */
+/**
+ * Whether a record's subject is forged: a `SiteRecord` whose subject does not match its content and writer, or another
+ * kind of record with a site's subject. Either could replace another node's claim to an HTTP host.
+ */
 export function hasForeignSubject({ subject, body, writer }: Signed, sha256: Sha256): boolean {
   return body.kind === "site" ? subject !== siteSubject(body, writer, sha256) : SITE_SUBJECT_PATTERN.test(subject);
 }
@@ -121,7 +127,10 @@ export function serviceOf({ body, subject }: Signed): string {
   return body.kind === "secret" ? body.service : body.kind === "site" || body.kind === "app" ? "" : subject;
 }
 
-/** See `SECRET_CHANGE` in record_body_codec.ts. */
+/**
+ * Returns the kind under which a record is encoded. Newer kinds pose as conflict records, because earlier versions of
+ * Cell reject unknown kinds.
+ */
 function wireKindOf(kind: RecordBody["kind"]): (typeof KINDS)[number] {
   return kind === "secret" ? "code-conflict" : kind === "site" || kind === "app" ? "size-conflict" : kind;
 }

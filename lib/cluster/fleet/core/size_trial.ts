@@ -1,7 +1,8 @@
 /**
- * Settings that are deployed with a release share its trial. Their size record also contains the previous settings, so
- * if the release fails, every node can revert without a new record. A deputy still signs the result as a replacement
- * record (`RecordEndorser.endorseSize`), because earlier versions of Cell read only the settings on trial.
+ * Rolls back a service's settings together with the release that was deployed with them. The `SizeRecord` also contains
+ * the previous settings, so if the release fails, every node can revert without a new record. One node still signs the
+ * result as a replacement record (`RecordEndorser.endorseSize`), because earlier versions of Cell read only the new
+ * settings.
  */
 import { isSingle } from "./data_placement.ts";
 import { MOVES_MAX } from "./record_body_codec.ts";
@@ -17,9 +18,9 @@ import {
 import { isSameBody } from "./signed_record.ts";
 
 /**
- * Returns the settings for the trial of `release`, with `before` as the fallback. An `exactly-one` service keeps that
- * mode until the release has passed: the old code, which never ran beside another instance, may have to take over at
- * any moment.
+ * Returns the settings that apply while `release` rolls out, with `before` as the fallback. An `exactly-one` service
+ * keeps that mode until the release has passed: the old code, which never ran beside another instance, may have to take
+ * over at any moment.
  */
 export function onTrial(asked: Sizing, release: VersionId, before: Sizing, home: string | undefined): Sizing {
   const { isStopped, restarts, isNeverOnWire } = asked;
@@ -35,8 +36,8 @@ export function askedOf<Size extends Sizing>(size: Size): Size {
 }
 
 /**
- * Adds a move to a trial's fallback settings, so that it survives a failed release. `made` are the entries that the
- * move added.
+ * Adds a `cell move` to the settings that a failed release would restore, so that the move survives that failure.
+ * `made` are the entries that the move added.
  */
 export function trialAfterMove(
   { before, home, ...trial }: SizeTrial,
@@ -50,7 +51,7 @@ export function trialAfterMove(
   return { ...trial, before: { ...before, moves, movesId }, home: home === from ? to : home };
 }
 
-/** The version that follows a size on trial whose release has passed. */
+/** Returns the `SizeRecord` that replaces `size` once the release deployed with it has rolled out successfully. */
 export function passedSize(size: SizeRecord): SizeRecord {
   const asked = askedOf(size);
   const isStopped = size.isStopped && size.id !== size.trial!.release;
@@ -58,8 +59,9 @@ export function passedSize(size: SizeRecord): SizeRecord {
 }
 
 /**
- * The version that follows a size on trial whose release has failed. A single replica goes back to its node: the
- * `newcomers` become sources of moves, so that files which the failed release wrote there have no claim on the service.
+ * Returns the `SizeRecord` that restores the previous settings after the release deployed with `size` has failed. A
+ * single replica returns to its former node. The `newcomers`, which ran only the failed release, are marked as move
+ * sources, so that files written there do not affect placement.
  */
 export function undoneSize(size: SizeRecord, newcomers: readonly string[]): SizeRecord {
   const { release, before, home } = size.trial!;
@@ -72,14 +74,17 @@ export function undoneSize(size: SizeRecord, newcomers: readonly string[]): Size
   return { ...before, kind: "size", ...outcomeOf(size, 1n), moves, isStopped, restarts: size.restarts };
 }
 
-/** Whether a version is what `passedSize` or `undoneSize` has made of its parent. */
+/**
+ * Whether a `SizeRecord` was derived from a roll-out's result, by `passedSize` or `undoneSize`, and not written by a
+ * command.
+ */
 export function isOutcome({ id, parent }: Lineage): boolean {
   return id === idAfter(parent, 1n) || id === idAfter(parent, 2n);
 }
 
 /**
- * Returns the lineage of a trial's outcome. At equal clocks the higher id wins, so an outcome replaces its parent, and
- * "passed" replaces "undone".
+ * Returns the version ids for a `SizeRecord` derived from a roll-out's result. At equal clocks the higher id wins, so
+ * the result replaces its parent, and "passed" replaces "undone".
  */
 function outcomeOf({ id, generation }: Lineage, step: bigint): Lineage {
   return { id: idAfter(id, step), parent: id, generation: generation + 1 };

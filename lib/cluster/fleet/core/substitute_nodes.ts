@@ -4,14 +4,17 @@ import { type MemberNode, obeysAll } from "./fleet_membership.ts";
 
 type Shares = ReadonlyMap<string, number>;
 
-/** Whether a node needs a substitute. A node with data is waited for: a substitute would start without it. */
+/**
+ * Whether another node must run a node's replicas because it cannot start them. False for a node with the service's
+ * data, since a substitute would start without it.
+ */
 export function isStranded({ up, isSettled, hasData }: NodeStatus, attempt: Attempt | undefined): boolean {
   return (attempt?.state === "failed" || (attempt?.state === "skipped" && !isSettled)) && up === 0 && !hasData;
 }
 
 /**
- * Places the service again without the chosen nodes that are `unable`, until all are able. A substitute that fails stays chosen:
- * else it would forget its failure, and be chosen again and again. Undefined if no able node is left.
+ * Chooses substitutes for the `unable` nodes, by repeating the placement without them. A substitute that fails stays
+ * chosen, or it would forget its failure and be chosen again and again. Returns undefined if no able node is left.
  */
 export function substitutesOf(
   ownShares: Shares,

@@ -3,11 +3,11 @@ import type { CopyHint, Release, VersionId } from "./record_types.ts";
 
 /** The state of a service on this node. */
 export interface LocalState {
-  /** The release that is active; `NO_VERSION` for one that was deployed by hand. */
+  /** The id of the active release; `NO_VERSION` for a single-node deployment. */
   readonly active: VersionId;
   /** The cluster-wide number of the active release; 0 for a release that was deployed by hand. */
   readonly number: number;
-  /** The kept release that is on trial here. */
+  /** The id of the cluster's release that this node has started but not yet promoted. */
   readonly candidate: VersionId | undefined;
   /** The kept releases here that cannot start, because their `before_release` has not succeeded. @default none */
   readonly awaitingBeforeRelease?: readonly VersionId[];
@@ -34,10 +34,10 @@ export interface LocalState {
   readonly createdAtMs: number;
 }
 
-/** How a service shall run on this node. */
+/** The cluster's instruction to this node's supervisor: which release of a service to run, and with which settings. */
 export interface Order {
   readonly release: Release;
-  /** The old species that run beside it, newest first. */
+  /** The releases of earlier API versions (old species) that run beside `release`, newest first. */
   readonly beside: readonly Release[];
   /** See `Plan.maySpeciesSleep`. */
   readonly maySpeciesSleep: boolean;
@@ -51,7 +51,7 @@ export interface Order {
   readonly maxReplicas: number | undefined;
   readonly idleMs: number | undefined;
   readonly isStopped: boolean;
-  /** Whether its instance needs the lease. */
+  /** Whether the instance may run only while this node holds the service's `exactly-one` lease. */
   readonly isLeased: boolean;
   /** Whether all instances are replaced by fresh ones. */
   readonly isRestart: boolean;
@@ -60,11 +60,11 @@ export interface Order {
 }
 
 /**
- * Why a kept service ends on a node.
+ * Why the cluster removes a service from a node.
  *
- * - "moved": other nodes run it. A deployment by hand ends too.
- * - "undone": its first release has failed. A deployment by hand goes on, or comes back.
- * - "removed": by `cell rm`. The logs go too; a deployment by hand that still runs goes on.
+ * - "moved": other nodes run it. A single-node deployment of the service is removed too.
+ * - "undone": its first release has failed. A single-node deployment keeps running, or is restored.
+ * - "removed": by `cell rm`. The logs are deleted too; a single-node deployment that still runs keeps running.
  */
 export type Ending = "moved" | "undone" | "removed";
 
@@ -85,7 +85,9 @@ export interface SupervisorPort {
   remove(service: string, ending: Ending, done: (trouble: string | undefined) => void): void;
   /** Makes the takeover of a service final, by discarding its saved single-node deployment. */
   endTakeover(service: string): void;
-  /** Starts a held-back service with its current local release. */
+  /**
+   * Starts, with its local release, a service whose start the agent had delayed until the cluster's records arrived.
+   */
   resume(service: string): void;
 }
 

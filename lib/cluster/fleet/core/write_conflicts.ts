@@ -2,9 +2,9 @@ import type { CodeRecord, Conflict, SecretRecord, Signed, SizeRecord } from "./r
 import { isOutcome } from "./size_trial.ts";
 
 /**
- * The conflict of a record with the one that replaces it; undefined if the winner may descend from it. Two versions with one
- * parent conflict, and so do their descendants as far as the generations show it. `node` names the writer of the loser.
- * `secrets` are the service's changes of secrets.
+ * Returns a `Conflict` if a record was overwritten by a concurrent change; undefined if the winning record may descend
+ * from it. Two versions with the same parent are concurrent, and so are their descendants, as far as the generations
+ * show. `node` names the losing record's writer. `secrets` are the service's secret records.
  */
 export function conflictOf(
   { body: loser, clock }: Signed,
@@ -14,7 +14,7 @@ export function conflictOf(
 ): Conflict | undefined {
   if ((loser.kind !== "code" && loser.kind !== "size") || winner.kind !== loser.kind) return undefined;
   const mayDescend = winner.id === loser.id || winner.parent === loser.id || winner.generation > loser.generation + 1;
-  // A trial's outcome is not a user's change, so replacing it is not a conflict.
+  // Settings derived from a roll-out's result are not a user's change, so replacing them is not a conflict.
   if (mayDescend || (loser.kind === "size" && isOutcome(loser))) return undefined;
   if (loser.kind === "code" && winner.kind === "code" && isMerged(loser, winner, secrets)) return undefined;
   return { kind: `${loser.kind}-conflict`, winner: winner.id, node, change: changeOf(loser), atMs: clock };

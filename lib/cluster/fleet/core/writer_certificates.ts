@@ -10,7 +10,7 @@ export interface RecordWriter {
   verify(bytes: Uint8Array, signature: Uint8Array): boolean;
 }
 
-/** This node's key, and its trust in others. */
+/** Signs this node's records, and looks up and checks the certificates of other record writers. */
 export interface FleetKeys {
   /** The id of this node. */
   readonly self: string;
@@ -22,8 +22,8 @@ export interface FleetKeys {
 }
 
 /**
- * The certificates of the nodes that have signed records. They are kept and passed on with the records, because a record
- * outlives its writer's membership: the laptop that deployed a service is off when a new node has to check that.
+ * Stores the certificates of the nodes that have signed records, to send with those records. A new node must be able to
+ * verify a record while its writer, such as a laptop, is offline.
  */
 export class WriterCertificates {
   readonly #writers = new Map<string, RecordWriter>();

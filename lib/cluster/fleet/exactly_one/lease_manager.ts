@@ -113,7 +113,10 @@ export class LeaseManager {
     this.close();
   }
 
-  /** To be called before the agent executes another binary: an earlier version reads only the bytes of the permit files. */
+  /**
+   * Writes each lease's last renewal into its permit file. Call it before the agent executes another binary, because an
+   * earlier version reads only the file's content.
+   */
   persistPermits(): void {
     for (const { slot } of this.#entries.values()) slot.persist();
   }

@@ -8,7 +8,10 @@ export const LEASE_MS = 15 * SECOND;
 export const PERMIT_MS = OWNER_SHARE * LEASE_MS;
 /** The timeout for a request to the store. */
 export const REQUEST_MS_MAX = 2 * SECOND;
-/** How long before its permit expires a worker is drained. No worker starts within this time either. */
+/**
+ * How long before its lease permit expires an `exactly-one` worker is drained. No worker starts within this time
+ * either.
+ */
 export const DRAIN_MS = 4 * SECOND;
 /**
  * The renewal interval. With `PERMIT_MS` and `DRAIN_MS`, a worker survives a store outage of 6 s, which covers several
@@ -20,7 +23,7 @@ const RETRY_MS = 250 * MS;
 /** The interval between checks of whether the worker has exited. */
 const VACATE_MS = 50 * MS;
 
-/** The service's key in the store. */
+/** The key in the Raft store that records which node may run an `exactly-one` service. */
 export interface OwnerKey {
   /** The id of the lease that the key is attached to. The key is deleted when the lease ends. */
   readonly lease: number;
@@ -31,17 +34,22 @@ export interface OwnerKey {
 }
 
 /**
+ * A request to the Raft store about the key that records an `exactly-one` service's owner.
+ *
  * - "look" reads the key.
  * - "claim" gets a new lease, and creates the key with it unless the key exists.
  * - "renew" keeps the lease alive, then reads the key.
- * - "revoke" ends the lease if the key has it.
+ * - "revoke" ends the lease if the key is attached to it.
  */
 export type StoreRequest = { readonly kind: "look" | "claim" } | {
   readonly kind: "renew" | "revoke";
   readonly lease: number;
 };
 
-/** The key after a request, and the lease that the request has made or kept alive; or why the store has not answered. */
+/**
+ * The store's reply to a `StoreRequest`: the owner key, and the lease that was created or renewed; or the reason for a
+ * failure.
+ */
 export type StoreReply =
   | { readonly key: OwnerKey | undefined; readonly lease?: number | undefined }
   | { readonly failure: string };
@@ -69,7 +77,7 @@ export class LeaseRenewer {
   /** The node that owned the key at the last read; undefined if the key was free or had this renewer's lease. */
   otherOwner: string | undefined;
   #permit: Permit | undefined;
-  /** A lease without a worker, to be given back. */
+  /** The id of a lease that no worker uses any more and that must be revoked. */
   #spent: number | undefined;
   #isFree = false;
   #asked: { readonly request: StoreRequest; readonly atMs: number } | undefined;

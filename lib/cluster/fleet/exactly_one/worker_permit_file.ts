@@ -3,7 +3,7 @@ import { type Permit, PermitFile } from "../../../host/home/mod.ts";
 import { bootMs } from "../../../host/sys/mod.ts";
 import { PERMIT_MS, type PermitSlot } from "./lease_renewer.ts";
 
-/** The agent's side of a service's permit file. */
+/** The agent's side of a permit file, which tells an `exactly-one` worker until when it may run. */
 export class WorkerPermitFile implements PermitSlot {
   /** The permit file. It stays open while a worker may run, because a replacement file would have a different lock. */
   #file: PermitFile | undefined;
@@ -41,7 +41,10 @@ export class WorkerPermitFile implements PermitSlot {
     }
   }
 
-  /** Writes the last renewal into the file's bytes, where it outlasts this agent. If that fails, the permit only ends sooner. */
+  /**
+   * Writes the last lease renewal into the permit file's content, so that it outlasts this agent. If that fails, the
+   * permit only expires sooner.
+   */
   persist(): void {
     succeeds(() => this.#permit && this.#file?.write(this.#permit));
   }
@@ -76,7 +79,10 @@ function isRenewal({ lease, fence, untilMs }: Permit, before: Permit | undefined
   return before?.lease === lease && before.fence === fence && before.untilMs > 0 && untilMs >= before.untilMs;
 }
 
-/** After a crash of the agent only the worker knows the last renewal. A time that no renewal can have given does not count. */
+/**
+ * Extends `permit` to the deadline that the worker has acknowledged, since after an agent crash only the worker knows
+ * the last renewal. Ignores a deadline later than any renewal could have granted.
+ */
 function withAcknowledgement(permit: Permit, acknowledgedMs: number): Permit {
   if (permit.untilMs === 0 || acknowledgedMs > bootMs() + PERMIT_MS) return permit;
   return { ...permit, untilMs: Math.max(permit.untilMs, acknowledgedMs) };

@@ -7,19 +7,23 @@ import type { SocketAddress } from "../transport/socket_address.ts";
 export const ABSENT_DIALED_MAX = 8;
 /** The maximum number of addresses dialed for one member. */
 const ADDRESSES_DIALED_MAX = 4;
-/** The wait after the first try. It doubles up to `DIAL_MS`. */
+/** The delay after the first attempt to reach an absent member. It doubles up to `DIAL_MS`. */
 const FIRST_DIAL_MS = 1 * SECOND;
-/** In a small cluster, a machine that has rebooted is found within this time. */
+/**
+ * The usual interval between attempts to reach an absent member. A small cluster finds a rebooted machine within this
+ * time.
+ */
 export const DIAL_MS = 4 * SECOND;
-/** The wait grows with the cluster, so that about this many members dial in each `DIAL_MS`. */
+/** Roughly how many members dial an absent member per `DIAL_MS`. In a larger cluster, each member dials less often. */
 const DIALERS = 8;
 /**
- * The minimum wait as a fraction of the member's absence: 4 s after a day, 2 minutes after a month. The address may
- * have been reassigned.
+ * The minimum interval between attempts to reach an absent member, as a fraction of its absence: 4 s after a day, 2
+ * minutes after a month. Its address may have been reassigned.
  */
 const ABSENCE_SHARE = 1 / 20_000;
 /**
- * One in this many attempts also opens a stream, because a member that missed a key rotation cannot decrypt a hello.
+ * One in this many attempts to reach an absent member also opens a stream, because a member that missed a gossip key
+ * rotation cannot decrypt a hello datagram.
  */
 export const TRIES_PER_STREAM = 4;
 

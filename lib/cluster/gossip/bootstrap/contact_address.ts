@@ -4,7 +4,7 @@ import { parseAddress, type SocketAddress } from "../transport/socket_address.ts
 
 /** Where a node of the cluster may be found. */
 export interface Contact {
-  /** Its gossip port. */
+  /** The node's host and UDP gossip port. */
   readonly gossip: SocketAddress;
   /** The agent's port, for streams; undefined if unknown. */
   readonly nodePort: number | undefined;
@@ -17,7 +17,9 @@ export function contactOf({ addresses, gossipPort, nodePort }: NodeFacts): Conta
   return { gossip: { host: addresses[0]!, port: gossipPort }, nodePort: nodePort === 0 ? undefined : nodePort };
 }
 
-/** "192.0.2.7:9044/9043": the host, its gossip port and its node port; the last is left out where it is not known. */
+/**
+ * Formats a contact as HOST:GOSSIPPORT/NODEPORT, such as "192.0.2.7:9044/9043". Omits the node port if it is unknown.
+ */
 export function formatContact({ gossip, nodePort }: Contact): string {
   return nodePort === undefined
     ? formatAddress(gossip.host, gossip.port)

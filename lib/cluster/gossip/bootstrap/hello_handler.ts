@@ -2,7 +2,10 @@ import { SECOND, setBounded } from "../../../base/mod.ts";
 import type { NodeRecord } from "../node_record/node_record.ts";
 import type { SocketAddress } from "../transport/socket_address.ts";
 
-/** The most newcomers whose hellos are pending. Any further newcomer has to say hello again. */
+/**
+ * The maximum number of hello datagrams from new nodes that await a response. Further hellos are dropped, and their
+ * senders must repeat them.
+ */
 export const PENDING_HELLOS_MAX = 64;
 /**
  * The answer to a multicast hello is randomly delayed by up to this time per live member, so that not all members
@@ -68,7 +71,8 @@ export class HelloHandler {
     const { nodeId } = heard.record;
     if (this.#pending.has(nodeId) || this.#pending.size >= PENDING_HELLOS_MAX) return;
     const isKnown = this.isKnown(heard.record);
-    // Ignore a known node only on multicast: a node that dials this node directly does not know this node.
+    // Ignore a known node's hello only if it was multicast. A direct hello shows that the sender does not know this
+    // node.
     if (isKnown && heard.isMulticast) return;
     if (isKnown && !heard.wantsAnswer) return this.#connectIfRepeated(heard, nowMs);
     if (!heard.wantsAnswer) return this.#plan("connect", heard, nowMs);

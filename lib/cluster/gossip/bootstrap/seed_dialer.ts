@@ -9,12 +9,12 @@ import type { StreamTarget } from "../push_pull/stream_target.ts";
 /** The maximum number of addresses dialed for one DNS name. */
 const DIALS_PER_NAME_MAX = 4;
 /**
- * The number of unanswered datagram rounds before a stream is tried too. The keys may have rotated while this node was
- * away.
+ * How many rounds of dialing the seeds use only datagrams before a stream is tried too. The gossip keys may have
+ * rotated while this node was away.
  */
 const DATAGRAM_ONLY_ROUNDS = 2;
 
-/** The minimum interval between two rounds, however often `hurry` is called. */
+/** The minimum interval between two rounds of dialing the seeds, however often `hurry` is called. */
 export const HURRY_MS = 500;
 
 /** The dependencies of `SeedDialer`. */

@@ -16,7 +16,7 @@ type Part = () => boolean;
  *     want     records that are missing or outdated  -> those records
  */
 export class AntiEntropy {
-  /** Where the next digest begins. */
+  /** The node id at which the next digest starts, when one digest cannot cover all nodes. */
   #from = NO_NODE;
   /**
    * The number of truncated answers so far. Each shifts where the next answer starts, so records that the peer rejects
@@ -26,7 +26,9 @@ export class AntiEntropy {
 
   constructor(private readonly store: RecordStore) {}
 
-  /** Returns a digest of all owners with records, or of the next `DIGEST_OWNERS_MAX` owners if there are more. */
+  /**
+   * Returns a hash of each node's catalog records, for all nodes or for the next `DIGEST_OWNERS_MAX` if there are more.
+   */
   digest(): Uint8Array {
     const owners = [...this.store.owners.values()].filter(({ id, records }) => records.size > 0 && id >= this.#from);
     owners.sort((one, other) => one.id < other.id ? -1 : 1);

@@ -39,8 +39,8 @@ export interface CatalogSetup {
  */
 export const MERGE_REBROADCASTS_MAX = 16;
 /**
- * The memory overhead of an owner and of a record, beyond the encoded bytes. Measured by `testing/benchmark.ts` and
- * rounded up.
+ * The catalog's memory overhead per node and per record, beyond the encoded bytes. Measured by `testing/benchmark.ts`
+ * and rounded up.
  */
 const OWNER_BYTES = 1_000;
 const RECORD_BYTES = 1_000;

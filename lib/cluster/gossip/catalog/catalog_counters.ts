@@ -9,13 +9,16 @@ export const REFUSALS = [
   "forged",
   /** The record's version is further in the future than clock skew explains. */
   "future",
-  /** The record's owner is at its limit, and this record has its lowest version. */
+  /** The node that wrote the record has reached its record limit, and this is its oldest record. */
   "owner_full",
   /** The catalog is full, and the record's owner has the most records. */
   "full",
-  /** There are too many owners. */
+  /** The catalog already has records of the maximum number of nodes. */
   "owners_full",
-  /** The record is a wrong record of this node, and the rate limit on corrections has been reached. */
+  /**
+   * The record wrongly describes one of this node's instances, and the rate limit on publishing corrections was
+   * reached.
+   */
   "corrected_enough",
 ] as const;
 /** A reason for rejecting a record or message. */

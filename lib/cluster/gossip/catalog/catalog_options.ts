@@ -12,9 +12,9 @@ export const LOAD_STEP = 32;
  */
 export const LOAD_INTERVAL_MS = 10 * SECOND;
 /**
- * How long a tombstone is kept, counted from the time in its version. A longer time reaches more nodes that missed the
- * removal; an entry that is resurrected later costs its owner one correction. Must be at least `OWNER_GONE_MS`, so that
- * a partitioned node drops the entry before the other nodes drop its tombstone.
+ * How long the tombstone of a removed instance is kept, counted from the time in its version. A longer time reaches
+ * more nodes that missed the removal; if the entry reappears later, its node has to publish a correction. Must be at
+ * least `OWNER_GONE_MS`, so that a partitioned node drops the entry before the other nodes drop its tombstone.
  */
 export const TOMBSTONE_MS = 2 * HOUR;
 /**
@@ -30,9 +30,12 @@ export const VERSION_AHEAD_MS_MAX = 24 * HOUR;
 
 /** The bounds of a catalog. All nodes of a cluster should agree on the numbers of entries and tombstones per owner. */
 export interface CatalogOptions {
-  /** The maximum number of entries of one owner. Beyond it, that owner's oldest entries are evicted. @default 1024 */
+  /**
+   * The maximum number of instances listed for one node. Beyond it, that node's oldest entries are evicted. @default
+   * 1024
+   */
   readonly entriesPerOwnerMax: number;
-  /** The maximum number of tombstones of one owner: enough to remove all its entries at once. @default 1024 */
+  /** The maximum number of tombstones of one node: enough to remove all its instances at once. @default 1024 */
   readonly tombstonesPerOwnerMax: number;
   /** The maximum number of nodes with entries, including this node. @default 10000 */
   readonly ownersMax: number;

@@ -52,7 +52,7 @@ export class CatalogState {
     return isKept || dropped.length > 0;
   }
 
-  /** Returns the owner with this id, adding it if needed; undefined if the owner limit is reached. */
+  /** Returns a node's set of catalog records, creating it if needed; undefined if the limit on nodes is reached. */
   admit(node: NodeId, nowMs: number): OwnerRecords | undefined {
     const owner = this.store.admit(node, nowMs);
     if (owner !== undefined) return owner;

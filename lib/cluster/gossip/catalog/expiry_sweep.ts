@@ -6,7 +6,7 @@ import type { RecordStore } from "./record_store.ts";
 /** The interval between scans for expired records. Records take hours to expire. */
 export const SWEEP_INTERVAL_MS = 10 * SECOND;
 
-/** Forgets tombstones, and nodes that did not come back. */
+/** Deletes expired tombstones from the catalog, and the entries of nodes that have been gone too long. */
 export class ExpirySweep {
   /** The time of the next sweep. */
   nextAtMs = 0;

@@ -4,10 +4,14 @@ import { LOAD_INTERVAL_MS, LOAD_STEP, VERSION_AHEAD_MS_MAX } from "./catalog_opt
 import { type CatalogRecord, makeRecord, type Signer } from "./signed_record.ts";
 
 /**
- * The maximum number of corrections per window. A restarted owner may have to correct as many entries as it can have.
+ * The maximum number of corrections per window. A node publishes a correction when it receives an outdated record of
+ * its own instances; after a restart it may have to correct all of them.
  */
 export const CORRECTIONS_MAX = 1_024;
-/** The rate-limit window for corrections. Two nodes that share a key would correct each other endlessly. */
+/**
+ * The window for rate-limiting a node's corrections of its own catalog records. Two nodes that share a key would
+ * correct each other endlessly.
+ */
 export const CORRECTIONS_WINDOW_MS = 10 * SECOND;
 
 /** When an instance was last published, and the load update that has been delayed since. */
@@ -91,7 +95,9 @@ export class Publisher {
     this.#lastVersion = Math.max(this.#lastVersion, version);
   }
 
-  /** Whether another correction may be made; counts it. */
+  /**
+   * Whether the rate limit allows this node to correct another of its catalog records. If so, counts the correction.
+   */
   mayCorrect(nowMs: number): boolean {
     const elapsedMs = nowMs - this.#windowFromMs;
     if (elapsedMs >= CORRECTIONS_WINDOW_MS || elapsedMs < 0) {

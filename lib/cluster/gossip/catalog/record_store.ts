@@ -29,7 +29,9 @@ export class RecordStore {
     this.owners.set(self, this.own);
   }
 
-  /** Returns the owner with this id, adding it if needed; undefined if live owners already fill the limit. */
+  /**
+   * Returns a node's set of catalog records, creating it if needed; undefined if live nodes already fill `ownersMax`.
+   */
   admit(id: NodeId, nowMs: number): OwnerRecords | undefined {
     const known = this.owners.get(id);
     if (known !== undefined) return known;
@@ -61,7 +63,7 @@ export class RecordStore {
     if (owner.records.get(record.key) === record) this.#count(owner, () => owner.remove(record));
   }
 
-  /** Forgets an owner with all that it has. */
+  /** Deletes all catalog records of one node. */
   drop(owner: OwnerRecords): void {
     this.owners.delete(owner.id);
     this.entries -= owner.entries;
@@ -69,9 +71,7 @@ export class RecordStore {
     this.bytes -= owner.bytes;
   }
 
-  /**
-   * Returns the owner that must lose a record of this kind after `owner` gained one, and the limit that requires it.
-   */
+  /** Returns the node that must lose a record of this kind after `owner` gained one, and the limit that requires it. */
   #victim(owner: OwnerRecords, kind: RecordKind): [OwnerRecords | undefined, Filed["bound"]] {
     const { entriesPerOwnerMax, tombstonesPerOwnerMax, entriesMax, tombstonesMax } = this.options;
     if (owner[kind] > (kind === "entries" ? entriesPerOwnerMax : tombstonesPerOwnerMax)) return [owner, "owner_full"];
@@ -110,8 +110,8 @@ export class RecordStore {
 }
 
 /**
- * Orders owners for eviction: gone owners first, since they cannot be called, then owners with more records. Ids break
- * ties, so all nodes keep the same records and no two owners evict each other in turn.
+ * Whether node `one` loses catalog records before `other`. Absent nodes come first, since they cannot be called, then
+ * nodes with more records. Ids break ties, so all nodes keep the same records and no two evict each other in turn.
  */
 function makesWayBefore(one: OwnerRecords, other: OwnerRecords, kind: RecordKind): boolean {
   if (one.isAlive !== other.isAlive) return !one.isAlive;

@@ -158,7 +158,7 @@ function readEntry(reader: ByteReader, flags: number, { node, version, service, 
 /** Whether the owner that a record names has signed it. */
 export function isSigned({ node, bytes }: CatalogRecord, verify: Verifier): boolean {
   const bodyEnd = bytes.length - SIGNATURE_BYTES;
-  // Copies: a view would make the runtime keep a buffer object beside the bytes of every record.
+  // Pass copies, because a `subarray` view would make the runtime keep an extra buffer object for every record.
   return verify(node, signedBytes(bytes.slice(0, bodyEnd)), bytes.slice(bodyEnd));
 }
 

@@ -3,7 +3,9 @@ import type { NodeId } from "./instance_entry.ts";
 
 /** The maximum size of an anti-entropy message: about 600 records, whose signatures take 25 ms to verify. */
 export const SYNC_BYTES_MAX = 128 * KIB;
-/** The maximum number of owners in one digest. With more owners, successive digests cover successive ranges. */
+/**
+ * The maximum number of nodes in one catalog digest. With more nodes, successive digests cover successive id ranges.
+ */
 export const DIGEST_OWNERS_MAX = 1_200;
 
 /** Every message begins with its format and its flags. */
@@ -19,7 +21,7 @@ export const SECTION = { digest: 1, outline: 2, want: 3, record: 4 } as const;
 /** The all-zero node id. As the start or the end of a range of owners, it means unbounded. */
 export const NO_NODE: NodeId = "0".repeat(2 * NODE_BYTES);
 
-/** One owner's entry in a digest. */
+/** The hash of one node's catalog records in an anti-entropy digest. */
 export interface OwnerDigest {
   readonly isAlive: boolean;
   readonly hashHigh: number;

@@ -15,7 +15,10 @@ import {
 /** The sizes of a digest's header (section, two ids, count) and of each owner in it (id, flags, hash). */
 const DIGEST_HEAD_BYTES = 1 + 2 * NODE_BYTES + 2;
 const DIGEST_OWNER_BYTES = NODE_BYTES + 1 + 8;
-/** The size of the header of an outline or a want: section, id and count. */
+/**
+ * The header size of a section that lists record versions (outline) or requests records (want): type, node id and
+ * count.
+ */
 const LIST_HEAD_BYTES = 1 + NODE_BYTES + 2;
 /** The size of one record in an outline: key hash, version and record hash. */
 const OUTLINED_BYTES = 8 + 8 + 8;

@@ -20,7 +20,7 @@ export interface DatagramHeader {
 
 const VERSION = 1;
 const SENDER_BYTES = 16;
-/** version (1), kind (1), sender (16), boot (6), sequence (6), clock (6). */
+/** The size of a datagram's header: version (1), kind (1), sender (16), boot time (6), sequence (6), clock (6). */
 const HEADER_BYTES = 1 + 1 + SENDER_BYTES + 6 + 6 + 6;
 /** The bytes that the header and encryption add to a payload. */
 export const DATAGRAM_OVERHEAD_BYTES = SEAL_OVERHEAD_BYTES + HEADER_BYTES;

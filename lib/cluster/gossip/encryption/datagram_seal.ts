@@ -37,8 +37,8 @@ export interface RefusedDatagram {
 }
 
 /**
- * A forward clock jump of this size means that the clock was set or the machine slept, and starts a new boot with new
- * sequence numbers. So does a backward jump after which other nodes would see the boot time as in the future.
+ * A forward clock jump of this size means that the clock was set or the machine slept. The sender then takes a new boot
+ * time and restarts its sequence numbers. So it does after a backward jump that would put its boot time in the future.
  */
 const CLOCK_JUMP_MS = 60 * SECOND;
 

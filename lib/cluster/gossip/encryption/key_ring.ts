@@ -3,7 +3,7 @@ import { type ClusterKey, compareKeys, createClusterKey } from "./cluster_key.ts
 import { DEFAULT_KEY_RING_OPTIONS, type KeyRingOptions } from "./key_ring_options.ts";
 import { SealingKey } from "./sealing_key.ts";
 
-/** How many keys a ring holds: the newest ones. */
+/** The maximum number of gossip keys in a `KeyRing`. The newest are kept. */
 export const KEYS_MAX = 4;
 
 const NO_SECRET = new Uint8Array(0);
@@ -110,8 +110,8 @@ export class KeyRing {
   }
 
   /**
-   * Replays a removal from before this ring was created. Unlike `retire`, marks only the keys created up to
-   * `revokedAtMs`.
+   * Applies a node's removal from before this process started. Marks only the keys created up to `revokedAtMs` as known
+   * to that node, whereas `retire` marks all keys.
    */
   recallRemoval(revokedAtMs: number, nowMs: number): void {
     this.#retireUpTo(revokedAtMs, nowMs);
@@ -148,7 +148,7 @@ export class KeyRing {
   }
 
   #isWelcome(key: ClusterKey, nowMs: number): boolean {
-    // A key dated in the future would outrank every new key.
+    // Reject a key dated in the future, which would outrank every new key.
     if (isFuture({ key }, nowMs)) return false;
     // An id identifies one key, so reject a second secret for the same id.
     if (this.#held.some((held) => held.key.id === key.id)) return false;
@@ -182,7 +182,7 @@ export class KeyRing {
   }
 }
 
-/** The latest time that a key may have. */
+/** Returns the latest creation time that is accepted for a gossip key, allowing for clock skew. */
 function timesEnd(nowMs: number): number {
   return nowMs + CLOCK_TOLERANCE_MS;
 }

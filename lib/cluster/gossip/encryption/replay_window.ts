@@ -1,9 +1,9 @@
 const WORD_BITS = 32;
-/** The number of words in the ring; a power of two. */
+/** The number of 32-bit words in the replay window's bitmap; a power of two. */
 const WORDS = 32;
 /**
- * How far a datagram may be behind the newest one of its sender: one word is always being cleared. At 500 datagrams a
- * second that is two seconds of reordering.
+ * How many sequence numbers a datagram may be behind its sender's newest one. One word of the bitmap is always being
+ * cleared, so it does not count. At 500 datagrams a second, this allows two seconds of reordering.
  */
 export const REPLAY_WINDOW = (WORDS - 1) * WORD_BITS;
 

@@ -44,7 +44,7 @@ export class KeyManager {
     this.#tell(wallMs);
   }
 
-  /** Rotates when it is time. */
+  /** Rotates the gossip key if `KeyRotationPolicy` finds that due. */
   check(use: KeyUse, wallMs: number, steadyMs: number): void {
     this.checkAtMs = steadyMs + KEY_CHECK_MS;
     if (this.#policy.isDue(use, wallMs)) this.rotate(wallMs);

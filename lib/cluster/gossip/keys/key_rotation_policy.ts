@@ -11,18 +11,18 @@ import {
 /** The age at which the newest key is rotated. */
 export const KEY_LIFETIME_MS = 24 * 60 * MINUTE;
 /**
- * The maximum random extra wait of all nodes but the one with the smallest id. Some node always rotates, but few do so
- * at once.
+ * The maximum random delay before a node rotates an expired gossip key. The node with the smallest id does not wait. So
+ * some node always rotates, but few do so at once.
  */
 const OTHERS_WAIT_MS = 60 * MINUTE;
 /** The interval between checks of the key's age. */
 export const KEY_CHECK_MS = MINUTE;
 /**
- * How long after a removal a node waits for the new key before it rotates itself. The key arrives within seconds,
- * unless the removing node is gone.
+ * How long after a member's removal a node waits for a new gossip key before it creates one itself. The key arrives
+ * within seconds, unless the removing node is gone.
  */
 export const EXPOSED_KEY_MS = MINUTE;
-/** Like `OTHERS_WAIT_MS`, but for when a removed node knows the key. */
+/** The maximum random delay before a node rotates a gossip key that a removed node knows. See `OTHERS_WAIT_MS`. */
 const OTHERS_HURRY_MS = 5 * MINUTE;
 
 /** The inputs of the decision to rotate the key. */
@@ -37,7 +37,7 @@ export interface KeyUse {
 
 /** Decides when this node makes a new key for the cluster. */
 export class KeyRotationPolicy {
-  /** From 0 to below 1: the share of the extra wait after which this node rotates. */
+  /** This node's random fraction, in [0, 1), of `OTHERS_WAIT_MS` or `OTHERS_HURRY_MS`. */
   readonly #delayShare: number;
 
   constructor(private readonly ring: KeyRing, random: () => number) {

@@ -4,7 +4,7 @@ import { MulticastSender } from "./multicast_sender.ts";
 import { sealingKeyOf, seekKeyOf } from "./token_derived_key.ts";
 import { createQuestion, readAnswer } from "./seek_message.ts";
 
-/** The delay before the question is first repeated. It doubles each time. */
+/** The delay before a multicast search for the cluster is first repeated. It doubles each time. */
 const FIRST_GAP_MS = 250;
 
 /** How a joining node looks for its cluster. */

@@ -9,7 +9,10 @@ const CHALLENGE_BYTES = 16;
 const VERSION = 1;
 const Kind = { QUESTION: 1, ANSWER: 2 } as const;
 const HEAD_BYTES = 2 + CHALLENGE_BYTES;
-/** The size of a question. It is padded to the size of the longest answer, to prevent traffic amplification. */
+/**
+ * The size of a multicast request for join addresses. It is padded to the longest answer, to prevent traffic
+ * amplification.
+ */
 export const QUESTION_BYTES = HEAD_BYTES + 1 + SEEK_ADDRESSES_MAX * (1 + ADDRESS_BYTES_MAX);
 
 /** A multicast request for the cluster's join addresses: version (1), kind (1), challenge (16), zeros. */
@@ -19,7 +22,7 @@ export interface Question {
   readonly text: Uint8Array;
 }
 
-/** Creates a question with a random challenge. */
+/** Creates a multicast request for the cluster's join addresses, with a random challenge. */
 export function createQuestion(): Question {
   const challenge = new Uint8Array(randomBytes(CHALLENGE_BYTES));
   const text = new Uint8Array(QUESTION_BYTES);

@@ -3,16 +3,20 @@ import { keyIdOf, SEAL_OVERHEAD_BYTES, type SealingKey } from "../encryption/mod
 import { sealingKeyOf } from "./token_derived_key.ts";
 import { encodeAnswer, QUESTION_BYTES, readQuestion } from "./seek_message.ts";
 
-/** The maximum number of tokens tried. If there are more, the first ones are used. */
+/**
+ * The maximum number of join tokens against which a LAN search is checked. If there are more, the first ones are used.
+ */
 export const SEEK_TOKENS_MAX = 64;
-/** The rate limit for answers, and its burst size. */
+/** The rate limit and burst size for answering LAN searches for the cluster. */
 export const ANSWERS_PER_SECOND_MAX = 10;
 export const ANSWERS_BURST_MAX = 20;
-/** The maximum number of answers to one question. A question arrives once per interface, and may be replayed. */
+/**
+ * The maximum number of answers to one LAN search request. A request arrives once per interface, and may be replayed.
+ */
 export const ANSWERS_PER_QUESTION_MAX = 3;
 /** The interval between reloads of the tokens, so that a junk datagram costs only a cache lookup. */
 export const KEYS_REFRESH_MS = 1 * SECOND;
-/** The maximum number of questions whose answer count is remembered. */
+/** The maximum number of LAN search requests whose answer count is remembered. */
 export const QUESTIONS_KEPT_MAX = 256;
 
 /** Supplies a `SeekResponder` with this node's current tokens and join addresses. */

@@ -13,7 +13,10 @@ export function seekKeyOf(tokenSecret: Uint8Array): Uint8Array {
   return new Uint8Array(hkdfSync("sha256", tokenSecret, SALT, SECRET_LABEL, SECRET_BYTES));
 }
 
-/** Returns the key that encrypts seek datagrams. Its id identifies the token only to nodes that know the token. */
+/**
+ * Returns the key that encrypts a LAN search for the cluster. Its id identifies the join token only to nodes that know
+ * the token.
+ */
 export function sealingKeyOf(seekKey: Uint8Array): SealingKey {
   const id = Buffer.from(hkdfSync("sha256", seekKey, SALT, ID_LABEL, 4)).readUInt32LE(0);
   return new SealingKey(id, seekKey);

@@ -1,4 +1,7 @@
-/** A node that finds itself slow takes up to this many times as long for its probes, and finds crashes that much later. */
+/**
+ * The maximum factor by which a node that detects its own slowness stretches its probe timeouts. It detects crashes
+ * that much later.
+ */
 export const AWARENESS_MAX = 8;
 
 /**

@@ -21,8 +21,9 @@ import { SuspicionTimers } from "./suspicion_timers.ts";
 import { Suspicion } from "./suspicion.ts";
 
 /**
- * The fraction of its retransmissions that a suspicion's confirmation skips. It only shortens a timeout whose result is
- * broadcast anyway, so not every node needs it. With 1 % slow members, this saves at least a tenth of all packets.
+ * The fraction of the usual retransmissions that is skipped for a message that confirms an existing suspicion. Such a
+ * message only shortens a timeout whose result is broadcast anyway, so not every node needs it. With 1 % slow members,
+ * this saves at least a tenth of all packets.
  */
 const CONFIRMATION_TOLD = 0.5;
 
@@ -49,7 +50,7 @@ export interface MemberStatesContext {
 export class MemberStates {
   readonly table: MemberTable;
   readonly own: OwnIncarnation;
-  /** This node has said goodbye and does not answer accusations any more. */
+  /** Whether this node is leaving the cluster. It then no longer refutes claims that it has failed. */
   isLeaving = false;
   readonly #suspicionTimers = new SuspicionTimers();
   /** True while a node that knew no members merges its first state. */

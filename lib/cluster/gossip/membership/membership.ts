@@ -105,8 +105,8 @@ export class Membership {
   }
 
   /**
-   * The time of the next scheduled work. Excludes rumours, which arrive unscheduled and may have waited for a member to
-   * send them to.
+   * The time of the next scheduled work, excluding gossip rounds. Queued gossip may have waited for a recipient, so it
+   * must not count as overdue.
    */
   get #dueMs(): number {
     const { nextAtMs, table, isLeaving } = this.#states;
@@ -189,7 +189,7 @@ export class Membership {
     });
   }
 
-  /** Says goodbye; keep ticking until `hasLeft`. */
+  /** Announces that this node is leaving. The caller must keep calling `tick` until `hasLeft` is true. */
   leave(nowMs: number): Effect[] {
     return this.#input(nowMs, () => {
       if (this.#states.isLeaving) return;

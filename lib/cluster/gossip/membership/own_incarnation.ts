@@ -26,7 +26,7 @@ export class OwnIncarnation {
   incarnation: number;
   record: Uint8Array;
   address: string;
-  /** When `settle` should be called to send a delayed refutation of a foreign record. */
+  /** When `settle` should be called, to supersede a record that another process has signed with this node's key. */
   settleAtMs = Infinity;
   #owedAbove = -1;
   #foreignRefutedAtMs = -Infinity;
@@ -38,8 +38,8 @@ export class OwnIncarnation {
     private readonly readRecord: RecordReader,
     incarnation: number,
     /**
-     * The minimum interval between refutations of foreign records. Two processes with one key would otherwise outbid
-     * each other at full speed.
+     * The minimum interval between refutations of records that another process has signed with this node's key. Two
+     * processes with one key would otherwise outbid each other at full speed.
      */
     private readonly foreignMsMin: number,
   ) {
@@ -88,14 +88,14 @@ export class OwnIncarnation {
   }
 
   /**
-   * Whether another process seems to use this node's key, because more foreign records arrived than an earlier run
-   * explains.
+   * Whether another running process seems to use this node's key: more records signed with it have arrived than an
+   * earlier run of this node explains.
    */
   get hasDouble(): boolean {
     return this.#foreignRecords >= FOREIGN_RECORDS_MAX;
   }
 
-  /** Raises the incarnation above all foreign records seen so far. */
+  /** Raises this node's incarnation above that of every record that another process has signed with its key. */
   settle(nowMs: number): RefutationResult {
     this.settleAtMs = Infinity;
     this.#foreignRefutedAtMs = nowMs;

@@ -29,7 +29,10 @@ export class PeriodicRounds {
     return Math.min(this.#pushPullAtMs, this.#reconnectAtMs);
   }
 
-  /** Begins at random times, so that nodes started together do not do everything together. */
+  /**
+   * Schedules the first push/pull and reconnect at random times, so that nodes that start together do not run them
+   * together.
+   */
   restart(nowMs: number): void {
     const { gossipIntervalMs, pushPullIntervalMs, reconnectIntervalMs } = this.options;
     this.#pushPullAtMs = nowMs + this.random() * Math.min(pushPullIntervalMs, NEWCOMER_INTERVALS * gossipIntervalMs);

@@ -64,7 +64,10 @@ export class Prober {
     return Math.min(ownAtMs, this.#indirectProbes.nextAtMs);
   }
 
-  /** Begins within one interval, at random, so that nodes started together do not probe together. */
+  /**
+   * Schedules the first probe at a random time within one interval, so that nodes that start together do not probe
+   * together.
+   */
   restart(nowMs: number): void {
     this.#probe = undefined;
     this.#startAtMs = nowMs + this.context.random() * this.context.options.probeIntervalMs;
@@ -113,7 +116,10 @@ export class Prober {
     if (sequence === probe?.sequence && probe.nackedBy.size < probe.nacksExpected) probe.nackedBy.add(from);
   }
 
-  /** Only members that are known here are probed for others: nobody can use this node to send packets to other hosts. */
+  /**
+   * Handles a request to probe a member for another node. Only known members are probed, so that this node cannot be
+   * used to send packets to arbitrary hosts.
+   */
   onRequest(from: string, request: Extract<Message, { kind: "probe_request" }>, nowMs: number): void {
     const { states, packets, options, stats } = this.context;
     const member = states.table.get(request.target);

@@ -26,7 +26,10 @@ export const INDIRECT_PROBES_MAX = 256;
  * all do. A live member refutes within a round trip, and a dead member is not contacted by thousands.
  */
 export const GONE_ASKERS = 8;
-/** The maximum number of suspects that one merge notifies directly. The rest learn of it by gossip. */
+/**
+ * The maximum number of members that are told directly that they are suspect when another node's member list is merged.
+ * The rest learn of it by gossip.
+ */
 export const ACCUSATIONS_PER_MERGE_MAX = 64;
 /**
  * The number of rejected records after which the rest of a received state is ignored. Each may cost a signature check,
@@ -35,14 +38,17 @@ export const ACCUSATIONS_PER_MERGE_MAX = 64;
 export const REFUSALS_PER_MERGE_MAX = 64;
 /** The largest incarnation: the largest exact integer in JavaScript. */
 export const INCARNATION_MAX = Number.MAX_SAFE_INTEGER;
-/** How far above its own incarnation a node believes an accusation that comes without its signed record. */
+/**
+ * How far the incarnation in an unsigned claim of this node's failure may exceed its own. A claim beyond that is
+ * ignored instead of refuted.
+ */
 export const INCARNATION_JUMP_MAX = 1_000;
-/** An address that changes and changes back within this time belongs to two processes. */
+/** If a member's address changes and changes back within this time, two processes are using its id. */
 export const CONFLICT_WINDOW_MS = 1 * MINUTE;
 /**
- * The number of increasingly new records signed with this node's key, but not by this run, within FOREIGN_WINDOW_MS
- * that prove that another process uses the key. Other nodes talk to only one of the two processes, so the two rarely
- * hear of each other.
+ * A node concludes that another process uses its key after this many records within `FOREIGN_WINDOW_MS` that have its
+ * signature and rising incarnations, but that it did not write. Other nodes talk to only one of the two processes, so
+ * such records are rare.
  */
 export const FOREIGN_RECORDS_MAX = 3;
 export const FOREIGN_WINDOW_MS = 10 * MINUTE;

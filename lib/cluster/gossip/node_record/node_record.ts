@@ -11,7 +11,7 @@ const HOST_BYTES_MAX = 56;
 const PLACE_BYTES_MAX = 63;
 const VERSION_BYTES_MAX = 63;
 const FORMAT = 1;
-/** Bits of the roles; those that a later version adds are passed over. */
+/** The flag bits of a node record. Readers ignore bits that a later version adds. */
 const ROLE_AUTHORITY = 1;
 const ROLE_BEHIND_ROUTER = 2;
 const ROLE_KNOWS_ROOTS = 4;
@@ -37,9 +37,9 @@ export interface NodeFacts {
   readonly startedAtMs: number;
   /** Whether it is an authority: it makes tokens and renews certificates. */
   readonly isAuthority: boolean;
-  /** Whether its addresses are hidden behind a router, so that other members carry connections to it. @default false */
+  /** Whether the node is behind NAT, so that other members relay connections to it. @default false */
   readonly isBehindRouter?: boolean;
-  /** Whether its agent understands several roots. @default false */
+  /** Whether the node's agent supports multiple root keys, and so several authorities. @default false */
   readonly knowsRoots?: boolean;
 }
 

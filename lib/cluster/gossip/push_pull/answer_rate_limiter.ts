@@ -1,12 +1,12 @@
 import { KeyedBuckets, TokenBucket } from "../../../base/mod.ts";
 import type { NodeId } from "../../../net/identity/mod.ts";
 
-/** The rate limit and burst size for answering exchanges. Each may cost many signature checks. */
+/** The rate limit and burst size for answering gossip state exchanges. Each may cost many signature checks. */
 export const ANSWERS_PER_SECOND_MAX = 50;
 export const ANSWERS_BURST_MAX = 200;
 /**
- * The rate limit and burst size per caller. They are a fraction of the total, and the burst covers all rounds of one
- * exchange.
+ * The rate limit and burst size for answering one caller's state exchanges. They are a fraction of the total limit, and
+ * the burst covers all rounds of one exchange.
  */
 export const CALLER_ANSWERS_PER_SECOND_MAX = 10;
 export const CALLER_ANSWERS_BURST_MAX = 64;

@@ -10,7 +10,7 @@ export const EXCHANGES_MAX = 8;
  * exchange.
  */
 export const EXCHANGE_ROUNDS_MAX = 64;
-/** The timeout of one round. It allows for the largest possible message, of 10 MB. */
+/** The timeout of one round of a gossip state exchange. It allows for the largest possible message, of 10 MB. */
 export const EXCHANGE_TIMEOUT_MS = 10 * SECOND;
 /**
  * The time after which an exchange starts no more rounds, so that a few slow nodes cannot block exchanges with all

@@ -42,7 +42,7 @@ export class Exchanger {
     this.#rates = new AnswerRateLimiter(nowMs);
   }
 
-  /** The first request. */
+  /** Returns the first request of a state exchange. */
   begin(): Uint8Array {
     const state = this.state.membershipState();
     return this.#message({

@@ -11,7 +11,10 @@ export class StreamClient {
   exchanges = 0;
   exchangesFailed = 0;
   readonly #runner: ExchangeRunner;
-  /** A separate runner for searches, which wait long for an answer and must not delay an exchange or a goodbye. */
+  /**
+   * A separate runner for exchanges with nodes that are probably down. Those wait long for an answer, and must not
+   * delay normal exchanges or a shutdown.
+   */
   readonly #searches: ExchangeRunner;
   readonly #stopped = new AbortController();
 

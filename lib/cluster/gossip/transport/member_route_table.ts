@@ -21,9 +21,9 @@ interface Route {
    * member.
    */
   readonly hasName: boolean;
-  /** Which candidate is used. */
+  /** The index in `candidates` of the address in use. */
   index: number;
-  /** When a datagram came from that candidate; -Infinity if none did. */
+  /** When a datagram last came from the address in use; -Infinity if none has. */
   heardAtMs: number;
 }
 
@@ -50,7 +50,7 @@ export class RouteTable {
     return this.#byNode.size;
   }
 
-  /** Whether any member is reached through a mapping. */
+  /** Whether any member is reached at an address that its NAT router has assigned. */
   get hasMappings(): boolean {
     return this.#mappings.size > 0;
   }
@@ -69,7 +69,7 @@ export class RouteTable {
 
   delete(id: string): void {
     for (const candidate of this.#byNode.get(id)?.candidates ?? []) {
-      // Another node may have the address meanwhile.
+      // Keep the address's entry if another node has taken the address since.
       if (this.#byCandidate.get(candidate) === id) this.#byCandidate.delete(candidate);
     }
     this.#byNode.delete(id);
@@ -85,7 +85,10 @@ export class RouteTable {
     return before !== from;
   }
 
-  /** The member was heard on the local network, and may be at this address. Counts only if it has signed the address. */
+  /**
+   * Switches a member's route to `address`, at which it was heard on the local network. Does nothing unless its signed
+   * record lists that address.
+   */
   heardNearby(id: string, address: string, nowMs: number): void {
     const route = this.#byNode.get(id);
     const index = route?.candidates.indexOf(address) ?? -1;
