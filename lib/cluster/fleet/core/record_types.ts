@@ -36,8 +36,8 @@ export interface Release {
   readonly again: number;
   readonly createdAtMs: number;
   /**
-   * The numbers of the releases of other API versions (species) that run beside this one. See old_species.ts. @default
-   * none
+   * The numbers of the releases of other API versions (species) that run beside this one. See old_species.ts.
+   * @default none
    */
   readonly beside?: readonly number[] | undefined;
 }

@@ -31,8 +31,8 @@ export const VERSION_AHEAD_MS_MAX = 24 * HOUR;
 /** The bounds of a catalog. All nodes of a cluster should agree on the numbers of entries and tombstones per owner. */
 export interface CatalogOptions {
   /**
-   * The maximum number of instances listed for one node. Beyond it, that node's oldest entries are evicted. @default
-   * 1024
+   * The maximum number of instances listed for one node. Beyond it, that node's oldest entries are evicted.
+   * @default 1024
    */
   readonly entriesPerOwnerMax: number;
   /** The maximum number of tombstones of one node: enough to remove all its instances at once. @default 1024 */
