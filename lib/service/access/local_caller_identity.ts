@@ -28,8 +28,8 @@ export function isSandboxed(peer: Peer): boolean {
 }
 
 /**
- * In a sandbox, falls back to the agent for an unknown peer. It may be a stopped service's daemon, whose name is only
- * in the hidden `data/`.
+ * Inside a sandbox, asks the agent if `seen` cannot name the peer's service. The peer may be a daemon left by a stopped
+ * service, whose name is recorded only in `data/`, which the sandbox hides.
  */
 function withAgent(peer: LocalPeer, seen: ProcessOrigin): ProcessOrigin {
   if (!isMarkedAsSandboxed()) return seen;
@@ -42,7 +42,8 @@ function isInOtherNamespace({ pid }: LocalPeer): boolean {
 }
 
 function inspectPeer({ pid, uid, descriptor }: LocalPeer): ProcessOrigin {
-  // Workers run as the agent's user, and are visible in the agent's pid namespace.
+  // Only a visible process of the same user can be a sandboxed worker: workers run as the agent's user, within its pid
+  // namespace.
   const mayBeSandboxed = pid !== 0 && uid === effectiveUserId();
   const sandbox = mayBeSandboxed ? sandboxOfProcess(pid) : undefined;
   // Check after reading /proc: if the peer is still alive, its pid was not reused.
@@ -58,7 +59,8 @@ function serviceOrNobody(pid: number): string | undefined {
   try {
     return serviceOfProcess(pid);
   } catch {
-    // An unreadable home must not fail a handler that asks for its caller.
+    // Treat the caller as unknown if Cell's home directory is unreadable. That must not fail a handler that asks who
+    // called it.
     return undefined;
   }
 }

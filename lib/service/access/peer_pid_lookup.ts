@@ -12,11 +12,17 @@ import { DescriptorMailbox, type LocalPeer, postToMailbox, wakeListenerAt } from
 import type { ProcessOrigin } from "../../rpc/mod.ts";
 import { isReadableWithin, peerCredentials, sendNow, socketPair } from "../../host/sys/mod.ts";
 
-/** How long the worker blocks for the answer. A healthy agent answers within a millisecond. */
+/**
+ * How long a sandboxed worker blocks while it asks the agent to identify a caller. A healthy agent answers within a
+ * millisecond.
+ */
 const ANSWER_MS_MAX = 3 * SECOND;
 const FULL_MAILBOX_PAUSE_MS = 1 * MS;
 const ANSWER_BYTES_MAX = 256;
-/** The request, which is only the protocol version. A worker may outlive many agents. */
+/**
+ * The body of a worker's request to identify a caller: only the protocol version. It is versioned because a worker may
+ * keep running while the agent is upgraded.
+ */
 const QUESTION = Uint8Array.of(1);
 
 interface Answer {
@@ -34,7 +40,10 @@ export class PeerLookupServer {
     private readonly log: (line: string) => void,
   ) {}
 
-  /** Answers the waiting questions. Called for each new connection to the agent. */
+  /**
+   * Answers sandboxed workers' pending requests to identify their callers. Called for each new connection to the agent,
+   * which is how workers wake it.
+   */
   answer(): void {
     this.#mailbox.empty(({ descriptors: [connection, reply] }) => {
       if (connection === undefined || reply === undefined) return;

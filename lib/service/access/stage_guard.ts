@@ -1,6 +1,7 @@
 /**
- * Clients map names into their stage. These checks refuse a client that does not: an old one, or one that has lost its
- * environment. They run on the caller's node, so the callee's node may have any version.
+ * Keeps the processes of a stage (a separate deployment of an application) from calling services outside it. Clients
+ * normally map service names into their stage; these checks refuse one that is too old or has lost its environment.
+ * They run on the caller's node, so the callee's node may have any version.
  */
 import { CellError, COMMAND_SERVICE, serviceInStage, type Stage } from "../../base/mod.ts";
 import { hasStages, recordedStage } from "../../host/home/mod.ts";
@@ -28,8 +29,9 @@ export function stageRefusal(service: string, stage: Stage | undefined): CellErr
 }
 
 /**
- * Like `stageRefusal`, for a worker in its own pid namespace, which cannot identify callers while the agent is down. It
- * then trusts a caller that names its service, so that production keeps running. Other callers must wait for the agent.
+ * Returns the error for a call from another stage, in a worker with its own pid namespace. Such a worker cannot
+ * identify callers while the agent is down. It then trusts a caller that names its service, so that production keeps
+ * running. Other callers must wait for the agent.
  */
 export function hiddenCallerRefusal(service: string, peer: Peer, claimed = COMMAND_SERVICE): CellError | undefined {
   if (peer.kind !== "process" || peer.pid !== 0 || admitted.has(peer)) return undefined;

@@ -5,22 +5,27 @@ import type { KeepAnswer } from "./fleet_api.ts";
 export interface AppMember {
   service: string;
   app: string;
-  /** False once the service is removed, and while it has no release. */
+  /** Whether the cluster maintains the service. False once it is removed, and while it has no release. */
   isKept: boolean;
-  /** Whether that deploy is still running, or was interrupted. */
+  /** Whether the last application deploy that changed the service is still running, or was interrupted. */
   isPending: boolean;
-  /** Orders the finished deploys of an application; 0 if none has changed the service. */
+  /** The sequence number of the last finished application deploy that changed the service; 0 if none has. */
   deploy: number;
-  /** The service's place in the order of that deploy. */
+  /** The step of the application deploy in which the service was deployed. */
   step: number;
-  /** The release from before that deploy; null if the deploy has created the service. */
+  /**
+   * The service's release before the last application deploy that changed it; null if that deploy created the service.
+   */
   releaseBefore: number | null;
 }
 
 /** The dependencies of a deployed service on other services. */
 export interface ServiceImports {
   service: string;
-  /** The names that it imports, by service. "*" stands for all methods, and "[cell.tcp]" for `uses`. */
+  /**
+   * The method names that the service imports, by the service that has them. "*" means all methods, and "[cell.tcp]"
+   * means a TCP dependency declared in `uses`.
+   */
   imports: { [service: string]: string[] };
 }
 
@@ -43,7 +48,7 @@ export interface AppsApi {
   beginAppStep(app: string, step: number, services: string[]): Promise<void>; // @remote @idempotent
   /** Makes the pending changes the application's last deploy, and `services` its members. */
   finishAppDeploy(app: string, services: string[]): Promise<void>; // @remote @idempotent
-  /** Forgets the pending changes of services that were taken back. */
+  /** Discards the record of an unfinished application deploy for `services`, after they were rolled back. */
   cancelAppDeploy(app: string, services: string[]): Promise<void>; // @remote @idempotent
   /**
    * Restores a service's release and settings from before its `AppMember` deploy; for a pending deploy, from before its
@@ -55,11 +60,14 @@ export interface AppsApi {
    * A service stays `exactly-one` while its code changes. A second call after the roll-out restores its replica count.
    */
   restoreAppMember(app: string, service: string): Promise<KeepAnswer | null>; // @remote
-  /** The services of a stage that have a folder in `data/` or a copy on this node, also removed ones. Sorted. */
+  /**
+   * Returns the sorted names of a stage's services, including removed ones, that have a folder in `data/` or a data
+   * replica on this node.
+   */
   stageData(stage: string): Promise<string[]>; // @remote @idempotent
   /**
-   * Deletes the folder and the copy that a removed service of a stage has on this node, once its processes have ended. Throws
-   * FAILED_PRECONDITION for any other service.
+   * Deletes this node's data folder and data replica of a removed service that belonged to a stage, once its processes
+   * have ended. Throws FAILED_PRECONDITION for any other service.
    */
   deleteStageData(service: string): Promise<void>; // @remote @idempotent
   /** The imports of the kept services and of those that are deployed on this node, as far as their packages can be read. */

@@ -29,7 +29,7 @@ export interface ClusterStatus {
   /** Whether the node listens to the network. Off until the first token is made, or the node joins. */
   network: boolean;
   state: NetworkState;
-  /** As in `NetworkCondition`. */
+  /** Why this node is cut off from its cluster, with advice; null if there is no problem. */
   problem: string | null;
   /** Whether this node holds an authority key, with which it creates tokens and admits nodes. */
   authority: boolean;
@@ -103,8 +103,8 @@ export interface CatalogInstance {
    */
   isTlsFaster?: boolean;
   /**
-   * How often this node's NAT router has dropped its mappings to that node. Callers reconnect when it changes. Absent
-   * means 0.
+   * How many times this node's NAT router has dropped its mappings to the instance's node. Callers reconnect when it
+   * changes. Absent means 0.
    */
   remappings?: number;
 }
@@ -120,7 +120,7 @@ export interface NodeCoordinate {
   measuredMs: number | null;
 }
 
-/** Samples and broadcasts that were rejected, by reason. */
+/** The numbers of round-trip samples and network coordinate broadcasts that this node rejected, by reason. */
 export interface CoordinateRejections {
   malformed: number;
   signature: number;
@@ -159,11 +159,11 @@ export interface CredentialsRequest {
 export interface IssuedCredentials {
   cluster: string;
   nodeId: string;
-  /** PEM: the certificate of the process, the node's, then the node's lineage. */
+  /** The certificate chain in PEM: the process's certificate, then its node's, then those of the node's issuers. */
   chain: string;
   /** PEM: the founder's certificate. */
   authority: string;
-  /** The signed list of roots; absent while the founder is the only one. */
+  /** The signed list of the cluster's trusted root certificates; absent while the founder's is the only one. */
   roots?: Uint8Array;
   expiresAt: Date;
   /** The ids of the nodes that were removed from the cluster, whose certificates are invalid. */
@@ -215,7 +215,7 @@ export interface OpenToken {
   id: string;
   expiresAt: Date;
   usesLeft: number;
-  /** As in `IssuedToken`. */
+  /** The name of the authority node that created the token and accepts it; absent for this node. */
   holder?: string;
 }
 
@@ -260,11 +260,12 @@ export interface ClusterApi {
   measureRtt(node: string): Promise<number>; // @remote @idempotent
 
   /**
-   * Creates a join token, and turns the network on. A member without an authority key asks a holder, and throws
-   * FAILED_PRECONDITION if none agrees. A node without such a key that has left its cluster founds a new one.
+   * Creates a join token, and turns the network on. A member without a key for admitting nodes asks the nodes that have
+   * one, and throws FAILED_PRECONDITION if none agrees. A node without such a key that has left its cluster founds a
+   * new one.
    */
   createToken(request: TokenRequest): Promise<IssuedToken>; // @remote
-  /** Lists the open tokens of this node, and of the holders that allow it to. */
+  /** Lists the usable join tokens of this node, and of the other authority nodes that allow it to. */
   tokens(): Promise<OpenToken[]>; // @remote @idempotent
   /** Revokes a join token. Throws NOT_FOUND. */
   revokeToken(id: string): Promise<void>; // @remote @idempotent
@@ -275,14 +276,17 @@ export interface ClusterApi {
   join(token?: string, address?: string): Promise<ClusterStatus>; // @local
   /** Leaves the cluster and turns the network off. Local services keep running for local callers. */
   leave(): Promise<void>; // @local @idempotent
-  /** Removes a node, by name or id, from the cluster, which closes all its connections. A holder is demoted first. */
+  /**
+   * Removes a node, by name or id, from the cluster, which closes all its connections. If the node is an authority, it
+   * is demoted first.
+   */
   removeMember(node: string): Promise<Member>; // @remote @idempotent
 
   /** Streams credentials to a local process: at once, before they expire, and after a node was removed. */
   credentials(request: CredentialsRequest): AsyncGenerator<IssuedCredentials, void, void>; // @process
   /**
-   * Like `credentials`, for a process that understands `roots`. A promotion waits for the processes that call
-   * `credentials`.
+   * Like `credentials`, for a process that can trust several root certificates (`IssuedCredentials.roots`). No node can
+   * be promoted to an authority while processes still use `credentials`.
    */
   credentialsWithRoots(request: CredentialsRequest): AsyncGenerator<IssuedCredentials, void, void>; // @process
   /** Lists a local instance in the catalog for as long as this call lasts. Yields once it is listed. */
@@ -293,7 +297,7 @@ export interface ClusterApi {
    * instance, and while the agent starts or stops.
    */
   lookup(service: string): Promise<CatalogInstance[]>; // @process @idempotent
-  /** The schema of a species as JSON, from whichever node has it. Throws NOT_FOUND. */
+  /** Returns the schema with the fingerprint `species` as JSON, from whichever node has it. Throws NOT_FOUND. */
   speciesSchema(species: string): Promise<string>; // @remote @process @idempotent
 
   /**

@@ -7,11 +7,11 @@ export interface DataFile {
   bytes: number;
 }
 
-/** A copy as the owner sees it. */
+/** The state of one replica of a service's data, as seen by the owner, the node that writes the data. */
 export interface CopyStatus {
   node: string;
   state: "owner" | "in sync" | "catching up" | "unreachable";
-  /** How long it has kept the owner waiting for the current batch. */
+  /** How long the data's owner has been waiting for this replica to acknowledge the current batch of writes. */
   lagMs: number;
   error: string | null;
 }
@@ -30,12 +30,12 @@ export interface OwnedDataStatus {
   backup: BackupStatus | null;
 }
 
-/** One node's part in a service's data. */
+/** One node's role and progress in replicating a service's data. */
 export interface NodeDataStatus {
   node: string;
   /**
-   * The node's role. A "former owner" has not followed another owner since; "files" means that its files are not a
-   * complete copy.
+   * The node's role in replicating the data. A "former owner" has not replicated from a later owner yet; "files" means
+   * that its files are not a complete copy.
    */
   role: "owner" | "former owner" | "follower" | "files" | "none";
   /** The highest epoch and fence that the node knows. */
@@ -45,7 +45,7 @@ export interface NodeDataStatus {
   dataId: string | null;
   /** How far the copy has advanced. Positions are ordered by epoch, then by counter. */
   position: { epoch: number; counter: number; checksum: string } | null;
-  /** Why its copy does not take over by itself. */
+  /** Why this node does not automatically become the data's owner with its replica. */
   problem: string | null;
   /** The lines of `cell health`. */
   warnings: string[];
@@ -56,10 +56,13 @@ export interface NodeDataStatus {
 export interface DataApi {
   dataStatus(service: string): Promise<NodeDataStatus>; // @remote @idempotent
   /**
-   * Makes this node the owner until the caller ends the stream, even if the service is stopped. The only item says whether
-   * the node has become the owner in time.
+   * Makes this node the owner of a service's replicated data until the caller ends the stream, even if the service is
+   * stopped. The only item says whether the node has become the owner in time.
    */
   holdData(service: string): AsyncGenerator<boolean, void, void>; // @remote
-  /** Makes this node's files the service's data. `epoch` and `fence` are the highest of all nodes that answer. */
+  /**
+   * Makes this node's files the authoritative copy of the service's data. `epoch` and `fence` are the highest values
+   * that any reachable node reports in `dataStatus`.
+   */
   takeOverData(service: string, epoch: number, fence: number): Promise<void>; // @remote
 }

@@ -1,4 +1,7 @@
-/** The method of the service `nucleus` for the output gate of a service with `[cell.data]`: part of `AgentMethods`. */
+/**
+ * The agent's method with which a service with `[cell.data]` holds back its replies until its writes are replicated:
+ * part of `AgentMethods`.
+ */
 export interface DataGateApi {
   /**
    * Resolves when all copies that are in sync have all writes from before this call. Throws FAILED_PRECONDITION after 10 s

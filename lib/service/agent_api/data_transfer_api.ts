@@ -6,7 +6,7 @@ export interface DataFrame {
   mark: { timeMs: number; checksum: string } | null;
 }
 
-/** The backup as the owner of the data sees it. */
+/** The state of a service's data backup, as seen by the node that owns the data. */
 export interface BackupStatus {
   place: string;
   /** The backup has all writes from before this time. Null until this owner has stored a snapshot. */
@@ -17,20 +17,20 @@ export interface BackupStatus {
   problem: string | null;
 }
 
-/** The outcome of a push or a restore. */
+/** The result of replacing a service's data with uploaded files or from its backup. */
 export interface ReplacedData {
   node: string;
-  /** The time of the state that the service has now. */
+  /** The point in time that the service's data now reflects. */
   time: Date;
   fileCount: number;
   bytes: number;
   /** The folder on `node` with the files from before; null if there were none. */
   replaced: string | null;
-  /** Whether the backup was that of other data, and this data continues it from now on. */
+  /** Whether the restored backup came from a different data set. The service then continues that backup from now on. */
   isAdopted: boolean;
 }
 
-/** The databases whose schema has changed since a release ended. */
+/** A service's SQLite databases whose schema has changed since an earlier release stopped running. */
 export interface SchemaChanges {
   endedAt: Date;
   databases: string[];

@@ -11,7 +11,7 @@ export interface Domain {
    */
   certificate: "acme" | "own" | "none" | "plain";
   expiresAt: Date | null;
-  /** When the next order is due. */
+  /** When the host's certificate will next be ordered from the ACME authority. */
   renewsAt: Date | null;
   /** Why the certificate is missing or is not renewed, in a sentence. */
   error: string | null;
@@ -62,6 +62,9 @@ export interface DomainsApi {
   publicNode(): Promise<PublicNodeStatus | null>; // @remote @idempotent
   /** Sets the user's own certificate of a host; null removes it. */
   setCertificate(host: string, pem: CertificatePem | null): Promise<void>; // @remote @idempotent
-  /** Orders now, unless an order has failed in the last `recentMs`. Throws RESOURCE_EXHAUSTED at a limit of the authority. */
+  /**
+   * Orders a new certificate for `host` now, unless an order has failed in the last `recentMs`. Throws
+   * RESOURCE_EXHAUSTED at a rate limit of the certificate authority.
+   */
   renewCertificate(host: string, recentMs?: number): Promise<void>; // @remote
 }

@@ -25,7 +25,10 @@ export interface OutgoingDelayedEvent extends OutgoingEvent {
   dueAtMs: number;
   /** If set, the event replaces the delayed event with the same name and key. */
   key: string | null;
-  /** Set if the journal of a service with copies keeps the event. A replay publishes the event of an earlier worker again. */
+  /**
+   * Set if the publishing service also keeps the event in a journal within its replicated data. `isReplay` means that a
+   * new worker is publishing it again from that journal.
+   */
   journal?: { publishedAtMs: number; isReplay: boolean };
 }
 
@@ -48,7 +51,7 @@ export interface DelayedStatus {
 
 /** The agent's answer to one event of a batch. */
 export interface PublishOutcome {
-  /** See `Published`. */
+  /** The handlers that will get the event, as SERVICE.METHOD. */
   handlers: string[];
   /** Why the event was refused; null if it was accepted. */
   error: { code: string; message: string; retryable: boolean } | null;
@@ -128,7 +131,10 @@ export interface EventsApi {
   publishEvents(events: OutgoingEvent[]): Promise<PublishOutcome[]>; // @remote @process @idempotent
   /** Like `publishEvents`, for events that wait until they are due. A node keeps a million of them, or 1 GiB. */
   delayEvents(events: OutgoingDelayedEvent[]): Promise<PublishOutcome[]>; // @remote @process @idempotent
-  /** The ids of the last 1,000 delayed events that were dropped on this node, or replaced while a journal had them. */
+  /**
+   * Returns the ids of the last 1,000 delayed events that were dropped on this node, or that were replaced while their
+   * publisher's replicated journal still had them.
+   */
   droppedEvents(): Promise<string[]>; // @process @idempotent
   /** Counts the delayed events of each name, sorted by the next due time. */
   delayedStatus(): Promise<DelayedStatus[]>; // @remote @idempotent

@@ -1,4 +1,6 @@
-/** The agent's methods for kept services: part of `AgentMethods`. */
+/**
+ * The agent's methods for kept services, which the cluster places on nodes and keeps running: part of `AgentMethods`.
+ */
 import type { ScaledDeployRequest } from "./supervision_api.ts";
 
 /** How many replicas the cluster keeps. */
@@ -7,17 +9,26 @@ export type Keep = number | "every-node" | "exactly-one";
 /** The kind of failure domain that replicas are spread over. */
 export type Spread = "region" | "zone" | "node";
 
-/** A deploy to the cluster. A setting that is not given stays as it is. `replicas` counts as a number in `keep`. */
+/**
+ * A request to deploy a service to the cluster. Omitted settings stay unchanged. `replicas: N` means the same as `keep:
+ * N`.
+ */
 export interface KeepRequest extends ScaledDeployRequest {
   keep?: Keep;
   spread?: Spread;
   /** Conditions on the labels of a node: "key=value" or "key!=value". */
   where?: string[];
-  /** How long a missing node is waited for; null for ever. */
+  /**
+   * How long the cluster waits for an unreachable node before it starts that node's replicas elsewhere; null to wait
+   * forever.
+   */
   replaceAfterMs?: number | null;
-  /** Allows conditions that take the service off a node with its data. */
+  /** Allows `where` conditions that move the service off a node although its files stay behind there. */
   leaveData?: boolean;
-  /** Services of the same application whose hosts the release may claim. It gets their requests once they give the hosts up. */
+  /**
+   * Services of the same application whose HTTP host names this release may also claim. It gets those requests once the
+   * other services give the names up.
+   */
   takesHostsFrom?: string[];
   /** The share of the cluster's calls that the release gets for `observeMs`, before it rolls out: above 0, at most 1. */
   canary?: number | undefined;
@@ -30,7 +41,10 @@ export interface KeepAnswer {
   /** See `KeptRelease.id`. */
   id: string;
   species: string;
-  /** "created": the name was not kept before. "swapping": a new release rolls out. "configured": only its size changed. */
+  /**
+   * "created": the cluster did not maintain this service before. "swapping": a new release rolls out. "configured":
+   * only its replica or placement settings changed.
+   */
   action: "created" | "swapping" | "configured" | "unchanged";
   /** The release whose code a rollback brings back. */
   again: number | null;
@@ -38,7 +52,7 @@ export interface KeepAnswer {
   warnings: string[];
 }
 
-/** One of the releases that the cluster remembers. */
+/** One entry in a service's release history. */
 export interface KeptRelease {
   number: number;
   /** Tells apart two releases that were made at the same time, and so have one number. */
@@ -70,26 +84,29 @@ export interface UndoneRelease {
  */
 export type HolderState = "up" | "waiting" | "starting" | "skipped" | "failed" | "missing" | "leaving" | "stopped";
 
-/** A node's part in a kept service. */
+/** The state of one node's replicas of a service that the cluster keeps running. */
 export interface KeptHolder {
   node: string;
   nodeId: string;
   state: HolderState;
   /** Why the node is skipped, has failed, or is waited for. */
   reason: string | null;
-  /** Its share of the replicas. */
+  /** The number of replicas assigned to the node. */
   wanted: number;
   /** Instances that answer calls. */
   up: number;
-  /** The release that it runs; null for none, and for one that was deployed by hand. */
+  /** The release that the node runs; null for none, and for one that was deployed directly to that node. */
   release: number | null;
   /** Whether the service has files in the node's `data/`. */
   hasData: boolean;
-  /** Whether the name was deployed there by hand before it was kept. */
+  /** Whether the service was deployed directly to this node before the cluster took over managing it. */
   isTakenOver: boolean;
   /** For a missing node, the time until its replicas are replaced. Null for never, and in every other state. */
   replacedInMs: number | null;
-  /** For a near replica, describes the calls that it was started for. Set only by `FleetApi.fleet`. */
+  /**
+   * If the cluster started this replica to be near its callers, describes the calls that caused it. Set only by
+   * `FleetApi.fleet`.
+   */
   near?: string;
 }
 
@@ -100,7 +117,7 @@ export interface UnfitNode {
   reason: string;
 }
 
-/** A change that lost against another one made at the same time. */
+/** A change to a service that was overridden by a concurrent change. */
 export interface LostChange {
   /** The name of the node where it was made. */
   node: string;
@@ -109,7 +126,7 @@ export interface LostChange {
   at: Date;
 }
 
-/** A kept service, as this node knows it. */
+/** This node's view of a kept service: a service that the cluster places on nodes and keeps running. */
 export interface KeptService {
   name: string;
   /** The service's stage; absent in production. */
@@ -125,12 +142,12 @@ export interface KeptService {
   wanted: number;
   /** Instances that answer on live nodes, of any release. */
   up: number;
-  /** The release that shall run; null when the first one was undone. */
+  /** The release that should be running; null if the first release failed and was undone. */
   release: number | null;
   isRollingOut: boolean;
   /** The remembered releases, newest first: at most five, plus one that is rolling out. */
   releases: KeptRelease[];
-  /** The species that run beside that of `release`, newest first; absent if there is none. */
+  /** The older schema versions (species) that still run beside `release`, newest first; absent if there are none. */
   oldSpecies?: { species: string; release: number }[];
   /** The share of the calls that `release` gets, while it is a canary. */
   canary?: number;
@@ -138,13 +155,16 @@ export interface KeptService {
   undone: UndoneRelease | null;
   /** The nodes that run the service or should, sorted by name. */
   holders: KeptHolder[];
-  /** The nodes on which the name was deployed by hand, sorted. While `release` is null, those deployments go on. */
+  /**
+   * The nodes to which the service was deployed directly instead of by the cluster, sorted. While `release` is null,
+   * those deployments keep running.
+   */
   byHand: string[];
   unfit: UnfitNode[];
   conflicts: LostChange[];
   /**
-   * For a single replica with files, the node that has them, if the service would wait for that node indefinitely. It
-   * is also set while the node is up.
+   * For a single replica with local files, the node that has them, if the service would wait indefinitely for that node
+   * instead of failing over. It is also set while the node is up.
    */
   waitsFor?: string;
   /** For a service with `[cell.data]`, the nodes that report a copy, and whether each considers it current. */
@@ -160,14 +180,14 @@ export interface KeptService {
   notes: string[];
 }
 
-/** A member, as placement sees it. */
+/** A cluster member, with the properties that decide which replicas are placed on it. */
 export interface FleetNode {
   name: string;
   id: string;
   isLive: boolean;
   /**
-   * Whether the node can run kept services. If it is too old and has published no record, the following fields are
-   * empty.
+   * Whether the cluster can place replicas on the node. If its version is too old to publish its settings, the
+   * following fields are empty.
    */
   canKeep: boolean;
   labels: { [key: string]: string };
@@ -178,7 +198,7 @@ export interface FleetNode {
   isDrained: boolean;
 }
 
-/** Records that this agent has dropped since it began, by reason. */
+/** The numbers of replicated service and node records that this agent has rejected since it started, by reason. */
 export interface RecordRefusals {
   malformed: number;
   oversized: number;
@@ -199,7 +219,7 @@ export interface FleetStatus {
   refused: RecordRefusals;
 }
 
-/** One step of a change to a kept service. */
+/** A progress report while the cluster applies a change to a service, such as a deploy. */
 export interface KeptProgress {
   /** True on the last step, when no more progress is expected soon. `service` then shows the result. */
   isSettled: boolean;
@@ -207,24 +227,24 @@ export interface KeptProgress {
   service: KeptService | null;
 }
 
-/** Where a name is deployed and has files, kept or not. */
+/** The nodes on which a service is deployed or has files, whether the cluster or a user placed it there. */
 export interface Whereabouts {
-  /** A sentence with the node that the service waits for; null unless it waits. */
+  /** A message that names the unreachable node for which the service is waiting; null if it is not waiting. */
   absence: string | null;
   /** The live nodes on which it is deployed, sorted. */
   deployedOn: string[];
   /**
-   * The nodes with files that it used last, sorted. Files of a deployment by hand count unless this node has such a deployment too.
-   * Empty if this node has such files.
+   * The nodes that have the files which the service used last, sorted; empty if this node is one of them. Files of a
+   * direct, single-node deployment count unless this node has such a deployment too.
    */
   filesOn: string[];
   /** Whether it has files in `data/` on this node. */
   hasFilesHere?: boolean;
-  /** Its stage, also after its removal: its processes may still be ending. */
+  /** The service's stage. It is still set after the service is removed, because its processes may still be stopping. */
   stage?: string;
 }
 
-/** One step of a drain. */
+/** A progress report while services are moved off a node. */
 export interface DrainProgress {
   /** Kept services that still run on the node. The last step has none. */
   remaining: string[];
@@ -239,21 +259,26 @@ export interface DrainProgress {
 export interface FleetApi {
   /** All kept services and nodes. */
   fleet(): Promise<FleetStatus>; // @remote @idempotent
-  /** One kept service; null for a name that is not kept. */
+  /** Returns the state of a service that the cluster keeps running; null for any other name. */
   kept(service: string): Promise<KeptService | null>; // @remote @idempotent
   /** Returns where a service is deployed and has files, according to the nodes' records. */
   whereabouts(service: string): Promise<Whereabouts>; // @remote @idempotent
   /**
-   * A reason that this node has reported for a kept service, followed by the last lines of the instance; null if it has none.
-   * Records go to all nodes and have only the first line, since a log may have secrets.
+   * Returns a failure `reason` that this node has reported for a service, followed by the failed instance's last log
+   * lines; null if it has none. The status replicated to all nodes has only the first line, since a log may contain
+   * secrets.
    */
   keptFailure(service: string, reason: string): Promise<string | null>; // @remote @idempotent
   /**
-   * Records a release or a size for the whole cluster; the package is in `packages/` of this node. Throws
-   * FAILED_PRECONDITION with `data.unfit` when no node fits, and as `deploy` does when the schema breaks callers.
+   * Deploys a service to the cluster, or changes its replica settings. The package must be in this node's `packages/`.
+   * Throws FAILED_PRECONDITION with `data.unfit` when no node can run it, and as `deploy` does when the schema breaks
+   * callers.
    */
   keep(request: KeepRequest): Promise<KeepAnswer>; // @remote
-  /** The releases that this node remembers of a service that is deployed here and not kept, newest first; else none. */
+  /**
+   * Returns the release history of a service that is deployed to this node alone, newest first. Empty for any other
+   * service.
+   */
   releases(service: string): Promise<KeptRelease[]>; // @remote @idempotent
   /**
    * Brings back the code of an earlier release under a new number, by default of the one before. Also for a service that is
@@ -262,13 +287,16 @@ export interface FleetApi {
   rollback(service: string, to?: number): Promise<KeepAnswer>; // @remote
   /** Gives the replicas of one node to another. Throws FAILED_PRECONDITION where data would stay behind, or `to` does not fit. */
   move(service: string, from: string, to: string, leaveData: boolean): Promise<void>; // @remote
-  /** The steps of a kept service until it has settled. An undone release and a skipped node are results, not errors. */
+  /**
+   * Streams the progress of a cluster-wide change to a service until it has settled. An undone release and a skipped
+   * node are results, not errors.
+   */
   followKept(service: string): AsyncGenerator<KeptProgress, void, void>; // @remote
   /**
-   * Moves the kept services off this node, which takes no more. Throws FAILED_PRECONDITION where data would stay behind, and
-   * with `data.unfit` where no other node has room.
+   * Moves the replicas that the cluster placed on this node to other nodes, and accepts no new ones. Throws
+   * FAILED_PRECONDITION if data would stay behind, and with `data.unfit` if no other node has capacity.
    */
   drain(leaveData: boolean): AsyncGenerator<DrainProgress, void, void>; // @remote
-  /** Lets this node take kept services again. */
+  /** Ends a drain, so that the cluster may place replicas on this node again. */
   undrain(): Promise<void>; // @remote @idempotent
 }

@@ -1,6 +1,9 @@
 /** The agent's methods for `cell notify`: part of `AgentMethods`. No answer and no error contains a URL. */
 
-/** A URL that gets the problems, or one that is called every minute while there is none. */
+/**
+ * A webhook URL to which the cluster's problems are posted, or a heartbeat URL that is called every minute while there
+ * are none.
+ */
 export interface NotifyUrl {
   kind: "messages" | "heartbeat";
   url: string;

@@ -30,7 +30,9 @@ export interface DeployPreview {
   isSwap?: boolean;
   /** The name of the built-in role, if the service is one. */
   role?: string;
-  /** For a role, the variables that are true now and would become false or unset. */
+  /**
+   * For a built-in role, the boolean environment variables that the deploy would change from true to false or unset.
+   */
   turnsOff?: string[];
 }
 
@@ -50,7 +52,10 @@ export interface PreviewApi {
   previewInstall(requests: InstallRequest[]): Promise<DeployPreview[]>; // @remote @idempotent
   /** The changes of `FleetApi.rollback` to the package's settings and to the variables. Throws NOT_FOUND as that does. */
   previewRollback(service: string, to?: number): Promise<DeployPreview>; // @remote @idempotent
-  /** The guards of the newest release of a service that is kept, or deployed here from files; null for any other name. */
+  /**
+   * Returns the access list and sandbox settings of a service's newest release. Null unless the service is kept by the
+   * cluster, or was deployed to this node from files.
+   */
   guards(service: string): Promise<ServiceGuards | null>; // @remote @idempotent
   /** Returns one line for each sandbox setting of a service's newest release that this node cannot enforce. */
   sandboxWarnings(service: string): Promise<string[]>; // @remote @idempotent

@@ -22,7 +22,7 @@ export interface InstallRequest {
   /** SHA-256 of a package in `packages/` of the home. */
   package: string;
   origin: Origin;
-  /** Keeps the releases of other species beside the new one. */
+  /** Whether releases with a different schema fingerprint keep running beside the new one. */
   parallel: boolean;
   /** Replaces the previous environment. */
   env?: { [name: string]: string };

@@ -4,13 +4,19 @@ import type { Origin } from "./registry_api.ts";
 /** The share of calls that the release gets as a canary, then the numbers of the releases that it replaces: "0.05 3". */
 export const CANARY_VARIABLE = "CELL_CANARY";
 
-/** For the canary of a kept service: the species of the release that it replaces. */
+/**
+ * The variable that gives a cluster-wide canary's worker the schema fingerprint (species) of the release that it
+ * replaces.
+ */
 export const CANARY_SPECIES_VARIABLE = "CELL_CANARY_SPECIES";
 
 /** The `Origin` of a release that was installed from a registry, as JSON. */
 export const INSTALLED_VARIABLE = "CELL_INSTALLED";
 
-/** For the worker of an `exactly-one` service: a number that grows with each owner of the lease. */
+/**
+ * The variable that gives the worker of an `exactly-one` service its fencing token: a number that grows with each new
+ * owner of the service's lease.
+ */
 export const FENCE_VARIABLE = "CELL_FENCE";
 
 /** The origin that the variables of a worker name. Undefined for a release that was deployed from files. */
@@ -22,5 +28,8 @@ export function originIn(env: { readonly [name: string]: string | undefined }): 
 /** The variable that marks the agent and the workers of `cell dev`. Its value is JSON. */
 export const DEV_VARIABLE = "CELL_DEV";
 
-/** `cell dev` gives a release this variable. Its agent skips `before_release` while this and all other variables stay the same. */
+/**
+ * A variable that `cell dev` sets on a release to control migrations. Its agent skips the `before_release` command
+ * while this and all other variables stay the same.
+ */
 export const MIGRATION_VARIABLE = "_CELL_MIGRATION";

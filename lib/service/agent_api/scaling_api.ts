@@ -44,7 +44,9 @@ export interface ScalingGauge {
   /** The mean per instance, in cores, calls, calls per second, bytes or the method's unit. For "p99", milliseconds. */
   measured: number;
   target: number;
-  /** The sum of all instances divided by the target; 0 for "p99". */
+  /**
+   * The number of instances that this metric calls for: its sum over all instances, divided by the target. 0 for "p99".
+   */
   instances: number;
   /** The display text, such as "cpu 83% of 50%". */
   text: string;
@@ -55,7 +57,10 @@ export interface ScalingShare {
   node: string;
   share: number;
   serving: number;
-  /** Its free cores, or its free GiB if they are fewer; null before the node has reported. */
+  /**
+   * The node's weight when instances are distributed: its free cores or its free GiB of memory, whichever is less. Null
+   * before the node has reported.
+   */
   weight: number | null;
   /** Further instances that it has memory for; null before the node has reported. */
   room: number | null;

@@ -9,7 +9,7 @@ export interface SecretStatus {
   setBy: string;
   /** The names of the members that can read it. */
   readers: string[];
-  /** The names of nodes that could read this value and are no members any more. */
+  /** The names of former members that could decrypt this value, and so may still know it. */
   exposedTo: string[];
 }
 
@@ -23,9 +23,9 @@ export interface SecretSetting {
 /** The methods of the service `nucleus` that are about secrets. */
 export interface SecretsApi {
   /**
-   * Seals a secret for the nodes that may run a kept service, and records a release with it; `value` null removes it. Null for
-   * a service without a release: the secret then waits a week for a deploy from this node. Throws INVALID_ARGUMENT, and
-   * NOT_FOUND for the removal of an unknown secret.
+   * Encrypts a secret for the nodes on which the cluster may run `service`, and creates a release with it. A null
+   * `value` removes the secret. Returns null if the service has no release yet: the secret then waits a week for a
+   * deploy from this node. Throws INVALID_ARGUMENT, and NOT_FOUND for the removal of an unknown secret.
    */
   setSecret(service: string, name: string, value: string | null): Promise<KeepAnswer | null>; // @local
   /**
@@ -35,6 +35,9 @@ export interface SecretsApi {
   setSecrets(service: string, secrets: SecretSetting[]): Promise<KeepAnswer | null>; // @remote
   /** The secrets of a service's current release, or those that wait for its first one. Sorted by name. */
   secrets(service: string): Promise<SecretStatus[]>; // @remote @idempotent
-  /** Drops the secrets that wait on this node for services of a stage; returns their number. */
+  /**
+   * Deletes the secrets that were set on this node for a stage's services before their first deploy. Returns their
+   * number.
+   */
   dropStageSecrets(stage: string): Promise<number>; // @remote @idempotent
 }

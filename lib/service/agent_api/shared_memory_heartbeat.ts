@@ -34,7 +34,10 @@ export class HeartbeatPage {
     this.#beatsTaken = this.#read(BEATS);
   }
 
-  /** Whether an agent reads the page. Either side clears it when the next heartbeat has to be a call. */
+  /**
+   * Whether an agent is reading heartbeats from this shared memory. The worker or the agent clears it when the next
+   * heartbeat must be sent as an RPC.
+   */
   get isRead(): boolean {
     return this.#figures[IS_READ] === 1;
   }

@@ -17,8 +17,8 @@ export interface SitesApi {
    */
   sites(): Promise<HttpSite[]>; // @remote @idempotent
   /**
-   * Why this machine does not meet the conditions of a package, in words that follow the node's name; null if it does. A program
-   * may also be on the `PATH` that `service` has here.
+   * Returns why this machine does not meet a package's requirements, as a phrase that follows the node's name; null if
+   * it does. A required program is also searched on the `PATH` that `service` has here.
    */
   unfitFor(conditions: string[], service?: string): Promise<string | null>; // @remote @idempotent
 }

@@ -1,13 +1,16 @@
-/** The agent's methods for kept services with several species: part of `AgentMethods`. */
+/**
+ * The agent's methods for services that run several schema versions (species) side by side in the cluster: part of
+ * `AgentMethods`.
+ */
 
-/** A service that has called a species. */
+/** A service that has called one schema version (species) of another service. */
 export interface SpeciesCaller {
   /** The calling service; "cell" for commands and scripts. */
   service: string;
   lastCallAt: Date;
 }
 
-/** One species of a kept service, and its use in the whole cluster. */
+/** One schema version (species) of a service, with its instances and callers in the whole cluster. */
 export interface SpeciesUse {
   species: string;
   release: number;
@@ -20,13 +23,17 @@ export interface SpeciesUse {
   watchedSince: Date | null;
 }
 
-/** The methods of the service `nucleus` that are about the species of kept services. */
+/** The agent's methods that list and start the schema versions (species) of a service in the cluster. */
 export interface SpeciesApi {
-  /** The species of a kept service, newest first. Callers are known only of a service with several. Throws NOT_FOUND. */
+  /**
+   * Lists the schema versions (species) that the cluster runs of a service, newest first. Callers are tracked only if
+   * there are several. Throws NOT_FOUND.
+   */
   speciesUse(service: string): Promise<SpeciesUse[]>; // @remote @idempotent
   /**
-   * Resolves when an instance of this species answers, here or on another node; one that sleeps is woken. False for a
-   * species that the cluster does not keep. Throws UNAVAILABLE while no instance can be had.
+   * Resolves when an instance with the schema fingerprint `species` answers on any node, and starts one if it is scaled
+   * to zero. Returns false if the cluster does not maintain that version. Throws UNAVAILABLE while no instance is
+   * available.
    */
   activateSpecies(service: string, species: string): Promise<boolean>; // @process @idempotent
 }

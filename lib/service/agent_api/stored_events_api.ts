@@ -28,7 +28,7 @@ export interface DeadLetterPage {
   problem: string | null;
 }
 
-/** Some retried letters of one node. */
+/** One batch of dead letters that a node has queued for delivery again. */
 export interface RetriedPage {
   /** SERVICE.METHOD, once for each letter. */
   retried: string[];

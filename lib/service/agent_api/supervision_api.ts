@@ -211,7 +211,10 @@ export interface AgentApi {
   follow(service: string): AsyncGenerator<Progress, void, void>; // @remote
   /** Returns the downtime that a service's last change caused, in milliseconds; null if there was none. */
   gap(service: string): Promise<number | null>; // @remote @idempotent
-  /** Whether the old instances of a service end before the new ones begin because of a port that only one process can have. */
+  /**
+   * Whether a deploy must stop the service's old instances before it starts new ones, because they use a port that only
+   * one process can bind.
+   */
   endsForPort(service: string): Promise<boolean>; // @remote @idempotent
   /** Returns a warning about the ports that a service had before its last change; null if they are open as before. */
   portNews(service: string): Promise<string | null>; // @remote @idempotent
@@ -221,8 +224,9 @@ export interface AgentApi {
   /** Starts an instance if none runs, and resolves when one answers calls. Throws NOT_FOUND with similar names. */
   activate(service: string): Promise<{ instances: number }>; // @remote @process @idempotent
   /**
-   * The path of a Unix socket that leads to an instance of a service, on whatever node; one that sleeps is woken. Instances of
-   * `species` are preferred. The path is good for one connection that is made now. Throws NOT_FOUND with near names.
+   * Returns the path of a Unix socket that forwards to an instance of a service on any node, and starts one if needed.
+   * Instances with the schema fingerprint `species` are preferred. The path is valid for one immediate connection.
+   * Throws NOT_FOUND with similar names.
    */
   reach(service: string, species?: string): Promise<string>; // @process @idempotent
 
@@ -230,7 +234,7 @@ export interface AgentApi {
   takeName(registration: Registration): Promise<number>; // @process @idempotent
   /** Registers a worker that has begun to serve. */
   register(registration: Registration): Promise<RegistrationAnswer>; // @process @idempotent
-  /** Resolves when a held worker may run its service's code. */
+  /** Resolves when a worker that was started early, with `DELAYED_START_VARIABLE`, may run its service's code. */
   awaitTurn(registration: Registration): Promise<void>; // @process @idempotent
   /** Receives a worker's heartbeat. Throws NOT_FOUND for an unknown instance, which must then register again. */
   heartbeat(heartbeat: Heartbeat): Promise<void>; // @process @idempotent

@@ -2,8 +2,8 @@ import { outsideCalls } from "../../rpc/mod.ts";
 import { type AgentClient, connectToAgent } from "./connect_to_agent.ts";
 
 /**
- * A role without state, whose service asks its node's agent. The connection is made at the first use: the role may start before
- * the agent answers, or inside it.
+ * A stateless built-in service whose methods call this node's agent. It connects on first use, because it may start
+ * before the agent answers, or inside the agent's process.
  */
 export class AgentBackedRole {
   #agent: Promise<AgentClient> | undefined;

@@ -52,7 +52,10 @@ export async function askStatus(timeoutMs: number): Promise<NodeStatus> {
   return await agent.status();
 }
 
-/** `timeoutMs` bounds every call of the result, streams included; undefined leaves that to each call. */
+/**
+ * Connects to this node's agent. `timeoutMs` limits every call on the connection, including streams; without it, each
+ * call sets its own limit.
+ */
 async function connectAgent(timeoutMs?: number, signatures: Signatures = "compiled"): Promise<AgentConnection> {
   const connect = () =>
     connectService(NUCLEUS, {
@@ -72,7 +75,10 @@ async function connectAgent(timeoutMs?: number, signatures: Signatures = "compil
   }
 }
 
-/** Repeats a call with an older agent's own signature, if that lacks only properties that the call does not set. */
+/**
+ * Wraps a connection for older agents. If an agent refuses a call only because of new optional properties that the call
+ * does not set, the call is repeated with that agent's own signature.
+ */
 function withOlderSignatures(
   connection: AgentConnection,
   open: (signatures: Signatures) => Promise<AgentConnection>,

@@ -17,7 +17,7 @@ const TRIED_VARIABLE = "CELL_NUCLEUS_TITLE_TRIED";
  */
 export function setProcessTitle(command: readonly string[]): void {
   const isTried = process.env[TRIED_VARIABLE] !== undefined;
-  // Another agent that this process starts shall try, too.
+  // Remove the marker, so that an agent started by this process still sets its own title.
   delete process.env[TRIED_VARIABLE];
   if (process.argv0 === PROCESS_TITLE || isTried) return;
   const env: NodeJS.ProcessEnv = { ...QUIET_ALLOCATOR, ...process.env, CELL_HOME: home(), [TRIED_VARIABLE]: "1" };

@@ -10,8 +10,8 @@ const POLL_MS = 20 * MS;
 const AGENT_COMMANDS: ReadonlySet<string> = new Set([NUCLEUS, "worker"]);
 
 /**
- * Waits for an agent of this home that was started a moment ago, as by `cell nucleus &`, and has yet to take its name. False
- * at once when none is on its way.
+ * Waits for an agent that was just started in this `$CELL_HOME`, as by `cell nucleus &`, to take its name lock. Returns
+ * false at once if no agent is starting.
  */
 export async function waitForStartingAgent(): Promise<boolean> {
   const startedAt = performance.now();
@@ -29,7 +29,8 @@ function isAgent(pid: number): boolean {
   if (program === undefined) return isHiddenAgent(pid);
   if (pid === process.pid || program !== programOf(process.pid)) return false;
   const command = commandOf(pid);
-  // The kernel shows no arguments while a program is being executed, and an agent executes itself for its title.
+  // An empty command line may be the agent's: the kernel shows none during `exec`, and the agent re-executes itself to
+  // set its title.
   if (command.length === 0) return true;
   // When Cell runs from source, the subcommand follows Bun and the script.
   if (!command.slice(1, 3).some((word) => AGENT_COMMANDS.has(word))) return false;
@@ -38,8 +39,8 @@ function isAgent(pid: number): boolean {
 }
 
 /**
- * Whether a process is a young agent of this user. With a capability, as under systemd, the kernel hides its program
- * and home.
+ * Whether a process whose executable cannot be read is a recently started agent of this user. The kernel hides the
+ * executable and environment of a process with a capability, as under systemd.
  */
 function isHiddenAgent(pid: number): boolean {
   if (orElse(() => statSync(`/proc/${pid}`).uid, undefined) !== effectiveUserId()) return false;

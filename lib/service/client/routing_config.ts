@@ -3,7 +3,7 @@ import { nodeFile, readNodeWeight } from "../../host/home/mod.ts";
 import { type Canary, type InstanceAdvice, type RoutingOptions, usableRouting } from "../../rpc/routing/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 
-/** An instance reads its node's weight again after this time. */
+/** How long an instance caches its node's load-balancing weight from node.toml. */
 const WEIGHT_KEPT_MS = 2 * SECOND;
 
 /** The `[cell.routing]` settings of a service's cell.toml. */

@@ -1,6 +1,7 @@
 /**
- * A stage's view of the store: its clients put a prefix before each key, and take it off the answers. The store's members do the
- * same for clients that do not. The members cannot replace this file, because they do not know the stage of a `cell` command.
+ * Gives each stage (a separate deployment of an application) its own key space in the store. Clients add a prefix to
+ * each key, and remove it from replies. The store's servers do the same for clients that do not, but they cannot know
+ * the stage of a `cell` command, so clients still need this.
  */
 import { stageKeyPrefix } from "../../base/mod.ts";
 import { type RemoteCallOptions, ServiceClient } from "../../rpc/routing/mod.ts";
@@ -15,7 +16,7 @@ const KEYED_METHODS = ["write", "read", "delete", "range", "txn", "watch", "queu
 export function stagedStoreArguments(method: string, args: readonly unknown[], stage: string): readonly unknown[] {
   if (!KEYED_METHODS.includes(method)) return args;
   const prefix = stageKeyPrefix(stage);
-  // "0" is the character after "/".
+  // End an open range just after the stage's keys. The prefix ends in "/", and "0" is the next character.
   return mapKeys(args, (key) => prefix + key, { from: prefix, to: `${prefix.slice(0, -1)}0` }) as unknown[];
 }
 
@@ -25,7 +26,9 @@ export function plainStoreAnswer(answer: unknown, stage: string): unknown {
   return mapKeys(answer, (key) => key.startsWith(prefix) ? key.slice(prefix.length) : key);
 }
 
-/** The class of the clients of `service` in a stage, or in production. */
+/**
+ * Returns the client class for `service`. For the store in a stage, it is a subclass that prefixes keys with the stage.
+ */
 export function clientClassOf(service: string, stage: string | undefined): typeof ServiceClient {
   return service === STORE && stage !== undefined ? stagedStoreClient(stage) : ServiceClient;
 }
@@ -45,7 +48,8 @@ function stagedStoreClient(stage: string): typeof ServiceClient {
       args: readonly unknown[],
       options?: RemoteCallOptions,
     ): AsyncGenerator<unknown, void, void> {
-      // A generator around the stream could not be ended while it waits for a change.
+      // Patch `next` instead of wrapping the stream in a generator, which could not be ended while it waits for an
+      // item.
       const stream = super.stream(method, stagedStoreArguments(method, args, stage), options);
       const next = stream.next.bind(stream);
       stream.next = async () => {
@@ -57,7 +61,10 @@ function stagedStoreClient(stage: string): typeof ServiceClient {
   };
 }
 
-/** A copy with each key changed. A range with one open end gets that end of `bounds`. */
+/**
+ * Returns a copy of a store request or reply with `change` applied to each key. A range with one open end gets that end
+ * from `bounds`.
+ */
 function mapKeys(value: unknown, change: (key: string) => string, bounds?: { from: string; to: string }): unknown {
   if (typeof value === "string") return change(value);
   if (Array.isArray(value)) return value.map((item) => mapKeys(item, change, bounds));

@@ -7,19 +7,22 @@ import { activateOn, callAgent } from "./start_on_demand.ts";
 import { type MachineAccess, MachineDirectory } from "./local_directory.ts";
 
 /**
- * The instances of one service for a runtime that has Unix sockets only: those of this machine, else one of another node
- * behind the socket that the agent's `reach` names.
+ * Finds a service's instances for a runtime that has only Unix sockets. It prefers this machine's instances. Otherwise
+ * it asks the agent for a bridge: a local socket that forwards to another node.
  */
 export class BridgedDirectory implements Directory {
   readonly #local: MachineDirectory;
   /** The bridged endpoint, once the service was found on another node. */
   #elsewhere: Endpoint[] = [];
-  /** The caller's own species, once it was found on other nodes only. */
+  /**
+   * The endpoint for the schema version that the caller was compiled against, if that version runs only on other nodes.
+   */
   #woken: Endpoint | undefined;
 
   /**
-   * `species` is the species that the caller was compiled against. A caller that `staysLocal` keeps calling the instances of this
-   * machine during a canary, because it has asked for a transport that a bridge lacks.
+   * `species` is the schema fingerprint that the caller was compiled against. With `staysLocal`, the caller keeps
+   * calling this machine's instances during a canary, because its chosen transport cannot go through the agent's
+   * forwarding socket.
    */
   constructor(
     private readonly access: MachineAccess,
@@ -64,7 +67,10 @@ export class BridgedDirectory implements Directory {
     return [this.#woken = this.#bridged(service, noAgent(service), species)];
   }
 
-  /** Replaces the instances of a canary and of the release before with a bridge, which gives the canary its share. */
+  /**
+   * During a canary, replaces the endpoints of the canary and of the previous release with the agent's forwarding
+   * socket, so that the agent can give the canary its share of the traffic.
+   */
   #duringCanary(service: string, endpoints: readonly Endpoint[]): Endpoint[] {
     const canary = this.staysLocal ? undefined : this.keptSpecies(service)?.canary;
     if (canary === undefined || !this.#isInCluster()) return [...endpoints];

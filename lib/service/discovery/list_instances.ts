@@ -14,7 +14,7 @@ export interface Instance extends NameOwner {
 
 /** The options of `listInstances`. */
 export interface ListOptions {
-  /** "totals" asks for the bucket counts, too. @default without them */
+  /** "totals" also fetches each instance's latency histograms. @default without them */
   readonly detail?: "totals" | undefined;
   /** The timeout for each instance's answer. @default 2_000 */
   readonly withinMs?: number;

@@ -59,7 +59,7 @@ export class MachineDirectory implements Directory {
   readonly #listed = new FolderScanCache<readonly Endpoint[]>();
   readonly #endpointOf = (owner: NameOwner): Endpoint => endpointOf(this.access, owner);
 
-  /** Without `activate` nothing is ever started. */
+  /** `activate` starts a service that is not running. Without it, only running instances are found. */
   constructor(
     private readonly access: MachineAccess,
     private readonly activate: Activate = () => Promise.resolve(false),
@@ -103,7 +103,10 @@ export class MachineDirectory implements Directory {
     return readKeptSpecies(this.access.home(), service);
   }
 
-  /** Wakes a species and returns its local instances. They may be none, if the agent woke it on another node. */
+  /**
+   * Asks the agent to start the service's version with the schema fingerprint `species`, and returns its local
+   * instances. There are none if the agent started it on another node.
+   */
   async wake(service: string, species: string): Promise<Endpoint[]> {
     await this.activate(service, species);
     return this.ready(service).filter((endpoint) => endpoint.species === species);

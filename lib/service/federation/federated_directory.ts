@@ -5,10 +5,10 @@ import type { NetworkDialer } from "../network/mod.ts";
 import type { ForeignName } from "./foreign_name.ts";
 import { parseRecord, type ServiceRecord } from "./service_record.ts";
 
-/** The service that records are written and read through. */
+/** The built-in service through which the records of public services are written to and read from the DHT. */
 export const DHT_SERVICE = "dht";
 
-/** How often an active client reads the record again. */
+/** How often an active client fetches the instance list of another cluster's service from the DHT. */
 const FRESH_MS = 15 * SECOND;
 /** The minimum interval between reads by a client that reaches no instance. DHT nodes rate-limit each address. */
 const RETRY_MS = 1 * SECOND;

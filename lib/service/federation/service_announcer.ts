@@ -3,9 +3,15 @@ import type { Directory, Endpoint } from "../../rpc/routing/mod.ts";
 import { createClient, outsideCalls, type RpcClient } from "../../rpc/mod.ts";
 import { DHT_SERVICE } from "./federated_directory.ts";
 
-/** How often a public instance looks for `dht` roles that do not know of it. */
+/**
+ * How often an instance that is published to other clusters looks for `dht` instances to which it has not announced
+ * itself.
+ */
 const POLL_MS = 1 * SECOND;
-/** The maximum number of `dht` roles to announce to. Each relays for the service, and one writes its record. */
+/**
+ * The maximum number of this cluster's `dht` instances to which a public service announces itself. Each relays
+ * connections for the service, and one writes its DHT record.
+ */
 const ROLES_MAX = 64;
 
 /** Tells every `dht` role of the cluster that this instance is public, for as long as it is open. */
@@ -15,7 +21,10 @@ export class ServiceAnnouncer {
   readonly #timer = setInterval(() => void this.#poll(), POLL_MS).unref();
   #isClosed = false;
 
-  /** `clusters` are the keys in the access list. It closes `roles` when it is closed. */
+  /**
+   * `roles` finds the cluster's `dht` instances, and is closed with the announcer. `clusters` are the keys of the
+   * clusters that the service's access list admits.
+   */
   constructor(
     private readonly roles: Directory,
     private readonly service: string,

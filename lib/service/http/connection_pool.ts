@@ -120,7 +120,8 @@ export class ConnectionPool {
     const waiter = this.#nextWaiter();
     if (outcome instanceof Connection) {
       this.#unanswered++;
-      // A server with one thread would wait for a request on an unused connection, and serve nobody else.
+      // Close a new connection that no request needs. A single-threaded server would wait for a request on it, and
+      // serve no other client.
       if (waiter === undefined) outcome.close();
       else waiter.onConnection(outcome);
     } else waiter?.onRefused(outcome);

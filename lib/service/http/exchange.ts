@@ -48,7 +48,8 @@ export class Exchange implements ConnectionWaiter, ConnectionUser {
     const isChunked = !isWhole && headerOf(headers, "content-length") === undefined;
     this.#connection = connection;
     connection.user = this;
-    // The program may have closed a kept connection while the request was on its way.
+    // Allow a retry of GET and HEAD on a reused connection, which the program may close while the request is in
+    // transit.
     this.#mayRepeat = connection.isAnswered && isWhole && (method === "GET" || method === "HEAD");
     if (connection.isClosed) return this.onClose(undefined);
     let text = `${method} ${target} HTTP/1.1\r\n`;

@@ -15,7 +15,7 @@ const ADDRESS = Symbol("address");
 
 type AddressedRequest = Request & { [ADDRESS]?: string };
 
-/** The source for a default export with `fetch`, which it calls in this process. */
+/** Answers HTTP requests by calling the `fetch` of a module's default export in this process. */
 export class FetchSource implements Source {
   #private: PrivateServer | undefined;
   readonly #hasRoutes: boolean;

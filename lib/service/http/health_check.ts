@@ -3,7 +3,10 @@ import type { HttpSettings } from "../proxy_protocol/mod.ts";
 import { NO_BYTES, Reply } from "./reply.ts";
 import type { Source } from "./request.ts";
 
-/** The body is read for this long, because many servers log an error when a client leaves before its end. */
+/**
+ * How long a health check keeps reading the response body, because many servers log an error if a client disconnects
+ * early.
+ */
 const BODY_WAIT_MS = 1 * SECOND;
 
 /** Asks a source for the health path. Resolves to the reason why the check fails, or to undefined. */
@@ -14,7 +17,8 @@ export async function checkHealth(
 ): Promise<string | undefined> {
   const target = Buffer.from(health ?? path).toString("latin1").replace(/[^!-~]/g, escape);
   const host = hosts[0]?.replace("*", "www") ?? "localhost";
-  // A program that forces HTTPS would otherwise answer with a redirect, which passes whatever state the program is in.
+  // Claim HTTPS. A program that forces HTTPS would otherwise redirect, and a redirect passes the check even if the
+  // program is broken.
   const headers = ["host", host, "x-forwarded-proto", "https"];
   const reply = new Reply();
   const { promise, resolve } = Promise.withResolvers<void>();

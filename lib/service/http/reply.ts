@@ -10,7 +10,10 @@ export const NO_BYTES: Uint8Array = new Uint8Array(0);
 
 const SERVER_ERROR = new CellError("UNKNOWN", "the response has a status of 500 or more");
 
-/** The result stream of a proxy method. A source writes the response to it, and the server of calls reads it. */
+/**
+ * The stream of parts in which a worker returns an HTTP response to the gateway. A `Source` writes to it, and the RPC
+ * server reads it.
+ */
 export class Reply extends PushedStream<ResponsePart | SocketPart> {
   /** The response's status; undefined until `start`. */
   status: number | undefined = undefined;

@@ -75,7 +75,7 @@ export function checkedHead(head: RequestHead, bodyBytes: number | "none" | unde
   if (typeof bodyBytes === "number" && Number(length ?? bodyBytes) !== bodyBytes) {
     throw badRequest("its content-length", length!);
   }
-  // The gateway's server drops the body of a GET, and leaves its length.
+  // Remove a GET's Content-Length: the gateway's HTTP server drops the body but keeps the header.
   const dropsLength = bodyBytes === "none" && Number(length) > 0;
   // Some servers answer 411 to a POST without a length, also if it has no body.
   const addsLength = typeof bodyBytes === "number" && length === undefined &&
@@ -104,7 +104,7 @@ export async function* checkedBody(
     if (left === 0) last = bytes;
     else yield bytes;
   }
-  // The end of a call also ends its stream parameter, complete or not.
+  // The body's stream also ends when the call does, so its end does not prove that the body is complete.
   if (reply.isOver && left > 0) {
     throw new CellError("CANCELLED", "the response has ended before the body of the request");
   }

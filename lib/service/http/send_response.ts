@@ -41,7 +41,7 @@ async function sendAnyBody(request: RequestHead, response: Response, headers: st
     return sendBytes(request, status, headers, bytes, reply);
   }
   copy.body.cancel().catch(() => {});
-  // `fetch` decompresses a body, and leaves the length that it had before.
+  // Omit the length of an encoded body: `fetch` decompresses a body but keeps the compressed Content-Length.
   if (length !== null && !response.headers.has("content-encoding")) headers.push("content-length", length);
   await sendStream(request, status, headers, response.body!, reply);
 }

@@ -17,8 +17,9 @@ export const NO_SOURCE: Source = {
 };
 
 /**
- * Puts static files in front of a source. With `isSpa`, index.html replaces the source's 404 for a browser that asks for a page.
- * Without a program it also answers other clients, except for a missing asset: a browser would take the page for that file.
+ * Serves static files, and passes other requests to `source`. With `isSpa`, index.html replaces the source's 404 for a
+ * browser that asks for a page. If the service has only files, every client gets index.html, except for a missing
+ * script, style, font or image.
  */
 export function withStaticFiles(source: Source, files: StaticFiles, isSpa: boolean): Source {
   return {

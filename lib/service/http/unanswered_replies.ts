@@ -2,7 +2,10 @@ import type { Reply } from "./reply.ts";
 
 const PRUNE_AT_MIN = 64;
 
-/** The replies that have no head yet. Answered ones are dropped in batches, so that a request costs only a `push`. */
+/**
+ * Tracks the HTTP requests whose response has not started. Answered ones are removed in batches, so that a request
+ * costs only a `push`.
+ */
 export class UnansweredReplies {
   #replies: Reply[] = [];
   #pruneAt = PRUNE_AT_MIN;

@@ -93,7 +93,8 @@ function increaseOf(
 function minus(now: Durations, before: Durations | undefined): Durations {
   if (before === undefined) return now;
   const rest: Durations = { upperMicros: [], counts: [], sumMicros: Math.max(0, now.sumMicros - before.sumMicros) };
-  // Both lists ascend, and a bucket never empties.
+  // One merge pass is enough: both bucket lists are sorted, and every bucket of the earlier reading is still in the
+  // later one.
   for (let bucket = 0, earlier = 0; bucket < now.counts.length; bucket++) {
     const upper = now.upperMicros[bucket]!;
     const count = now.counts[bucket]! - (before.upperMicros[earlier] === upper ? before.counts[earlier++]! : 0);

@@ -6,7 +6,7 @@ import type { ServiceProcess } from "./service_processes.ts";
 
 /** The window over which `cell top` and the dashboard average. One second would flicker at low call rates. */
 export const RECENT_MS = 5 * SECOND;
-/** Work is remembered for this long. */
+/** How long the increases of processes' counters are kept for computing recent rates. */
 export const RECENT_MS_MAX = 30 * SECOND;
 
 /** A counter increase within a time window. */
@@ -51,12 +51,12 @@ export class RecentActivity {
     return increases;
   }
 
-  /** The work of about the last `spanMs`: at least that of the last interval. */
+  /** Returns the counter increases of about the last `spanMs`, and at least those between the last two readings. */
   last(spanMs: number = RECENT_MS): Work[] {
     return this.#within(spanMs, () => true);
   }
 
-  /** The work of the last `RECENT_MS_MAX`, of only the instances that had errors in it. */
+  /** Returns the counter increases of the last `RECENT_MS_MAX`, only for the instances that had errors in that time. */
   lastOfFailing(): Work[] {
     const failing = new Set<string>();
     for (const { increases } of this.#intervals) {

@@ -92,7 +92,7 @@ function describe(
   const pid = live?.pid ?? known?.pid ?? null;
   const { memoryBytes, cpuMs } = pid === null ? {} as Partial<Usage> : usage(pid);
   const uptimeMs = stats?.uptimeMs ?? known?.uptimeMs ?? null;
-  // The average of a longer life says nothing of the present.
+  // Use the lifetime average as the current rate only for a process that has just started.
   const isYoung = stats !== undefined && stats.uptimeMs <= RECENT_MS;
   const lifeSeconds = isYoung ? Math.max(stats.uptimeMs, 1) / SECOND : undefined;
   const state = known?.state ?? stateOf(stats);

@@ -27,8 +27,8 @@ export function compilePlugin(tsconfigText: string, changesClasses: boolean): Bu
 }
 
 /**
- * Returns a bundler plugin that applies `withLooseMetadata`. It adds the changed files to `rewritten`, since a bundle's
- * stack traces would have wrong lines for them.
+ * Returns a bundler plugin that lets decorator metadata name imports that are only types (see `withLooseMetadata`). It
+ * adds the changed files to `rewritten`, since a bundle's stack traces would have wrong lines for them.
  */
 export function looseMetadataPlugin(tsconfigText: string, rewritten: Set<string>, refusesMacros: boolean): BunPlugin {
   return {

@@ -1,5 +1,6 @@
 /**
- * Names that never get a fallback, because the language or the runtime treats an object with such a function specially.
+ * The names for which a "cell:NAME" module never invents a remote function, because JavaScript or the runtime treats an
+ * object with such a property specially.
  */
 const HOOKS: ReadonlySet<string> = new Set(["then", "toJSON", "toString", "valueOf", "default", "__esModule"]);
 
@@ -7,11 +8,11 @@ const HOOKS: ReadonlySet<string> = new Set(["then", "toJSON", "toString", "value
 const fallbacks = new Map<string, (name: string) => unknown>();
 
 /**
- * Has the namespace of a module answer every name: `fallback` gives the value of those that it does not export. The
- * exports of a module are fixed when it is loaded, and the methods of a service that is away may not all be known then.
+ * Makes a module's namespace object return `fallback(name)` for every name that it does not export. A module's exports
+ * are fixed when it is loaded, but the methods of a service that is not running may be unknown then.
  *
- * A module cannot be a proxy. But in this runtime all namespaces share a prototype, so a proxy behind that one sees every
- * name that a namespace lacks. It answers only for the modules that were opened.
+ * A module cannot be a proxy. But in this runtime all namespaces share a prototype, so a proxy behind that prototype
+ * sees every name that a namespace lacks. It answers only for the modules passed to this function.
  */
 export function openNamespace(specifier: string, fallback: (name: string) => unknown): void {
   if (fallbacks.size === 0) interceptMissingExports();

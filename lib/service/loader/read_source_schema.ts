@@ -71,7 +71,10 @@ async function readOptions(file: string, name: string, imports: ScannedImports) 
   return { name, cacheDirectory: cacheDirectory(), remoteDeclarations: (service: string) => declarations.get(service) };
 }
 
-/** The declarations of the services that a file imports: as they were recorded, else as they run now. */
+/**
+ * Returns the type declarations of the services that a file imports, from the schemas saved in `.cell/types`, or else
+ * from the running services.
+ */
 async function remoteDeclarations(
   file: string,
   ownName: string,

@@ -11,7 +11,10 @@ import { compilePlugin } from "./compile_plugin.ts";
 const DESCRIPTOR = 113;
 /** The open-file limit that the error message recommends. It is enough for `DESCRIPTOR` and for a typical service. */
 const LIMIT_ADVISED = 256;
-/** The maximum wait for a new thread to read the file. That takes milliseconds, unless the thread fails to start. */
+/**
+ * The maximum wait for a new thread to read `RUNTIME_TSCONFIG`. That takes milliseconds, unless the thread fails to
+ * start.
+ */
 const THREAD_READ_MS_MAX = 5 * SECOND;
 const THREAD_POLL_MS = 1 * MS;
 

@@ -14,7 +14,7 @@ export interface PackageImports {
   readonly names: ReadonlyMap<string, readonly string[]>;
   /** The services of an `export *`. */
   readonly reexported: ReadonlySet<string>;
-  /** The services that are loaded with `require`, which cannot wait for an answer. */
+  /** The services that are loaded with `require`. It is synchronous, and so cannot wait for a service's schema. */
   readonly required: ReadonlySet<string>;
 }
 

@@ -24,7 +24,10 @@ export interface ModulesOptions {
    * The file that is run, whose project is searched for recorded schemas. Absent for a package, which brings its own.
    */
   source?: string;
-  /** Schemas that need not be asked for, by service: that of the file itself, which does not serve yet, and recorded ones. */
+  /**
+   * The schemas that need not be fetched, by service: that of the file itself, which is not serving yet, and those
+   * saved with the code.
+   */
   schemas?: ReadonlyMap<string, Schema>;
   /**
    * The names that the code imports from each service. They are enough to create its functions while it is not running.
@@ -32,7 +35,10 @@ export interface ModulesOptions {
   importedNames?: { readonly [service: string]: readonly string[] };
   /** The folder of the package that is run. Its code is searched for the imports that `importedNames` lacks. */
   packageFolder?: string;
-  /** The names that the package has to export. They may come through an `export *` of a service that is away. */
+  /**
+   * The names that the package must export. Some may come from an `export *` of a service that is not running, and so
+   * cannot list its methods.
+   */
   exportedNames?: readonly string[];
   /** Maps each service name that installed code imports to that service's name on this node. */
   aliases?: { readonly [imported: string]: string } | undefined;
@@ -97,8 +103,9 @@ function moduleOf(service: string, known: KnownMethods): OnLoadResult {
 }
 
 /**
- * The methods of a service without a recorded schema: those of its running instance, else `names`. The loader wakes a sleeping
- * service only if it has no names. A package starts even without any methods; a file under `cell run` then fails with NOT_FOUND.
+ * Returns the methods of an imported service that has no saved schema: those of its running instance, or else the
+ * imported `names`. An idle service is started only if `names` is empty. If no methods are found, a deployed package
+ * still starts, but a file under `cell run` fails with NOT_FOUND.
  */
 async function askService(service: string, names: readonly string[]): Promise<KnownMethods> {
   const alias = aliasOf(service);
@@ -107,7 +114,8 @@ async function askService(service: string, names: readonly string[]): Promise<Kn
   if (schema !== undefined) return { schema };
   if (names.length > 0) return { names };
   if (packageImports === undefined) throw await unknown(serviceInStage(alias, ownStage()));
-  // A module's own exports hide those of an `export *`, so a name too many does no harm.
+  // Assume that a re-exported service has all of the package's exported names. Extra ones do no harm, because a
+  // module's own exports hide those of an `export *`.
   return { names: packageImports.reexported.has(service) ? current!.exportedNames ?? [] : [] };
 }
 

@@ -56,7 +56,11 @@ export function passModulesToThreads(preload: string, files: Iterable<string> | 
   }
 }
 
-/** The new thread's part of `passModulesToThreads`. If it returns a `DataOwner`, the thread needs an output gate. */
+/**
+ * Installs "cell", "cell:NAME" and the compiler options in a new thread; see `passModulesToThreads`. Returns a
+ * `DataOwner` if the service has replicated data. The thread must then hold back its output until its writes are
+ * replicated.
+ */
 export function initializeThread(sdk: object, preload: string): DataOwner | undefined {
   const settings = process.getBuiltinModule("node:worker_threads").getEnvironmentData(SETTINGS_KEY) as ThreadSettings;
   setOwnService(settings.service, settings.instance);

@@ -83,7 +83,8 @@ export class ClusterDirectory implements Directory {
     if (known.length > 0) return known;
     if (isInsisting) throw offlineError(service, state);
     return await local.find(service, reach).catch((thrown: unknown) => {
-      // An agent that was starting has answered for this node only.
+      // Ask the cluster if the agent has come online meanwhile. While it was starting, its NOT_FOUND covered only this
+      // node.
       if (toCellError(thrown).code !== "NOT_FOUND" || agent.state() !== "online") throw thrown;
       return this.#ask(service, here);
     });
@@ -211,7 +212,8 @@ export class ClusterDirectory implements Directory {
         },
       });
     }
-    // Without an answer a listing has this machine's instances; the next one asks again, and `find` reports the error.
+    // Ignore an error here. The listing then has only local instances; the next listing asks the agent again, and
+    // `find` reports the error.
     if (this.#self === undefined) await answerOrError(this.#whoIsSelf());
     if (this.#known === undefined) await answerWithin(this.#firstUpdate.promise, FIRST_UPDATE_MS_MAX);
   }
@@ -220,7 +222,8 @@ export class ClusterDirectory implements Directory {
     const { agent } = this.options;
     const [names, members] = await Promise.all([answerOrError(agent.services()), answerOrError(agent.members())]);
     if (members instanceof CellError && ABSENT.has(members.code)) return unasked(here, members);
-    // The lookup has had its answer. An agent that refuses these lists only costs the hints.
+    // The service is already known to be missing. If the agent refuses these lists, the error only lacks its
+    // suggestions.
     const services = names instanceof CellError ? [] : names;
     const others = members instanceof CellError ? [] : members.filter(({ isSelf }) => !isSelf);
     const silent = others.filter(({ state }) => SILENT.has(state)).map(({ name }) => name);

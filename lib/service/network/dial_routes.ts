@@ -7,7 +7,8 @@ export type Route = DialCandidate;
 /** How long the transport that worked for a node is tried first. Then the preferred ones are tried again. */
 export const REMEMBERED_MS = 10 * MINUTE;
 /**
- * Like `REMEMBERED_MS`, for a relay. It is shorter, because a relay may win only because a machine was briefly busy.
+ * How long a relay that reached a node is tried first. It is shorter than `REMEMBERED_MS`, because a relay may beat the
+ * direct routes only because a machine was briefly busy.
  */
 export const RELAY_REMEMBERED_MS = 1 * MINUTE;
 /** The maximum number of nodes remembered. Beyond it the cache is cleared. */

@@ -7,7 +7,7 @@ import type { ProcessCredentials } from "./process_credentials.ts";
 import { OFFLINE_POLL_MS, ReconnectingStream } from "./reconnecting_stream.ts";
 import type { NetworkListener } from "./transports.ts";
 
-/** The first wait while the agent is starting; each further one is twice as long, up to `POLL_MS`. */
+/** The first delay between checks of whether a starting agent has its network on. It doubles up to `POLL_MS`. */
 export const POLL_FIRST_MS = 250 * MS;
 /** The interval for checking whether an agent with a network runs, and for retrying a failed listen. */
 export const POLL_MS = 5 * SECOND;

@@ -112,7 +112,7 @@ export class LocalAgent implements NodeAgent {
 
   async #ask<T>(method: keyof Questions, args: unknown[], timeoutMs = ANSWER_MS_MAX): Promise<T> {
     const client = await this.#connected();
-    // Several callers may share this request, so it must not belong to any of their calls.
+    // Several RPC handlers may share this request, so it must not inherit the deadline or cancellation of any of them.
     return await outsideCalls(() => client.call(method, args, { timeoutMs })) as T;
   }
 

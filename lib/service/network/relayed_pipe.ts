@@ -16,13 +16,16 @@ export interface RelayedPipe {
   /** Keeps the process alive, which the pipe by itself does not. */
   ref(): void;
   unref(): void;
-  /** See `Link.stopping`: the agent leaves its cluster, or its program is replaced. */
+  /**
+   * Resolves when the relaying agent is about to stop, because it leaves its cluster or its binary is replaced. See
+   * `Link.stopping`.
+   */
   readonly stopping: Promise<CellError>;
 }
 
 /**
- * Has the agent at the other end of `relayLink` connect to one of its instances, or to one of the node with the id `onward`.
- * The link ends with the pipe.
+ * Opens a byte pipe to `instance` through the agent at the other end of `relayLink`. The instance is on that agent's
+ * node, or on the node with the id `onward`. The link closes with the pipe.
  */
 export function relayedPipe(relayLink: Link, node: string, instance: string, onward?: string): RelayedPipe {
   const ref = relayLink.ref.bind(relayLink);

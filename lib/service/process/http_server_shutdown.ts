@@ -18,7 +18,7 @@ let isFollowing = false;
 export function followClosingServers(): void {
   if (isFollowing) return;
   isFollowing = true;
-  // Loaded now: a service without such a server does not need it.
+  // Load `node:http` only now, so that a service without such a server does not pay for it while it runs.
   const { prototype } = process.getBuiltinModule("node:http").Server;
   const close = prototype.close;
   prototype.close = function (this: Server, onClosed?: (error?: Error) => void): Server {

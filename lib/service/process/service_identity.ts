@@ -31,7 +31,10 @@ export function dataOwner(): DataOwner | undefined {
   return owner;
 }
 
-/** Marks this process as a data owner. Threads that are started from now on get an output gate. */
+/**
+ * Marks this process as the writer of a service's replicated data. Threads started from now on hold back their output
+ * until their writes are replicated.
+ */
 export function setDataOwner(value: DataOwner): void {
   owner = value;
 }

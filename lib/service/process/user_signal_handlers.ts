@@ -5,9 +5,9 @@ import { thrownText } from "../errors/mod.ts";
 /** Signals that ask a process to end. */
 const ENDING: ReadonlySet<unknown> = new Set(["SIGTERM", "SIGINT"]);
 /**
- * The minimum time that handlers get after the last call. It also limits work that a handler started without returning
- * a promise. It is short, because such work is usually a forgotten server or timer, and a successor may be waiting for
- * the port.
+ * The minimum time that the user's SIGTERM and SIGINT handlers get after the service's last call has ended. It also
+ * limits work that a handler started without returning a promise. It is short, because such work is usually a forgotten
+ * server or timer, and a new instance may be waiting for the port.
  */
 const HANDLER_MS_MIN = 1 * SECOND;
 const ADVICE = "A handler that needs time returns a promise, or calls process.exit() when it is done.";

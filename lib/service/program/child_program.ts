@@ -26,7 +26,10 @@ export interface ChildOptions {
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** The foreign program. It leads a session, so that its process group can get a signal that this process does not get. */
+/**
+ * The child process that runs a service's `command`. It has its own session, so that its process group can be signalled
+ * without signalling this process.
+ */
 export class ChildProgram {
   /** Resolves to a description of the program's exit. */
   readonly ended: Promise<string>;

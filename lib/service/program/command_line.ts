@@ -37,7 +37,7 @@ export function findProgram(word: string, folder: string): string {
 
 /** Throws FAILED_PRECONDITION if the file is a script whose interpreter is missing. `folder` has the service's files. */
 export function assertInterpreter(path: string, folder: string): void {
-  // A binary may be executable without being readable.
+  // Ignore a read error, since a binary may be executable without being readable.
   const [, interpreter, argument = ""] = /^#![ \t]*(\/\S+)[ \t]*(\S*)/.exec(orElse(() => headOf(path), "")) ?? [];
   if (interpreter === undefined) return;
   const needed = basename(interpreter) === "env" && /^\w[\w.-]*$/.test(argument) ? argument : interpreter;

@@ -9,8 +9,8 @@ const LOCK_FILE = `.running${HERE_SUFFIX}`;
 const POLL_MS = 50 * MS;
 
 /**
- * Waits until this process is the only one that runs a database in `folder`, and stays so until it ends. The previous worker
- * releases the service's name when it starts to drain, so a new agent or a second `cell run` cannot see its database. Throws
+ * Waits for an exclusive lock on a database's data folder, and holds it until this process exits. The service's name
+ * lock is not enough, because the previous worker releases that while its database still runs. Throws
  * FAILED_PRECONDITION at `untilMs` of `performance.now`.
  */
 export async function lockDataFolder(folder: string, untilMs: number, log: (line: string) => void): Promise<void> {

@@ -9,14 +9,16 @@ const HEALTHY_PAUSE_MS = 5 * SECOND;
 const FAILING_PAUSE_MS = 1 * SECOND;
 /** The number of consecutive failed checks that takes an instance out of load balancing. */
 const FAILURES_UNTIL_OUT = 2;
-/** An instance exits after this long out of load balancing. */
+/** How long an instance may be out of load balancing because of failed health checks before it exits. */
 export const OUT_MS_MAX: number = 20 * SECOND;
 /**
  * How long an unhealthy instance may run before it exits, if its health checks time out while a request is pending.
  * Longer than `OUT_MS_MAX`, because a single-threaded server may only be busy with that request.
  */
 export const BUSY_MS_MAX: number = 5 * MINUTE;
-/** The pause between the checks of a start is a tenth of the time so far, within these bounds. */
+/**
+ * The bounds of the pause between health checks while a program starts. The pause is a tenth of the time waited so far.
+ */
 const START_PAUSE_MS = { min: 5 * MS, max: 250 * MS };
 
 /** Checks until a check passes, `untilMs` of `performance.now` has come, or `signal` aborts. Resolves to the last reason. */
@@ -27,7 +29,8 @@ export async function awaitHealth(
 ): Promise<string | undefined> {
   const startedAtMs = performance.now();
   for (;;) {
-    // A first answer may take long, as when a framework compiles.
+    // Let each check use all the remaining start time, since a first response may be slow, as when a framework
+    // compiles.
     const timeout = AbortSignal.timeout(Math.min(Math.max(1, Math.ceil(untilMs - performance.now())), TIMER_MS_MAX));
     const problem = await check(AbortSignal.any([signal, timeout]));
     if (problem === undefined) return undefined;
@@ -45,7 +48,10 @@ export class HealthState {
   problem: string | undefined;
   #failures = 0;
   #outSinceMs = 0;
-  /** When it was taken out, or was last found busy. */
+  /**
+   * The start of the `OUT_MS_MAX` countdown: when the instance was taken out of load balancing, or was last found busy
+   * with a request.
+   */
   #unexcusedSinceMs = 0;
 
   /** Records the result of a check, and returns the resulting change of state. */

@@ -17,7 +17,10 @@ export class ProgramPort {
     this.#earlier = new Set(socketsOf(tree.pids()[0]!));
   }
 
-  /** Whether a process outside of the tree listens at the port. False if a process of the tree hides its files. */
+  /**
+   * Whether a process other than the service's own listens on the program's port. False if that cannot be determined,
+   * because one of the service's processes hides its open files.
+   */
   isTaken(): boolean {
     const there = tcpListeners().filter(({ host, port }) => port === this.port && REACHED_HOSTS.includes(host));
     const own = new Set(this.tree.pids().flatMap(socketsOf));
@@ -39,7 +42,10 @@ export class ProgramPort {
     return `it listens at ${[...places].join(" and ")}, and not at ${wanted}. Have it read HOST and PORT${advice}`;
   }
 
-  /** The addresses beyond loopback at which the program listens. This process has one of its own, for other nodes. */
+  /**
+   * Returns the non-loopback addresses at which the program listens. Excludes the worker's own listener for calls from
+   * other nodes.
+   */
   exposed(): string[] {
     const ofRoot = new Set(socketsOf(this.tree.pids()[0]!));
     return this.#listeners()

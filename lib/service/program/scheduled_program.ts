@@ -5,9 +5,15 @@ import { oncePerEvent } from "../server/mod.ts";
 import { type ChildOptions, ChildProgram } from "./child_program.ts";
 import { assertInterpreter, findProgram } from "./command_line.ts";
 
-/** A run that has timed out, and any process that a run leaves behind, has this long after its `stop_signal`. */
+/**
+ * The time between `stop_signal` and SIGKILL for a scheduled run that has timed out, and for any process that a run
+ * leaves behind.
+ */
 const STOP_MS_MAX = 5 * SECOND;
-/** The call outlasts `run_timeout` by this time, so that it ends after the program, with an error that names the setting. */
+/**
+ * The margin added to `run_timeout` for the deadline of a scheduled run's call. The program is then stopped first, with
+ * an error that names the setting.
+ */
 const CALL_MARGIN_MS = STOP_MS_MAX + 1 * SECOND;
 
 /** A program that starts anew for each run. */
@@ -31,7 +37,7 @@ export function scheduledProgram(
     const { id, scheduledAt } = currentCall()?.event ?? {};
     const env = { CELL_EVENT_ID: id ?? "", CELL_SCHEDULED_AT: new Date(scheduledAt ?? Date.now()).toISOString() };
     const child = current = new ChildProgram({ ...options, env });
-    // The call's signal is not heeded, because a restart of the agent aborts it.
+    // Ignore the call's abort signal, so that a restart of the agent does not interrupt the run.
     const how = await answerWithin(child.ended, timeoutMs);
     const name = id === undefined ? "the run" : `the run ${id}`;
     if (child.wasAskedToStop) {

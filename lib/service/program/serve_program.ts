@@ -9,7 +9,7 @@ import { type ProgramOptions, type StartedProgram, startProgram } from "./start_
 
 /** After the program has exited, its calls get this long to forward the responses that it has already sent. */
 const ENDED_DRAIN_MS = 1 * SECOND;
-/** The kernel's table of sockets may be long, so it is read at most this often. */
+/** How long the list of a program's non-loopback listeners is cached, since the kernel's socket table may be long. */
 const EXPOSURE_KEPT_MS = 10 * SECOND;
 
 /** A service with a program. */
@@ -76,7 +76,7 @@ class ProgramMonitor implements ProgramHooks {
 
   report(): ProgramReport {
     const nowMs = performance.now();
-    // Nobody outside reaches a port in a network namespace.
+    // Skip the check in a network namespace, whose ports cannot be reached from outside.
     if (nowMs - this.#exposure.atMs >= EXPOSURE_KEPT_MS && process.env[NETWORK_VARIABLE] === undefined) {
       this.#exposure = { addresses: this.started.port?.exposed() ?? [], atMs: nowMs };
     }

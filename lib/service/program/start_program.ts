@@ -47,7 +47,7 @@ export interface ProgramOptions {
   flushOutput(): void;
 }
 
-/** The handlers of the proxy methods, and their health check. */
+/** The RPC handlers that forward HTTP requests or TCP connections to a program, and the program's health check. */
 interface Front {
   readonly handlers: Record<string, Handler>;
   readonly check?: HealthCheck;
@@ -136,7 +136,7 @@ export async function openTunnels(
  * no exports.
  */
 async function untilLoadedOrListening(loaded: Promise<Exports>, port: ProgramPort | undefined): Promise<Exports> {
-  // A later failure is an unhandled rejection, as any other of the entry.
+  // Stop waiting for the module. If it fails later, that is an unhandled rejection like any other in user code.
   const forget = (): Exports => (void loaded.then(() => {}), {});
   if (port === undefined) return await answerWithin(loaded, SLOW_IMPORT_MS, forget);
   for (;;) {
@@ -183,7 +183,7 @@ async function httpFront(
 
 async function tcpProblem(port: number, signal?: AbortSignal): Promise<string | undefined> {
   const { connectToPort } = await import("../tcp/mod.ts");
-  // The greeting of a server is read, because a close with unread bytes is a reset.
+  // Read any greeting that the server sends, because closing with unread bytes would reset the connection.
   return await connectToPort(port, signal).then(
     (socket) => void socket.resume().end().setTimeout(SETTLE_MS, () => socket.destroy()),
     (error) => toCellError(error).message,

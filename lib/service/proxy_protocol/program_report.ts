@@ -13,7 +13,10 @@ export interface ProgramReport {
   readonly exposed: readonly string[];
 }
 
-/** The report in a hello. The service's code can write anything there, so other values are left out. */
+/**
+ * Extracts the program's health report from an instance's `hello` reply. The service's code can write anything there,
+ * so invalid values are dropped.
+ */
 export function programReportIn(hello: { readonly routing?: unknown } | undefined): ProgramReport {
   const { problem, exposed } = Object(Object(hello?.routing).program) as { [name in keyof ProgramReport]: unknown };
   return {

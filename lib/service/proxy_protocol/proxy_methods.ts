@@ -2,7 +2,10 @@ import { CellError, KIB } from "../../base/mod.ts";
 import { finishSchema, type Method, type Schema, type Type } from "../../schema/mod.ts";
 import type { ProgramSettings } from "./types.ts";
 
-/** The names of the proxy methods. `types.ts` has their messages. */
+/**
+ * The names of the internal RPC methods that carry HTTP requests, WebSockets and TCP connections. `types.ts` has their
+ * messages.
+ */
 export const PROXY_METHODS = {
   /** `(head: RequestHead): AsyncIterable<ResponsePart>`, for GET and HEAD. It is idempotent. */
   get: "$cell_get",
@@ -16,7 +19,10 @@ export const PROXY_METHODS = {
   tcp: "$cell_tcp",
 } as const;
 
-/** A body of known length up to this size goes to `request`, and any other to `upload`. */
+/**
+ * The maximum size of a request body of known length that is sent whole, with `PROXY_METHODS.request`. Other bodies are
+ * streamed with `upload`.
+ */
 export const INLINE_BODY_BYTES_MAX: number = 64 * KIB;
 
 const NAMES: ReadonlySet<string> = new Set(Object.values(PROXY_METHODS));
@@ -36,7 +42,7 @@ export function withProxyMethods(schema: Schema, { http, isTcp }: Pick<ProgramSe
   return finishSchema({ ...schema, methods: { ...schema.methods, ...isTcp ? tcpMethods() : httpMethods() } });
 }
 
-/** The typed methods of a schema, under the species that they have alone. */
+/** Returns a schema without the internal methods that carry HTTP and TCP, with its fingerprint recomputed. */
 export function withoutProxyMethods(schema: Schema): Schema {
   const typed = Object.entries(schema.methods).filter(([name]) => !isProxyMethod(name));
   if (typed.length === Object.keys(schema.methods).length) return schema;

@@ -43,7 +43,7 @@ export interface RequestHead {
 /** An HTTP response without its body. */
 export interface ResponseHead {
   readonly status: number;
-  /** As in `RequestHead`. A name may repeat. */
+  /** Alternating lower-case header names and values, as in `RequestHead`. A name may repeat. */
   readonly headers: readonly string[];
 }
 

@@ -32,7 +32,8 @@ export class EventOutbox<Event extends OutgoingEvent = OutgoingEvent> {
     }
     const unsent = { event, ...Promise.withResolvers<Published>() };
     this.#unsent.push(unsent);
-    // A batch has the events of many calls, so it must not end with the call that began it.
+    // Send outside the current call's context. A batch holds the events of many calls, so it must not be cancelled with
+    // one of them.
     if (!this.#isSending) outsideCalls(() => queueMicrotask(() => void this.#sendAll()));
     this.#isSending = true;
     return unsent.promise;
@@ -45,7 +46,7 @@ export class EventOutbox<Event extends OutgoingEvent = OutgoingEvent> {
         const outcomes = await this.send(batch.map(({ event }) => event));
         batch.forEach((unsent, index) => settle(unsent, outcomes[index]!));
       } catch (error) {
-        // Without an agent each further batch would wait just as long.
+        // If the agent is down, fail all queued events now, since each further batch would wait just as long.
         const isAway = error instanceof CellError && ["UNAVAILABLE", "DEADLINE_EXCEEDED"].includes(error.code);
         for (const { reject } of [...batch, ...isAway ? this.#unsent.splice(0) : []]) reject(error);
       }

@@ -27,8 +27,8 @@ import { currentStage } from "../../host/home/mod.ts";
 /** The client options with which a publisher connects to the agent. */
 export const PUBLISHING = { schema: PROCESS_SCHEMA, transport: "uds" } as const;
 /**
- * The cluster's types of an event are asked for at most this often. A handler deployed meanwhile turns an event that
- * does not fit into a dead letter.
+ * How long a publisher caches the types that the cluster's services declare for an event. If a handler is deployed
+ * meanwhile, an event that does not fit it becomes a dead letter.
  */
 const KNOWN_MS = 1 * SECOND;
 
@@ -39,7 +39,10 @@ export function assertEventName(name: unknown): void {
   throw new CellError("INVALID_ARGUMENT", `the name of an event: expected ${EVENT_NAME_RULE}, found ${found}`);
 }
 
-/** The millisecond and 64 random bits, in base 36: ids sort roughly by age, which keeps the database's index compact. */
+/**
+ * Returns a new event id: the time in milliseconds and 64 random bits, in base 36. Ids sort roughly by age, which keeps
+ * the database's index compact.
+ */
 export function newEventId(): string {
   const [random] = crypto.getRandomValues(new BigUint64Array(1));
   return Date.now().toString(36) + random!.toString(36).padStart(13, "0");
@@ -113,7 +116,8 @@ export class EventPublisher {
     for (const [other, { askedAt }] of this.#known) if (now - askedAt >= KNOWN_MS) this.#known.delete(other);
     const event = outsideCalls(() => this.#ask(name, "eventParties", [name]))
       .then((parties) => knownEvent(name, readParties(parties as EventParty[])));
-    // Later events wait for the same answer until it is there, so none overtakes.
+    // The entry does not expire while the request is pending. Later events then wait for the same reply, and so stay in
+    // order.
     const entry = { askedAt: Infinity, event };
     this.#known.set(name, entry);
     event.then(() => entry.askedAt = performance.now(), () => this.#known.delete(name));

@@ -25,7 +25,7 @@ export async function registerEvents(
   const answered = Promise.withResolvers<void>();
   let told = "";
   const registration = new ReconnectingStream<boolean>({
-    // Events need no network.
+    // Treat an agent whose network is off as online, because registering events needs no network.
     agent: { state: () => agent.state() === "offline" ? "online" : agent.state() },
     open: () => new ConnectedStream("offerEvents", [name, instance, JSON.stringify(events)]),
     onItem: () => answered.resolve(),

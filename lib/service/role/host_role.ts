@@ -20,7 +20,10 @@ export interface HostOptions {
   claim?: Claim;
   /** See `RoleHost.env`. @default empty */
   env?: RoleHost["env"];
-  /** See `RoleHost.endPredecessor`. It is called before the start of a role that does not start early. @default none runs */
+  /**
+   * Stops the process that this one replaces. It is called before `Role.start`, unless the role `startsEarly`; see
+   * `RoleHost.endPredecessor`. @default none runs
+   */
   endPredecessor?: RoleHost["endPredecessor"];
 }
 
@@ -139,7 +142,10 @@ class HostedRole implements RunningService {
   }
 }
 
-/** For every method of the schema, the part that answers it. Throws unless exactly one does; see `Role.start`. */
+/**
+ * Returns a handler for each method of the schema, from the object in `parts` that implements it. Throws unless exactly
+ * one does; see `Role.start`.
+ */
 export function roleHandlers({ name, methods }: Schema, parts: readonly object[]): Record<string, Handler> {
   return Object.fromEntries(
     Object.keys(methods).map((method) => {

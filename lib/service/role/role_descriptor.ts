@@ -32,8 +32,8 @@ export interface RoleEntry {
    */
   readonly swap?: "after";
   /**
-   * Whether the role needs its own process even on a small node, because inside the agent it would call as the agent.
-   * @default false
+   * Whether the role needs its own process even on a small node, where roles run inside the agent. There its calls
+   * would have the agent's identity and rights. @default false
    */
   readonly isApart?: boolean;
   /** The idempotent methods, whose calls are retried even if they may have run. @default none */

@@ -11,8 +11,8 @@ export interface RoleHost {
    */
   readonly env: { readonly [name: string]: string | undefined };
   /**
-   * Only for a role that `startsEarly`, while the process that it replaces still runs. Has the agent end that process, and
-   * resolves when it has ended. `start` has to await it.
+   * Asks the agent to stop the process that this one replaces, and resolves when it has exited. Set only for a role
+   * that `startsEarly`, while that process still runs. `start` must await it.
    */
   readonly endPredecessor?: (() => Promise<void>) | undefined;
   log(line: string): void;
@@ -23,9 +23,8 @@ export interface RoleHost {
 /** A built-in service: an object that is started and stopped, and whose methods are served by RPC. */
 export interface Role {
   /**
-   * Whether `start` is called beside the old process in spite of `swap: "after"`; see `RoleHost.endPredecessor`. Then `stop`
-   * may be called before `start` has ended.
-   * @default false
+   * Whether `start` is called while the process being replaced still runs, despite `swap: "after"`. The role then stops
+   * that process with `RoleHost.endPredecessor`. `stop` may be called before `start` has ended. @default false
    */
   readonly startsEarly?: boolean;
   /** Files of the home without which the role cannot go on. @default none */

@@ -24,7 +24,7 @@ export function handlersOf(
   const handlers: Record<string, Handler> = {};
   for (const [name, method] of Object.entries(schema.methods)) {
     const origin = origins[name];
-    // A proxy method is no export.
+    // Skip the internal methods that carry HTTP and TCP, which the module does not export.
     if (origin === undefined) continue;
     const self = origin.member === undefined ? undefined : instance;
     const fn = origin.member === undefined ? exports[origin.export] : self?.[origin.member];

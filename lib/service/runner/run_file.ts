@@ -48,8 +48,8 @@ export interface RunOptions {
    */
   schemaCommand?: readonly string[];
   /**
-   * Updates the declarations of macros, and returns whether they changed. It is called only for a file that may have
-   * tags or cannot be read, so other files do not pay for it.
+   * Regenerates the declarations for `@expand` macros, and returns whether they changed. It is called only for a file
+   * that may have such tags or whose types cannot be read, so other files do not pay for it.
    */
   expand?: (path: string) => Promise<boolean>;
   /**

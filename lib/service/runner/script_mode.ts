@@ -22,7 +22,7 @@ A file without methods is run as a program, but ${basename(path)} only declares 
 /** Serves HTTP for a program whose default export has `fetch`, as the runtime does with `export default app` of Hono. */
 export function serveDefaultExport(exports: Exports, log: (line: string) => void): void {
   const app = exports["default"] as { fetch?: unknown; stop?: unknown } | null | undefined;
-  // With `stop` it is a server that listens already.
+  // An export with `stop` is a server that is already listening.
   if (typeof app?.fetch !== "function" || typeof app.stop === "function") return;
   log(`serving HTTP at ${Bun.serve(app as Bun.Serve.Options<undefined>).url}`);
 }

@@ -2,10 +2,10 @@ import { ByteReader, ByteWriter, ifWellFormed } from "../../base/mod.ts";
 import { ruleFlaw, type ScalingRules } from "./scaling_rules.ts";
 import { formatHours, parseHours } from "./scheduled_minimum.ts";
 
-/** The scaling of a kept service, as its size record holds it. */
+/** A service's autoscaling settings, as stored in the cluster's replicated record of its replica count. */
 export interface KeptRules {
   readonly rules: ScalingRules;
-  /** The `keep` count from before `cell scale` fixed the count. */
+  /** The configured replica count (`keep`) from before `cell scale` turned autoscaling off and fixed the count. */
   readonly fixedAfter?: number | undefined;
 }
 

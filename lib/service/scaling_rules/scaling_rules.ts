@@ -20,7 +20,10 @@ export interface ScalingRules {
   minReplicasAt?: { [hours: string]: number };
   /** The time zone of `minReplicasAt`; UTC by default. */
   timeZone?: string;
-  /** Callers should have an instance within this round trip. Only for kept services. */
+  /**
+   * The target round-trip time from callers to their nearest instance. It applies only to services that the cluster
+   * places itself.
+   */
   nearMs?: number;
 }
 
@@ -29,7 +32,10 @@ export const CPU_TARGET_MAX = 64;
 /** The minimum memory target. Even an empty worker uses more. */
 const MEMORY_TARGET_MIN = 8 * MIB;
 const COOLDOWN_MS_MAX = 24 * 60 * MINUTE;
-/** The maximum number of entries in `minReplicasAt`. A kept service's rules must fit into 200 bytes. */
+/**
+ * The maximum number of entries in `minReplicasAt`. A service's encoded rules must fit into 200 bytes of its replicated
+ * record.
+ */
 const SPANS_MAX = 8;
 const METRIC_BYTES_MAX = 40;
 const MINIMUM_MAX = 1000;

@@ -38,7 +38,10 @@ export function isTimeZone(name: string): boolean {
   return succeeds(() => clockOf(name));
 }
 
-/** The greatest minimum among the spans that hold `date` in a time zone; undefined if none does. */
+/**
+ * Returns the highest minimum replica count among the weekly time spans in `table` that contain `date`; undefined if
+ * none does.
+ */
 export function minimumAt(table: Readonly<Record<string, number>>, timeZone: string, date: Date): number | undefined {
   const parts = Object.fromEntries(clockOf(timeZone).formatToParts(date).map(({ type, value }) => [type, value]));
   const day = dayOf(parts["weekday"]!.toLowerCase());

@@ -26,9 +26,15 @@ import type { RpcServer, ServerStats } from "../../rpc/mod.ts";
 const FOLDER = "last-readings";
 const MARK = "wanted";
 const EXTENSION = ".json";
-/** How long the marker file is valid. It covers a restart of the gateway. */
+/**
+ * How long exiting instances keep saving their final counters after the marker file's mtime has passed. It covers a
+ * restart of the gateway, which renews the marker.
+ */
 const MARK_MS_MAX = 5 * MINUTE;
-/** A reader dates the mark this far ahead, so that it seldom writes to an SD card. */
+/**
+ * How far into the future the gateway sets the mtime of the marker file that requests final counters. It then seldom
+ * has to renew the marker, which spares SD cards.
+ */
 const MARK_AHEAD_MS = 1 * HOUR;
 /** The file that a sandboxed worker writes in its own folder, since it cannot see `cache/`. */
 const OWN_FILE = "last-reading.json";
@@ -63,7 +69,7 @@ export function saveFinalCounters({ name: service, instance }: Claim, server: Rp
 /** For the agent: passes on the counters that a sandboxed worker has left in its own folder. Never throws. */
 export function forwardFinalCounters(folder: string, worker: ReadProcess): void {
   save(worker, () => {
-    // The worker has made the file: it may be a link, a pipe or huge.
+    // Read defensively: the sandboxed worker controls this file, which may be a symlink, a pipe or huge.
     const fd = openSync(join(folder, OWN_FILE), constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
     try {
       const bytes = Buffer.allocUnsafe(OWN_BYTES_MAX);

@@ -7,7 +7,8 @@ import { canPassDescriptors } from "../../host/sys/mod.ts";
 import { noteOrigin, originOf, PeerLookupServer } from "../access/mod.ts";
 
 /**
- * Gives `server` the connections to the socket of a claim. The agent's socket comes with the peer lookup for sandboxed workers.
+ * Listens on the local socket of a claimed service name, and passes connections to `server`. In the agent it also
+ * answers sandboxed workers that ask who their callers are.
  */
 export async function listenForCalls(claim: Claim, server: RpcServer, log: (line: string) => void): Promise<Listener> {
   const peerLookup = claim.name === NUCLEUS && canPassDescriptors() ? new PeerLookupServer(originOf, log) : undefined;

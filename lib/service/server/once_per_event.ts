@@ -1,8 +1,8 @@
 import { currentCall, type Handler } from "../../rpc/mod.ts";
 
 /**
- * Wraps a scheduled method, so that it ignores the event that it has just finished. A run outlives a restart of the agent, and
- * the next agent delivers its event again.
+ * Wraps a scheduled method so that it ignores a repeated delivery of the event that it has just finished. That happens
+ * when the agent restarts during a run.
  */
 export function oncePerEvent(fn: Handler["fn"]): Handler["fn"] {
   let finishedId: string | undefined;

@@ -95,7 +95,7 @@ export interface ServeOptions {
   onLost?: (error: CellError) => void;
   /** Called once callers were told to go elsewhere. Calls in flight are still answered. */
   onDraining?: () => void;
-  /** The program behind the proxy methods. @default none */
+  /** The hooks of the program to which the service forwards HTTP requests or TCP connections. @default none */
   program?: ProgramHooks;
 }
 
@@ -299,7 +299,8 @@ class Served implements RunningService {
     this.parts.claim.release();
     const drained = this.parts.server.drain(graceMs, mayGoOn);
     this.parts.options.onDraining?.();
-    // Under `cell dev` a live feed would hold up each save. HTTP requests are streams too, and may finish.
+    // Under `cell dev`, end streaming calls at once, or an endless one would delay the restart after each edit. Proxied
+    // HTTP requests may still finish.
     if (DEV_VARIABLE in process.env) this.parts.server.endStreams((method) => !isProxyMethod(method));
     await drained;
     saveFinalCounters(this.parts.claim, this.parts.server);

@@ -113,7 +113,7 @@ async function relay(socket: Socket, client: RemoteService): Promise<void> {
   }
 }
 
-/** The first bytes of a connection, which every attempt reads from their start. */
+/** Buffers the first bytes of a TCP connection, so that a retry on another instance can send them again. */
 class ReplayableInput {
   #reads: Promise<IteratorResult<Uint8Array>>[] | undefined = [];
   #bytes = 0;

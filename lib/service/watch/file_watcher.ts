@@ -75,7 +75,7 @@ export class FileWatcher implements Disposable {
     try {
       const watcher = watch(folder, (event, name) => {
         const isNewEntry = event === "rename" && this.#seen.has(folder);
-        // Without a name anything may have changed.
+        // If the event has no file name, any file may have changed.
         if (name === null || isNewEntry || this.#seen.has(join(folder, name))) this.#changed();
       });
       watcher.on("error", () => this.#closeFolder(folder));

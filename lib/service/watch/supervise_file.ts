@@ -80,7 +80,7 @@ class Supervisor {
 
   /** Restarts the service with the current files, unless they have an error. */
   async #renew(watcher: FileWatcher): Promise<void> {
-    // Callers wait for the outcome.
+    // Clear the last error, so that callers wait for the restart instead of failing.
     this.#tellCallers(undefined);
     if (await this.#tryChange(watcher)) {
       await this.#drain();
@@ -160,7 +160,7 @@ class Supervisor {
 
   #reportExit(): void {
     const child = this.#child;
-    // The child that ended may have a successor by now.
+    // Ignore the exit if a new child has already replaced the one that ended.
     if (child === undefined || (child.exitCode === null && child.signalCode === null)) return;
     this.#child = undefined;
     const how = child.signalCode === null ? `with exit code ${child.exitCode}` : `by ${child.signalCode}`;
