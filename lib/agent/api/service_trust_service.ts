@@ -26,7 +26,10 @@ export class ServiceTrustService implements Pick<SandboxApi, "isUntrusted"> {
     }
   }
 
-  /** A release for which `choose` throws has sandbox settings, so it counts as untrusted. */
+  /**
+   * Whether any release of the service on this node is untrusted. A release also counts as untrusted if choosing its
+   * sandbox fails, as when this machine cannot enforce its sandbox settings.
+   */
   #isUntrustedHere(service: string): boolean {
     // An instance that drains belongs to no deployed release any more.
     if (storedPlansOf(service).some(isUntrusted)) return true;

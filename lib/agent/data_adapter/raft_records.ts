@@ -39,7 +39,9 @@ export class RaftRecords {
     };
   }
 
-  /** Deletes a service's record, so that its next owner begins with new data. */
+  /**
+   * Deletes a removed service's `OwnerRecord`, so that a later service of the same name does not wait for the old data.
+   */
   async delete(service: string): Promise<void> {
     await this.#ask((client) => client.ask("delete", { key: keyOf(service) }, REQUEST_MS_MAX));
   }

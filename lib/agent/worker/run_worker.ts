@@ -137,7 +137,10 @@ export async function runWorker(options: WorkerOptions): Promise<void> {
   await endProcess(service.drainTimeoutMs, note);
 }
 
-/** When the code of the service may run. */
+/**
+ * Delays the service's code until the worker has the agent's permission to start (if `isHeld`) and a lease (if the
+ * service needs one).
+ */
 interface StartCondition extends Pick<Signals, "onEarlyStart"> {
   readonly isHeld: boolean;
   untilAllowed(species: string, data: DataSettings | undefined): Promise<void>;

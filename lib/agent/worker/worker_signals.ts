@@ -19,8 +19,9 @@ export interface Signals {
 }
 
 /**
- * SIGTERM ends a worker that does not serve yet, and drains one that does; the second one ends it at once. SIGINT is
- * ignored. `mayGoOn` says whether calls may take longer than its `drainTimeoutMs`.
+ * Installs the worker's signal handlers. SIGTERM ends a starting worker and drains a serving one. A second SIGTERM ends
+ * the worker at once. SIGINT is ignored. During the drain, `mayGoOn` says whether calls in flight may outlast the
+ * service's `drainTimeoutMs`, as they may when the service scales in.
  */
 export function handleSignals(note: (line: string) => void, mayGoOn: () => Promise<boolean>): Signals {
   let serving: RunningService | undefined;

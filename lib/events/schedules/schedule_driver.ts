@@ -121,7 +121,10 @@ export class ScheduleDriver {
     return isGivenUp ? { ...outcome, result: "rejected" } : outcome;
   }
 
-  /** Adds a manually requested run to the record, then calls `publish`. Throws UNAVAILABLE and RESOURCE_EXHAUSTED. */
+  /**
+   * Adds a manually requested run to the schedule's record of unfinished runs, then calls `publish` to publish the
+   * event that starts the run. Throws UNAVAILABLE and RESOURCE_EXHAUSTED.
+   */
   open(id: string, atMs: number, publish: () => Promise<void>): Promise<void> {
     const { records, file, self } = this.ports;
     return this.#mutex.run("", async () => {

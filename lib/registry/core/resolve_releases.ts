@@ -130,9 +130,9 @@ function follow(roots: readonly Want[], choices: Choices): { reached: Set<Want>;
 }
 
 /**
- * Returns, for each line, the latest time up to that line, so that a stolen key cannot backdate a release to pass
- * `minAgeMs`. It ignores future times, which come from a wrong clock, and `keys` lines, which a revocation puts before
- * old releases.
+ * Returns, for each line of the history, the latest time up to that line, so that a stolen key cannot backdate a
+ * release to pass `minAgeMs`. Ignores future times, which come from a wrong clock. Also ignores the lines that change
+ * the signing keys: `revokeKey` inserts one with the current time before old releases, which would then look new.
  */
 function timeFloors({ lines }: History, nowMs: number): number[] {
   let latestMs = 0;

@@ -54,7 +54,7 @@ export class PushedStream<T = unknown> {
     this.onReady?.();
   }
 
-  /** Resolves when the stream is not full, or the reader has left. It replaces `onDrain`. */
+  /** Resolves when the stream is not full, or the reader has left. Overwrites the `onDrain` callback while it waits. */
   async drained(): Promise<void> {
     if (this.isFull) await new Promise<void>((resolve) => this.onDrain = resolve);
   }

@@ -17,8 +17,9 @@ export interface ReadContext {
   readonly unionChecks: UnionChecks;
   readonly problems: ProblemList;
   /**
-   * In the pass that recovers lost constraints, the JSDoc comment that each marker type represents. See
-   * `constraint_recovery/mark_constrained_types.ts`.
+   * The JSDoc comments that have constraints, indexed by marker number; set only in the second pass. The type checker
+   * drops such a comment when it resolves an alias, so that pass tags each commented type with a numbered marker
+   * property. See `constraint_recovery/mark_constrained_types.ts`.
    */
   readonly marks?: readonly Doc[];
   /** Whether a name is a DOM-only global. */

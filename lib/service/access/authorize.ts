@@ -54,7 +54,10 @@ export function assertDeliverer(peer: Peer): void {
   );
 }
 
-/** Describes a peer for a message. A command on another node is identified by its pid. */
+/**
+ * Describes a calling command for an error message. A command on another node connects as an instance whose name is its
+ * pid, so that name needs the prefix "process".
+ */
 function describeProcess(peer: Peer): string {
   return peer.kind === "instance" ? `process ${describePeer(peer)}` : describePeer(peer);
 }

@@ -107,7 +107,8 @@ async function relay(socket: Socket, client: RemoteService): Promise<void> {
       const schema = client.connectedSchema();
       if (schema !== undefined) assertSpeaksTcp(schema);
       const isUnstarted = code === "UNAVAILABLE" && (data as { started?: boolean } | undefined)?.started === false;
-      // If no attempt has read from the socket, the RPC client has already retried the call.
+      // The RPC client retries a call only until it begins to read the input, so this loop retries the later failures.
+      // `canReplay` is false if no input was read, because the client has then retried already.
       if (!isUnstarted || !input.canReplay || attempt === ATTEMPTS_MAX) throw thrown;
     }
   }

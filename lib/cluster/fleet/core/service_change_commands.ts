@@ -245,8 +245,9 @@ export class ServiceChanges {
   }
 
   /**
-   * Returns the code record for a release that rolls out in waves, replacing any release on trial. `again` is the
-   * number of a release from which it differs only in secrets.
+   * Returns the `CodeRecord` that tells the cluster to roll out a new release in waves. The new release replaces any
+   * release that is still rolling out. If only secrets change, `again` is the number of the release whose code is
+   * reused; otherwise it is 0.
    */
   release(
     service: string,

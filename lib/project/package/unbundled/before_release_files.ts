@@ -11,9 +11,10 @@ import { isInside, kindOf } from "./file_patterns.ts";
 const SOURCE_NAME = /\.(?:[cm]?[jt]s|py|rb|php|sh|sql)$/;
 
 /**
- * Returns the absolute paths of the files that the `before_release` command names. `script` is its first word, if Cell
- * runs that file itself. `others` are the project's own program and the source files among its arguments. Throws
- * INVALID_ARGUMENT if the first word names a missing file.
+ * Returns the absolute paths of the files that the `before_release` command names. If the command's first word is a
+ * relative path, that file is `script` if it is TypeScript or JavaScript, and otherwise belongs to `others`, as
+ * `./migrate.sh` does. `others` also has the source files among the arguments. Throws INVALID_ARGUMENT if the first
+ * word names a missing file.
  */
 export function beforeReleaseFiles(folder: string, config: ServiceConfig): { script?: string; others: string[] } {
   const { command: [word = "", ...args] = [], script } = beforeReleaseOf(config) ?? {};
