@@ -83,7 +83,7 @@ export class SpreadTarget implements SourceTarget {
 
   async apply(agent: AgentClient, prepared: Prepared, changes: readonly DeployChange[]): Promise<boolean> {
     const { source, built: { service, species, sha256 } } = prepared;
-    // The callers that a release breaks are the same on every node.
+    // Print each line only once, since every node reports the same callers that the release breaks.
     const said = new Set<string>();
     const sayOnce = (lines: readonly string[]): void => {
       for (const line of new Set(lines).difference(said)) say(line);
@@ -152,7 +152,7 @@ export class SpreadTarget implements SourceTarget {
       if (!this.#previewed.has(share.member)) await sendPackage(agent, built);
       const request = requestFor(whole, share);
       const deploy = () => deployPackage(agent, request, this.options, sayOnce);
-      // All nodes get the same rules, so the warnings of one are enough.
+      // Print the scaling warnings of the first node only, since all nodes get the same scaling rules.
       const answer = await (share === this.#shares[0] ? withScalingWarnings(agent, request, name, deploy) : deploy());
       if (!this.#previewed.has(share.member)) warn([`${name} has taken the release, and did not say what it changes`]);
       outcome.release = answer.release;

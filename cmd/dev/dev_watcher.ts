@@ -16,7 +16,7 @@ const SETTLE_MS = 15 * MS;
 /** The dependencies of `DevWatcher`. */
 export interface DevWatcherOptions extends Pick<DevContext, "root" | "agent" | "log" | "inspected"> {
   readonly isApp: boolean;
-  /** The services that the agent has from the last session. */
+  /** The services that are still deployed on the agent from the previous run of `cell dev`. */
   readonly deployed: readonly string[];
   /** Resolves to the gateway's port when the roles are up. */
   readonly port: Promise<number>;
@@ -88,7 +88,8 @@ export class DevWatcher implements Disposable {
       ...isApp ? listSources(root, places).folders : [],
     ]);
     this.#files.watch(watched);
-    // A new folder may have got its cell.toml since it was read.
+    // Schedule another refresh if new paths are watched. A cell.toml may have been created in a new folder after it was
+    // read and before it was watched.
     if (!watched.isSubsetOf(this.#watched)) this.#context.onProgress();
     this.#watched = watched;
   }

@@ -65,7 +65,7 @@ async function fitting(
 }
 
 function described(text: string, about: string | undefined): string {
-  // If the text before the tab were empty, the description would be mistaken for it.
+  // Omit the description of an empty candidate, or the shell would take the description for the candidate.
   return about === undefined || text === "" ? text : `${text}\t${onOneLine(about)}`;
 }
 

@@ -94,7 +94,7 @@ async function serveEntry(
     sdk: await import("../../sdk/mod.ts"),
     threadPreload: (await import("./service_thread_preload.ts")).url,
     schemaCommand: selfCommand("__schema"),
-    // A parent has expanded the file already.
+    // Under `cell run --watch`, the parent process has already expanded the file's macros.
     expand: async (path) => parent === undefined && (await import("./expand_in_child.ts")).expandInChild(path),
     log,
     onReady: async (service, port) => {

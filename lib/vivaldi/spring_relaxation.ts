@@ -13,13 +13,19 @@ import {
 import type { SampledPeer } from "./sampled_peer.ts";
 import { Springs } from "./springs.ts";
 
-/** The share of the mean force that a step follows. Springs pull in different directions, so more than 1 does not overshoot. */
+/**
+ * Each step moves the coordinate by this multiple of the springs' mean force. A value above 1 does not overshoot,
+ * because the springs pull in different directions.
+ */
 const STEP_SHARE = 1.4;
 /** Like `STEP_SHARE`, for the height. It is smaller because all springs pull the height along one axis. */
 const HEIGHT_SHARE = 0.3;
 /** A sample's weight in the moving averages of the error and of the round trip. */
 const SAMPLE_WEIGHT = 0.1;
-/** A sample counts as at most this many times the average, so that a liar cannot raise it by much. */
+/**
+ * A sample enters a moving average as at most this many times that average, so that a lying peer cannot raise the
+ * average by much.
+ */
 const SAMPLE_TIMES_MAX = 3;
 /** Timing differences below this are scheduler noise. */
 const NOISE_MS = 0.5 * MS;
@@ -27,25 +33,36 @@ const NOISE_MS = 0.5 * MS;
 const ERROR_MIN = 0.01;
 /** The maximum relative step by which the estimate of the median strain is adjusted. */
 const MEDIAN_STEP = 0.5;
-/** Round trips below this fraction of the average get no further extra weight. */
+/**
+ * A shorter round trip gives a stiffer spring, but the gain levels off below this fraction of the average round trip.
+ */
 const SHORT_SHARE = 0.1;
-/** A spring keeps up to this share of its stiffness under any strain: the more, the shorter its round trip. */
+/**
+ * The fraction of its stiffness that the spring to a very near peer keeps under any strain. The fraction shrinks as the
+ * round trip grows.
+ */
 const SHORT_FLOOR = 0.1;
 /**
- * The tolerated residual grows with the round trip only up to this fraction of the average, since a liar can delay its
- * answers.
+ * The tolerated gap between a predicted and a measured round trip grows with the measured one, until that reaches this
+ * fraction of the average round trip. So a lying peer gains no more tolerance by delaying its answers.
  */
 const LONG_SHARE = 0.5;
-/** A peer whose round trip is this many times the usual one pulls half as hard. */
+/** A peer's spring has half its stiffness if the round trip to the peer is this many times the average. */
 const LATE_TIMES = 3;
 /**
  * A step is limited to the larger of this and the average round trip, since a node on a LAN may be far from its correct
  * position.
  */
 const STRIDE_MS = 50 * MS;
-/** At step n a spring loses `steps / n` of its stiffness, within these bounds: young peers move fast (Ledlie, section 6). */
+/**
+ * At step n every spring loses the fraction `steps / n` of its stiffness, limited to `min` and `max`. Early samples
+ * fade quickly, because the coordinates of new peers change fast (Ledlie, section 6).
+ */
 const DECAY = { steps: 8, min: 0.02, max: 0.5 };
-/** A peer that moves this many times as far as the others pulls half as hard. */
+/**
+ * A peer's spring has half its stiffness if the peer's coordinate has moved this many times as far as the average
+ * peer's.
+ */
 const MOVE_TIMES = 3;
 /** The number of initial steps that get a random offset, and its size as a fraction of the expected error. */
 const NUDGE = { steps: 4, share: 0.05 };
@@ -54,8 +71,8 @@ const NUDGE = { steps: 4, share: 0.05 };
 type Step = Coordinate & { readonly vector: number[] };
 
 /**
- * Moves a node toward the place where the springs to its last peers are at rest: one round of reweighted least squares a
- * sample. `mod.ts` explains the three defences.
+ * Moves this node's network coordinate toward the point where the springs to its recent peers balance, with one round
+ * of reweighted least squares per sample. `mod.ts` explains the springs and the three defences against lying peers.
  */
 export class SpringRelaxation {
   readonly #springs = new Springs();
@@ -97,11 +114,14 @@ export class SpringRelaxation {
    * low error.
    */
   #stiffnessOf({ rttMs, coordinate, movedMs }: SampledPeer, own: Coordinate): number {
-    // Symmetry: the peer sees the same round trips and the same space, so it counts as no surer than this node.
+    // Assume that the peer's error is at least this node's, since both measure the same round trips. A peer then gains
+    // nothing by claiming a lower error ("Symmetry" in `mod.ts`).
     const doubt = own.error + Math.max(coordinate.error, own.error) + ERROR_MIN;
-    // Sum of forces: an honest peer is near its equilibrium, and moves about as little as the others.
+    // Weaken the spring of a peer whose coordinate moves much more than the others', since an honest peer is near its
+    // equilibrium ("Sum of forces" in `mod.ts`).
     const restlessness = movedMs / (MOVE_TIMES * this.#usualMoveMs + own.error * rttMs + NOISE_MS);
-    // The forces of all nodes cancel, too. So an honest peer is not much farther from the origin than this node.
+    // Weaken the spring of a peer that claims to be much farther from the origin than this node, since honest nodes
+    // stay centred on the origin.
     const usualMs = this.#usualRttMs;
     const reachMs = magnitudeOf(own.vector) + usualMs + Math.min(rttMs, usualMs) + NOISE_MS;
     const remoteness = magnitudeOf(coordinate.vector) / reachMs;

@@ -19,9 +19,9 @@ export type Effect =
   | { readonly kind: "kill"; readonly id: InstanceId; readonly reason: string }
   /** Check that a process is alive, and get its call counts. Answered by `onPingAnswered` or `onPingFailed`. */
   | { readonly kind: "ping"; readonly id: InstanceId }
-  /** A candidate has proved healthy: make it active, durably, then call `setSpec`. */
+  /** A new release has proved healthy. Store durably that it is active, then call `setSpec`. */
   | { readonly kind: "promote"; readonly service: string; readonly release: number }
-  /** A candidate has failed: forget it, durably, then call `setSpec`. */
+  /** A new release has failed. Remove it from the stored state durably, then call `setSpec`. */
   | { readonly kind: "abort"; readonly service: string; readonly release: number; readonly reason: string }
   /** A service's old and new instances cannot run together. Store durably that the old ones must stop first. */
   | { readonly kind: "remember"; readonly service: string; readonly swap: "after" }

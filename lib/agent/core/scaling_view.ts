@@ -9,7 +9,8 @@ export function scalingView({ desired, slots, downtime, trial }: ServiceReconcil
     target: desired.target,
     ceiling: desired.ceiling,
     isChanging: downtime.isOpen || trial.rollout !== undefined,
-    // A candidate that fails is rolled back, and says nothing about the release that serves.
+    // Check only the active releases. A new release that crashes during its roll-out is rolled back, and does not show
+    // that the active release is unhealthy.
     isCrashLooping: desired.active.some(({ number }) => slots.of(number).some((slot) => keepsFailing(slot, now))),
     serving: slots.all().filter(({ isUp }) => isUp).map(({ id, pid, release, isStale, upSince }) => (
       { number: id.number, pid: pid!, release, isStale, upMs: now - upSince! }

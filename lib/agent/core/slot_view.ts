@@ -10,7 +10,7 @@ export function slotView(slot: Slot): InstanceView {
 
 function stateOf({ isLeaving, phase, reason, failures }: Slot): InstanceView["state"] {
   if (isLeaving) return "draining";
-  // A crash loop ends when a try succeeds, not when it begins.
+  // Keep reporting a crash loop while the instance starts again, until it is up.
   if (phase !== "up" && isCrashLoop(failures)) return "crash-looping";
   switch (phase) {
     case "up":

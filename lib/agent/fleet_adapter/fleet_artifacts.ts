@@ -44,7 +44,10 @@ export interface FleetArtifactsOptions extends Omit<ClusterPort, "self" | "other
   nodes(): readonly ArtifactNode[];
   /** The release that runs, or is being rolled out. */
   current(service: string): ReleaseArtifacts | undefined;
-  /** See `TakeoverSettings.fetch`. */
+  /**
+   * Fetches a service's variables and secrets from the other nodes on which it is deployed. See
+   * `TakeoverSettings.fetch`.
+   */
   takeOver(service: string, hasVariables: boolean): Promise<TakenSettings>;
 }
 
@@ -105,7 +108,8 @@ export class FleetArtifacts implements ArtifactsPort {
     for (const { node, reason } of spread.refusals) {
       this.options.log(`warn: ${service}: ${node} holds no copy: ${reason}`);
     }
-    // A node that is too old for the package's format can hold no copy, and the deploy names it.
+    // Leave nodes that are too old for the package's format out of the warning about missing copies. They cannot store
+    // the package, and the deploy already names them.
     const ofFormat = [...machineConditions({}), COPIES_CONDITION].filter((condition) =>
       release.where.includes(condition)
     );
@@ -113,7 +117,10 @@ export class FleetArtifacts implements ArtifactsPort {
     return { settings, warnings: shortageOf(service, spread, able) };
   }
 
-  /** Stores settings with the secrets of `release` and the variables of `other`. Every node comes to the same hash. */
+  /**
+   * Stores encrypted settings with the secrets of `release` and the variables of `other`, and returns their hash. Every
+   * node that does so gets the same hash.
+   */
   withVariablesOf(release: ReleaseArtifacts, other: ReleaseArtifacts): Promise<string | undefined> {
     if (release.settings === other.settings) return Promise.resolve(release.settings);
     return this.manager.settings.seal({ service: release.service, before: release, envOf: other, readers: [] });

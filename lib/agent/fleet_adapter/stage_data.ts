@@ -14,7 +14,10 @@ import type { LocalServices } from "../services/mod.ts";
 const END_MS_MAX = 1 * MINUTE;
 const POLL_MS = 50 * MS;
 
-/** See `AppsApi.stageData`. A name alone proves nothing, because a service of production may have "--" in it. */
+/**
+ * Lists the services of a stage that have data on this node (`AppsApi.stageData`). It checks each service's release or
+ * records as well as its name, because a production service's name may also end in "--STAGE".
+ */
 export async function stageData(local: LocalServices, fleet: Fleet, stage: string): Promise<string[]> {
   const names = new Set([dataDirectory(), copiesFolder()].flatMap((folder) => namesIfReadable(folder)));
   const core = (await fleet.informed())?.core;

@@ -61,7 +61,7 @@ export interface WorkerOptions {
   readonly args: readonly string[];
   /** The SDK's module namespace: what user code gets for `import ... from "cell"`. */
   readonly sdk: object;
-  /** See `passModulesToThreads`. */
+  /** The module that a service's threads load before their own code. See `passModulesToThreads`. */
   readonly threadPreload: string;
   /** The built-in services (roles) of this binary. */
   readonly roles: readonly RoleEntry[];

@@ -64,7 +64,10 @@ export class TransportSelector {
     return this.#paths.get(node)?.transport === "tls";
   }
 
-  /** See `afterPing`. Pings before a node's first answer do not count: it may have been starting. */
+  /**
+   * Records a ping's result with `afterPing`. Pings before a node's first answer are ignored, since the node may have
+   * been starting.
+   */
   onPing(node: string, rttMs: number | undefined): void {
     const before = this.#paths.get(node) ?? UNKNOWN_PATH;
     if (before === UNKNOWN_PATH && rttMs === undefined) return;

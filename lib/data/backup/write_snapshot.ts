@@ -84,7 +84,8 @@ async function* readChunks(reader: ChangeReader): AsyncGenerator<Uint8Array> {
   for await (const group of reader.read()) {
     for (const change of group) {
       if (change.kind !== "write") {
-        // A reader repeats a large file's size and time, which would make all its chunks differ from the last snapshot's.
+        // Skip a file's entry if it repeats the previous one apart from the time. The reader repeats the size and time
+        // of a large file, which would make all its chunks differ from the last snapshot's.
         const entry = JSON.stringify({ ...change, modifiedMs: 0 });
         if (entry === lastEntry) continue;
         lastEntry = entry;

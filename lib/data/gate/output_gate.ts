@@ -96,7 +96,7 @@ export class OutputGate implements OutputHold {
         this.#assertLease();
         round.end("synced");
       } catch (error) {
-        // The outputs of the next sync fail too, so that none waits for two time-outs.
+        // Also fail the outputs that wait for the next sync, so that no output has to wait for two timeouts.
         this.#endAll(this.#onFailure(error));
       }
       this.#running = undefined;

@@ -169,7 +169,7 @@ export class CopyLink {
           this.#progressUntilMs = this.answeredAtMs + SYNC_MS_MAX + (this.answeredAtMs - beganAtMs);
         }
         if (removals > 0) await this.#assertFolderStays();
-        // A second read shows whether the removals go on.
+        // If files were deleted, read the folder again to see whether more are being deleted, as by `rm -r`.
       } while (removals >= (++reads === 1 ? 1 : MASS_REMOVALS) && this.#nowMs() - beganAtMs < REMOVAL_MS_MAX);
       if (hasChanges || isHeartbeatDue) await send(hasChanges ? reader.table.checksum : "");
     } finally {

@@ -18,6 +18,7 @@ export function directEndpoints({ nodeId, endpoints }: CatalogInstance, self: Me
 export function agentRoutes({ nodeId, endpoints }: CatalogInstance, self: Member | undefined): Routes {
   const routes = routesOf(endpoints, "tls");
   if (nodeId !== self?.id) return routes.filter(({ transport }) => transport === "relay");
-  // A machine behind a router may not reach its own public address. The agent listens where its instances do.
+  // Dial this node's own agent at the instance's host, where the agent listens too. A machine behind a router may be
+  // unable to reach its own public address.
   return routesOf([`relay:${self.address}`], "tls").map((route) => ({ ...route, host: routes[0]?.host ?? route.host }));
 }

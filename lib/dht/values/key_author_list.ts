@@ -27,7 +27,10 @@ export class KeyAuthorList {
     return (await this.#search("read")).authors;
   }
 
-  /** Adds an author. Resolves to the item to keep in the network; undefined if somebody has used up the sequence numbers. */
+  /**
+   * Adds an author to the list, and resolves to the DHT item that must stay published. Resolves to undefined if the
+   * author cannot be added because a writer has set the item's sequence number to its maximum.
+   */
   async add(author: Binary): Promise<Item | undefined> {
     for (let attempt = 1;; attempt++) {
       const { search, authors } = await this.#search("write");

@@ -15,7 +15,7 @@ interface Route {
 
 /** The agent's connection to one instance of its node. A delivery is an ordinary call on it. */
 export class InstanceConnection {
-  /** See `LocalInstance.handlers`. */
+  /** The maximum number of concurrent calls of each handler, by `handlerId`. */
   readonly limits = new Map<string, number>();
   readonly #routes = new Map<string, Route>();
 
@@ -57,7 +57,10 @@ export class InstanceConnection {
     return this.client.closed;
   }
 
-  /** Calls the handler and returns the outcome. For `stuckMs` see `EventSequencer.stuckMs`. */
+  /**
+   * Calls the handler and returns the outcome. `stuckMs` is how long abandoned handlers have blocked this delivery
+   * (`EventSequencer.stuckMs`).
+   */
   async deliver(
     { handler, id, attempt, publishedAtMs, payload }: Delivery,
   ): Promise<{ outcome: Outcome; stuckMs?: number }> {

@@ -33,7 +33,10 @@ export interface EventCluster {
  */
 export class HandlerSyncer {
   readonly registry: HandlerRegistry;
-  /** Whether this node needs the registry. Until it does, it starts syncs only if it has a declaration of its own. */
+  /**
+   * Whether this node needs the other nodes' event handlers. Until it does, it starts syncs only if it has an event
+   * declaration of its own.
+   */
   #isAsking = false;
   #isClosed = false;
   #saved: number;

@@ -158,7 +158,10 @@ export class ClusterPoller {
     for (const { remote } of this.#others.values()) remote.close();
   }
 
-  /** Brings the list of other nodes up to date. A failed one stays in it: its last report tells what was lost. */
+  /**
+   * Updates the table of other nodes, and returns those to poll. A failed node stays in the table, because its last
+   * report shows what ran on it.
+   */
   #reachable(): Other[] {
     const members = this.view.state.members.filter(({ isSelf, state }) => !isSelf && state !== "left");
     for (const [id, { remote }] of this.#others) {

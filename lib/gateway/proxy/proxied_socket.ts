@@ -17,7 +17,7 @@ const CLOSING_MS = 5 * SECOND;
  */
 export class ProxiedSocket implements ClientStream {
   readonly canReplay: boolean = true;
-  /** The `data` for the upgrade. */
+  /** The client's side of the WebSocket. The proxy passes it as `data` to `server.upgrade`. */
   readonly client: ClientSocket = new ClientSocket(() => this.#run());
   readonly #opened = Promise.withResolvers<void>();
   #attempt = 0;

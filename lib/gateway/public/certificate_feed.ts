@@ -84,7 +84,7 @@ export class CertificateFeed {
       this.#hosts = new Set(changed.certificates.map(({ host }) => host));
     } catch (error) {
       const { code, message } = toCellError(error);
-      // An agent that restarts is no failure.
+      // Log neither the errors that a restart of the agent causes, nor the same error twice in a row.
       if (code === "UNAVAILABLE" || code === "CANCELLED" || message === this.#failure) return;
       log(`warn: loading the certificates: ${this.#failure = message}`);
     }

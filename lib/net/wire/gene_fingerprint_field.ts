@@ -1,6 +1,6 @@
 import { assert } from "../../base/mod.ts";
 
-/** A method's fingerprint as the header's last eight bytes hold it: two little-endian numbers. */
+/** A method's fingerprint as two little-endian 32-bit numbers, which are the last eight bytes of a frame header. */
 export interface Gene {
   readonly low: number;
   readonly high: number;

@@ -44,7 +44,7 @@ export function isJoint({ outgoing }: Configuration): boolean {
   return outgoing.length > 0;
 }
 
-/** Whether this member's vote counts, in either half. */
+/** Whether member `id` is a voter. In a joint configuration, both the old and the new voters count. */
 export function isVoter({ voters, outgoing }: Configuration, id: MemberId): boolean {
   return voters.includes(id) || outgoing.includes(id);
 }

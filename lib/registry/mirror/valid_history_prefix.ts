@@ -19,7 +19,8 @@ const RECORD_NUMBER = /"number":\s*(\d+)/g;
  */
 export function validPart(authority: PublicKey, response: SourceResponse, known: History | undefined): SourceResponse {
   if (!(response.answer instanceof Uint8Array)) return response;
-  // The form of all lines is checked before any signature, so the first error need not be the earliest.
+  // Cut the file before the reported line and retry until it is valid. `readHistory` checks the form of all lines
+  // before any signature, so an earlier line may be invalid too.
   for (let bytes = response.answer; bytes.length > 0;) {
     try {
       readHistory(authority, bytes, known);

@@ -25,7 +25,10 @@ export class StreamPacer {
     this.#held = [item];
   }
 
-  /** Whether the next piece may be taken. If not, `onAdmitted` tells when. */
+  /**
+   * Returns whether the send window allows taking the next piece now. If it does not, `onAdmitted` is called once it
+   * does.
+   */
   admit(): boolean {
     if (this.#state !== "uncut") return this.#state === "admitted";
     this.#held = splitProxyItem(this.#held[0], this.window.pieceBytes);

@@ -13,7 +13,8 @@ export function keyOfCall(
   const words = path?.split(".") ?? [];
   const index = method?.params.findIndex(({ name }) => name === words[0]) ?? -1;
   let value = args[Math.max(0, index)];
-  // A field may have its parameter's name, as in `(user: { user: string })`: then the parameter is meant.
+  // If the path's first word matches both a parameter and a field, as in `(user: { user: string })`, it means the
+  // parameter.
   for (const word of index === -1 ? words : words.slice(1)) {
     value = typeof value === "object" && value !== null ? (value as { [field: string]: unknown })[word] : undefined;
   }

@@ -26,8 +26,8 @@ export interface Handler {
 export interface HandlerOptions {
   idempotent?: boolean;
   /**
-   * The longest a call may take. Without it a caller's deadline of any length counts, and a caller without one has 30
-   * seconds; calls with streams have no limit then.
+   * The longest that a call may take. If it is unset, the caller's deadline applies however long it is; a call without
+   * a deadline then gets 30 seconds, or no limit if it has streams.
    */
   timeoutMs?: number;
   /** The maximum number of concurrent calls. @default Infinity */

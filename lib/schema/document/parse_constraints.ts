@@ -27,7 +27,10 @@ import {
   type TextChecks,
 } from "../types/mod.ts";
 
-/** The `checks` of a type, read by the function for its kind; nothing if there are none. */
+/**
+ * Parses a type's constraints, the field `checks`, with `read`. Returns `{ checks }`, or an empty object if the type
+ * has none.
+ */
 function checks<T extends object>(fields: Fields, path: string, read: (checks: Fields, path: string) => T) {
   if (fields["checks"] === undefined) return {};
   const at = `${path}.checks`;

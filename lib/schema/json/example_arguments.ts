@@ -104,7 +104,10 @@ function jsonOfParts(parts: readonly Part[], definitions: Definitions): { [name:
   }));
 }
 
-/** The list and the object that an example is made of, if the type has any. */
+/**
+ * Picks one list type and one object or map type from a union's members, to build an example from. Each is undefined if
+ * the union has none.
+ */
 function oneOfEach(type: Type, definitions: Definitions): Pick<UnionPlan, "list" | "map"> {
   const { list, lists, map, maps, objects } = unionPlan(type, definitions);
   const [someList, someMap] = [lists?.members[0] ?? list, objects?.members[0]?.type ?? maps?.members[0] ?? map];

@@ -148,7 +148,7 @@ export class Decision {
     return this.foreign.get(member);
   }
 
-  /** The members that a choice stands for. */
+  /** Returns the union members whose indexes `choice` holds, in the order in which they are tried. */
   chosen(choice: Choice): readonly Alternative[] {
     if (typeof choice === "number") return choice < 0 ? [] : [this.members[choice]!];
     return choice.map((index) => this.members[index]!);

@@ -14,7 +14,7 @@ import { RememberedRoutes, type Route } from "./dial_routes.ts";
 /** The TLS connections that this process has made, so that those to a node that was removed can be ended. */
 const dialed = new LinkRegistry();
 
-/** The transports that worked for relaying agents. */
+/** Remembers which transport last reached each agent that relays connections, so that it is tried first next time. */
 const remembered = new RememberedRoutes();
 
 /** The identity that the peer of a connection must have. */

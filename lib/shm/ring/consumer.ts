@@ -71,7 +71,7 @@ export class RingConsumer {
     }
   }
 
-  /** From within the sink: `poll` returns after the current record. */
+  /** Makes `poll` return after the current record. The sink calls it while it handles that record. */
   pause(): void {
     this.paused = true;
   }
@@ -106,7 +106,10 @@ export class RingConsumer {
     return Atomics.exchange(words, Word.producerWaits, 0) !== 0;
   }
 
-  /** Delivers the inline copy. Returns false unless it holds the only unread record. */
+  /**
+   * Delivers a record from its inline copy, which the producer stores beside `tail`. Returns false unless that record
+   * is the only unread one.
+   */
   private deliverCopy(sink: RecordSink): boolean {
     const length = takeCopy(this.words, this.head, this.tail, this.copyWords);
     if (length === 0) return false;
@@ -141,7 +144,8 @@ export class RingConsumer {
   private reloadTail(): void {
     const tail = Atomics.load(this.words, Word.tail);
     const distance = tail - this.head;
-    // The producer may have grown the ring more than once since, so its distance is bounded by the largest capacity.
+    // Check the distance against the ring's maximum capacity and not the current one, because the producer may have
+    // grown the ring several times since the last read.
     if (distance >>> 0 > this.bytesMax || (distance & MISALIGNED) !== 0) {
       throw impossibleDistance("tail", distance, this.bytesMax);
     }

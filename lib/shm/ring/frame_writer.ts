@@ -8,7 +8,9 @@ export const HEAP_BYTES_KEPT = 32 * KIB;
  * The size limit of the released buffer that the process keeps for reuse. It is enough for repeated messages of 1 MiB.
  */
 const SPARE_BYTES_MAX = 2 * MIB;
-/** The queue is moved to the front of its buffer when at least this much in front of it has left. */
+/**
+ * The unsent bytes are moved to the front of the heap buffer only after at least this many bytes before them were sent.
+ */
 const COMPACT_BYTES_MIN = 256 * KIB;
 
 const NO_BYTES = new Uint8Array(0);
@@ -70,7 +72,9 @@ export class RingFrameWriter extends GrowableBuffer {
     this.view = this.heapView;
   }
 
-  /** Moves a queue to the front of the heap buffer if that is worth it. Only between two frames. */
+  /**
+   * Moves the unsent bytes to the front of the heap buffer if that frees enough space. Call it only between two frames.
+   */
   compact(): void {
     const { sent } = this;
     if (sent < COMPACT_BYTES_MIN || sent < this.length / 2) return;

@@ -80,7 +80,8 @@ export class RingProducer extends RingSpace {
     if (writer.inPlace || writer.sent === writer.start) return false;
     this.stopWaiting();
     const moved = this.moveQueue();
-    // While a frame is being encoded, its buffer stays where it is.
+    // Skip `settle` while a frame is partly encoded, because it may switch or compact the buffer that the encoder is
+    // writing to.
     if (writer.length === writer.start) this.settle(0);
     return moved;
   }
@@ -133,7 +134,10 @@ export class RingProducer extends RingSpace {
     this.settle(length);
   }
 
-  /** Decides where the next frame is encoded, after a message of `length` bytes. Nothing is being written. */
+  /**
+   * Decides whether the next frame is encoded in the ring or in the heap, after a message of `length` bytes. Call it
+   * only between two frames.
+   */
   private settle(length: number): void {
     const writer = this.ringWriter;
     // The consumer can free space only by reading published records.
@@ -173,7 +177,7 @@ export class RingProducer extends RingSpace {
     return true;
   }
 
-  /** How much of the queue would be one record now, with its header. */
+  /** Returns the size of the next record to be made from the queued bytes, including its header. */
   private pieceBytes(): number {
     const quarter = this.capacity >> 2;
     const queued = this.queuedBytes;

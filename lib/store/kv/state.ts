@@ -21,7 +21,7 @@ export class State {
 
   constructor(readonly history = new History()) {}
 
-  /** See `KeyValueStore.beginAnew`. */
+  /** Turns this state into the initial state of a replacement store. `KeyValueStore.beginAnew` has the rules. */
   beginAnew(revision: number, lastingMs: number): void {
     this.revision = revision;
     this.index = Math.max(this.index, revision);

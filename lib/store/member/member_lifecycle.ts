@@ -246,7 +246,8 @@ export class MemberLifecycle {
     if (founder !== undefined && await this.#ownId(founder) === founder) return;
     const restored = restoredFolders(folder);
     forgetRestored(folder);
-    // Without a log, take over the backup's folder, or a folder with a log that has appeared meanwhile.
+    // If this member's folder has no log, claim a folder anew: that of the restored backup, or one with a log that has
+    // appeared meanwhile.
     if (!this.#folder.hasLog) {
       await this.#changeFolder(() => {
         if (restored.length > 0) this.#folder.remove();

@@ -26,9 +26,9 @@ export interface ReplicaObserver {
   send(messages: readonly Message[]): void;
   /** A command was applied. */
   onCommand(tag: Tag, answer: Answer): void;
-  /** An entry of a later term than before was applied. */
+  /** Called when the replica has applied its first log entry of a later Raft term. */
   onTerm(term: number): void;
-  /** A snapshot of this term has replaced entries that were not applied here. */
+  /** Called when a snapshot from the Raft term `term` has replaced log entries that this member had not applied. */
   onSnapshot(term: number): void;
   /** Called after each batch of inputs has been processed. */
   onTurn(nowMs: number): void;

@@ -19,7 +19,8 @@ export class LogMetadata {
         this.base = record.base;
         return;
       case "checkpoint":
-        // While the state machine was saved, a snapshot may have replaced it by a newer one.
+        // Keep the checkpoint with the higher index. A newer snapshot may have been installed while this checkpoint was
+        // being saved.
         if (record.checkpoint.index > (this.checkpoint?.index ?? 0)) this.checkpoint = record.checkpoint;
         return;
       case "piece":

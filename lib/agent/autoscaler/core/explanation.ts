@@ -14,7 +14,10 @@ export interface NodeShare {
   readonly node: string;
   readonly share: number;
   readonly serving: number;
-  /** The node's `Demand.weight`. Like `room`, undefined until the node's first record arrives. */
+  /**
+   * The node's weight for new instances, from its free cores and memory (`Demand.weight`). Like `room`, it is undefined
+   * until the node's first demand record arrives.
+   */
   readonly weight: number | undefined;
   readonly room: number | undefined;
 }

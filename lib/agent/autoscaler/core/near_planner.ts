@@ -17,7 +17,7 @@ export interface NearMember {
   readonly node: ShortId;
   /** Whether the placement gives this node a replica. */
   readonly isPlaced: boolean;
-  /** The node's latest record. */
+  /** The node's latest report on its callers and its near replica. */
   readonly record: NearRecord | undefined;
 }
 
@@ -39,24 +39,39 @@ export interface NearInput {
 
 /** The near replicas that the cluster should have. */
 export interface NearPlan {
-  /** The nodes that should claim a near replica. A claim beyond the maximum replaces the least useful replica. */
+  /**
+   * The nodes that should claim a near replica, that is, announce that they will start one. A claim beyond
+   * `replicasMax` replaces the least useful near replica.
+   */
   readonly additions: readonly Addition[];
-  /** The nodes whose replica or claim has to end, because there are more than the maximum. */
+  /**
+   * The nodes that must stop their near replica, or withdraw their claim to start one, because the cluster has more
+   * than `replicasMax`.
+   */
   readonly surplus: readonly ShortId[];
   /**
    * Whether a caller needs the replica on `node`: it is the caller's nearest instance, and no regular replica is within
    * half of the `near` setting. Considers the steady callers and `others`.
    */
   isNeeded(node: ShortId, others: readonly ShortId[]): boolean;
-  /** The nodes that have the nearest instance of a steady caller. Such an instance must not sleep, or the calls go farther. */
+  /**
+   * The nodes whose instance is the nearest one for a node that keeps calling the service. Such an instance must not
+   * sleep, or those calls would go to a farther node.
+   */
   readonly inUse: readonly ShortId[];
 }
 
-/** Plans the near replicas of one service. Every node runs a planner on the same records, and carries out only its own part. */
+/**
+ * Plans one service's near replicas: the extra replicas on nodes that are close to its callers. Every node runs a
+ * planner on the same records, and carries out only its own part.
+ */
 export class NearPlanner {
   /** The callers that were within `near`, and have not gone beyond `NEAR_MARGIN` since. */
   #nearCallers = new Set<ShortId>();
-  /** The nodes with a near replica at the last tick, and the trigger that moves one of them. */
+  /**
+   * The comma-separated nodes that had a near replica at the last tick, and the trigger that decides when one of those
+   * replicas moves to a better node.
+   */
   #current: { readonly near: string; readonly trigger: ExchangeTrigger } | undefined;
 
   /** Computes the current plan. Call it every `TICK_MS`. */
@@ -93,7 +108,7 @@ export class NearPlanner {
     };
   }
 
-  /** Adds up the callers of all records. */
+  /** Builds the map of the calling nodes, summing each caller's call rate over all members' reports. */
   #callerMap({ members, nearMs, distances }: NearInput, sites: readonly ShortId[]): CallerMap {
     const rates = new Map<ShortId, number>();
     for (const { node, rate } of members.flatMap(({ record }) => record?.callers ?? [])) {

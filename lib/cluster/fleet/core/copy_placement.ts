@@ -18,7 +18,7 @@ export interface CopyPlan {
   readonly candidates: readonly MemberNode[];
   /** The live node to which `cell move` is moving the service. Undefined once the service has run there. */
   readonly target: MemberNode | undefined;
-  /** Whether the service leaves its node as soon as another copy is ready. */
+  /** Whether the service will move off its current node as soon as another node's data copy is ready. */
   readonly isMoving: boolean;
 }
 
@@ -80,7 +80,8 @@ export function copyPlanOf(
   );
   const candidates = bestFirst(usable, ({ node, status: { copy, hasLease }, isFresh }) => {
     const [isOwner, isCurrent] = [copy!.state === "owner", copy!.epoch >= ownersEpoch];
-    // A copy from an earlier epoch may not know yet that it was dropped, so it never displaces the owner.
+    // Rank a data copy from an epoch before the owner's last, so that it never displaces the owner. Its node may not
+    // know yet that the copy was dropped.
     return [
       isCurrent,
       node === target,
@@ -98,7 +99,7 @@ export function copyPlanOf(
   return { candidates, target, isMoving };
 }
 
-/** See `Fleet.copyNodes`. */
+/** Returns the ids of the nodes that should have a copy of a service's data. `Fleet.copyNodes` has the rules. */
 export function copyNodesOf(
   { service, size, authors, copies }: Plan,
   owner: MemberNode,

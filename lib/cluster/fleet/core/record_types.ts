@@ -288,9 +288,15 @@ export interface Note {
 
 /** One change of a secret: a reference to its new value, or its removal. */
 export interface SecretValue {
-  /** Orders the changes of one secret. It is the `setAtMs` that a release lists with the value. */
+  /**
+   * The time of the change, which orders the changes of one secret. A release that has this value lists the same time
+   * as `setAtMs`.
+   */
   readonly atMs: number;
-  /** The hash of settings that have the value; undefined for a removal. */
+  /**
+   * The hash of the encrypted release settings that contain the secret's new value; undefined if the secret was
+   * removed.
+   */
   readonly settings: string | undefined;
   /**
    * Whether the secret may be added to a release that lacks it. True if, at the time of the change, every member's
@@ -302,7 +308,7 @@ export interface SecretValue {
 /** One node's last change of one secret. The subject is derived from the service, the secret's name and the node. */
 export interface SecretRecord {
   readonly kind: "secret";
-  /** The release that brought the change. */
+  /** The id of the release with which this change of the secret was rolled out. */
   readonly release: VersionId;
   /** The state of that release's roll-out, as last recorded by any node. */
   readonly phase: "rolling" | "undone" | "done";
@@ -311,7 +317,10 @@ export interface SecretRecord {
   readonly life: number;
   readonly name: string;
   readonly value: SecretValue;
-  /** The node's previous change of this secret, which applies while this change is on trial or undone. */
+  /**
+   * The node's previous change of this secret. It applies while `release` is rolling out, and if that release is
+   * undone.
+   */
   readonly earlier: SecretValue | undefined;
 }
 
@@ -337,7 +346,10 @@ export interface SiteRecord extends SiteClaim {
   readonly isWithdrawn: boolean;
 }
 
-/** A service's part in a deploy of its application. The subject is derived from the service and `isPending`. */
+/**
+ * Records which application a service belongs to, and the service's state before a deploy of that application, for a
+ * rollback. The subject is derived from the service and `isPending`.
+ */
 export interface AppRecord {
   readonly kind: "app";
   readonly service: string;
@@ -347,8 +359,8 @@ export interface AppRecord {
   /** Distinguishes the service from removed services of the same name. See `lifeOf`. */
   readonly life: number;
   /**
-   * The deploy's finish time, always greater than the previous deploy's; 0 if it is pending or did not change the
-   * service.
+   * The deploy's finish time, always greater than the previous deploy's; 0 if the deploy did not change the service. A
+   * pending record has 0, or the value of the interrupted deploy that it continues.
    */
   readonly deploy: number;
   readonly step: number;

@@ -30,7 +30,10 @@ export function onTrial(asked: Sizing, release: VersionId, before: Sizing, home:
   return { ...asked, keep, trial: { release, keep: asked.keep, before, home } };
 }
 
-/** The settings that hold once the release on trial has passed. */
+/**
+ * Returns the service's settings as they will be once the release that was deployed with them has rolled out
+ * successfully.
+ */
 export function askedOf<Size extends Sizing>(size: Size): Size {
   return { ...size, keep: size.trial?.keep ?? size.keep, trial: undefined };
 }

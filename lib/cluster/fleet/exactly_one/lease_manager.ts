@@ -15,7 +15,7 @@ const NO_STORE = "the cluster has no Raft store that runs. `cell deploy consensu
 export interface LeaseManagerOptions {
   /** This node's name. */
   node(): string;
-  /** A sentence that names the other nodes that have a service, if all of them are away. */
+  /** Returns a message that names the absent nodes for which a service waits; undefined if it is not waiting. */
   absenceOf(service: string): string | undefined;
   /**
    * Returns the fencing token of a service that a user has forced to run here without the store.
@@ -31,7 +31,7 @@ interface Entry {
   readonly renewer: LeaseRenewer;
   readonly slot: WorkerPermitFile;
   timer?: Timer;
-  /** The fence and the problem at the last call of `onChange`. */
+  /** The service's fencing token and lease problem when `onChange` was last called. */
   fence?: number | undefined;
   problem?: string | undefined;
 }
@@ -89,7 +89,10 @@ export class LeaseManager {
     return this.#entries.get(service)?.renewer.fenceAt(bootMs());
   }
 
-  /** Why this node is chosen and has no lease. */
+  /**
+   * Returns why this node lacks a service's lease although placement has chosen it to run the service; undefined if no
+   * problem is known.
+   */
   problem(service: string): string | undefined {
     const renewer = this.#entries.get(service)?.renewer;
     if (renewer === undefined || !renewer.isWanted || this.holds(service)) return undefined;

@@ -4,7 +4,10 @@ import { revocationPayload } from "../broadcast_payload.ts";
 import type { KeyManager } from "./key_manager.ts";
 import type { GossipEvents } from "../gossip_options.ts";
 
-/** The most new revocations of one exchange that are rebroadcast at once; the rest goes with further exchanges. */
+/**
+ * The maximum number of newly learned revocations that this node rebroadcasts after one exchange. The others spread
+ * through later exchanges.
+ */
 const REVOCATIONS_TOLD_MAX = 16;
 
 /** The dependencies of `RevocationHandler`. */
@@ -24,7 +27,7 @@ export class RevocationHandler {
     private readonly deps: RevocationHandlerDependencies,
     wallMs: number,
   ) {
-    // Nodes removed before this start may also know the saved keys.
+    // Mark the saved gossip keys that are known to nodes which were removed before this process started.
     for (const node of set.nodes()) keyring.ring.recallRemoval(set.get(node)!.revokedAtMs, wallMs);
   }
 

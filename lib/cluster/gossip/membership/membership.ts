@@ -222,12 +222,18 @@ export class Membership {
     return this.#input(nowMs, () => this.#states.tellGone(id, from));
   }
 
-  /** Sends this broadcast with every answer to a ping from now on, to the asking node alone. */
+  /**
+   * Attaches `payload` to every future answer to a ping. The payload has the form of a broadcast, but only the pinging
+   * node gets it.
+   */
   answerPingsWith(payload: Uint8Array): void {
     this.#prober.ackPayload = payload;
   }
 
-  /** Pings a member, which keeps a router's mapping alive and gives a round trip. Its silence has no consequence. */
+  /**
+   * Pings a member to keep a NAT router's mapping alive and to measure the round trip. A member that does not answer
+   * this ping is not suspected.
+   */
   touch(id: NodeId, nowMs: number): Effect[] {
     return this.#input(nowMs, () => {
       const member = this.#states.table.get(id);

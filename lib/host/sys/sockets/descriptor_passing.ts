@@ -57,7 +57,8 @@ export function canPassDescriptors(): boolean {
 }
 
 /**
- * Binds a Unix datagram socket outside the runtime, and returns its descriptor. `path` must fit into a socket address.
+ * Binds a Unix datagram socket through libc, so that Bun does not manage it, and returns its descriptor. `path` must
+ * fit into a socket address.
  */
 export function bindMessageSocket(path: string): number {
   const fd = newSocket(SOCK_DGRAM);

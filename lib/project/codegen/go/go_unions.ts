@@ -45,7 +45,10 @@ function wrappedVariants({ variants }: UnionShape): Variant[] {
   return variants.filter(({ shape }) => !isDeclaration(shape));
 }
 
-/** The sealed interface of a union, and the types of its variants. The interface includes those that `embedded` names. */
+/**
+ * Generates the sealed Go interface of a union, and the types of its variants. `embedded` names the interfaces that it
+ * embeds.
+ */
 export function unionType(union: UnionShape, names: GoNames, embedded: readonly string[]): Lines[] {
   const name = names.of(union);
   const list = union.variants.map((variant) => `//   - [${typeOf(variant, names)}]`);

@@ -6,7 +6,7 @@ import type { RemoteCallOptions } from "../remote_service_interface.ts";
 
 /** A call in the form in which `RetriedCall` can repeat it. */
 export interface Request<T> extends Need {
-  /** What is attempted, for errors. */
+  /** A description of the operation, for error messages. */
   readonly what: string;
   /** Whether this is a query about the service, such as its schema, which is always safe to repeat. */
   readonly isQuestion: boolean;

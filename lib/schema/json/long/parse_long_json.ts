@@ -13,8 +13,8 @@ const VALUES_PER_PIECE = 2048;
 /** The number of most recently read pieces of a long JSON text that are cached in parsed form. */
 const PARSED_PIECES_MAX = 4;
 /**
- * Garbage is collected after so many values, where a key and an object count as three. Left to itself, the runtime
- * lets the heap grow by 100 MiB and more first.
+ * The parser forces a garbage collection after this many values, where a key and an object count as three. Otherwise
+ * the runtime lets the heap grow by 100 MiB or more before it collects.
  */
 const VALUES_PER_COLLECTION = 40 * VALUES_PER_PIECE;
 /**

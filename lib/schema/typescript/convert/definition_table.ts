@@ -67,7 +67,10 @@ export class DefinitionTable {
     }
   }
 
-  /** Whether a type, if it is a name, leads to one that has been defined already. */
+  /**
+   * Whether following a type's chain of references ends at a finished definition. True for a type that is not a
+   * reference.
+   */
   isComplete(type: Type): boolean {
     for (let current = type; current.kind === "ref";) {
       if (!Object.hasOwn(this.types, current.name)) return false;

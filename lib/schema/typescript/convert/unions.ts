@@ -24,7 +24,8 @@ export function convertUnion(context: ReadContext, types: readonly ts.Type[], pl
   };
   const isTemplate = (type: ts.Type): boolean => (type.flags & TypeFlags.TemplateLiteral) !== 0;
   if ([...left].some(isTemplate)) {
-    // All strings look alike on the wire, so string literals become alternatives of the pattern.
+    // Merge the template literal types and string literals into one string pattern, because the wire format cannot
+    // distinguish several string members of a union.
     const strings = [...left].filter((type) => isTemplate(type) || type.isStringLiteral());
     for (const type of strings) left.delete(type);
     members.push(convertTemplates(context, strings, at));
@@ -85,7 +86,8 @@ export function convertOptional(
     return { type: convertType(context, type, place, written), optional: false };
   }
   if (present.length === 0) return { type: { kind: "undefined" }, optional: true };
-  // In `name?: Alias` or `Alias | undefined`, the alias may cover all members other than undefined.
+  // If an alias covers all members except undefined, as in `name?: Alias` or `Alias | undefined`, convert the alias
+  // itself instead of its members.
   const isUnion = unionParts(context, written).length > 0;
   for (const node of isUnion ? separateParts(context, written) : written === undefined ? [] : [written]) {
     const whole = context.checker.getTypeFromTypeNode(node);

@@ -20,8 +20,8 @@ export interface StrategyKind {
    */
   readonly scope: "nearest" | "subset" | "owners";
   /**
-   * Set if the strategy ignores load. It then cannot compensate for subsets that include some instances more often than
-   * others.
+   * Set if the strategy ignores load. Each caller connects to a subset of the instances, and such a strategy cannot
+   * relieve an instance that is in more subsets than the others.
    */
   readonly isBlind?: true;
   /**
