@@ -132,7 +132,8 @@ export function deployPackage(
     scaling === undefined ? deployPlain() : callScalingRpc(
       `deploying ${request.service} with its scaling rules`,
       () => agent.deployScaled({ ...plain, scaling }, canary),
-      // An agent that cannot scale has no rules to remove.
+      // An empty set of rules only removes existing ones, so a plain deploy will do for an agent that does not support
+      // autoscaling.
       Object.keys(scaling).length === 0 ? deployPlain : undefined,
     );
   return namingBreaks(request.service, deploy, NODE_ADVICE, tell);
@@ -209,7 +210,10 @@ async function pack(entry: RoleEntry, name = entry.name): Promise<BuiltPackage> 
   return packRole({ role: entry.name, schema: await roleSchema(entry, name), swap: entry.swap, env: entry.env });
 }
 
-/** Runs `[cell] build` of a source, and installs its missing dependencies. An application installs them after its checks. */
+/**
+ * Runs a source's `[cell] build` command, and installs its missing dependencies. In an application's deploy, the
+ * installation is deferred until after the application's checks.
+ */
 export async function prepareSource(
   path: string,
   name: string | undefined,

@@ -82,7 +82,10 @@ export async function followAnswer(
   return options.detach ? undefined : await settle(agent, answer, options.on);
 }
 
-/** Reports a release that has settled, and warns of lost ports. Returns the downtime in milliseconds, or null. */
+/**
+ * Prints the result of a finished deploy, and warns if the service has lost a port that was open before. Returns the
+ * downtime in milliseconds; null if there was none or it is unknown.
+ */
 export async function reportOnNode(
   agent: AgentClient,
   { service, release, species, action }: DeployAnswer,

@@ -28,8 +28,8 @@ export async function admitRole(
   name: string | undefined,
   { instances, on, detach }: Pick<ReleaseOptions, "instances" | "on" | "detach">,
 ): Promise<boolean> {
-  // Skip the check for another node, which may have what this one lacks, and for a detached deploy, which waits for
-  // nothing.
+  // Skip the hook with `--on`, because it checks this node and not the target. Also skip it with `--detach`, which must
+  // not wait.
   if (typeof source === "string" || on !== undefined || detach || instances === 0) return false;
   return await source.admit?.(name ?? source.name) ?? false;
 }

@@ -56,7 +56,7 @@ export function assertAll(service: string, outcomes: readonly Outcome[]): void {
     outcomes.filter(isMeant).map(({ node }) => node);
   const done = nodesWith(({ error }) => error === null);
   const old = nodesWith(({ oldRelease }) => oldRelease !== null);
-  // A first release that does not come up stays deployed, as on one node.
+  // A service's first release stays deployed on a node even if it fails to start, as it does without `--spread`.
   const broken = nodesWith(({ error, action }) => error !== null && action === "created");
   const removal = old.length === 0 ? `: \`cell rm ${service} --on NODE\` forgets it` : "";
   const rest = [

@@ -102,7 +102,8 @@ export async function installOfFolder(
 ): Promise<readonly InstallOutcome[] | undefined> {
   if (configIn(process.cwd()).dependencies === undefined) {
     const { LOCK_FILE, writeLock } = await import("../../lib/registry/mod.ts");
-    // `configIn` also reports no dependencies for a cell.toml that other users can write.
+    // Read cell.toml directly before emptying the lock file, because `configIn` also reports no dependencies if other
+    // users can write cell.toml.
     const hasNone = existsSync(configFile(".")) && readServiceConfig(".").dependencies === undefined;
     if (hasNone && existsSync(LOCK_FILE)) {
       if (!options.dryRun) writeLock(process.cwd(), []);

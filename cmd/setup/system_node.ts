@@ -38,7 +38,7 @@ async function routeForRoot(program: Program, words: string[], owner: number): P
   const [name = "help", ...args] = words;
   if (name === "help" || name.startsWith("-") || asksForHelp(args)) return words;
   if (process.env["CELL_REMOTE"] || takeRemoteOption(words).host !== undefined) return words;
-  // The agent's binary may have commands that this one does not know.
+  // Pass an unknown command on to the agent's binary, which may be another version with more commands.
   const placement = commandsOf(program).find((entry) => entry.name === name)?.remote ?? "server";
   const place = typeof placement === "function" ? placement(args) : placement;
   if (place === "local") return words;

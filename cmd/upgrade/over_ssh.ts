@@ -21,9 +21,10 @@ const HOME_SCRIPT = `home=\${CELL_HOME:-$HOME/.cell}
 if [ -S "$home/run/nucleus.sock" ]; then echo "$home"; elif [ -e ${AGENT_BINARY} ]; then echo setup; fi`;
 
 /**
- * The upgrade script that runs as root. Root replaces only its own binary, and each step of `$new` drops to the agent's
- * user. After `make install`, the agent runs a deleted file, which is then the previous binary. The agent's user
- * supplies the process id, so root uses that file only if it was root's own `cell`.
+ * The upgrade script that runs as root. Root replaces only its own binary, and each step of the new binary (`$new`)
+ * drops to the agent's user. If `make install` has already replaced the agent's binary, the script saves the previous
+ * one from `/proc/PID/exe`. It first checks that this file was root's own `cell`, because the agent's user supplies the
+ * pid.
  */
 const ROOT_SCRIPT = `cell=${COMMAND_BINARY}
 exec 9<"$(dirname $cell)"

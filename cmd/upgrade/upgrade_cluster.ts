@@ -40,7 +40,8 @@ export async function upgradeCluster(program: Program, host: string, target: Tar
   const lackingBefore = await lastingLacks(members);
   for (;;) {
     const nodes = await survey(members);
-    // This finds the binary of every platform, so a missing one stops the run before its first change.
+    // `isCurrent` looks up the new binary for each node's platform, so a missing binary stops the upgrade before any
+    // node has changed.
     const behind = nodes.filter((node) => !upgraded.has(node.member.id) && !isCurrent(node, target));
     const next = behind.find((node) => whySkipped(node) === undefined);
     if (next === undefined) {
@@ -113,7 +114,7 @@ async function lackingCopies(members: readonly Member[]): Promise<string[]> {
  */
 async function membersInOrder(program: Program): Promise<Member[]> {
   await using agent = await connectToAgent();
-  // This call fails early for a deploy-only ssh key.
+  // Ask for the status only to fail early if the user's ssh key permits nothing but deploys.
   await unlessTooOld(agent.upgradeStatus());
   const hasStore = (await agent.discover("consensus")).length > 0;
   const voters = hasStore ? await withStore(program, (store) => store.ask("members")) : [];

@@ -44,8 +44,8 @@ export async function warnOfTextOrder(store: StoreClient, txn: WrittenTxn): Prom
 }
 
 /**
- * Runs a transaction in the line notation, evaluating its conditions in this process. It commits in one revision, like
- * `runCounterTransaction`.
+ * Runs a transaction that the user wrote, evaluating its conditions in this process instead of in the store. It commits
+ * in one revision, like `runCounterTransaction`.
  */
 export async function decideInCommand(store: StoreClient, txn: WrittenTxn): ReturnType<typeof runCounterTransaction> {
   const keys = [...new Set(txn.if.map(({ key }) => key))];

@@ -145,7 +145,7 @@ export class DesiredState {
     if (this.isNothing) return 0;
     if (release.role === "candidate") return Math.max(1, this.target);
     if (this.isStopped || this.target === 0 || this.asleep.has(release.number)) return 0;
-    // At least one, even if `replicasBeforeTrial` is 0: a caller may be waiting.
+    // Run at least one instance even if the count before the trial was 0, because a caller may be waiting.
     return Math.max(1, this.heldCount ?? this.target);
   }
 
@@ -159,7 +159,7 @@ export class DesiredState {
   #holdTarget(before: ServiceSpec | undefined, spec: ServiceSpec): void {
     const wasOnTrial = before?.releases.some(({ role }) => role === "candidate") === true;
     const isOtherNumber = spec.replicasBeforeTrial !== undefined || (before?.isScaled === true && !spec.isScaled);
-    // `cell scale` during a trial counts for the active releases, too.
+    // If the user runs `cell scale` while a new release is on trial, the new count also applies to the active releases.
     const isScaledByHand = wasOnTrial && before!.replicas !== spec.replicas;
     if (this.candidate === undefined || isScaledByHand) this.#targetBeforeTrial = undefined;
     else if (before !== undefined && !wasOnTrial && isOtherNumber) this.#targetBeforeTrial = this.target;

@@ -46,7 +46,8 @@ export class ServiceReconciler {
    * are up, so callers wait for the first start of every species when the service wakes.
    */
   get isCallable(): boolean {
-    // In a stop-first swap, the slots of the active release wait for the end of the candidate's trial.
+    // While a new release is on trial, any instance that is up will do. If the old release had to stop first, its
+    // instances cannot start until the trial ends.
     if (this.desired.candidate !== undefined) return this.isUp;
     return this.isUp && !this.desired.active.some(({ number }) => {
       const slots = this.slots.of(number);
@@ -112,7 +113,10 @@ export class ServiceReconciler {
     this.reconcile(context);
   }
 
-  /** Replaces every process by a fresh one, and ends the wait of slots that have failed. */
+  /**
+   * Replaces every process by a fresh one. Slots whose process has failed start again without waiting for their retry
+   * delay.
+   */
   restart(context: StepContext): void {
     this.failure = undefined;
     this.downtime.begin(this.isUp);
@@ -148,7 +152,7 @@ export class ServiceReconciler {
     if (slot.isLeaving) this.#drain(slot, context);
   }
 
-  /** Handles a held process that is ready and asks for permission to run the service's code. */
+  /** Handles a worker that has started and now waits for the agent's permission to run the service's code. */
   onHeld(slot: Slot, context: StepContext): void {
     if (slot.phase !== "starting" && slot.phase !== "held") return;
     slot.hold(context.now);
@@ -259,8 +263,8 @@ export class ServiceReconciler {
   }
 
   /**
-   * Returns the slots of releases that have left the spec, except those that cover for starting successors. In a
-   * stop-first swap it returns all of them.
+   * Returns the slots to stop because their release is no longer in the spec. Slots that must keep serving while the
+   * new release starts are left out, unless old instances have to stop before new ones start.
    */
   #retired(): Slot[] {
     const { desired, slots } = this;
@@ -381,8 +385,8 @@ export class ServiceReconciler {
   }
 
   /**
-   * Undoes a restart at the first failure of a new process, and keeps the old instances. Returns whether they are
-   * enough without `slot`.
+   * Undoes a restart at the first failure of a new process, and keeps the old instances. Returns true if it did so and
+   * the release has its desired instance count without `slot`.
    */
   #undoRestart(slot: Slot, reason: string, context: StepContext): boolean {
     const before = this.slots.all().filter(({ isStale, isLeaving }) => isStale && !isLeaving);

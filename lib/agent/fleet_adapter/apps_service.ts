@@ -119,7 +119,8 @@ export class AppsService implements AppsApi {
     const live = fleet.nodes().filter(({ isLive }) => isLive).map(({ id }) => id).sort(compareText);
     return live.filter((id, index) => index < LOCK_NODES_MAX || id === self).map((id) => async (isWanted) => {
       if (id === self) return this.#leases.claim(app, token, this.cluster.name, isWanted);
-      // The leases are given up after the command's call was cancelled, so they are no part of that call.
+      // Ask the node outside the command's RPC call, because the leases must still be released after that call was
+      // cancelled.
       const ask = async () => await this.cluster.network?.remoteNodes.agentOf(id).leaseApp(app, token, isWanted) ?? "";
       // Skip a node that is too old, is unreachable, or does not accept this node as a manager.
       return await outsideCalls(ask).catch(() => "");

@@ -155,8 +155,8 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
   }
 
   /**
-   * Returns the error for a service that only other nodes have and that has no reachable instance. The caller also
-   * calls `lookup`, and prefers its answer to NOT_FOUND.
+   * Returns the error for a service that only other nodes have and that has no reachable instance. Returns undefined if
+   * `lookup` finds an instance or fails, because the client calls `lookup` too and prefers its result to NOT_FOUND.
    */
   async #absenceError(service: string): Promise<CellError | undefined> {
     const { fleet, others } = this.options;

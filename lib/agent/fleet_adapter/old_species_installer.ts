@@ -52,7 +52,7 @@ export function missingOldSpecies(stored: readonly StoredRelease[], wanted: read
   return wanted.filter((code) => !stored.some((release) => isSame(release, code)));
 }
 
-/** Whether the releases below the newest one are exactly `wanted`. */
+/** Whether the stored releases, apart from the newest one, are exactly the old API versions in `wanted`. */
 export function areOldSpeciesInPlace(stored: readonly StoredRelease[], wanted: readonly ReleaseCode[]): boolean {
   return stored.length === wanted.length + 1 &&
     wanted.every((code) => stored.some((one) => isSame(one, code) && one.marks.maySleep === code.marks.maySleep));

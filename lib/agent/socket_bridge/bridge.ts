@@ -88,8 +88,8 @@ export class Bridge {
     const { service, species } = this.target;
     // Listing once subscribes the directory to changes.
     await this.directory.list(service);
-    // Never bridge a sandboxed client to a local instance, which would see the bridge as its caller and trust the name
-    // in a request.
+    // Never bridge a sandboxed client to a local instance. The instance would see the bridge as its peer, and so trust
+    // any caller name that the client puts in a request.
     const found = (await instancesForConnection(this.directory, service, species)).filter((
       { distance },
     ) => distance > 0 || !isSandboxed(client.peer));

@@ -24,7 +24,8 @@ export function neededReleases({ releases, earlier }: StoredService): ReleaseCod
 }
 
 /**
- * Returns a release with the settings under which it runs. Settings that came with a trial apply only to the candidate.
+ * Returns a release together with its scaling rules and swap mode. While a new release is on trial, an active release
+ * gets the settings from before that trial.
  */
 export function remembered(service: StoredService, release: StoredRelease): RememberedRelease {
   const { number, package: sha256, species, env, marks, role, createdAt } = release;
@@ -41,7 +42,8 @@ export function replacedAfter(
   { marks }: StoredRelease,
   replaced: readonly StoredRelease[],
 ): readonly RememberedRelease[] | undefined {
-  // Omit releases that a cluster-wide release replaces, and the cluster's release when its takeover is undone.
+  // Leave two kinds of release out of this node's rollback history: one that a cluster-wide release replaces, and a
+  // cluster-wide release that is replaced because the node returns to its single-node deployment.
   const isClusters = (one: StoredRelease) =>
     marks.kept !== undefined || (one.marks.kept !== undefined && service.earlier.beforeTakeover !== undefined);
   const added = replaced.filter((one) => !isClusters(one) && one.number !== marks.again);

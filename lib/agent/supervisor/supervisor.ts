@@ -40,7 +40,7 @@ export interface SupervisorOptions {
   readonly inProcessRoles: readonly RoleEntry[];
   /** Whether a service is to be ignored, as if it were not deployed. */
   readonly isOff: (service: StoredService) => boolean;
-  /** The variables of a worker of a release. An error fails its start. */
+  /** Returns the environment variables for a worker of a release. If it throws, the worker's start fails. */
   environmentOf?(service: string, release: ReleaseCode): Variables;
   leases?(): TaskLeases;
   /** Called after an event concerning an instance of the service. */
@@ -330,7 +330,10 @@ export class Supervisor {
     if (effect.kind !== "promote") this.#undone(service, effect.reason);
   }
 
-  /** Stores a swap mode that the core already uses. */
+  /**
+   * Persists the service's `swap` setting, which says whether old instances stop before new ones start. The core has
+   * already switched to the new value.
+   */
   #remember({ service, swap }: EffectOf<"remember">): void {
     if (this.deployed.get(service) === undefined) return;
     this.options.store.configure(service, { swap });

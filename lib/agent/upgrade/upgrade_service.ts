@@ -109,7 +109,8 @@ export class UpgradeService implements UpgradeApi {
       !release.marks.isLeased || holdsLease(service) || !runsOtherProgram(service, supervisor);
     if (!await holdsWithin(MINUTE, isReady)) throw new CellError("ABORTED", `the agent gets no lease for ${service}`);
     if (!runsOtherProgram(service, supervisor)) return;
-    // A new agent restarts the roles by itself. A second restart of the gateway would close its ports.
+    // Skip built-in services (roles), because the new agent restarts them by itself. A second restart of the gateway
+    // would close its ports.
     if (roleOf(release.package) === undefined) await restartWhenUp(service, supervisor);
     yield* follow(service);
   }

@@ -44,7 +44,10 @@ export interface ReverseTunnelsOptions {
 
 /** The state of this node's reverse tunnel to one relay. */
 interface RelayState {
-  /** The addresses and start times of both agents. The relay is asked again when they change. */
+  /**
+   * The addresses and start times of this node's agent and the relay's agent. When they change, this node asks the
+   * relay again whether it is behind NAT.
+   */
   readonly setting: string;
   /** Whether the relay sees this node behind NAT; undefined until it has answered. */
   isNeeded?: boolean;
@@ -123,7 +126,8 @@ export class ReverseTunnels implements Disposable {
   async #ask(node: string, state: RelayState): Promise<void> {
     state.isAsking = true;
     try {
-      // An agent of version fdf4ef19 answers false if it has just started and does not know this node yet.
+      // If the relay has seen this node behind NAT before, keep that result. An agent of version fdf4ef19 wrongly
+      // answers false if it has just started and does not know this node yet.
       state.isNeeded = await this.options.agentOf(node).isBehindRouter() || this.#witnesses.has(node);
       state.failures = 0;
       if (this.#relays.get(node) !== state) return;

@@ -91,7 +91,7 @@ export class ClusterFile {
     return this.#read().memory;
   }
 
-  /** Whether a join was prepared and not settled: something interrupted it. */
+  /** Whether joining a cluster was interrupted between `prepare` and `settle`. */
   get isUnsettled(): boolean {
     return this.#read().next !== undefined;
   }

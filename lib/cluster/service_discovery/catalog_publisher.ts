@@ -8,7 +8,7 @@ import type { AdvertisementTable } from "./advertisement_table.ts";
 
 /** Keeps this node's entries in the gossip catalog in sync with its instances. */
 export class CatalogPublisher {
-  /** The service of each instance that others know of. */
+  /** Maps each instance that this node has published in the catalog to its service's name. */
   readonly #services = new Map<string, string>();
   /** The instances whose failure to be published has already been logged. */
   readonly #unpublished = new Set<string>();

@@ -17,13 +17,13 @@ export const WAKES_MAX = 3;
 
 /** The dependencies of `SleepingServiceSearch`. */
 export interface SearchedNodes {
-  /** Ids of nodes that may answer, in no order. */
+  /** Returns the ids of the other nodes that gossip lists as alive or suspect, in no particular order. */
   present(): string[];
   /** Whether a service is deployed on a node; bounded in time. Rejects with FAILED_PRECONDITION where it is stopped. */
   has(node: string, service: string): Promise<boolean>;
   /** Starts an instance of `service` on `node`. */
   wake(node: string, service: string): Promise<boolean>;
-  /** Resolves to true when an instance is in the catalog, to false after some time. */
+  /** Resolves to true when an instance of the service appears in the catalog, or to false after a timeout. */
   arrived(service: string): Promise<boolean>;
   /** Returns a monotonic time in milliseconds. */
   now(): number;

@@ -105,7 +105,10 @@ async function listSegments({ storage }: Repository, { id }: Generation): Promis
   return segments.sort((one, other) => one.index - other.index);
 }
 
-/** Returns the start time of the next generation if that generation is lost and only its segments remain. */
+/**
+ * Detects that the backup generation after the given one is lost: its segments of changes exist, but its entry in
+ * `generations/` does not. Returns its start time in that case.
+ */
 async function lostSuccessorMs(
   { storage }: Repository,
   all: readonly Generation[],
@@ -114,7 +117,7 @@ async function lostSuccessorMs(
   if (all.some((other) => other.number === number + 1)) return undefined;
   for await (const { name } of storage.list(`segments/${number + 1}`)) {
     const [, , rest = ""] = name.split("/");
-    // The generation may have begun after `all` was listed.
+    // Look for the generation again before calling it lost, because it may have begun after `all` was listed.
     return await storage.get(`generations/${number + 1}-${rest}`) ? undefined : Number(rest.split("-")[1]);
   }
   return undefined;

@@ -38,7 +38,10 @@ export class JournalReader {
     return isPageSize(journal.pageBytes) && journal.#sectorBytes >= HEADER.length ? journal : undefined;
   }
 
-  /** Reads the new records. False if the transaction has ended. */
+  /**
+   * Reads the page records that SQLite has added to the journal since the last call. Returns false if the transaction
+   * has ended.
+   */
   *follow(listener?: PageListener): Steps<boolean> {
     yield* this.#readRecords(listener);
     return JournalReader.open(this.fd)?.header.equals(this.header) === true;

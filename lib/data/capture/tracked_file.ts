@@ -32,7 +32,7 @@ export class TrackedFile extends FileAccess {
   /** Why the file's changes cannot be copied, if that is so. */
   problem: string | undefined;
   isDatabase = false;
-  /** Counts the events of the file itself, without those of its logs. */
+  /** The number of inotify events for this file, not counting those for its SQLite WAL or journal. */
   events = 0;
   inode: number | undefined;
   gapControl: GapControl | undefined;
@@ -50,7 +50,10 @@ export class TrackedFile extends FileAccess {
    */
   #job: Steps | undefined;
 
-  /** The hashes of an unchanged plain file, and the time at which they were right. */
+  /**
+   * The block hashes of a file that is not a database, and when they were computed. Undefined if the file has changed
+   * since.
+   */
   get plainContents(): (Contents & { readonly atMs: number }) | undefined {
     if (!this.#hasPlainImage()) return undefined;
     const { size, blockBytes, hashes } = this.#image!;
@@ -61,7 +64,10 @@ export class TrackedFile extends FileAccess {
     return this.#job !== undefined;
   }
 
-  /** Initializes the image from the known contents that the file had before its first event. */
+  /**
+   * Takes the file's block hashes from `known` instead of reading the file. They must describe the file as it was
+   * before its first inotify event.
+   */
   adopt(known: Contents): void {
     const { size, hashes, blockBytes } = known;
     this.isDatabase = blockBytes !== PLAIN_BLOCK_BYTES;
@@ -96,20 +102,24 @@ export class TrackedFile extends FileAccess {
    * rehashed until a reader needs it.
    */
   *followLog(): Steps {
-    // A job whose reader has stalled or gone must still end, because it may hold a lock.
+    // Advance a running update of the block hashes even if its reader has stalled or gone, because the update may hold
+    // a lock until it ends.
     if (this.#job !== undefined) return void this.#advanceJob();
     if (this.#image instanceof DatabaseImage) this.#job = this.#updateDatabase(this.#image, 0);
     for (const job = this.#job; job !== undefined && this.#job === job;) yield this.#advanceJob();
   }
 
-  /** Whether a copy lacks a version that the program had completed before it opened the file again. */
+  /**
+   * Whether a copy, whose table has `entry` for this file, lacks contents that the program had written and closed
+   * before it opened the file again.
+   */
   hasClosedVersionBeyond(entry: TableEntry | undefined): boolean {
     if (this.writer.closes > this.#hashed.closes) return true;
     if (this.#image === undefined) return !this.writer.isNew && entry !== undefined;
     return entry?.kind !== "file" || entry.size !== this.#image.size || this.#image.differences(entry).length > 0;
   }
 
-  /** Discards the image, because the file has changed without an event. */
+  /** Discards the file's block hashes, because the file has changed without an inotify event. */
   distrust(image: FileImage): void {
     if (this.#image !== image || this.#job !== undefined) return;
     this.#image = this.#outcome = undefined;
@@ -183,9 +193,9 @@ export class TrackedFile extends FileAccess {
   }
 
   /**
-   * Hashes a plain file in one pass from its end. `writes` is the write count at which it was closed. A file that is
-   * appended to constantly is never idle for a whole pass. It only has to be idle for the first step, if the other
-   * blocks are the same before and after that step.
+   * Hashes a file that is not a database, last blocks first, and returns false if a write interfered. `writes` is the
+   * write count at which the file was closed. A file that is constantly appended to is never idle for long, so writes
+   * after the last blocks were hashed are tolerated if all other blocks still have their earlier hashes.
    */
   *#hashPlain(draft: FileImage, writes: number): Steps<boolean> {
     const hashed = { writes, closes: this.writer.closes, atMs: Date.now() };

@@ -10,7 +10,10 @@ import { TrackedFile } from "./tracked_file.ts";
 
 /** The maximum lag of file timestamps behind the clock, which is one kernel tick. */
 const CLOCK_TICK_MS = 10;
-/** The number of listing steps that run before the program can start. */
+/**
+ * The maximum number of `listNext` calls with which the constructor lists the folder, before the service's program can
+ * start.
+ */
 const FIRST_LISTING_STEPS = 200;
 const CONCURRENT_RENAMES_MAX = 64;
 
@@ -181,7 +184,7 @@ export class TrackedFolder implements FileContext, Disposable {
 
   #onFound(path: string): void {
     const before = this.files.get(path);
-    // The previously tracked file may have missed events.
+    // Discard what was known about the path, because inotify events for it may have been missed.
     if (before !== undefined) this.forget(before);
     const known = before === undefined ? this.#known.get(path) : undefined;
     const file = this.track(path);
@@ -227,7 +230,7 @@ export class TrackedFolder implements FileContext, Disposable {
       for (const listener of this.listeners) listener.onRename?.(source.path, path, (mask & IN.ISDIR) !== 0);
     }
     this.announce(path);
-    // Once the database is gone, its side files are plain files.
+    // Once a SQLite database is gone, track its `-wal`, `-journal` and `-shm` files as ordinary files.
     if (before?.isDatabase) { for (const suffix of SIDE_SUFFIXES) this.announce(this.track(path + suffix).path); }
   }
 }

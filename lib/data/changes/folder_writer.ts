@@ -74,7 +74,7 @@ export class FolderWriter implements Disposable {
     for (const path of this.#unsynced) {
       await using file = await open(join(this.folder, path), O_RDONLY | O_NOFOLLOW | O_NONBLOCK).catch(
         (error: unknown) => {
-          // A later change has removed or replaced it.
+          // Skip a path that a later change has removed or replaced.
           if (["ENOENT", "ENOTDIR", "ELOOP"].includes(String(errorCode(error)))) return undefined;
           throw error;
         },

@@ -25,7 +25,7 @@ export interface FolderCopyOptions {
   log(line: string): void;
 }
 
-/** A follower's open files. */
+/** The open files and in-memory state of a copy that receives changes from the data's owner (a follower). */
 interface Loaded {
   readonly journal: Journal;
   readonly writer: FolderWriter;
@@ -87,7 +87,8 @@ export class FolderCopy implements CopyDisk {
       const before = this.isIntact() ? this.#stored : undefined;
       const follower = await this.#load();
       const isSameHistory = before?.history === state.history && before.role !== "detached";
-      // A former owner's checksum also covers excluded files, so it may differ although the new owner has everything.
+      // Do not compare checksums if this node has only just given up ownership. Its checksum also covers files that are
+      // excluded from replication, so it may differ although the new owner has all the data.
       const isHandedOver = isSameHistory && performance.now() < (this.#released?.untilMs ?? 0);
       const table = follower?.table ?? await this.#scanFormerOwner();
       const isDiverged = !isHandedOver && setAsideUnless !== undefined && setAsideUnless !== table.checksum &&

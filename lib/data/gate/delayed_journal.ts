@@ -71,7 +71,8 @@ export class DelayedJournal {
       return outcomes = await this.ports.delayEvents(events.map((event) => ({ ...event, journal })));
     } finally {
       const ids = events.map(({ id }) => id);
-      // A refused event does not replace an earlier one with its key, but an event without handlers does.
+      // The order of these deletions matters. A refused event must not replace an earlier event with the same key, but
+      // an accepted event must, even if it has no handlers.
       this.#delete(ids.filter((_, index) => outcomes[index]?.error !== null));
       this.#all(DELETE_REPLACED, rows[0]!);
       this.#delete(ids.filter((_, index) => outcomes[index]?.handlers.length === 0));
@@ -110,7 +111,8 @@ export class DelayedJournal {
       .map(({ publishedAtMs, ...event }) => ({ ...event, journal: { publishedAtMs, isReplay: true } }));
     await this.ports.durable();
     for (const { error } of await this.ports.delayEvents(events)) {
-      // An invalid event was never acknowledged, and must not block the others.
+      // Skip an event that the agent rejects as invalid, so that it does not block the others. Its publisher was never
+      // told that it was accepted.
       if (error !== null && error.code !== "INVALID_ARGUMENT") throw new CellError("UNAVAILABLE", error.message);
     }
     this.#replayedRow = page.at(-1)?.row ?? this.#inheritedRow;

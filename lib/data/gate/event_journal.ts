@@ -92,7 +92,8 @@ export class EventJournal {
     const events = page.map(({ row }) => select.get(row)!);
     await this.ports.durable();
     for (const [index, { error }] of (await this.ports.publishEvents(events)).entries()) {
-      // An invalid event was never acknowledged, and must not block the others.
+      // Skip an event that the agent rejects as invalid, so that it does not block the others. Its publisher was never
+      // told that it was accepted.
       if (error !== null && error.code !== "INVALID_ARGUMENT") throw new CellError("UNAVAILABLE", error.message);
       this.#published.set(events[index]!.id, this.#inherited.shift()!.row);
     }

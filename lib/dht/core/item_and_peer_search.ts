@@ -19,7 +19,10 @@ export interface ItemRequest {
   readonly target: Id;
   /** The salt of the mutable item, which answers do not carry. If undefined, only an immutable item is accepted. */
   readonly salt: Binary | undefined;
-  /** "read" ends when the value is certain enough; "write" asks all of the nearest nodes, for their tokens. */
+  /**
+   * A "read" ends early when it finds an immutable item, or when `AGREEING_COPIES` nodes have returned the newest
+   * mutable one. A "write" asks all of the nearest nodes, because storing an item needs a token from each.
+   */
   readonly purpose: "read" | "write";
   /** Called for each distinct valid item that is found. */
   onItem?: ((item: Item) => void) | undefined;

@@ -11,21 +11,24 @@ export const PENDING_QUERIES_MAX = 8_192;
 const SILENCE_MS = 1 * MINUTE;
 /** On a slow link, the short timeout is this multiple of the average round trip. */
 const TIMEOUT_TRIPS = 3;
-/** A query counts as late after this many short timeouts. */
+/** A query that is unanswered after this multiple of `SHORT_TIMEOUT_MS` is reported to `QueryListener.onLate`. */
 const LATE_TIMEOUTS = 5;
 /** The weight of the newest sample in the moving average of round trips. */
 const SMOOTHING = 0.1;
 
 /** Callbacks for the progress of one query. */
 export interface QueryListener {
-  /** The short time-out has passed. An answer may still come. */
+  /**
+   * Called when the query is unanswered after the short timeout: `SHORT_TIMEOUT_MS`, or longer on a slow link. An
+   * answer may still arrive.
+   */
   onSlow?(): void;
   /**
    * Called after five short timeouts. An answer may still arrive, but callers stop waiting even if they have no other
    * answer.
    */
   onLate?(): void;
-  /** Called once. `answer` is undefined after the full time-out. */
+  /** Called once when the query ends. `answer` is undefined if the query has timed out for good. */
   onEnd(answer: Reply | Refusal | undefined): void;
 }
 

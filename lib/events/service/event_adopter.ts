@@ -46,7 +46,8 @@ export class EventAdopter {
     await this.hub.addAll(events.flatMap((event) => {
       const own = known.get(event.id) ?? [];
       const jobs = event.jobs.filter(({ handler }) => !own.some(({ backlog }) => backlog.handler === handler));
-      // A retried dead letter shares its id with the jobs of other handlers, and must not be taken for a repeat.
+      // Mark an event whose id was already seen as revived, so that it is not dropped as a duplicate. A retried dead
+      // letter has the same id as the event's jobs for other handlers.
       const isRevived = !ids.delete(event.id) || this.hub.core.has(event.id);
       return jobs.length === 0 ? [] : [{ ...event, jobs, isRevived, isAdopted: true }];
     }));

@@ -18,7 +18,7 @@ const ZONES = ["cell", "consul"];
 /** The records of one name; undefined for a name that does not exist. */
 type Records = readonly Answer[] | undefined;
 
-/** Answers questions about one listing. */
+/** Answers DNS queries from one snapshot of the cluster's nodes and services. */
 export class DnsZone {
   /** The nodes by id, and by lower-case name if that is a valid DNS name and unique. */
   readonly #nodes = new Map<string, ListedNode>();

@@ -18,7 +18,10 @@ const SET_ASIDE = /^[a-z0-9-]+: files that differed from the owner's /;
  * The start of the health warning that a service cannot write its replicated data. The dashboard shows it as an outage.
  */
 const WRITES_FAIL = "writes fail,";
-/** The start of a warning that is hidden, because it only repeats a setting and would never end. */
+/**
+ * The start of the warning that a write may be stored on only one node. The dashboard hides it, because the user chose
+ * that setting and the warning would never go away.
+ */
 const CHOSEN_RISK = "with min_copies = 1";
 const HEADLINES: { readonly [state: string]: string } = {
   "crash-looping": "crashes again and again",

@@ -152,7 +152,7 @@ function wholeResponse(bytes: Uint8Array, init: { status: number; headers: Heade
   if (bytes.length === 0) return new Response(null, init);
   if (init.headers.has("content-type")) return new Response(bytes as Uint8Array<ArrayBuffer>, init);
   const start = (controller: ReadableStreamDefaultController): void => (controller.enqueue(bytes), controller.close());
-  // A stream that ends below its high-water mark is sent with its Content-Length.
+  // Set the high-water mark above the body's size, because the runtime then sends the stream with a Content-Length.
   return new Response(new ReadableStream({ start }, { highWaterMark: bytes.length + 1 }), init);
 }
 

@@ -83,7 +83,10 @@ function read(path: string): NodeSettings {
   return settings;
 }
 
-/** Writes the region or the zone into a file that has none; false when the file has it already. */
+/**
+ * Writes the region or the zone into node.toml. Returns false if no value is wanted, or if the file already has that
+ * value.
+ */
 function place(path: string, key: LocationKey, wanted: string | undefined): boolean {
   if (wanted === undefined || read(path)[key] === wanted) return false;
   try {

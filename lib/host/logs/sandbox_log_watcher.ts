@@ -20,7 +20,7 @@ export class SandboxLogWatcher {
   /** The file that the worker writes. */
   readonly #fd: number;
   readonly #inode: number;
-  /** The offset in the worker's file up to which its lines were in the log at the last check. */
+  /** The offset in the worker's open file from which lines must be copied if that file is no longer the current log. */
   #position: number;
 
   /** Throws if the log file cannot be opened. */

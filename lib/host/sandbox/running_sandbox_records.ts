@@ -54,12 +54,18 @@ export function makeOwnFolder(): string {
   return own;
 }
 
-/** Returns the folder that is mounted as `packages/` in a sandbox whose plan has `shelvedPackage`. */
+/**
+ * Returns the folder of symlinks to an instance's package. It is mounted as `packages/` in a sandbox whose plan has
+ * `shelvedPackage`.
+ */
 export function aliasFolderOf(ownFolder: string): string {
   return `${ownFolder}.packages`;
 }
 
-/** The place of temporary files for a sandbox without a /tmp. It is not in the own folder, which every sandbox can read. */
+/**
+ * Returns the folder for the temporary files of a sandbox that has no /tmp. It is outside `ownFolder`, because every
+ * sandbox can read that folder.
+ */
 export function temporaryFolderOf(ownFolder: string): string {
   return join(home(), "cache", SANDBOXES_FOLDER, basename(ownFolder));
 }

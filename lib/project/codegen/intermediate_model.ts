@@ -118,7 +118,10 @@ export interface ScalarShape extends Identified {
   readonly kind: ScalarKind;
 }
 
-/** One literal. A struct needs no field for a required property of this shape. */
+/**
+ * The shape of a single literal value. A generated struct needs no field for a required property of this shape, because
+ * the value never varies.
+ */
 export interface ConstantShape extends Identified {
   readonly kind: "constant";
   readonly value: Literal;

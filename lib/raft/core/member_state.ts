@@ -153,7 +153,10 @@ export class MemberState {
     log.compact(index);
   }
 
-  /** A committed position with the members at that time; undefined if the log does not hold it. */
+  /**
+   * Returns the term of the log entry at `index` and the group's members at that entry. Undefined if the entry is not
+   * committed or not in the log.
+   */
   describe(index: number): Base | undefined {
     const term = this.log.termAt(index);
     if (term === undefined || index > this.commitIndex) return undefined;

@@ -39,7 +39,8 @@ export async function findService(
   const answers = await Promise.all(authors.map((author) => ask(author, sourcesOf)));
   const having = answers.filter(({ services }) => services.includes(service));
   if (having.length > 1) throw ambiguous(service, having.map(({ author }) => author));
-  // An author whose history cannot be read may be the one that was meant, unless another one has the name.
+  // If no author is known to have the service, report the error of an author whose history cannot be read, because that
+  // author may have it.
   const answer = having[0] ?? answers.find(({ current }) => current instanceof CellError);
   if (answer?.current instanceof CellError) throw answer.current;
   if (answer !== undefined) {

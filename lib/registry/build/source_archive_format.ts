@@ -14,14 +14,17 @@ const SOURCE_FORMAT = 1;
 const RECIPE_FILE = "source.json";
 const FILES_FOLDER = "files/";
 
-/** How a source is built. */
+/** The settings needed to rebuild a package from its source files. */
 export interface Recipe {
   readonly service: string;
   /** The path that `cell deploy` would be given: the service's file, or "." where cell.toml names it. */
   readonly start: string;
   /** The files that may be executed. */
   readonly executables: readonly string[];
-  /** The files that npm packages open when they are loaded. With this list, a verifier need not load any. */
+  /**
+   * The files that npm packages open when they are loaded. They are listed so that a machine that verifies the build
+   * need not run those packages to find them.
+   */
   readonly opened: readonly string[];
 }
 

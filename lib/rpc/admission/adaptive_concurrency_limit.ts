@@ -44,8 +44,9 @@ export class ConcurrencyLimit {
   private pauseMs = PAUSE_MS.first;
   private lastMeanMs = 0;
   /**
-   * Counts of consecutive windows: `strikes` for slow ones or ones below the limit, and `futileWindows` for futile
-   * ones.
+   * Counts of consecutive measurement windows. `strikes` counts those with raised latency while there is no limit, and
+   * otherwise those in which the limit was not reached. `futileWindows` counts those in which the limit reduced
+   * throughput.
    */
   private strikes = 0;
   private futileWindows = 0;
@@ -78,7 +79,10 @@ export class ConcurrencyLimit {
     if (this.limit !== Infinity && calls / elapsedMs < FUTILE.share * this.rateBefore) this.giveUp(now);
   }
 
-  /** Lifts a futile limit. Queueing did not cause the latency, so it becomes the new idle latency. */
+  /**
+   * Lifts a limit that has reduced throughput. The high latency then did not come from queueing, so that latency
+   * becomes the new baseline.
+   */
   private giveUp(now: number): void {
     this.restMs = this.lastMeanMs;
     this.pausedUntil = now + this.pauseMs;

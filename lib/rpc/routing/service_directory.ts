@@ -97,7 +97,10 @@ export interface Directory {
    * no canary.
    */
   keptSpecies?(service: string): KeptSpecies | undefined;
-  /** From now on, lists no proxy in place of this machine's instances. The caller uses options that a proxy would lose. */
+  /**
+   * Makes the directory list this machine's instances directly from now on, instead of the agent's socket that forwards
+   * calls during a canary. Call it when the caller uses options, such as a routing key, that forwarding would lose.
+   */
   avoidProxies?(): void;
   /**
    * Returns the instances of one schema version from `keptSpecies`, starting one if none runs. Empty if no agent can be

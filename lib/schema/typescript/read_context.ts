@@ -52,7 +52,7 @@ export class ProblemList {
   hasUnknownType = false;
   /** Whether an import was unresolved. An ambient module declaration might still cover it. */
   hasUnknownModule = false;
-  /** Whether a type was nested too deep, perhaps without an end. */
+  /** Whether a type exceeded the nesting limit, as an infinitely nested type does. */
   isTooDeep = false;
   /** Diagnostics that do not prevent the file from being a service. */
   readonly warnings = new Map<string, Problem>();

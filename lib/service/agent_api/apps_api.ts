@@ -46,7 +46,10 @@ export interface AppsApi {
    * ALREADY_EXISTS for the services of another application.
    */
   beginAppStep(app: string, step: number, services: string[]): Promise<void>; // @remote @idempotent
-  /** Makes the pending changes the application's last deploy, and `services` its members. */
+  /**
+   * Records the application's deploy in progress as its last finished deploy. `services` are the services that belong
+   * to the application from now on.
+   */
   finishAppDeploy(app: string, services: string[]): Promise<void>; // @remote @idempotent
   /** Discards the record of an unfinished application deploy for `services`, after they were rolled back. */
   cancelAppDeploy(app: string, services: string[]): Promise<void>; // @remote @idempotent

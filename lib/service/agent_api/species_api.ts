@@ -15,7 +15,7 @@ export interface SpeciesUse {
   species: string;
   release: number;
   isNewest: boolean;
-  /** Instances that answer; 0 while it sleeps. */
+  /** The number of this version's instances that answer calls; 0 while the version is scaled to zero. */
   up: number;
   /** The callers, most recent first. */
   callers: SpeciesCaller[];

@@ -27,6 +27,6 @@ export function setProcessTitle(command: readonly string[]): void {
     if (lock !== undefined) env[LOCK_VARIABLE] = String(inheritable(Number(lock)).fd);
     execute({ command, title: PROCESS_TITLE, env, ignoredSignals: [], heldSignals: [] });
   } catch {
-    // An agent without a title works as well.
+    // Ignore the failure, because the agent also works without its process title.
   }
 }

@@ -44,7 +44,7 @@ export class ServiceAnnouncer {
     for (const endpoint of await this.roles.list(DHT_SERVICE).catch(() => [])) {
       if (this.#isClosed || this.#told.has(endpoint.id) || this.#told.size === ROLES_MAX) continue;
       this.#told.set(endpoint.id, undefined);
-      // A role that has gone, or is not there yet, is tried again at the next poll.
+      // Ignore a `dht` instance that has stopped or is not ready yet. The next poll tries it again.
       void outsideCalls(() => this.#tell(endpoint)).catch(() => {}).finally(() => this.#told.delete(endpoint.id));
     }
   }

@@ -12,7 +12,7 @@ export function ownUser(): Admission {
   return byClient(({ uid }) => uid === effectiveUserId() ? undefined : `it came from another user (uid ${uid})`);
 }
 
-/** Admits the processes of a tree, and its root. */
+/** Admits only connections from the root process of `tree` and its descendants. */
 export function ownProcesses(tree: ProcessTree): Admission {
   /** The sockets that the last search found, so that a burst of connections needs only one search. */
   const seen = new Set<string>();

@@ -20,7 +20,7 @@ export interface MemberReport {
   /** The id of the member's node; undefined if it runs on this machine. */
   readonly nodeId: string | undefined;
   readonly status: Api.StoreStatus;
-  /** The members of its store, if it has a log and no leader. */
+  /** The store's members as this member knows them. Empty unless this member has a log and knows no leader. */
   readonly members: readonly Api.MemberStatus[];
   /** The last position of the member's log, if it has a copy of the store and no leader. */
   readonly logEnd: Position | undefined;
@@ -79,7 +79,8 @@ export class MemberSurvey implements AsyncDisposable {
     const status = await client.call("status", []) as Api.StoreStatus;
     const isStranded = status.member !== undefined && status.leader === undefined;
     const members = isStranded ? await client.call("members", []).catch(() => []) as Api.MemberStatus[] : [];
-    // A member of an earlier release does not say the term of its last entry.
+    // A member that runs an older Cell does not report the term of its last log entry, so fall back to its current
+    // term.
     const index = members.find(({ member }) => member === status.member)?.log_index;
     const logEnd = logEndIn(status.warnings) ?? (index === undefined ? undefined : { index, term: status.term });
     const nodeId = endpoint.id.includes("/") ? endpoint.id.split("/")[0] : undefined;

@@ -152,8 +152,8 @@ export class CommandSubmitter {
   }
 
   /**
-   * Holds new commands back until `close`, so that those under way can be settled. Refusing them now would use up the retries of
-   * their callers, who do not know yet that this member ends.
+   * Makes new commands wait until `close`, so that the commands in flight can finish. Refusing them now would use up
+   * the retries of their callers, who do not know yet that this member is stopping.
    */
   pause(): void {
     this.#pause ??= Promise.withResolvers();

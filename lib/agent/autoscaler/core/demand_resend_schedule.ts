@@ -1,13 +1,19 @@
 import { MINUTE, SECOND } from "../../../base/mod.ts";
 
-/** The delay before a demand record is resent, if it changed recently or another node has asked for it. */
+/**
+ * The delay before a node gossips its load report (`Demand`) again, if the report changed recently or another node has
+ * asked for it.
+ */
 const SOON_MS = 6 * SECOND;
 /** How many times a changed demand record is resent at intervals of `SOON_MS`. */
 const EARLY_RESENDS = 2;
 /** The interval at which an unchanged demand record is resent. */
 const LATE_MS = 1 * MINUTE;
 
-/** Decides when a node gossips its demand record. Resending is the only repair for a record that gossip has lost. */
+/**
+ * Decides when a node gossips its demand record, which reports the load of an autoscaled service. The node repeats
+ * unchanged records too, because nothing else makes up for a lost message.
+ */
 export class DemandResendSchedule {
   #sentAt = -Infinity;
   #left = 0;

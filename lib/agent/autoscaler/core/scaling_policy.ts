@@ -26,7 +26,7 @@ export interface Policy {
   /** The target per instance for each metric; each is above 0. */
   readonly targets: Partial<Amounts>;
   readonly p99Ms?: number | undefined;
-  /** The name of the method behind the metric "custom". */
+  /** The name of the service's method that supplies the value of the metric "custom". */
   readonly method?: string | undefined;
   /** Demand has to stay low for this long before instances end. */
   readonly cooldownMs: number;

@@ -21,7 +21,10 @@ export class Fetcher {
     private readonly key: SealKey,
   ) {}
 
-  /** The nodes that are asked for the parts of an artifact set: `first`, then its top-ranked sources, then all the rest. */
+  /**
+   * Returns the other nodes in the order in which to ask them for a release's package and settings: the node `first`,
+   * then the order of `rankSources`.
+   */
   sourcesOf(artifacts: ArtifactSet, first?: string): Reader[] {
     return rankSources(artifacts.package, this.cluster.others()).sort((a, b) =>
       Number(b.id === first) - Number(a.id === first)

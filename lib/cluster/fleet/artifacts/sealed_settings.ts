@@ -120,8 +120,8 @@ export class SealedSettings {
   }
 
   /**
-   * Keeps the secrets of `release` pending for the next deploy. If it is undefined, keeps those of a failed first
-   * release. Throws like `seal`.
+   * Saves the secrets of `release` for the service's next deploy. If `release` is undefined, saves the secrets that a
+   * failed first release had received. Throws like `seal`.
    */
   async waitAgain(service: string, release: ArtifactSet | undefined): Promise<void> {
     const settings = await this.seal({ service, before: release, readers: [], env: {} });
@@ -168,7 +168,10 @@ export class SealedSettings {
     return artifacts.settings !== before?.settings && await secretsOf(artifacts) !== (await secretsOf(before) ?? "");
   }
 
-  /** The variables and secrets of a release, from this node's disk. Throws FAILED_PRECONDITION unless it can open them all. */
+  /**
+   * Decrypts the variables and secrets of a release from this node's disk. Throws FAILED_PRECONDITION unless this node
+   * can decrypt them all.
+   */
   open(service: string, settings: string): Variables {
     const { env, secrets } = this.openApart(service, settings);
     return { ...env, ...secrets };

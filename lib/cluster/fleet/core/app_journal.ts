@@ -188,8 +188,8 @@ export class AppJournal {
   }
 
   /**
-   * Returns a journal record, but only if a manager of this node wrote it: a restore signs the record's settings as
-   * this node's own.
+   * Returns a journal record only if this node, or a node that may manage it, wrote the record. A rollback signs the
+   * record's settings as this node's own, so other writers must not supply them.
    */
   #record(service: string, isPending: boolean): Signed<AppRecord> | undefined {
     const { records, self } = this.core;

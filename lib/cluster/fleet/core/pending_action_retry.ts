@@ -28,7 +28,7 @@ export class PendingAction {
 
   constructor(private readonly steadyMs: () => number, private readonly onDone: () => void) {}
 
-  /** Whether the host has carried out the action with this key. */
+  /** Whether the last action had this key and has succeeded. */
   isDone(key: string): boolean {
     return this.#isDone && key === this.#key;
   }

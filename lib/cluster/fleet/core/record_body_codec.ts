@@ -329,7 +329,8 @@ function readNodeStatus(reader: ByteReader): NodeStatus {
 }
 
 function readCopy(reader: ByteReader): Pick<NodeStatus, "copy" | "arrivedBy"> {
-  // Treat an unknown state from a later version as "behind", so that the copy is not a candidate.
+  // Treat an unknown state from a later version of Cell as "behind", so that this copy of the data is not chosen to
+  // take over.
   const state = COPY_STATES[reader.uint8("the state of the copy")] ?? "behind";
   return { copy: { state, epoch: parseInt(reader.hex(8, "the epoch"), 16) }, arrivedBy: readAppendedId(reader) };
 }

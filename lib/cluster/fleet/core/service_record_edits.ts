@@ -96,9 +96,9 @@ export function removedCode(before: CodeRecord, id: VersionId): CodeRecord {
 }
 
 /**
- * Returns the moves that give `to` the replicas of `from` while all other nodes keep theirs, or undefined if more than
- * `MOVES_MAX` are needed. `sharesWith` computes the placement for a list of moves. The nodes in `left` also become move
- * sources.
+ * Returns the placement pins (`Move`) that give node `to` the replicas of node `from` while all other nodes keep
+ * theirs, or undefined if more than `MOVES_MAX` are needed. `sharesWith` computes the placement for a list of pins. The
+ * nodes in `left` are pinned to 0 replicas, like `from`.
  */
 export function movesAfter(
   { size, ownShares }: Plan,

@@ -41,7 +41,10 @@ export class SiteOwners {
     return service === claim.service ? sinceMs : Math.max(Math.floor(nowMs), sinceMs + 1);
   }
 
-  /** A sentence for each host and path that a service has lost, by the service's name. */
+  /**
+   * Returns a warning for each HTTP host and path that one service claims but another owns, sorted by the claiming
+   * service's name.
+   */
   losses(): string[] {
     const lines = this.#claims.filter((claim) => this.rivalOf(claim) !== undefined).map((claim) =>
       `${claim.service}: it gets no requests for ${siteText(claim)}, which belongs to ${this.rivalOf(claim)}`

@@ -23,7 +23,10 @@ export interface LocalState {
    * Whether the agent has delayed starting the service since its own start, because the local release may be outdated.
    */
   readonly isHeldBack: boolean;
-  /** Why the last order has not worked. `isOfNode`: the machine is at fault, not the code. */
+  /**
+   * Why the supervisor could not carry out the last `Order`. `isOfNode` is true if the machine is at fault, and not the
+   * service's code.
+   */
   readonly failure: { readonly reason: string; readonly isOfNode: boolean } | undefined;
   /** Whether the node can still restore the single-node deployment that a kept release took over. */
   readonly canGoBack: boolean;
@@ -83,7 +86,10 @@ export interface SupervisorPort {
   carryOut(service: string, order: Order, done: (trouble: string | undefined) => void): void;
   /** Ends and forgets a service; its data stays. */
   remove(service: string, ending: Ending, done: (trouble: string | undefined) => void): void;
-  /** Makes the takeover of a service final, by discarding its saved single-node deployment. */
+  /**
+   * Discards the single-node deployment that was saved when the cluster took the service over, so that the node can no
+   * longer go back to it.
+   */
   endTakeover(service: string): void;
   /**
    * Starts, with its local release, a service whose start the agent had delayed until the cluster's records arrived.
@@ -107,8 +113,8 @@ export interface FleetLeases {
    */
   copyOf?(service: string): CopyHint | undefined;
   /**
-   * Reports whether this node is still verifying its copy, so that the owner has to keep the lease. Call
-   * `Fleet.requestReconcile` when this changes.
+   * Reports whether this node is still verifying its copy of the service's data. Until it has finished, the data's
+   * current owner has to keep the lease. Call `Fleet.requestReconcile` when this changes.
    */
   isPreparing?(service: string): boolean;
 }

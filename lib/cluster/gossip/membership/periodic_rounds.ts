@@ -52,7 +52,8 @@ export class PeriodicRounds {
   gossip(nowMs: number): void {
     const { gossipIntervalMs, gossipNodes, gossipToTheDeadMs } = this.options;
     this.gossipAtMs = nowMs + gossipIntervalMs;
-    // A goodbye is sent only a few times, so do not waste it on failed members while others are live.
+    // A leaving node skips failed members while any member is live, because it announces its departure only a few
+    // times.
     const deadMsMax = this.states.isLeaving && this.states.table.live > 0 ? 0 : gossipToTheDeadMs;
     const hears = (member: Member) =>
       isLive(member) || (member.state === "failed" && nowMs - member.sinceMs < deadMsMax);

@@ -44,8 +44,8 @@ export function markAsSandboxed(mark: bigint): void {
   // Also mark the init process of the pid namespace, because a worker can write into its memory.
   const pids = process.ppid === 1 && textIfReadable("/proc/1/comm") === "bwrap\n" ? [0, 1] : [0];
   for (const pid of pids) {
-    // A limit that is already lower stays. The process then counts as sandboxed, and its ancestors identify its
-    // service.
+    // A resource limit that is already below the wanted value keeps its value, so the mark is not stored. The process
+    // still counts as sandboxed, and its ancestors identify its service.
     lower(pid, MARK_LIMIT.resource, mark);
     if (lower(pid, COUNTER_LIMIT.resource, SUM - mark)) continue;
     const error = lastError("marking this process as sandboxed", errno());
@@ -88,7 +88,7 @@ export function sandboxMarkOf(pid: number): SandboxMark | undefined {
 /** Returns the two hard limits of a process; an undefined field means "unlimited". */
 function limitsOf(pid: number | "self"): { mark: bigint | undefined; counter: bigint | undefined } | undefined {
   const text = textIfReadable(`/proc/${pid}/limits`);
-  // The file of a process that is being removed is empty.
+  // `/proc/PID/limits` is empty while the kernel is removing the process.
   if (!text) return undefined;
   const [mark, counter] = [MARK_LIMIT, COUNTER_LIMIT].map(({ line }) => {
     const digits = line.exec(text)?.[1];

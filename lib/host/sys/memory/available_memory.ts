@@ -9,7 +9,7 @@ const MEMORY_FILES = {
   1: {
     limit: "memory.limit_in_bytes",
     usage: "memory.usage_in_bytes",
-    // Both count memory and swap space together.
+    // In cgroup v1, the two `memsw` files count memory and swap space together.
     swapLimit: "memory.memsw.limit_in_bytes",
     swapUsage: "memory.memsw.usage_in_bytes",
     inactive: "total_inactive_file",

@@ -33,7 +33,10 @@ if [ "$1" ]; then cat <&3 & exec cat <&4; fi`;
 export class TreeWatcher {
   readonly #orders: number;
 
-  /** After the end of this process, the watcher copies the two pipes of `output` to standard output, for as long as they last. */
+  /**
+   * `output` holds the descriptors of two pipes. After this process has ended, the watcher copies their data to
+   * standard output until they close.
+   */
   constructor(output?: readonly [number, number]) {
     const { readFd, writeFd } = makePipe();
     this.#orders = writeFd;

@@ -47,7 +47,8 @@ export function recordType(
   const unused = components.values();
   const withComponent = ({ field, name: accessor }: Component): string => `.with(${field}, ${name}::${accessor})`;
   const steps = fields.map((slot) => hasComponent(slot) ? withComponent(unused.next().value!) : withFixed(slot, names));
-  // The runtime's values have an index for every field, including fields without a component.
+  // Map each record component to its index among the decoded values, which also include the fields that have no
+  // component.
   const places = [...fields.flatMap((slot, index) => hasComponent(slot) ? [index] : []), fields.length];
   const values = components.map((_, index) => `v.get(${places[index]})`);
   return {

@@ -102,7 +102,8 @@ function ownReferences(compiler: typeof ts, file: string, values: PathEvaluator)
       ? values.of(node).replace(/^file:\/\//, "")
       : "";
     if (!value.startsWith(OWN)) return void compiler.forEachChild(node, visit);
-    // A constant for the module's folder, or a comparison with its file, opens nothing.
+    // Skip uses of the module's own location that open no file, such as storing its folder in a constant or comparing a
+    // value with its path.
     const path = value.slice(OWN.length).replace(/\/$/, "");
     const isOwnPlace = path === file || isInside(dirname(file), path);
     if (

@@ -106,7 +106,10 @@ export class PooledConnection extends TrackedInstance implements Versioned, Call
     return this.#served?.methods[method]?.idempotent === true;
   }
 
-  /** Asks for the instance's own schema, so that no hedge has to wait for it. */
+  /**
+   * Fetches the instance's own schema in advance, so that a hedged call (a duplicate of a slow call) can check at once
+   * whether its method is idempotent.
+   */
   askServed(): void {
     if (!this.hasIdempotent || this.#served !== undefined) return;
     this.client.servedSchema().then((served) => this.#served = served, () => {});

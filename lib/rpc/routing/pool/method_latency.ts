@@ -1,7 +1,10 @@
 import { SECOND } from "../../../base/mod.ts";
 import { LatencyHistogram } from "../../stats/mod.ts";
 
-/** The minimum number of samples in a generation, from which the recent latencies are computed. */
+/**
+ * The minimum number of latency samples in one batch (a generation). `p95Ms` and `fastestMs` are recomputed from each
+ * finished batch.
+ */
 export const SAMPLES_MIN = 20;
 /** A generation of samples ends after this many samples or this much time. */
 const GENERATION = { samples: 1_000, ms: 5 * SECOND };

@@ -140,7 +140,8 @@ export class Pool {
   async acquire(need: Need, tried: ReadonlySet<string> = NONE): Promise<PooledConnection | undefined> {
     const connecting = this.#acquireFrom("near", need, tried);
     const isSilent = await answerWithin(connecting.then(() => false, () => false), NEAR_MS_MAX, () => true);
-    // If no dial is in progress, the delay means that the service is still starting.
+    // Also try other nodes if connecting to a nearby instance is slow. If no connection attempt is in progress, keep
+    // waiting, because the service is still starting.
     if (isSilent && this.#connector.dialing.length > 0) return await this.#acquireBeside(connecting, need, tried);
     const near = await connecting;
     // Search the whole cluster if every nearby instance was tried or has an incompatible schema.
@@ -427,8 +428,8 @@ export class Pool {
   }
 
   /**
-   * Refreshes the listing when the directory changes. A caller that is only waiting makes no picks, which would trigger
-   * it.
+   * Lists the instances again when the directory changes. New calls normally trigger that, but a caller that only waits
+   * for results makes none.
    */
   #onChanged(): void {
     if (!this.isClosed && this.endpointSet.open.size > 0) void this.#refresh();

@@ -18,10 +18,10 @@ import { type Draft, nameTypeVersions, type Version } from "./name_constrained_v
 
 /** A named type, paired with its counterpart from the second type-checking pass, which recovers lost constraints. */
 interface Pair extends Version {
-  /** Whether a constraint was added to it, or to something that it refers to. */
+  /** Whether a constraint was added to this type, or to a type that it refers to. */
   isNarrowed: boolean;
   users: Pair[];
-  /** The parameter or result that led to it first. */
+  /** The method parameter or result through which this type was first reached. */
   place: Place;
 }
 
@@ -73,7 +73,10 @@ class Recovery {
     this.joined = new UnionCache(otherTypes);
   }
 
-  /** Merges the second reading's constraints into the type of a parameter or result. */
+  /**
+   * Adds constraints to the `type` of a parameter or result. They come from `other`, the same type as the second
+   * type-checking pass read it.
+   */
   mergeAt(place: Place, type: Type, other: Type): Type {
     this.place = place;
     return this.merge(type, other);
@@ -109,7 +112,10 @@ class Recovery {
     return absorbed.length === 0 ? named : { kind: "union", members: [named, ...absorbed] };
   }
 
-  /** The name by which a type refers to one of its members. */
+  /**
+   * Returns the name of the reference in `type` that resolves to `member`; undefined if there is no such named
+   * reference.
+   */
   private nameOf(member: ResolvedType, type: Type): string | undefined {
     const references = type.kind === "union" ? type.members : [type];
     const found = references.find((one) => one.kind === "ref" && resolve(one, this.otherTypes) === member);
@@ -246,7 +252,10 @@ class Recovery {
   }
 }
 
-/** The name by which people know a type; undefined if it has none. */
+/**
+ * Returns the name of the type that a reference points to; undefined if that type is anonymous, or if `type` is no
+ * reference.
+ */
 function nameOfReference(type: Type): string | undefined {
   return type.kind === "ref" && !type.name.startsWith(NAMELESS) ? type.name : undefined;
 }

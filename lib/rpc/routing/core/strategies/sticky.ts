@@ -19,8 +19,8 @@ const LOOP_MS_MAX = 25 * MS;
  */
 const PAUSE_MS_MAX = 100 * MS;
 /**
- * An instance that was asleep measures as slow. If its mean is below `meanMs`, it gets `calls` calls to show its speed
- * while awake.
+ * A caller sticks to an instance whose mean latency is below `meanMs` for at least `calls` calls. An idle process
+ * answers slowly while it wakes up, so it needs these calls to show its real speed.
  */
 const WAKING = { calls: 4, meanMs: 5 * MS };
 /**
