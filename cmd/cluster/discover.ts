@@ -118,8 +118,8 @@ function withoutRtt(found: readonly CatalogInstance[]): Discovered[] {
 }
 
 /**
- * Sorts instances by their distance from a node. A watch passes "member" as `find`, so that it continues while that
- * node has no coordinate.
+ * Sorts instances by their distance from `node`. With `find` set to "member", a node without a network coordinate is
+ * not an error, so a watch can continue.
  */
 async function sortedNear(
   agent: AgentClient,

@@ -61,7 +61,8 @@ export function command(): AnyCommand {
       }
       if (problem) warn([problem]);
       say(remaining.length === 0 ? `${name} is drained` : `${name} is being drained; see cell status --all`);
-      // Do not warn about the store if the code above has already checked it: its member may have moved off this node.
+      // Leave the Raft store out of the warning about services that stay, if the drain has already checked it for
+      // services with replicated data. Its member may have moved off this node.
       const staying = byHand.filter((service) => copied.length === 0 || service !== STORE);
       if (staying.length > 0) warn([`deployed by hand, and still on ${name}: ${nameList(staying)}`]);
       if (wasPublic && !byHand.includes("gateway")) {

@@ -51,7 +51,8 @@ export class InheritedGuards {
     const origins = await unlessTooOld(agent.origins()) ?? [];
     if (origins.some(({ name, origin }) => name === service && origin !== null)) return undefined;
     const manifest = orElse(() => packageManifest(release.package), undefined);
-    // An older agent never reports guards, so refusing here would block every such deploy from another node.
+    // Only warn if the agent is too old to report access lists and sandboxes. Refusing would block every deploy without
+    // a cell.toml from another node to that agent.
     if (manifest === undefined && known === undefined) warn([unknownGuardsWarning(service)]);
     else if (manifest === undefined) this.#unread.push(release.package);
     const { allow, capsid } = manifest ?? {};

@@ -74,7 +74,7 @@ async function runAgent(
     // A container may have less memory than its machine. `constrainedMemory` returns 0 if there is no limit.
     memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Infinity),
     log: (line) => {
-      // The file may have been removed or renamed since the last line.
+      // Check the log file before each line, because it may have been removed or renamed since the last one.
       file.checkSize();
       file.line("system", line);
       if (!detached) say(line);

@@ -35,7 +35,8 @@ export async function connectToMember(host: string, program: Program, isDryRun: 
   const agent = await connectToAgent();
   const status = await agent.cluster();
   if (isOut(status)) throw new CellError("FAILED_PRECONDITION", `--join: ${host} is out of its cluster. Name a member`);
-  // A node publishes its preset only once its network is on. Creating a token turns the network on.
+  // Create a short-lived token just to turn the node's network on, because only then does the node publish its preset
+  // of network timeouts.
   if (!status.network && !isDryRun) await agent.createToken({ ttlMs: SECOND });
   const { nodes } = await askFleet(agent);
   const sharesClusterWith = (statusJson: string): boolean => {

@@ -15,8 +15,8 @@ export async function reachedAddress(host: string): Promise<string | undefined> 
 }
 
 /**
- * Whether to advertise `address` instead of the machine's own addresses. That suits a VPS, but not a board or the
- * router that forwards ssh to it, whose addresses change.
+ * Whether the node should advertise `address`, at which ssh reached it, instead of its own addresses. That suits a VPS,
+ * but not a single-board computer, because its address and that of its router can change.
  */
 export function isAdvertised(
   address: string,
@@ -30,7 +30,10 @@ export function isAdvertised(
   return isPublic && !isTunnel && !isOwn;
 }
 
-/** A warning if ssh has reached a public node through a router, which may be a cloud's or that of a home. */
+/**
+ * Returns a warning if ssh reaches a public node at a router's address instead of the machine's own. Only the user
+ * knows whether that address is fixed, as in a cloud, or can change, as at home.
+ */
 export function addressNotes(address: string, facts: Pick<HostFacts, "hypervisor" | "interfaces">): string[] {
   if (isPrivateAddress(address) || facts.interfaces.includes(` ${address}/`)) return [];
   const advice = isAdvertised(address, facts, true)

@@ -46,7 +46,10 @@ export interface Wanted {
    */
   author?: string;
   hash?: string;
-  /** Uses the key itself as the salt, instead of its SHA-1. Items of other programs need this. */
+  /**
+   * Uses `key` itself as the DHT item's salt, instead of its SHA-1. Set it to read items that programs other than Cell
+   * have stored.
+   */
   plain_salt?: boolean;
 }
 

@@ -15,7 +15,7 @@ export class LogCursor {
     this.#counts.set(instance, (this.#counts.get(instance) ?? 0) + 1);
   }
 
-  /** The unread lines of a stream that begins at `sinceMs`. */
+  /** Yields the log lines that have not been read yet, and advances the cursor. `lines` must begin at `sinceMs`. */
   async *unread(lines: AsyncIterable<LogLine> | Iterable<LogLine>): AsyncGenerator<LogLine, void, void> {
     const [beginMs, repeated] = [this.sinceMs, new Map(this.#counts)];
     for await (const line of lines) {

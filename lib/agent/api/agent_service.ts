@@ -188,8 +188,8 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
       const { store } = this.local;
       const candidate = releases.find(({ role }) => role === "candidate");
       store.atomically(() => {
-        // Promote the candidate, so that the service runs it at its next start. A release that stayed a candidate would
-        // start its trial at once.
+        // Make the release on trial (the candidate) active, so that the service runs it at its next start. If it stayed
+        // a candidate, its trial would start at once despite the stop.
         if (candidate !== undefined) store.promote(service, candidate.number);
         store.configure(service, { stopped: true });
       });

@@ -30,7 +30,8 @@ export class NodeDistances {
       rttMs: (from, to) => {
         const [caller, node] = [this.#nodes.get(from)!, this.#nodes.get(to)!];
         if (caller === node) return 0;
-        // A caller stays within its zone and its region while they have an instance, whatever the round trips are.
+        // Treat a node outside the caller's zone or region as infinitely far while that zone or region has an instance,
+        // because the caller would not use the node.
         const isUsed = tierOf(caller, node) <= placedTiers.get(caller)!;
         return isUsed ? distanceMs(caller.coordinate!, node.coordinate!) : Infinity;
       },

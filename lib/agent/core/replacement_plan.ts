@@ -15,13 +15,11 @@ export interface ReplacementPlan {
 }
 
 /**
- * Plans how many slots of a release to add and which to stop, so that `wanted` fresh slots remain.
- *
- * Stale slots are replaced a few at a time. One may stop when more than `wanted` are up, so the serving count never
- * drops. If the fresh slots do not come up, the stale ones stay.
- *
- * A held fresh slot can come up only after a stale one has exited. In that case, as many stale slots stop first as
- * would otherwise be added.
+ * Plans how many slots (places for one process) of a release to add and which to stop, so that `wanted` fresh slots
+ * remain. Stale slots, which a rolling restart has marked, are replaced a few at a time. One may stop only when more
+ * than `wanted` are up, so the serving count never drops, and the stale slots stay if the fresh ones do not come up.
+ * The exception is a held fresh slot, whose process must wait for a stale one to exit: then as many stale slots stop
+ * first as would otherwise be added.
  */
 export function planReplacement(slots: readonly Slot[], wanted: number): ReplacementPlan {
   if (wanted === 0) return { create: 0, leave: slots };
@@ -57,7 +55,8 @@ export interface Successor {
 export function slotsToRetire(retired: readonly Slot[], { number, slots, target }: Successor): Slot[] {
   const areComing = slots.every((slot) => slot.isUp || slot.isPromising);
   const missing = target - slots.filter(({ isUp }) => isUp).length;
-  // A retired release that is newer than the successor is an aborted candidate.
+  // Only slots of older releases keep serving while the successor starts. A retired release that is newer than the
+  // successor comes from an aborted deploy, so its slots stop at once.
   const older = retired.filter((slot) => slot.isUp && slot.release < number);
   const leaving = new Set(firstToStop(older, older.length - (areComing ? Math.max(0, missing) : 0)));
   return retired.filter((slot) => !older.includes(slot) || leaving.has(slot));

@@ -114,7 +114,10 @@ export class DataLeases {
       Promise.reject(new CellError("FAILED_PRECONDITION", "this node has no copy of the data"));
   }
 
-  /** See `LeaseManager.end`. Each owner first sends its last writes, for at most `timeoutMs`. */
+  /**
+   * Like `LeaseManager.end`, but this node first sends the last writes of the data that it owns to the copies, for at
+   * most `timeoutMs`.
+   */
   async end(drain: (service: string) => void, drainAll: () => Promise<void>, timeoutMs: number): Promise<void> {
     this.#isEnding = true;
     if (this.node !== undefined) await this.node.releaseAll(drain, timeoutMs);
@@ -153,7 +156,7 @@ export class DataLeases {
       return void this.load().then((node) => (node.add(service), this.#apply(service)));
     }
     if (!this.#isEnding && this.options.fleet().session !== undefined && (isChosen !== undefined || !isCopied)) {
-      // The copies stay while a release without `[cell.data]` is on trial.
+      // Keep the data copies while a release without `[cell.data]` is on trial, since that release may still be undone.
       const isOnTrial = replica !== undefined && this.options.fleet().desiredState(service)?.code.phase === "rolling";
       replica?.place(isCopied && isChosen ? "chosen" : isCopied || isOnTrial ? "elsewhere" : "unused");
     }

@@ -55,8 +55,8 @@ export class LocalSealedSettings implements SealedPort {
   }
 
   /**
-   * Deletes unused sealed settings. Does nothing on a node with fleet records, which prunes once it knows what the
-   * cluster needs.
+   * Deletes the encrypted settings that no release uses. Does nothing if this node has the cluster's service records,
+   * because it then prunes them once it knows which settings the cluster needs.
    */
   prune(): void {
     const { fleet } = this.parts;
@@ -71,8 +71,8 @@ export class LocalSealedSettings implements SealedPort {
 }
 
 /**
- * Wraps settings as a release's artifacts. The package may be empty, because it only orders the nodes that are asked
- * for a lost file.
+ * Wraps the hash of encrypted settings as a release's artifacts. The package hash is left empty, because it only
+ * determines the order in which other nodes are asked for a missing settings file.
  */
 function setOf(service: string, settings: string | undefined): NonNullable<SettingsChange["before"]> {
   return { service, package: "", settings };

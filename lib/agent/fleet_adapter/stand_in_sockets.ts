@@ -1,8 +1,8 @@
 /**
- * Generated clients read the run directory. They connect to the highest release of their species, else to any instance,
- * and ask the agent only if there is none. So they would miss a species that sleeps beside the newest one, and send a
- * canary all their calls. Stand-ins steer them: files that look like instances, with numbers that Cell's own callers
- * ignore.
+ * Stand-ins are placeholder sockets that steer generated clients. They look like instances, but have instance numbers
+ * that Cell's own callers ignore. A generated client reads the run directory, connects to the highest release of its
+ * API version (species) or else to any instance, and asks the agent only if it finds none. Without stand-ins, it would
+ * never wake an old API version that sleeps beside the newest one, and would send all its calls to a canary.
  */
 import { existsSync, readdirSync, rmSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
@@ -36,7 +36,7 @@ interface Placed {
  * service.
  */
 export class StandInSockets {
-  /** The existing stand-ins, by file name. */
+  /** The placeholder sockets that currently exist, by file name. */
   readonly #placed = new Map<string, Placed>();
   #queue: Promise<void> = Promise.try(removeLeftovers).catch(() => {});
 
@@ -69,7 +69,8 @@ export class StandInSockets {
     );
     for (const [name, placed] of this.#placed) {
       if (!name.startsWith(`${service}@`)) continue;
-      // A caller with an older version of Cell mistakes a stand-in for a dead instance, and removes its files.
+      // Recreate a placeholder socket whose lock file is gone. A caller with an older version of Cell mistakes it for a
+      // dead instance, and removes its files.
       if (placed.key === JSON.stringify(wanted.get(name)) && existsSync(join(runDirectory(), `${name}.lock`))) continue;
       this.#placed.delete(name);
       await placed.remove();
@@ -86,8 +87,8 @@ export class StandInSockets {
     const active = releases.filter(({ role }) => role === "active");
     const newest = active.at(-1);
     if (stopped || this.local.isEnding || newest?.marks.kept === undefined) return [];
-    // Give the newest species a placeholder too. Otherwise, while it sleeps, its clients would use an old species'
-    // placeholder.
+    // Give the newest API version (species) a placeholder socket too. Otherwise, while it has no instance, its clients
+    // would connect to an older version's placeholder.
     const sleepers = active.length > 1 ? active.map(({ species }) => ({ species })) : [];
     const hasCanary = releases.some(({ role, marks }) => role === "candidate" && marks.canary !== undefined);
     const usual = core.instances().filter(({ id, release, state }) =>
@@ -110,7 +111,8 @@ export class StandInSockets {
       symlinkSync(target, `${path}.sock`);
       return { key, remove: () => {} };
     }
-    // Wake the species, then refuse the connection. The client retries and finds the real instance.
+    // When a client connects, start the sleeping API version (species) and then refuse the connection. The client
+    // retries and finds the real instance.
     const onLink = (link: Link): void => {
       const sendAway = (): void => refuse(link, "draining", `the species ${species} of ${service} is starting`);
       void this.wake(service, species).then(sendAway, sendAway).catch(() => link.destroy());

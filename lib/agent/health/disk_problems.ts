@@ -37,7 +37,7 @@ function lackOf(path: string): string | undefined {
     // Some file systems do not count files.
     return files > 0 && ffree === 0 ? `it has used all of its ${files} inodes` : undefined;
   } catch {
-    // A folder that is missing fills no disk.
+    // Report no disk problem for a folder that is missing.
     return undefined;
   }
 }

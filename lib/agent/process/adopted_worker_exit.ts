@@ -30,7 +30,7 @@ export async function waitForAdoptedExit(
 
 /** How a process ended that may or may not be a child. */
 function statusOf(worker: ProcessIdentity): ExitStatus | "running" {
-  // The pid now belongs to another process, possibly a child that the runtime must reap.
+  // Do not reap a pid that another process has reused. That process may be a child whose exit status the runtime needs.
   if (isPidReused(worker)) return UNSEEN;
   const status = reapChild(worker.pid);
   if (status === "foreign") return isRunning(worker.pid, worker.startTicks) ? "running" : UNSEEN;

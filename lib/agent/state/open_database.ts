@@ -63,7 +63,7 @@ export function emptyLog(database: Database): void {
   try {
     withoutWaiting(database, () => database.run("PRAGMA wal_checkpoint(TRUNCATE)"));
   } catch {
-    // The commit is durable already.
+    // A failed checkpoint loses nothing, because the commit is already durable in the write-ahead log.
   }
 }
 

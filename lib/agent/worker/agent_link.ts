@@ -74,7 +74,7 @@ export class AgentLink {
     if (!this.#isRegistered || this.#isSending) return;
     this.#isSending = true;
     await this.#client?.call("reportLoad", [this.worker.instance, process.pid, sample]).catch(() => {});
-    // An older agent has no such method.
+    // Ignore a failure, because an older agent does not have `reportCallers`.
     if (callers.length > 0) await this.#client?.call("reportCallers", [this.worker.service, callers]).catch(() => {});
     this.#isSending = false;
   }

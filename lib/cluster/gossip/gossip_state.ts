@@ -220,7 +220,10 @@ export class GossipState implements ExchangeState {
     });
   }
 
-  /** Whether this record, or a later one of the same run of its agent, is that of a live member. */
+  /**
+   * Whether the record's node is a live member, and the member list has this record or a later one from the same run of
+   * that node's agent.
+   */
   isKnown({ nodeId, incarnation, startedAtMs }: NodeRecord): boolean {
     const member = this.membership.member(nodeId);
     if (member === undefined || !isLive(member) || member.incarnation < incarnation) return false;
@@ -338,8 +341,8 @@ export class GossipState implements ExchangeState {
         if (effect.id === this.#sender) this.options.events.onRoundTrip?.(effect.id, effect.rttMs, this.#sample);
         return;
       case "conflict":
-        // Do not report a copied key if one address is loopback: a machine that boots before its network briefly has
-        // only that.
+        // Do not report that two machines share a node key if one of the two addresses is loopback. A machine that
+        // boots before its network briefly has only that address.
         if (effect.addresses.filter((address) => address.startsWith("127.")).length === 1) return;
         this.copiedKey = { node: effect.id, addresses: effect.addresses, atMs: this.options.clocks.steadyMs() };
         return this.limitedLog.say(

@@ -21,7 +21,10 @@ interface Mark {
   readonly crc: number;
 }
 
-/** A piece of a batch. The last piece has the position. */
+/**
+ * One journal entry, which holds part of a batch of file changes. Only a batch's last frame has the replication
+ * position.
+ */
 export interface Frame {
   readonly changes: Uint8Array;
   readonly position: Position | undefined;
@@ -54,7 +57,8 @@ export class Journal implements Disposable {
       if (frame.position === undefined) await new Promise(setImmediate);
       else this.#committed = this.#end = frame.end;
     }
-    // The last agent may have died before its sync. A batch must not reach the files before it is durable here.
+    // Sync the journal, because the previous agent may have died before doing so. A batch must be durable in the
+    // journal before it is applied to the data files.
     await this.#sync();
   }
 
@@ -93,7 +97,7 @@ export class Journal implements Disposable {
     this.#end = this.#committed;
   }
 
-  /** Empties the journal. The caller must have stored the new salt. */
+  /** Empties the journal. The caller must already have stored `salt`, the new seed of the frames' CRC chain. */
   restart(salt: number): void {
     if (this.isFull) ftruncateSync(this.#fd, JOURNAL_BYTES);
     this.#taken = this.#committed = this.#end = { offset: 0, crc: salt };

@@ -25,14 +25,16 @@ export async function claim(ports: ReplicaPorts, stored: StoredRecord): Promise<
   if (stored.record !== undefined && stored.record.phase !== "detached") {
     const { id } = disk.state!;
     const record = takenOver(stored.record, id);
-    // Update the node id, which changes when a machine rejoins.
+    // Update the node id of this node's copy in the ownership record, because the id changes when a machine rejoins the
+    // cluster.
     return await swap(ports, stored, {
       ...record,
       inSync: record.inSync.map((copy) => copy.id === id ? { id, node: nodeId() } : copy),
     });
   }
   const dataId = stored.record?.dataId ?? disk.state?.dataId ?? ports.randomId();
-  // Reuse the copy's id, since an earlier compare-and-swap with it may still be in flight.
+  // Reuse the id of this node's data copy, because an earlier write of the ownership record with that id may still
+  // reach the Raft store.
   const id = disk.isIntact() ? disk.state!.id : ports.randomId();
   const state = {
     id,
@@ -64,7 +66,8 @@ export async function force(ports: ReplicaPorts, known: Pick<CopyState, "epoch" 
   const { disk, randomId } = ports;
   const epoch = firstEpoch(ports, known.epoch);
   const fence = Math.max(known.fence, disk.state?.fence ?? 0) + 1;
-  // Unrelated files get a new data id, so that they are not mistaken for the data in the backup.
+  // Choose a new data id if the data folder was deleted or replaced, so that its files are not mistaken for the data in
+  // the service's backup.
   const dataId = disk.isIntact() ? disk.state!.dataId : randomId();
   await disk.save({ id: randomId(), dataId, history: epoch, epoch, fence, role: "released", isForced: true });
 }

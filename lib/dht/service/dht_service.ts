@@ -117,8 +117,8 @@ export class DhtService implements DhtApi {
     this.publications.assertHeadroom(name, 1);
     await this.ready();
     const written = await this.network.announce(infoHash, port ?? 0);
-    // Zero copies is no error for a node without peers, which does not know its own address yet. It announces once
-    // another node appears.
+    // On a node without peers, do not fail although nobody stored the announcement. The node cannot store it itself
+    // until it knows its own address, and announces again once another node appears.
     const copies = this.network.nodes === 0 && !this.network.sockets[0]!.node.isReadOnly
       ? written.copies
       : copiesOf(written);

@@ -34,13 +34,13 @@ export interface WaitingEvent extends StoredEvent {
   readonly jobs: readonly StoredJob[];
 }
 
-/** A change of the database. An event is deleted with its last job. */
+/** A change to the event database. An event is deleted together with its last job (its delivery to one handler). */
 export type StoreChange =
   | {
     readonly kind: "add";
     readonly event: WaitingEvent;
     readonly payload: Uint8Array;
-    /** Whether the jobs replace dead letters of this event. */
+    /** Whether the event is added again to retry its dead letters, which its new deliveries (jobs) then replace. */
     readonly isRevived: boolean;
   }
   | { readonly kind: "done"; readonly sequence: number; readonly handler: string }

@@ -97,7 +97,8 @@ export class InboundDeliveryQueue {
     if (queue === undefined) return;
     this.#queues.delete(name);
     this.slow.forget(name);
-    // Send the report first, or the publishers would send the returned events here again.
+    // Report the instance's removal before returning its queued events, or the publishing nodes would send them to it
+    // again.
     this.report();
     for (const queued of this.#takeWaiting(queue, () => true)) this.#answer(queued, plainOutcome("returned"));
   }

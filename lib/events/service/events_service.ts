@@ -33,7 +33,10 @@ const ANY_VALUE = unknownCodec("event");
 export class EventsService implements EventsApi {
   /** The queries on this node's stored events, which also serve requests from other agents. */
   readonly queries: StoredEventQueries;
-  /** The first handler sync on the current network. All early events wait for it, so that they keep their order. */
+  /**
+   * The first exchange of event handler declarations with the other nodes on the current network. Events published
+   * meanwhile all wait for this one promise, so that they keep their order.
+   */
   #informed: { readonly link: unknown; readonly done: Promise<void> } | undefined;
   #publishedAtMs = 0;
 
@@ -113,7 +116,8 @@ export class EventsService implements EventsApi {
   }
 
   async waitingEvents(ids: string[]): Promise<string[]> {
-    // Check the core again at the end, because a delayed event moves there when it becomes due.
+    // Ask `EventCore` again after the database query, because a delayed event may have become due and moved into the
+    // core meanwhile.
     const delayed = new Set(await this.hub.store.delayed("among", ids.filter((id) => !this.hub.core.has(id))));
     return ids.filter((id) => delayed.has(id) || this.hub.core.has(id));
   }

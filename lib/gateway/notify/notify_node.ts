@@ -21,7 +21,10 @@ const EXCHANGES_AT_ONCE = 32;
 /** Another member of the cluster. */
 export interface NotifyPeer {
   readonly name: string;
-  /** Exchanges the JSON of an `Exchange`. Throws with the reason why that node cannot take part. */
+  /**
+   * Sends this node's notification state to the peer and returns the peer's, each as an `Exchange` in JSON. Throws with
+   * the reason if the peer cannot take part.
+   */
   exchange(json: string): Promise<string>;
 }
 
@@ -57,7 +60,10 @@ export class NotifyNode implements NotifyApi {
     return this.#core.state.destinations;
   }
 
-  /** Runs rounds until the agent ends. Without a URL it has no timer. */
+  /**
+   * Periodically checks for problems and sends notifications, until the agent ends. While no URL is set, it waits for
+   * one without a timer.
+   */
   async run(): Promise<void> {
     const { ended } = this.options;
     while (!ended.aborted) {

@@ -80,7 +80,7 @@ export class NodeReportTracker {
 
   onError(error: CellError): void {
     this.#error = error;
-    // A node that refuses the poll is not silent.
+    // A node that denies permission has still answered, so do not count it as unresponsive.
     if (error.code === "PERMISSION_DENIED") this.#askedAtMs = this.#report = undefined;
   }
 

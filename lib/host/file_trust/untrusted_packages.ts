@@ -15,7 +15,8 @@ export function untrustedPackages(source: string): Refusal[] {
   // Only the nearest package.json applies, so those above a trusted one do not matter.
   const scope = dirname(findAbove(source, "package.json").path ?? "/");
   return folders.flatMap((folder, index) => {
-    // Exempt the source, or the subfolder that contains it: it is reachable without any package.
+    // Never refuse the source file, or the subfolder that contains it, because the code reaches those without going
+    // through an untrusted package.
     const own = index === 0 ? realPath(source) : `${folders[index - 1]}/`;
     const refuse = (name: string, modulesOf: (path: string) => string[]): Refusal[] => {
       const path = join(folder, name);

@@ -25,7 +25,8 @@ export function presentedTo(socket: Bun.Socket<unknown>): PresentedCertificates 
   return {
     leaf: socket.getPeerX509Certificate()?.raw,
     protocol: socket.alpnProtocol,
-    // The declared type has no parameter; false asks for the whole chain, as node:tls does.
+    // Passing false to `getPeerCertificate` returns the whole chain, which is how node:tls gets it. The cast is needed
+    // because Bun's types omit that parameter.
     chain: () =>
       chainOf((socket.getPeerCertificate as (leafOnly: boolean) => ChainLink | undefined).call(socket, false)),
   };

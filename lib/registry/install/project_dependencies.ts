@@ -127,8 +127,8 @@ function withoutItself(project: DependentProject): DependentProject {
 }
 
 /**
- * Returns the locked releases if the lock file is complete and nothing needs installing. `isExact` is false if later
- * releases stand in for some.
+ * Returns the releases in `cell.lock` if that file is complete and nothing needs installing. `isExact` is false if the
+ * node has later releases in place of some locked ones.
  */
 async function settledChoice(
   project: DependentProject,

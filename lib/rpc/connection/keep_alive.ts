@@ -59,7 +59,7 @@ export class KeepAlive {
     this.owner.sendPing();
   }
 
-  /** Cancels a `doubt` whose ping has not been sent yet. */
+  /** Cancels a liveness check that `doubt` has deferred until the next call. */
   believe(): void {
     this.doubtMs = 0;
   }

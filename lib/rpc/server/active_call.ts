@@ -429,7 +429,7 @@ export class ActiveCall
     if (this.abortReason !== undefined) this.served.abandoned--;
   }
 
-  /** For `invoke`: hands the arguments over once. */
+  /** Returns the call's arguments for `invoke` and drops the reference to them, so it may be called only once. */
   takeArgs(): unknown[] {
     const { args } = this;
     this.args = undefined;

@@ -45,7 +45,7 @@ export class SpanExporter {
   #originMs = performance.timeOrigin;
   #lost = 0;
   #warnedAtMs = -Infinity;
-  /** The cause of the last loss, if rate limiting has kept it out of the log. */
+  /** The reason why spans were last dropped, if rate limiting has kept it out of the log. */
   #untold: string | undefined;
 
   constructor(

@@ -42,7 +42,7 @@ export function checkNumber(program: CodecSourceBuilder, type: NumberType, value
     );
     code += `${value} = Math.fround(${value});\n`;
   }
-  // Written so that NaN is refused too.
+  // The comparisons are negated so that they also refuse NaN.
   if (minimum !== undefined) {
     code += bound(program, `!(${value} >= ${minimum})`, `at least ${type.minimum}`, value, at);
   }

@@ -46,7 +46,7 @@ export interface NumericType extends Range {
 export function numericType(type: ResolvedType): NumericType | undefined {
   switch (type.kind) {
     case "number": {
-      // Both ends round the bounds of a type in single precision as they round its values.
+      // Round the bounds of an f32 type to single precision, as the encoder and the decoder both do.
       const rounded = type.format === "f32" ? Math.fround : (bound: number): number => bound;
       return {
         isBigint: false,

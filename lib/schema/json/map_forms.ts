@@ -40,7 +40,10 @@ export function mapsBesideLists(json: unknown, union: Type, definitions: Definit
     .filter((member) => member.kind === "map");
 }
 
-/** Picks the first candidate member or, for a Map, the first that accepts its keys. */
+/**
+ * Picks the union member for `value`: the first of `members` or, if the value is a Map, the first member that accepts
+ * its keys.
+ */
 export function memberOfKeys(
   members: readonly Alternative[],
   value: object,

@@ -64,7 +64,7 @@ export function admits(type: Type, nothing: "null" | "undefined", definitions: D
   return nothing === "null" ? admitsNull : admitsUndefined;
 }
 
-/** How many types there are to look at in a union; 0 for any other type. */
+/** Returns the number of types that flattening a union visits; 0 for any other type. */
 export function unionSize(type: Type, definitions: Definitions): number {
   return type.kind === "union" ? expansionOf(type, definitions).steps : 0;
 }

@@ -24,7 +24,7 @@ export interface NotifyStatus {
   targets: NotifyTarget[];
   /** The name of the node that sends; null without a URL, and until the nodes have chosen one. */
   sender: string | null;
-  /** A sentence for each node that cannot send. */
+  /** One warning for each node that cannot send notifications. */
   warnings: string[];
 }
 

@@ -20,7 +20,7 @@ export interface InstanceSandbox {
   /** The CPU limit, as a fraction of one core. */
   cpuShare: InstanceLimit | null;
   processes: InstanceLimit | null;
-  /** One sentence for each protection or limit that this machine does not give it. */
+  /** One sentence for each protection or limit that this machine does not enforce for the instance. */
   gaps: string[];
 }
 

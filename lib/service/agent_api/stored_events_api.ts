@@ -17,22 +17,22 @@ export interface HandOverResult {
   moved: EventTotals;
   /** The events that stayed. Unless `problem` is set, their handlers run only on this node. */
   left: EventTotals;
-  /** Why events have stayed that should have moved. */
+  /** The reason why some events could not be moved to the other node; null if there was no problem. */
   problem: string | null;
 }
 
 /** Some dead letters of one node, without payloads. */
 export interface DeadLetterPage {
   letters: DeadLetter[];
-  /** "NODE: reason", if letters of that node may be missing. */
+  /** A message of the form "NODE: reason" if some dead letters of that node may be missing from the list. */
   problem: string | null;
 }
 
 /** One batch of dead letters that a node has queued for delivery again. */
 export interface RetriedPage {
-  /** SERVICE.METHOD, once for each letter. */
+  /** The handler of each retried dead letter, as SERVICE.METHOD. */
   retried: string[];
-  /** "NODE: reason", if letters of that node may have stayed dead. */
+  /** A message of the form "NODE: reason" if some dead letters of that node may not have been retried. */
   problem: string | null;
 }
 

@@ -125,7 +125,10 @@ export interface DeployRequest {
   observeMs?: number;
 }
 
-/** A deploy with scaling rules. Agents of 5e40779 refuse a `DeployRequest` with more properties. */
+/**
+ * A deploy request with scaling rules. It is a separate type because agents of the released commit 5e40779 refuse a
+ * `DeployRequest` with more properties.
+ */
 export interface ScaledDeployRequest extends DeployRequest {
   /** The autoscaler's rules other than `cpuTarget`. They replace all previous rules, even if empty. */
   scaling?: ScalingRules;

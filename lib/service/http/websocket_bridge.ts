@@ -50,7 +50,10 @@ export function openWebSocket(
 class Bridge implements ConnectionUser {
   readonly #reader = new FrameReader((opcode, payload) => this.#onMessage(opcode, payload));
   #isCloseSent = false;
-  /** Set once the caller has closed or left. */
+  /**
+   * The timer that limits the wait for the program to close. It is set once the caller has closed the WebSocket or
+   * disconnected.
+   */
   #closeTimer: Timer | undefined;
 
   constructor(
@@ -60,7 +63,8 @@ class Bridge implements ConnectionUser {
     private readonly reply: Reply,
   ) {
     connection.user = this;
-    // `forward` sends the close, after the messages that the caller sent before it left.
+    // When the caller cancels, only start the close timeout. `forward` sends the close frame after the caller's
+    // remaining messages.
     reply.onCancel = () => this.#limitClosing();
     reply.onDrain = () => connection.setPaused(false);
   }

@@ -6,7 +6,10 @@ import { isCalledName } from "../federation/mod.ts";
 /** The maximum number of files scanned. Only the compiler sees the rest. */
 const FILES_MAX = 500;
 
-/** A specifier, and the type behind it: `with { type: "text" }`, also as an option of `import()`. */
+/**
+ * Matches an import, and captures its specifier and its optional type attribute, as in `with { type: "text" }`. The
+ * attribute may also be an option of `import()`.
+ */
 const IMPORTS =
   /(?:\bfrom|\bimport)\s*\(?\s*["']([^"'\n]+)["'](?:\s*(?:with|,\s*\{\s*with\s*:)\s*\{\s*["']?type["']?\s*:\s*["'](\w+)["'])?/g;
 const EXTENSIONS = ["", ".ts", ".tsx", ".mts", ".js", "/index.ts"];

@@ -30,8 +30,8 @@ export interface RelayedPipe {
 export function relayedPipe(relayLink: Link, node: string, instance: string, onward?: string): RelayedPipe {
   const ref = relayLink.ref.bind(relayLink);
   const unref = relayLink.unref.bind(relayLink);
-  // The relay call stays in flight for the life of the connection, so only the calls inside it may keep the process
-  // alive.
+  // Stop the relay's RPC client from keeping the process alive, because its call stays in flight as long as the pipe
+  // exists. Only the calls made through the pipe should keep the process alive.
   const held = Object.assign(relayLink, { ref: () => {}, unref: () => {} });
   const { promise: stopping, resolve: onDraining } = Promise.withResolvers<CellError>();
   const [method, target] = onward === undefined

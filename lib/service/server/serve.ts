@@ -82,7 +82,10 @@ export interface ServeOptions {
   shedsLoad?: boolean;
   /** Whether it records traces for the dashboard, and sends traces where the environment names a collector. @default false */
   isTraced?: boolean;
-  /** The share of calls that it asks for while an older release runs beside it. @default no canary */
+  /**
+   * The share of calls that this instance asks callers to send it while an older release runs beside it. @default no
+   * canary
+   */
   canary?: Canary | undefined;
   /** The agent that certifies the instance and announces it to other nodes. @default the agent of this home */
   agent?: NodeAgent;

@@ -6,8 +6,8 @@ import type { RingProducer } from "../ring/mod.ts";
 /** Stream items within this time of each other share one wake-up of the peer. */
 const ITEM_FLUSH_MS = 0.2 * MS;
 /**
- * A clock read costs a quarter as much as a small item. After this many quick items, the clock is read only once per
- * `ITEMS_PER_CLOCK_READ`.
+ * After this many stream items without a flush, the clock is read only once every `ITEMS_PER_CLOCK_READ` items. Reading
+ * the clock costs a quarter as much as sending a small item.
  */
 const QUICK_ITEMS_MIN = 32;
 const ITEMS_PER_CLOCK_READ = 8;
@@ -35,7 +35,7 @@ export class Doorbell {
   #rungBytes = 0;
   #isSettled = true;
   #nextItemFlushMs = 0;
-  /** Items since the last one that was flushed. */
+  /** The number of stream items since `afterItem` last flushed. */
   #quickItems = 0;
   #isScheduled = false;
   readonly #scheduled = () => {

@@ -1,6 +1,9 @@
 import { KIB, MIB, MS } from "../../base/mod.ts";
 
-/** How long to spin. A connection is spun for only while its data usually arrives within this time. */
+/**
+ * How long the poller checks for data in a tight loop (spins). It spins only for a connection whose data usually
+ * arrives within this time.
+ */
 export const SPIN_MS = 0.02 * MS;
 /**
  * How long to spin and poll for data before sleeping. A reply from a sleeping peer takes 10 us if both sides share a
@@ -47,11 +50,16 @@ const DOORBELLS_MAX = 1024;
  * policy backs off at once, and the connection then performs like a Unix socket.
  */
 export class SpinPolicy {
-  /** The moving average of the pauses that ended in time. It starts at 0, so a new connection is spun for. */
+  /**
+   * The moving average of the waits for data, counting those that ended within the usual busy-wait. It starts at 0, so
+   * that the poller spins for a new connection.
+   */
   #gapMs = 0;
   /** The time saved by timely arrivals, minus the time spent in long waits. */
   #creditMs = 0;
-  /** The number of doorbells left before busy-waiting is tried again. */
+  /**
+   * The number of wake-ups through the socket (doorbells) that remain before the connection tries busy-waiting again.
+   */
   #doorbellsLeft = 0;
   /** The value of `#doorbellsLeft` after the next wasted wait. */
   #doorbellsNext = DOORBELLS_MIN;
@@ -75,7 +83,7 @@ export class SpinPolicy {
     return this.#quietSinceMs + Math.min(this.#usualWaitMs + this.#creditMs * CREDIT_SHARE, WAIT_MS_MAX);
   }
 
-  /** The length of a wait without credit. */
+  /** The duration of a busy-wait before the connection's saved credit extends it. */
   get #usualWaitMs(): number {
     return WAIT_MS + this.#busyBytes * WAIT_MS_PER_BYTE;
   }
@@ -109,9 +117,10 @@ export class SpinPolicy {
     this.#doorbellsLeft--;
   }
 
-  /** Takes a long wait out of the credit; false when that does not cover it. */
+  /** Subtracts a long busy-wait from the connection's saved credit. Returns whether the wait was affordable. */
   #pay(waitedMs: number): boolean {
-    // Compared with copying a large message, a wasted wait costs little.
+    // Always accept the wait after a large message, because a wasted busy-wait costs little compared with copying that
+    // message.
     const isCovered = waitedMs <= this.#creditMs || this.#busyBytes >= LARGE_BYTES;
     this.#creditMs = Math.max(this.#creditMs - waitedMs, 0);
     if (isCovered) this.#doorbellsNext = DOORBELLS_MIN;

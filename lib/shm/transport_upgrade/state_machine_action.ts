@@ -60,7 +60,9 @@ export function unreadable(thrown: unknown): UpgradeAction {
   return violation("INVALID_ARGUMENT", messageOf(thrown));
 }
 
-/** An error's message, for a reason. */
+/**
+ * Returns a thrown value's message, to be given as the reason for refusing or abandoning the upgrade to shared memory.
+ */
 export function messageOf(thrown: unknown): string {
   return toCellError(thrown).message;
 }

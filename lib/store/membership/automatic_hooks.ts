@@ -33,7 +33,8 @@ export async function foundAutomaticStore(
   const nodes = await agent.members();
   const self = nodes.find(({ isSelf }) => isSelf)!;
   const first = await isAlone() ? self : bootstrapNode(nodes);
-  // Deploy only if no member runs. Running blank members are left over from an interrupted deploy.
+  // Deploy the store only if none of its members runs. Any members that run at this point have no data, and are left
+  // over from an interrupted deploy.
   if (reports.length === 0) {
     if (deployedOn.length > 0 || (await agent.status()).services.some(({ name }) => name === service)) return undefined;
     const earlier = hasFilesHere ? self.name : filesOn[0];
@@ -66,7 +67,8 @@ export async function settledMembers(
       return members;
     }
     const hosts = members.flatMap(({ member, is_reachable }) => is_reachable ? nodeOf(member, nodes)?.id ?? [] : []);
-    // The query fails for a node that this node may not manage, which counts as not automatic.
+    // If a node refuses the query because this node may not manage it, assume that its store member does not manage
+    // membership automatically.
     const answers = await Promise.all(hosts.map((node) => isAutomaticOn(node, service).catch(() => false)));
     if (answers.includes(false)) return members;
   }

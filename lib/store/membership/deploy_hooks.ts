@@ -75,7 +75,7 @@ export async function settleStore(service: string, instances: number): Promise<s
 
 /** Founds a store if there is none. Returns whether an empty store has replaced an earlier store. */
 async function found(service: string, foundOnAny: () => Promise<unknown>): Promise<boolean> {
-  // A member of this machine is about to open the store.
+  // Found no store if this machine has a member's log, because that member is about to open the existing store.
   if (hasMemberLog(folderOf(service))) return false;
   const mayHaveHadStore = knownRevision(service) !== undefined || bootstrapNode(await nodes() ?? [])?.isPromoted;
   await using survey = new MemberSurvey(service);
@@ -85,7 +85,8 @@ async function found(service: string, foundOnAny: () => Promise<unknown>): Promi
     const isAllBlank = reports.length > 0 && reports.every(isBlank);
     if (!isAllBlank || !mayHaveHadStore || await isAlone()) {
       const others = reports.filter((report) => !isBlank(report));
-      // Ask the member with the best copy. Any other member would found an empty store and ignore the backup.
+      // Ask the member with the most advanced copy of the store's data to found the store. Any other member would found
+      // an empty store and ignore the backup.
       const chosen = mostAdvanced(others) ?? others[0];
       await (chosen?.connect().then((client) => client.call("found", [])) ?? foundOnAny());
       return false;
@@ -101,8 +102,8 @@ async function found(service: string, foundOnAny: () => Promise<unknown>): Promi
 }
 
 /**
- * Throws if a node is away, since an empty store would hide the keys of members that are merely switched off. The new
- * members wait, and join those members when they return.
+ * Throws if a node is offline, because it may hold the earlier store, whose keys a new empty store would hide. The
+ * newly deployed members then wait, and join the earlier store when its nodes return.
  */
 async function assertNobodyAway(): Promise<void> {
   const away = (await nodes() ?? []).filter(({ state }) => state !== "alive").map(({ name }) => name);

@@ -43,7 +43,7 @@ export function numberedRequest(request: Api.RequestNumber | undefined): Numbere
   return { session, number, firstOpen: first_open };
 }
 
-/** One condition for each field that is compared. */
+/** Converts a transaction condition of the API into the store's conditions, one for each field that it compares. */
 export function conditionsOf(condition: Api.Condition): StoredCondition[] {
   const { key, is = "equal", exists, value } = condition;
   const conditions: StoredCondition[] = [];

@@ -170,16 +170,19 @@ export class StoreService {
   }
 
   /**
-   * Returns the caller name for a rule change. A shell command that is not an admin of all keys acts as the store
-   * itself, which members of every version obey, so the owner can always regain control. An admin keeps its own name,
-   * and so cannot lock itself out.
+   * Returns the caller name under which an access rule is changed. A shell command that is not an admin of all keys
+   * acts as the store itself, which no rule restricts in any version of Cell, so the operator can always regain
+   * control. A command that is an admin keeps its own name, so the check against locking itself out still applies.
    */
   async #ruleChanger(): Promise<string> {
     const caller = callerName();
     return caller !== COMMAND_SERVICE || (await this.member.storeFor()).isAdmin(caller) ? caller : STORE_ITSELF;
   }
 
-  /** Throws unless the caller may use a lease. This member may not have heard of a new one yet. */
+  /**
+   * Throws unless the caller may use a lease. An unknown lease is looked up with a linearizable read, because this
+   * member's copy may not have a new lease yet.
+   */
   async #assertLease(lease: number): Promise<void> {
     const store = await this.member.storeFor("stale");
     const isKnown = store.lease(lease) !== undefined;
@@ -218,8 +221,8 @@ export class StoreService {
 }
 
 /**
- * Reports whether any stage keys exist. Ranges are split only then, because a member of an earlier version cannot join
- * the results of a repeated request.
+ * Reports whether the store has keys of any deployment stage. Only then is a key range split to skip those keys,
+ * because a member with an earlier version of Cell cannot rejoin the parts' results if a client repeats the request.
  */
 function hasStageKeys(store: KeyValueStore, revision = store.revision): boolean {
   return store.range(STORE_ITSELF, { prefix: STAGE_KEYS }, { limit: 0, revision }).count > 0;

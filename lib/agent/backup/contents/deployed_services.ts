@@ -20,7 +20,7 @@ export const SERVICES: BackupStore = {
     StateStore.copy(stateFile(), copy);
     const needed = packagesIn(scratch);
     yield { path: STATE, source: copy };
-    // These files exist only while an older version of the agent runs.
+    // Include the JSON files beside `state.db` if they exist. They exist only while an older version of the agent runs.
     for (const name of SIDE_FILES) yield { path: name, source: join(home(), name), mayGo: true };
     if (existsSync(recordsFile())) yield { path: RECORDS, source: recordsFile() };
     if (existsSync(join(home(), PACKAGES))) yield { path: PACKAGES, source: join(home(), PACKAGES) };
@@ -74,7 +74,8 @@ function heldPackages(scratch: string): Set<string> {
       try {
         return verifiedPackage(join(folder, name), name) !== undefined;
       } catch {
-        // A package that is being written, or a damaged one that no release here needs.
+        // Skip a package that fails verification. It is still being written, or it is damaged and no release on this
+        // node needs it.
         return false;
       }
     }),

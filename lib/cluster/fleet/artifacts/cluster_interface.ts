@@ -35,7 +35,10 @@ export interface ClusterPort {
   keeps(sha256: string): boolean;
   /** The id of a service's first release, if that has failed and no other has come since. */
   failedFirstOf(service: string): string | undefined;
-  /** The settings of all releases that are deployed on this node, with or without a record. */
+  /**
+   * Returns the hashes of the encrypted settings of all releases that are deployed on this node, whether or not a
+   * cluster record lists them.
+   */
   deployedSettings(): readonly string[];
   peer(node: string): Pick<PeerApi, "holdLoad" | "keptPackage" | "sealedFile">;
   log(line: string): void;

@@ -18,13 +18,19 @@ export class ExactlyOneFailureBackoff {
   #goal = "";
   #untilMs = 0;
 
-  /** Records whether the service is failing, while this node may run it. */
+  /**
+   * Remembers the service's current failure, or that it has none. Call it only while this node is allowed to run the
+   * service.
+   */
   note(plan: Plan, failure: ActionFailure | undefined, nowMs: number): void {
     this.#failure = failure?.state === "failed" ? failure : undefined;
     [this.#goal, this.#untilMs] = [goalOf(plan), nowMs + PAUSE_MS];
   }
 
-  /** The failure that a node without the lease still reports. */
+  /**
+   * Returns the remembered failure, which this node keeps reporting after it has released the lease. Returns undefined
+   * once the pause is over, or the release or the settings have changed.
+   */
   recall(plan: Plan, nowMs: number): ActionFailure | undefined {
     const isServed = plan.reports.values().some(({ isFresh, status }) => isFresh && status.hasLease && status.up > 0);
     if (isServed) this.#untilMs = nowMs + PAUSE_MS;

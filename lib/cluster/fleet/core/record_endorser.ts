@@ -23,7 +23,10 @@ export interface ReplicaNode {
 export class RecordEndorser {
   /** Records that this node has signed and another node has replaced, by key, until `reclaim` has looked at them. */
   readonly #displaced = new Map<string, Signed>();
-  /** The code records that an earlier version of Cell re-signed without their old species, by service. */
+  /**
+   * By service, the code record as it was before a node with an older Cell re-signed it and dropped its list of earlier
+   * API versions (old species).
+   */
   readonly #stripped = new Map<string, CodeRecord>();
 
   constructor(private readonly self: string) {}
@@ -54,7 +57,8 @@ export class RecordEndorser {
       this.#displaced.delete(key);
       if (own === undefined || other === undefined || own.author?.id !== this.self) continue;
       if (other.author?.id === this.self && isOutcomeOf(own.body, other.body)) records.endorse(other);
-      // Write the record again if re-signing did not win, as against a record with the maximum endorsement count.
+      // If the other node's record is still in effect and the service's nodes refuse it, write this node's record anew.
+      // Re-signing cannot replace a record that already has the maximum endorsement count.
       if (records.table.get(kind, service) === other && isUsurped(own, other, context)) {
         records.write(service, own.body);
       }
@@ -103,8 +107,9 @@ export class RecordEndorser {
   }
 
   /**
-   * Re-signs a service's settings with `isNeverOnWire`, so that earlier versions of Cell also wait for the node with
-   * its files. The record's version is unchanged, so it overrides no user's change.
+   * Re-signs a service's settings with the default `replaceAfterMs` encoded as "never" (`isNeverOnWire`), so that
+   * earlier versions of Cell also wait for the node with the service's files. The record's version is unchanged, so it
+   * overrides no user's change.
    */
   endorseWait(plan: Plan, { records, membership }: PlanContext): void {
     const record = records.table.get("size", plan.service)!;
@@ -148,7 +153,10 @@ export function deputyOf(
   return live.find((deputy) => followers.every((node) => obeys(node, deputy)))?.id;
 }
 
-/** Returns false if the node runs an earlier version of Cell, without `guardsData`. */
+/**
+ * Whether the node's version of Cell is new enough to wait for the node with a service's files, and to merge secrets
+ * (`guardsData`).
+ */
 function isCurrent({ spec }: MemberNode): boolean {
   return spec?.guardsData === true;
 }

@@ -67,7 +67,7 @@ export interface Plan extends DesiredState {
    * meanwhile.
    */
   readonly stranded: readonly string[];
-  /** The chosen nodes that live, in the order of placement. */
+  /** The ids of the chosen nodes that are alive, in the order of placement. */
   readonly live: readonly string[];
   /** The nodes that were eligible for placement. */
   readonly candidates: readonly MemberNode[];
@@ -149,8 +149,8 @@ export function planOf(recorded: DesiredState, context: PlanContext): Plan {
     releases.length === 0 ? [] : copies?.candidates ?? candidatesOf(desired, reports, dataNode, context),
   );
   const shares = new Map(ownShares);
-  // If the release fails on the data's new owner, allow a substitute despite that node's data, as long as the former
-  // owner can take over again.
+  // Normally no other node stands in for a failing node that has the service's data. Allow it if the data is replicated
+  // and its former owner can take over again.
   const canGoBack = copies !== undefined &&
     copies.candidates.filter(({ id }) => reports.get(id)!.status.isHeld).length > 1;
   const unable = [...reports.values()]
@@ -172,7 +172,8 @@ export function planOf(recorded: DesiredState, context: PlanContext): Plan {
   let wanted = [...ownShares.values()].reduce((sum, count) => sum + count, 0);
   for (const [node, count] of typeof size.keep === "number" && !size.isFixed ? desired.extras ?? [] : []) {
     if (count === 0 || !candidates.some(({ id }) => id === node)) continue;
-    // While the node with the files is away, no further node starts the service without them.
+    // While the node with the service's files is offline, add no autoscaled replica to a node that does not have the
+    // service yet. It would start without the files.
     if (dataNode?.isLive === false && !reports.get(node)?.status.isHeld) continue;
     shares.set(node, (shares.get(node) ?? 0) + count);
     wanted += count;
@@ -300,7 +301,8 @@ function candidatesOf(
 ): MemberNode[] {
   const isAwaited = ({ id, goneSinceMs }: MemberNode): boolean =>
     reports.get(id)?.status.isHeld === true && nowMs < goneSinceMs + size.replaceAfterMs;
-  // A required program may be missing briefly while it is upgraded. That must not move a replica away from its data.
+  // Ignore the conditions on installed programs for a node that has the service's data. A program may be missing
+  // briefly during its upgrade, which must not move a replica away from its data.
   const conditionsFor = (node: MemberNode): readonly string[] => {
     const status = reports.get(node.id)?.status;
     const staysWithData = status?.isHeld && status.hasData && !isTakenOff(size, node, status);

@@ -65,7 +65,10 @@ export class ServiceReconciler {
   /** When the next `step` is due if nothing else triggers one. */
   nextAtMs = Infinity;
   readonly #action: PendingAction;
-  /** When all chosen nodes came up, and when this node began waiting for its wave. */
+  /**
+   * `#upSinceMs` is when this node's surplus replicas became unneeded, usually because all chosen nodes were up.
+   * `#waitsSinceMs` is when this node began waiting for its turn in a roll-out.
+   */
   #upSinceMs = Infinity;
   #waitsSinceMs = Infinity;
   readonly #restarts = new RollingRestartTracker();
@@ -97,8 +100,8 @@ export class ServiceReconciler {
     this.tracker.follow(plan, nowMs);
     this.nextAtMs = Math.min(plan.nextAtMs, this.tracker.nextAtMs);
     const status = this.#withCopy(input, this.#act(input, nowMs));
-    // An undone release's failure is still reported while the previous release is restored, so ignore that attempt
-    // here.
+    // Ignore an attempt at any release but the current one when choosing the poll interval. The status still reports a
+    // failed release's attempt while the previous release is restored.
     const attempt = status.attempt?.release === plan.releases[0]?.id ? status.attempt : undefined;
     const isBusy = attempt === undefined ? local?.isSettled === false : attempt.state === "starting";
     if (local !== undefined) this.#wakeAt(nowMs + (isBusy && !local.isHeldBack ? BUSY_POLL_MS : IDLE_POLL_MS));
@@ -122,7 +125,8 @@ export class ServiceReconciler {
     const isChosen = plan.shares.has(self.id);
     const isObeyed = plan.authors.every((author) => obeys(self, author));
     const isByHand = local?.active === NO_VERSION && local.candidate === undefined;
-    // If the new records are not from this node's managers, leave the lease of its running instance as it is.
+    // Request or release the lease only if the service's records come from this node's managers. Otherwise the running
+    // instance keeps its lease.
     if (isObeyed) this.#wantLease(input);
     if (isObeyed) this.#tidy(input);
     const isSpared = plan.releases.length === 0 && isByHand && !local.canGoBack;
@@ -142,8 +146,9 @@ export class ServiceReconciler {
     this.#upSinceMs = isUnneeded ? Math.min(this.#upSinceMs, nowMs) : Infinity;
     const mayEnd = this.#hasCome(this.#upSinceMs + SURPLUS_MS, nowMs);
     if (!isChosen && mayEnd && !isFirstTrial(plan)) return this.#remove(input, "moved");
-    // An unchosen node with a failed or dropped release has nothing to fall back to. It serves until the chosen nodes
-    // are up, unless they need its lease.
+    // A node that the placement did not choose, and whose release has failed or left the history, has no release to
+    // fall back to. Its instances keep serving until the chosen nodes are up, but stop at once if those nodes need the
+    // lease.
     const isStray = !isChosen && !isByHand && hasStrayRelease(input);
     if (isStray && (local!.up === 0 || before.hasLease || plan.size.keep === "exactly-one")) {
       return this.#remove(input, "moved");
@@ -184,8 +189,8 @@ export class ServiceReconciler {
     }
     this.#waitsSinceMs = Math.min(this.#waitsSinceMs, nowMs);
     if (local !== undefined && !local.isHeldBack) {
-      // During a canary, start the previous release even where it is stopped, because the wait for this node's wave is
-      // long.
+      // During a canary, start the previous release even if it is stopped on this node, because the roll-out will not
+      // reach this node for a long time.
       const mayRun = !local.isStopped || plan.code.canary !== undefined;
       return local.active === fallback?.id && mayRun ? fallback : undefined;
     }
@@ -193,7 +198,7 @@ export class ServiceReconciler {
     return this.#hasCome(this.#waitsSinceMs + EMPTY_WAIT_MS, nowMs) ? fallback : undefined;
   }
 
-  /** Whether this node's wave of the release on trial has begun. */
+  /** Whether the roll-out of the release on trial, which proceeds in waves of nodes, has reached this node. */
   #hasTrialBegun({ plan: { trial }, self, local, before }: StepInput): boolean {
     return [local?.active, local?.candidate, before.attempt?.release].includes(trial?.id) ||
       this.tracker.release.hasBegun(self.id);
@@ -208,9 +213,11 @@ export class ServiceReconciler {
     const { plan, self, local, before } = input;
     const { size } = plan;
     const canary = this.#ownCanary(input);
-    // On the canary's node, the previous release must not scale to zero.
+    // On a node that runs the canary, keep at least one instance of the previous release, with which the canary is
+    // compared.
     const least = Number(canary !== undefined);
-    // During a roll-out, the previous release keeps its own settings. It needs the lease if the new release does.
+    // During a roll-out, the previous release runs with its own settings. The exception is `exactly-one`: if the new
+    // release needs the lease, so does the previous one.
     const own = release === plan.trial ? plan : plan.before ?? plan;
     const { where, minReplicas, maxReplicas, idleMs } = own.size;
     const share = Math.max(own.shares.get(self.id) ?? 0, least);
@@ -243,8 +250,8 @@ export class ServiceReconciler {
     const { plan, local, before } = input;
     const [{ size }, { release }] = [plan, order];
     const isPending = local?.awaitingBeforeRelease?.includes(release.id) === true;
-    // The hook's state changes the action key, and so repeats the order, only while the release waits for
-    // `before_release`. Repeating the order later would reinstall a failed release.
+    // Repeat the order to the supervisor when the state of the `before_release` hook changes, but only while the
+    // release waits for that hook. Repeating the order later would reinstall a failed release.
     const turn = isPending && order.beforeRelease !== this.#orderedTurn ? ++this.#turns : this.#turns;
     const key = JSON.stringify([
       { ...order, observeMs: 0, canary: undefined, beforeRelease: turn },
@@ -252,7 +259,8 @@ export class ServiceReconciler {
       order.isRestart && size.restarts,
     ]);
     const action = this.#action;
-    // New settings, or a stop after a lost lease, count as a new goal, which skips the retry delay.
+    // Changing the action's goal cancels its retry delay. So new settings, or a stop after a lost lease, take effect at
+    // once.
     action.setGoal(`${release.id} ${size.id} ${order.isStopped && local?.isStopped === false}`);
     if (action.isDone(key)) this.#judge(order, input);
     action.run(key, (done) => {
@@ -306,8 +314,8 @@ export class ServiceReconciler {
   }
 
   /**
-   * Requests or releases the lease. The old owner releases it only when the chosen node is ready, so the downtime is
-   * one start.
+   * Requests or releases the lease of an `exactly-one` service. The old holder releases it only when the chosen node is
+   * ready, so the service is down only while one instance starts.
    */
   #wantLease({ plan, self }: StepInput): void {
     const { leases } = this.options;
@@ -323,14 +331,15 @@ export class ServiceReconciler {
     const isNew = !before.isHeld;
     const isByHand = local?.active === NO_VERSION;
     const release = local?.active ?? NO_VERSION;
-    // A single-node deployment that appears after the roll-out does not count as older, or its files would displace the
-    // cluster's data.
+    // If a single-node deployment appears after the roll-out, report the current time as `sinceMs` instead of its
+    // creation time. Placement prefers the oldest files, so its files would otherwise displace the cluster's data.
     const isOld = local !== undefined && (!isByHand || plan.trial !== undefined);
     const isReplaced = before.release !== NO_VERSION && before.release !== release;
     const isUndone = (local?.number ?? 0) < before.number;
     const isOwn = plan.ownShares.has(self.id);
     const isBack = isOwn && isMoveSource(plan.size, self.id);
-    // After `cell rm`, keep the previous `isBack`: the service left this node by removal, not by a move.
+    // After `cell rm`, keep reporting that the service had returned to this node after a `cell move` (`isBack`), so
+    // that its files here still affect placement.
     const back = plan.releases.length === 0 ? before : { isBack, movesId: isBack ? plan.size.movesId : NO_VERSION };
     return {
       ...told,
@@ -425,8 +434,9 @@ function hasStrayRelease({ plan, self, local }: StepInput): boolean {
 }
 
 /**
- * Reports whether the files on a node without a share still affect placement. They do not if a user moved the service
- * off the node, if they belonged to one of several replicas, or if they appeared while the service was already running.
+ * Reports whether a service's files on a node that is assigned no replica still affect placement. They do not if a user
+ * moved the service off the node, if they belonged to one of several replicas, or if they appeared while the service
+ * was already running.
  */
 function isDataStillWanted({ plan, self, local, before }: StepInput): boolean {
   const isByHand = local?.active === NO_VERSION;

@@ -22,7 +22,10 @@ export class OwnerRecords {
   /** Whether the owner is a member that has neither failed nor left. Only then are its entries visible. */
   isAlive = false;
 
-  /** `goneAtMs` is when the owner stopped being alive, or when it was first seen without being a member. */
+  /**
+   * `goneAtMs` is when the node that owns these records stopped being alive, or when it was first seen without being a
+   * member.
+   */
   constructor(readonly id: NodeId, public goneAtMs: number) {}
 
   /** Stores a record, and returns the record that it replaces. */

@@ -183,8 +183,8 @@ function open(path: string, absent: "create" | "leave"): number | undefined {
   } catch (error) {
     if (absent === "leave") {
       if (errorCode(error) === "ENOENT") return undefined;
-      // A lookup needs no write access. Read-only is just the fallback, because NFS cannot lock a file that is open
-      // read-only.
+      // Open the lock file read-only if writing is forbidden, which is enough for a lookup. Read-write is tried first,
+      // because NFS cannot lock a file that is open read-only.
       const isClosed = errorCode(error) === "EROFS" || (errorCode(error) === "EACCES" && carriesSandboxMark());
       if (isClosed) return openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW);
     }

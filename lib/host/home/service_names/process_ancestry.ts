@@ -116,7 +116,10 @@ function ancestorsOf(pid: number): number[] {
   return ancestors;
 }
 
-/** Services that run, and those that were ever deployed here: each has a folder for its data. */
+/**
+ * Returns the names of the running services, and of all services that were ever deployed here, which their folders in
+ * `data/` reveal.
+ */
 function knownNames(): string[] {
   return [...servedNames(), ...filesIn("data").filter(isServiceName)];
 }
@@ -142,7 +145,7 @@ function hashOfHome(): number {
   try {
     path = realpathSync(path);
   } catch {
-    // A home that is not there has no services either.
+    // Hash the unresolved path if the home does not exist. Such a home has no services to identify.
   }
   return hashOfPath(path);
 }

@@ -163,7 +163,8 @@ function wordsOf(shape: Shape): string {
   if ("name" in shape) return shape.name;
   const parts = partsOf(shape).map(wordsOf).join(" ");
   if (shape.kind === "nullable") return `nullable ${parts}`;
-  // Avoid `NullableStringList`, which could also mean a nullable list.
+  // Name a list of nullable strings `ListOfNullableString`, because `NullableStringList` could also mean a nullable
+  // list.
   if (parts !== "") return parts.startsWith("nullable ") ? `${shape.kind} of ${parts}` : `${parts} ${shape.kind}`;
   return SCALAR_TYPES[shape.kind]?.replace("cell_", "") ?? shape.kind;
 }

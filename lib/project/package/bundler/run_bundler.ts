@@ -40,7 +40,7 @@ export interface BundlerResult {
   readonly errors: readonly BundlerError[];
   readonly outputs: readonly BundlerOutput[];
   readonly inputs: Bun.BuildMetafile["inputs"];
-  /** Whether a file had to be rewritten before it was bundled. */
+  /** Whether `looseMetadataPlugin` rewrote a source file for `emitDecoratorMetadata` before it was bundled. */
   readonly hasRewritten: boolean;
 }
 

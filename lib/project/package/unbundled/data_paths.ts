@@ -24,9 +24,9 @@ const FLASK_INSTANCE = /\binstance_path\b|sqlite:\/\/\/\w/;
  */
 export interface DataPaths {
   readonly folders: string[];
-  /** The packed databases, which the data folder gets as initial copies. */
+  /** The database files in the package, which are copied into the data folder as its initial content. */
   readonly seeded: string[];
-  /** The files that the program makes itself. */
+  /** The data files that get no initial copy from the package, because the program creates them itself. */
   readonly unseeded: string[];
 }
 

@@ -43,7 +43,7 @@ export function addProductionPackages(content: TreeContent, project: string): st
   for (const folder of commandFolders) {
     for (const entry of orElse(() => readdirSync(folder, { withFileTypes: true }), [])) {
       const path = join(folder, entry.name);
-      // pnpm writes scripts where npm makes links.
+      // The commands in `node_modules/.bin` are script files under pnpm, and symbolic links under npm.
       if (entry.isFile()) content.add(path);
       else content.addLinkToContent(path);
     }

@@ -83,7 +83,10 @@ function isMarkable(compiler: typeof ts, node: ts.Node): node is Markable {
     compiler.isPropertyDeclaration(node) || compiler.isParameterPropertyDeclaration(node, node.parent);
 }
 
-/** Whether the checker may lose a declaration's comment. It keeps the alias of an object type with properties. */
+/**
+ * Whether the type checker may lose a declaration's JSDoc comment. The comment is safe only on an alias of an object
+ * type with properties, because the checker remembers such an alias.
+ */
 function isForgotten(context: ReadContext, declaration: Markable): boolean {
   if (!context.compiler.isTypeAliasDeclaration(declaration)) return true;
   const symbol = context.checker.getSymbolAtLocation(declaration.name);
@@ -160,7 +163,7 @@ export function docOfMark(marks: readonly Doc[] | undefined, property: string): 
   return property.startsWith(MARK) ? marks?.[Number(property.slice(MARK.length))] : undefined;
 }
 
-/** Returns all constraints of a string in the form of `checks`. */
+/** Collects a string type's length bounds, pattern and `checks` into one `TextChecks` object. */
 function textChecksOf(type: Type): TextChecks {
   if (type.kind !== "string") return {};
   const { kind: _, pattern, checks: { patterns = [], ...checks } = {}, ...lengths } = type;

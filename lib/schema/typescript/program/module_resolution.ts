@@ -102,7 +102,8 @@ export class ModuleResolution {
       undefined,
       mode,
     );
-    // A text, an image or a table that the runtime's bundler knows how to import.
+    // Treat an existing file that TypeScript cannot resolve as an asset, such as a text or an image, which the
+    // runtime's bundler can import.
     if (
       resolution.resolvedModule === undefined && specifier.startsWith(".") &&
       this.host.fileExists(resolve(dirname(containingFile), specifier))

@@ -17,7 +17,8 @@ export class TwoChoices<T extends TrackedInstance> implements Strategy<T> {
     const first = candidates[index]!;
     const second = candidates[(index + 1 + Math.floor(this.random() * (length - 1))) % length]!;
     const difference = this.cost(first) - this.cost(second);
-    // Idle instances cost the same, so the random choice has to heed their weights.
+    // Break a tie at random in proportion to the instances' weights, because idle instances have the same cost whatever
+    // their weights.
     if (difference === 0) return this.random() * (first.share + second.share) < first.share ? first : second;
     return difference < 0 ? first : second;
   }
