@@ -68,7 +68,7 @@ export async function settleOnNode(
   }
   const { node, services } = await agent.status();
   const { state, up: upBefore = 0 } = services.find(({ name }) => name === service) ?? {};
-  // Following the progress of an unchanged service would report an earlier release's failure.
+  // Do not wait for a roll-out if the command changed nothing. The wait would report the failure of an earlier release.
   const last = answer.action === "unchanged"
     ? undefined
     : await settle(agent, answer, on).catch(async (error: Error) => {

@@ -47,7 +47,7 @@ function healthOf(
   ]);
   const problems = [
     ...failed.filter((member) => !isDrained(member)).map((member) => failedText(member, members)),
-    // A canary may run for hours, and is no fault.
+    // Omit the notice that a release is a canary from the problems. A canary may run for hours, and is not a fault.
     ...fleet.services.flatMap(({ name, problems }) =>
       problems.filter((problem) => !/^release \d+ is a canary/.test(problem)).map((problem) => `${name}: ${problem}`)
     ),

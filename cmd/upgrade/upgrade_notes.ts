@@ -3,7 +3,7 @@ export function upgradeNotes(
   { path, failingBefore = [] }: { readonly path?: string | undefined; readonly failingBefore?: readonly string[] },
 ): string[] {
   return [
-    // The user may know only a symbolic link to this file.
+    // Name the replaced binary, because the user may know only a symbolic link to it.
     ...path === undefined ? [] : [`replaced the file ${path}`],
     ...failingBefore.map((service) => `${service} was failing before, so the upgrade has not checked it`),
   ];

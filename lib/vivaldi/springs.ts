@@ -2,22 +2,34 @@ import { type Coordinate, DIMENSIONS, SAME_PLACE_MS } from "./coordinate.ts";
 import type { SampledPeer } from "./sampled_peer.ts";
 
 /**
- * The number of most recently sampled peers that pull at each step. More outvote liars and bad routes, but take longer
- * to compute.
+ * The number of most recently sampled peers that take part in each update of this node's coordinate. More peers
+ * outweigh false coordinates and bad routes, but take longer to compute.
  */
 export const SPRINGS_MAX = 32;
-/** The offsets in a spring's row, after the peer's vector, and the row's length. */
+/**
+ * Each spring is stored as a row of `ROW` numbers that begins with the peer's vector. The other constants are the
+ * offsets of the remaining fields in that row.
+ */
 const HEIGHT = 8, RTT = 9, STIFFNESS = 10, FLOOR = 11, SAMPLED_AT = 12, ROW = 13;
-/** A spring pulls hardest at this many times the median strain. Beyond, its force falls again. */
+/**
+ * A spring pulls hardest when its strain (the relative error of its predicted round trip) is this many times the median
+ * strain. With more strain its force falls again.
+ */
 const STRAIN_TIMES_MAX = 4;
 
-/** The springs from a node to its last sampled peers, and the sum of their forces. */
+/**
+ * Models each recently sampled peer as a spring whose rest length is the measured round trip, and sums the springs'
+ * forces on this node's coordinate.
+ */
 export class Springs {
-  /** The results of `pull`. The weighted sums of the forces on the vector and on the height, and of the weights. */
+  /**
+   * The results of `pull`: `force` is the weighted sum of the forces on the coordinate's vector, `liftMs` that of the
+   * forces on its height, and `weights` the sum of the weights.
+   */
   readonly force = new Float64Array(DIMENSIONS);
   liftMs = 0;
   weights = 0;
-  /** How many springs are strained more than the median that was given. */
+  /** The number of springs whose strain exceeded `medianStrain` in the last call of `pull`. */
   strained = 0;
   readonly #peers: SampledPeer[] = [];
   readonly #rows = new Float64Array(SPRINGS_MAX * ROW);
@@ -28,8 +40,8 @@ export class Springs {
   }
 
   /**
-   * Renews a peer's spring from its last sample. A new one takes the place of the oldest. `floor` is the share of the stiffness
-   * that no strain takes away.
+   * Updates a peer's spring from its last sample; when all places are taken, a new peer replaces the oldest spring.
+   * Springs with large errors are weakened, but never below the fraction `floor` of `stiffness`.
    */
   attach(peer: SampledPeer, stiffness: number, floor: number): void {
     if (this.#peers[peer.slot] !== peer) this.#peers[peer.slot = this.#freeSlot()] = peer;
@@ -45,8 +57,8 @@ export class Springs {
   }
 
   /**
-   * Sums the forces on a node, and leaves each spring the share `kept` of its stiffness. A spring's strain is its residual
-   * over the sum of `shortMs` and its round trip, which counts up to `longMs`.
+   * Sums the springs' forces on a node's coordinate, and multiplies each spring's stiffness by `kept`. A spring's
+   * strain is the error of its predicted round trip, divided by `shortMs + min(round trip, longMs)`.
    */
   pull({ vector, heightMs }: Coordinate, medianStrain: number, shortMs: number, longMs: number, kept: number): void {
     const rows = this.#rows, place = this.#place, force = this.force;
@@ -66,7 +78,8 @@ export class Springs {
       const squared = residualMs * residualMs;
       const medianMs = medianStrain * ((rttMs < longMs ? rttMs : longMs) + shortMs);
       strained += +(squared > medianMs * medianMs);
-      // Bound on unexplained force: Cauchy's weight.
+      // Weight the spring with Cauchy's function, so that a sample whose error is far above the median cannot dominate
+      // the total force.
       const bound = STRAIN_TIMES_MAX * STRAIN_TIMES_MAX * medianMs * medianMs;
       const weightPerMs = stiffness * (bound + rows[at + FLOOR]! * squared) / ((bound + squared) * lengthMs);
       const pull = weightPerMs * residualMs;

@@ -27,14 +27,20 @@ export const SAMPLES_PER_NEAR = 3;
 export const PEERS_MAX = 256;
 /** The distance scale of the pull toward the origin. Smaller stops drift sooner, but compresses the space. */
 const GRAVITY_MS = 150 * SECOND;
-/** The published coordinate moves when it is off by this share of the usual error. More saves broadcasts and costs accuracy. */
+/**
+ * The coordinate is published again once it has moved by this fraction of the usual error of the node's round-trip
+ * estimates. A larger value saves broadcasts and costs accuracy.
+ */
 const DAMPING_SHARE = 0.3;
 /**
  * The smallest move that updates the published coordinate. Larger saves broadcasts on a LAN; smaller distinguishes its
  * racks.
  */
 const MOVEMENT_MS_MIN = 0.25 * MS;
-/** The published error follows when the error has changed by this factor, unless both are below `ERROR_SMALL`. */
+/**
+ * The coordinate is published again when its error estimate has grown or shrunk by more than this factor. Errors below
+ * `ERROR_SMALL` count as `ERROR_SMALL`.
+ */
 const ERROR_TIMES_MAX = 3;
 const ERROR_SMALL = 0.1;
 
@@ -125,7 +131,7 @@ export class Vivaldi {
     return this.#filter(rttMs, id, origin()) !== undefined;
   }
 
-  /** How many round trips `observe` and `measure` have taken. */
+  /** The number of round-trip samples that `observe` and `measure` have accepted. */
   get roundTrips(): number {
     return this.#roundTrips;
   }
@@ -146,7 +152,10 @@ export class Vivaldi {
     return nearestOf(near, 1, ({ id }) => this.#peers.get(id)?.sampledAt ?? 0)[0];
   }
 
-  /** Forgets a peer that has gone or has moved to another address. Its spring fades. */
+  /**
+   * Forgets a peer that has gone or has moved to another address. The peer's last sample still pulls on this node's
+   * coordinate, but more weakly with each update.
+   */
   forget(id: string): void {
     this.#peers.delete(id);
   }

@@ -127,7 +127,8 @@ async function onEachNode<Answer>(
  */
 async function removedHandlers(agent: AgentClient): Promise<string[]> {
   const names = (await agent.eventsStatus()).handlers.map(({ handler }) => handler.split(".")[0]!).filter(isListed);
-  // A service outside of the stage may have such a name, too.
+  // Omit the services that still exist, because the name of a service outside the stage may also end in the stage's
+  // suffix.
   const parties = await agent.eventParties();
   return [...new Set(names)].filter((name) => !parties.some(({ service }) => service === name));
 }

@@ -82,7 +82,8 @@ export class ClusterScope implements Scope {
     const plan = this.fleet.plan(service);
     if (plan === undefined || plan.size.isFixed) return this.#dropExtras(service);
     if (this.#own.has(service)) return;
-    // While the cluster takes over a local deployment, its instances do not count as demand.
+    // While the service's first cluster-wide release rolls out, do not count the instances of an earlier single-node
+    // deployment as extra instances that the load needs.
     const isFirst = plan.trial !== undefined && plan.releases.length === 1;
     const found = isFirst ? 0 : this.deployed.get(service)?.replicas ?? 0;
     this.#own.set(service, { extra: this.#beyondBase(plan, found), blockedUntil: 0, told: "" });
@@ -103,8 +104,8 @@ export class ClusterScope implements Scope {
       members,
       near,
       staysAwake: own?.near?.staysAwake === true,
-      // With a load target, the replicas of absent nodes may be replaced at once. With only `near`, `replace_after`
-      // applies.
+      // If the service has a load target, the autoscaler may replace the replicas of absent nodes at once. If it has
+      // only the `near` setting, those replicas are awaited until `replace_after` has passed.
       awaited: hasLoadRule(this.settingsOf(service)!.rules)
         ? 0
         : sum([...plan.ownShares].map(([node, share]) => plan.live.includes(node) ? 0 : share)),
@@ -164,8 +165,8 @@ export class ClusterScope implements Scope {
     if (nearMs === undefined) return own.near = undefined;
     const near = own.near ??= new NearReplicas(this.self());
     const before = near.record?.replica;
-    // A node that fails to start the service gives up its near replica, but not during a roll-out: the other nodes need its
-    // report of the failure to undo the release.
+    // A node that fails to start the service gives up its near replica (the instance that it runs for nearby callers).
+    // During a roll-out it keeps the replica, because the other nodes need its failure report to undo the release.
     const isFailing = plan.trial === undefined && plan.failure === undefined &&
       plan.reports.get(this.self())?.status.attempt?.release === plan.releases[0]?.id &&
       plan.reports.get(this.self())?.status.attempt?.state === "failed";
@@ -176,7 +177,8 @@ export class ClusterScope implements Scope {
     const facts = { nearMs, max, members, distances, extra: own.extra, room, isBlocked };
     const record = near.tick(plan, facts, performance.now());
     if (record.replica?.state === "running" && before?.state !== "running") {
-      // An instance that runs here for the load becomes the near replica.
+      // If this node already runs extra instances because of the load, one of them now counts as its near replica
+      // instead.
       own.extra = Math.max(0, own.extra - 1);
       this.log(`${plan.service}: ${distances.describe(shortId(this.self()), record.replica.cause)}`);
     }

@@ -16,9 +16,9 @@ export interface NearFacts {
   readonly max: number;
   readonly members: readonly Member[];
   readonly distances: NodeDistances;
-  /** The instances that this node runs for the load. */
+  /** The number of instances that this node runs because of the load, beyond those that the placement assigns to it. */
   readonly extra: number;
-  /** The further instances that this node has memory for. */
+  /** The number of additional instances that this node has memory for. */
   readonly room: number;
   /** Whether this node has failed to start the service lately. */
   readonly isBlocked: boolean;
@@ -29,11 +29,14 @@ export interface NearFacts {
  * cluster's placement to `NearPlanner` and `NearController`.
  */
 export class NearReplicas {
-  /** The result of the last tick. */
+  /**
+   * The record that the last `tick` produced for this node to publish. It includes the state of this node's near
+   * replica.
+   */
   record: NearRecord | undefined;
   /**
-   * Whether this node's instance must not sleep because callers rely on it. Callers wake an instance only if none runs
-   * anywhere.
+   * Whether this node's instance must stay awake because nearby callers use it. They would not wake it again, since
+   * callers wake an instance only if none runs on any node.
    */
   staysAwake = false;
   #weight = { value: 1, readAtMs: -Infinity };
@@ -67,8 +70,8 @@ export class NearReplicas {
     // Start no near replica if the service has files: a replica here would treat stale local files as its data.
     const hasFiles = nodesWithWantedData(plan.reports).length > 0 ||
       plan.reports.get(this.self)?.status.hasData === true;
-    // Count the replicas that are due to stop. They stop only when all chosen nodes are up, so they may keep running
-    // for as long as a node is down.
+    // Also count the replicas on nodes that the placement no longer chooses. They stop only when all chosen nodes are
+    // up, so they may keep running for as long as one of those is down.
     const leaving = [...plan.reports].filter(([node, { isFresh, status }]) =>
       isFresh && status.up > 0 && !plan.shares.has(node)
     ).map(([node]) => node);

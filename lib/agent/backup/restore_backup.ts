@@ -68,7 +68,7 @@ async function restore(file: string): Promise<RestoredBackup> {
   for (const name of readdirSync(home()).filter((one) => one.startsWith(STAGE_PREFIX))) {
     rmSync(join(home(), name), { recursive: true, force: true });
   }
-  // `replaceHome` renames this folder, so disposal removes it only after an earlier failure.
+  // Disposal deletes this temporary folder only if the restore fails before `replaceHome`, which renames the folder.
   await using folder = new TemporaryFolder(join(home(), STAGE_PREFIX));
   const stage = stageIn(folder.path);
   const { node, createdAt } = await unpackBackup(file, stage);

@@ -21,7 +21,8 @@ function hasCalls({ load }: Slot): boolean {
 
 function rank(slot: Slot): number {
   if (!slot.hasProcess) return 0;
-  // Stop the owner of a contested port last, because the other slots may still fail on that port.
+  // Stop a process last if it holds an exclusive resource, such as a port, that another instance failed to get. The
+  // other instances may still fail for lack of that resource.
   if (slot.ownsResource) return 3;
   return slot.isUp ? 2 : 1;
 }

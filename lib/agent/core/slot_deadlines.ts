@@ -3,7 +3,10 @@ import { type CoreOptions, EXIT_MS_MAX } from "./core_options.ts";
 import type { Slot } from "./slot.ts";
 import type { StepContext } from "./step_context.ts";
 
-/** The action that a slot's deadline requires. */
+/**
+ * The action that the supervisor must take when the deadline of a slot (the place of one process of a service) has
+ * passed.
+ */
 export type Due =
   | { readonly kind: "nothing" }
   | { readonly kind: "kill"; readonly reason: string }
@@ -39,7 +42,10 @@ export function dueOf(slot: Slot, context: StepContext): Due {
   }
 }
 
-/** Returns the earliest deadline of the slots. Ignores slots that are due to start and only wait for admission. */
+/**
+ * Returns the earliest deadline of the slots. It ignores a waiting slot whose start time has passed, since that slot
+ * only waits for its turn to start a process.
+ */
 export function nextDeadlineAt(slots: Iterable<Slot>, now: number, options: CoreOptions): number {
   let nextAt = Infinity;
   for (const slot of slots) {

@@ -1,7 +1,10 @@
 import type { Effect, InstanceId } from "./effect.ts";
 import type { CoreOptions } from "./core_options.ts";
 
-/** One step of the core: the time of its input, and the effects that it has emitted. */
+/**
+ * The context in which the supervisor's core handles one input. It holds the current time, and collects the effects
+ * that the core emits.
+ */
 export class StepContext {
   readonly effects: Effect[] = [];
 

@@ -47,8 +47,8 @@ export class CopyPeers {
 }
 
 /**
- * Counts a piece of a large batch, which has no checksum, toward a forced garbage collection. Ordinary writes never
- * trigger one.
+ * Counts a message toward a forced garbage collection if it is only a piece of a large batch, which its empty checksum
+ * shows. Ordinary writes are not counted, so they never force a collection.
  */
 function countPiece({ changes, checksum }: CopyMessage): void {
   if (checksum === "") countGarbage(changes, PIECE_COPIES);

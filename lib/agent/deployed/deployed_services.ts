@@ -16,10 +16,15 @@ export class DeployedServices {
   readonly #services = new Map<string, StoredService>();
   /** Why the last change of each service was undone. The next change clears it. */
   readonly #failures = new Map<string, CellError>();
-  /** Services of which an instance has answered. */
+  /**
+   * The services that are known to answer: one of their instances has registered with this agent or answered its ping.
+   */
   readonly #served = new Set<string>();
 
-  /** For each service, maps the local numbers of its latest kept releases to the cluster's numbers. */
+  /**
+   * For each cluster-managed service, maps the numbers that its latest releases have on this node to their cluster-wide
+   * numbers.
+   */
   readonly #keptNumbers = new Map<string, Map<number, number>>();
 
   /** Services for which `isOff` is true are left alone as if they were not deployed. */
@@ -47,7 +52,10 @@ export class DeployedServices {
     ) === true;
   }
 
-  /** Reads a service that has just been changed; undefined when it was removed. */
+  /**
+   * Reloads a changed service from the store, clears its last failure, and returns it. Returns undefined if the service
+   * was removed.
+   */
   reload(name: string): StoredService | undefined {
     const service = this.store.service(name);
     this.revision++;
@@ -61,7 +69,10 @@ export class DeployedServices {
     return service;
   }
 
-  /** Reads a service again after a change that no request has caused, so that its last failure stays. */
+  /**
+   * Reloads a service from the store after a change that no request caused. Unlike `reload`, it keeps the service's
+   * last recorded failure.
+   */
   refresh(name: string): void {
     const service = this.store.service(name);
     if (service !== undefined && this.#services.has(name)) this.#put(service);

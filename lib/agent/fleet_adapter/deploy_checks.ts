@@ -43,7 +43,8 @@ export class DeployChecks implements DeployPort {
     checkBounds(request);
     const { species, swap } = await codeOf(request, "kept");
     assertCanaryRequest(request, swap);
-    // A role restricts sandboxed callers, and a canary's proxy would hide their sandboxes from it.
+    // A built-in service (role) cannot have a canary. Roles restrict callers that run in a sandbox, and could not
+    // recognize them behind the proxy that splits a canary's calls.
     if (request.canary !== undefined && roleOf(request.package) !== undefined) {
       throw new CellError("INVALID_ARGUMENT", `deploying a canary of ${service}: a role cannot have a canary`);
     }

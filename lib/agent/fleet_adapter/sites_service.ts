@@ -14,7 +14,7 @@ import type { LocalServices } from "../services/mod.ts";
 
 /** Publishes the HTTP hosts that this node's services claim, and answers queries for the hosts of all nodes. */
 export class SitesService implements SitesApi {
-  /** The fleet session in which this node's claims were last published. */
+  /** The value of `fleet.session` when this node last published the HTTP hosts that its services claim. */
   #published: unknown;
 
   constructor(private readonly local: LocalServices, private readonly fleet: Fleet) {

@@ -25,7 +25,10 @@ export interface HandedSettings {
   readonly marks: Pick<ReleaseMarks, "origin" | "predatesSandbox">;
 }
 
-/** The settings and warnings that a take-over gets from other nodes. */
+/**
+ * The settings and warnings that this node collects from other nodes when the cluster takes over their single-node
+ * deployments of a service.
+ */
 export interface TakenSettings {
   /** The settings; undefined if no other node reported a deployment of the service. */
   readonly settings: HandedSettings | undefined;
@@ -93,8 +96,8 @@ export class TakeoverSettings {
   }
 
   /**
-   * Fetches the settings from one node. Variables control the code that gets them, so the node must be allowed to
-   * deploy here.
+   * Fetches a service's settings from one node, which must be among this node's managers. Environment variables can
+   * control the code that runs with them, so supplying them needs the right to deploy here.
    */
   async #ask(node: Member, service: string): Promise<HandedSettings | undefined> {
     if (!node.isLive) throw new CellError("UNAVAILABLE", "it is off");

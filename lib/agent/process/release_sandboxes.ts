@@ -84,7 +84,10 @@ export class ReleaseSandboxes {
     return { ...chosen, warnings: [chosen.warnings, open, unkept, this.#unboundedFiles(chosen), devices].flat() };
   }
 
-  /** A warning if files in /tmp escape the memory limit. Throws FAILED_PRECONDITION if the settings insist on every limit. */
+  /**
+   * Returns a warning if a sandbox's files in /tmp do not count against its memory limit. With `sandbox = "required"`,
+   * it throws FAILED_PRECONDITION instead.
+   */
   #unboundedFiles({ level, view, settings }: ChosenSandbox): string[] {
     if (level === "none" || settings.limits.memoryBytes === undefined) return [];
     if (this.limiter.countsFilesInMemory() || this.#confiner(level, view).boundsTemporaryFiles()) return [];

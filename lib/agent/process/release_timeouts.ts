@@ -17,7 +17,10 @@ export function timeoutsOf(sha256: string | undefined): ReleaseTimeouts {
   }, DEFAULT_TIMEOUTS);
 }
 
-/** Whether the worker of a package is the root of a `ProcessTree`. */
+/**
+ * Whether a package's worker marks the processes that it starts, so that a `ProcessTree` can find them. Only the
+ * workers of packages in `PROGRAM_FORMAT` do.
+ */
 export function marksTree(sha256: string | undefined): boolean {
   return orElse(() => packageManifest(sha256 ?? "").format === PROGRAM_FORMAT, false);
 }

@@ -87,9 +87,11 @@ export class LocalRoles {
       try {
         const entry = findRole(this.#table, role);
         const renewed = packRole({ role, schema: await roleSchema(entry, name), swap: entry.swap });
-        // Only the cluster may change the package of a kept role.
+        // Do not redeploy a role that the cluster manages (marked `kept`), because only the cluster may change its
+        // package.
         const isNew = renewed.sha256 !== sha256 && releases.at(-1)!.marks.kept === undefined;
-        // Force the deploy: the old schema left with the old binary, so no process could serve it.
+        // Force the deploy even if the role's schema has changed. Only the old binary implemented the old schema, so no
+        // process could go on serving it.
         if (isNew) await deploy({ service: name, package: renewed.sha256, mode: "deploy", force: true });
         else if (runsOtherProgram(name, supervisor)) await restartWhenUp(name, supervisor);
       } catch (error) {
@@ -99,7 +101,10 @@ export class LocalRoles {
   }
 }
 
-/** Restarts an adopted service once it is known to be up. An earlier restart would end it before its successor has started. */
+/**
+ * Restarts a service whose processes this agent adopted from the previous agent, once they are known to be up. An
+ * earlier restart would stop those processes before their replacements have started.
+ */
 export async function restartWhenUp(service: string, supervisor: Supervisor): Promise<void> {
   const deadlineMs = performance.now() + ADOPTION_MS_MAX;
   while (!supervisor.core.isUp(service) && performance.now() < deadlineMs) await Bun.sleep(POLL_MS);

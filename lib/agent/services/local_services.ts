@@ -87,7 +87,7 @@ export class LocalServices {
     if (this.sparedPackages() === undefined) return;
     const neededBefore = this.#neededPackages();
     const offered = await trimOffered(new Set(neededBefore));
-    // Releases may have come and gone meanwhile.
+    // Look up the packages to keep again, because releases may have been added or removed during the `await`.
     const spared = this.#isEnding ? undefined : this.sparedPackages();
     if (spared === undefined) return;
     this.sealed.prune();

@@ -14,7 +14,8 @@ export async function instancesForConnection(
   const needed = speciesToReach(listed, species, kept);
   const own = listed.filter((endpoint) => needed.includes(endpoint.species!));
   if (needed.length > 0 && own.every(({ isSilent }) => isSilent)) {
-    // Ignore a failed wake-up if instances are listed: those on a silent node may still answer.
+    // If the needed API version already has listed instances, ignore a failure to wake another. Their nodes are silent,
+    // but the instances may still answer.
     const woken = await directory.wake?.(service, needed.at(-1)!).catch((error) =>
       own.length > 0 ? [] : Promise.reject(error)
     ) ?? [];
@@ -28,8 +29,8 @@ export async function instancesForConnection(
 }
 
 /**
- * Returns the canary's instances among `found`: those of its species that share a node with the previous release, or
- * have the newest release on the canary's node.
+ * Returns the canary's instances among `found`. Such an instance has the canary's API version (species), and either
+ * runs beside an instance of the replaced release, or has the newest release on the canary's node.
  */
 function canariesAmong(found: readonly Endpoint[], { species, replaces, release, node }: KeptCanary): Endpoint[] {
   return found.filter((endpoint) => {

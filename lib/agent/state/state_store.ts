@@ -50,7 +50,8 @@ export class StateStore implements Disposable {
     const store = new StateStore(path, openDatabase(path, options));
     try {
       if (formatOf(store.#database) === 1) store.#migrate(options.log ?? (() => {}));
-      // Always remove the side files, in case a crash followed the migration's commit.
+      // Remove the JSON files that format 1 kept beside the database, even if nothing was migrated now. An earlier
+      // agent may have crashed just after it committed the migration.
       for (const name of SIDE_FILES) rmSync(join(dirname(path), name), { force: true });
       return store;
     } catch (error) {
@@ -133,7 +134,10 @@ export class StateStore implements Disposable {
       })));
   }
 
-  /** Changes settings that come with the candidate. They are taken back if it fails. */
+  /**
+   * Changes a service's settings as part of deploying a candidate release. The earlier settings are restored if that
+   * release fails.
+   */
   configureTrial(name: string, settings: Partial<StoredSettings>): void {
     this.#write(`configuring ${name}`, () =>
       this.#change(name, (service) => ({
@@ -161,7 +165,10 @@ export class StateStore implements Disposable {
     );
   }
 
-  /** Adds a candidate release, replacing any existing candidate. Returns its number. */
+  /**
+   * Adds a candidate, a release that is on trial until it is promoted or aborted, and returns its number. It replaces
+   * any existing candidate of the service.
+   */
   addCandidate(name: string, candidate: NewCandidate): number {
     return this.#write(`deploying ${name}`, () => {
       const row = this.#known(name);
@@ -173,7 +180,10 @@ export class StateStore implements Disposable {
     });
   }
 
-  /** Adds an active release under a free number below that of the newest one. Throws FAILED_PRECONDITION for any other number. */
+  /**
+   * Adds an active release that is older than the service's newest release. Throws FAILED_PRECONDITION unless `number`
+   * is unused and lower than the newest release's number.
+   */
   addOlder(name: string, number: number, release: ReleaseCode): void {
     this.#write(`deploying ${name}`, () => {
       const numbers = this.#releases(name).map((one) => one.number);
@@ -192,8 +202,8 @@ export class StateStore implements Disposable {
   }
 
   /**
-   * Makes a candidate active; of the others, `survivingReleases` stay, and the rest are remembered for a rollback.
-   * Throws FAILED_PRECONDITION when it is no candidate.
+   * Makes the candidate release `number` active, or throws FAILED_PRECONDITION if it is not a candidate. The releases
+   * that `survivingReleases` selects stay, and the others are only remembered for a rollback.
    */
   promote(name: string, number: number): void {
     this.#write(`promoting release ${number} of ${name}`, () => {
@@ -217,7 +227,10 @@ export class StateStore implements Disposable {
     });
   }
 
-  /** Drops a candidate with the settings that came with it, and keeps the reason. Nothing happens when it has gone already. */
+  /**
+   * Deletes a failed candidate release, restores the settings from before its deploy, and stores `reason` as the
+   * service's failure. Does nothing if the release is no longer a candidate.
+   */
   abort(name: string, number: number, reason: string): void {
     this.#write(`giving up release ${number} of ${name}`, () => {
       const sql = "DELETE FROM releases WHERE service = ? AND number = ? AND role = 'candidate'";

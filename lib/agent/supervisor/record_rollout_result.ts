@@ -3,7 +3,10 @@ import type { Effect } from "../core/mod.ts";
 import type { StateStore } from "../state/mod.ts";
 
 type Limit = Extract<Effect, { kind: "limit" }>;
-/** An effect that must be stored: the result of a trial, or a limit on the instance count. */
+/**
+ * A decision of the supervisor's core that must be stored: to promote or abort a candidate release, or to limit the
+ * instance count.
+ */
 export type ResultEffect = Extract<Effect, { kind: "promote" | "abort" }> | Limit;
 
 /** Stores a rollout result. Returns false if a later request has superseded it. Throws the store's errors. */
@@ -11,14 +14,16 @@ export function recordRolloutResult(result: ResultEffect, deployed: DeployedServ
   if (result.kind === "limit") return recordLimit(result, store);
   const { kind, service, release } = result;
   if (!deployed.hasCandidate(service, release)) return false;
-  // An earlier attempt may have stored the result and then failed to reload the service.
+  // Check the store as well as the cache in `deployed`. An earlier attempt may have stored the result and then failed
+  // to update the cache.
   const stored = store.service(service);
   if (stored?.releases.find(({ number }) => number === release)?.role !== "candidate") return true;
   if (kind === "abort") store.abort(service, release, result.reason);
   else {
     store.atomically(() => {
       store.promote(service, release);
-      // Promoting a release that was deployed after a stop ends the stop.
+      // If the release was deployed to a stopped service, the service no longer counts as stopped once the release is
+      // promoted.
       if (stored.stopped) store.configure(service, { stopped: false });
     });
   }

@@ -18,7 +18,10 @@ import {
 import type { ReleaseCode } from "../state/mod.ts";
 import { createControlFile, TASK_VARIABLE, type TaskOrder } from "./control_file.ts";
 
-/** A task that was told to end is killed with its runner after this time. */
+/**
+ * How long a task may take to stop when asked. After that, the agent kills its command and the worker process that runs
+ * it.
+ */
 const STOP_MS_MAX = 5 * SECOND;
 /** The exit code after SIGKILL. */
 const KILLED = 137;
@@ -49,7 +52,10 @@ export class Task implements AsyncDisposable {
   readonly #kill: () => void;
   #isOver = false;
 
-  /** Starts the runner, or throws. `code.env` has all variables. */
+  /**
+   * Starts the worker process that runs the task's command, or throws. The caller must pass all of the service's
+   * variables in `code.env`.
+   */
   constructor(readonly id: InstanceId, code: ReleaseCode, asked: TaskCommand, launcher: TaskLauncher) {
     const { sandboxes, workerCommand } = launcher;
     const [{ service }, instance, cwd] = [id, formatInstanceId(id), dataDirectory(id.service)];

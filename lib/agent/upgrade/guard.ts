@@ -88,7 +88,8 @@ export async function switchOver(): Promise<void> {
  * changes that were undone.
  */
 export async function putBack(binary: string, tell: (sentence: string) => void): Promise<void> {
-  // If the new agent still works, try an orderly restart once before killing it, because that fails no calls.
+  // If the upgraded agent still runs and has not migrated the state, ask it to restart, and kill it only if that fails.
+  // An orderly restart fails no calls.
   if (isStateMigrated() || agentPid() === undefined) await replaceAgent(binary, tell);
   else await restartAgent().then(untilRestarted).catch(() => replaceAgent(binary, tell));
   await renewWorkers();

@@ -46,7 +46,7 @@ export function keepPrevious(binary: string, running: string): void {
 export function assertSpace(binary: string, running: string, sizeBytes: number): void {
   const { bavail, bfree, blocks, bsize } = statfsSync(dirname(binary));
   const freeBytes = (process.geteuid?.() === 0 ? bfree : bavail) * bsize;
-  // Some file systems report no size.
+  // Skip the check on a file system that reports a size of 0 blocks, since its free space is unknown.
   if (blocks > 0 && freeBytes < neededBytes(binary, running, sizeBytes)) throw noSpace(binary, running, sizeBytes);
 }
 

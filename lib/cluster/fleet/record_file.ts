@@ -74,7 +74,7 @@ export class RecordFile {
     private readonly log: (line: string) => void,
   ) {}
 
-  /** Writes an entry soon. */
+  /** Queues an entry, and schedules writing the queue to the file within `WRITE_AFTER_MS`. */
   add(entry: StoredEntry): void {
     this.#pending.push(entry);
     this.#timer ??= setTimeout(() => void this.flush(), WRITE_AFTER_MS).unref();

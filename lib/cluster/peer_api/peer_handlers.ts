@@ -35,7 +35,7 @@ export interface Managers {
 export class PeerHandlers {
   readonly #answers: PeerAnswers;
 
-  /** Begins with the handlers that `inherited` has now. */
+  /** Copies the handlers of `inherited`. Handlers that are added to it later are not shared. */
   constructor(inherited?: PeerHandlers) {
     this.#answers = inherited === undefined ? {} : { ...inherited.#answers };
   }

@@ -59,7 +59,8 @@ export async function replaceFolder(
   const filter = new PathFilter(exclude);
   const isInTheWay = (path: string): boolean =>
     path !== "." && (found(join(staged, path))?.isDirectory() === false || isInTheWay(dirname(path)));
-  // An unreadable folder, such as `lost+found`, stays like an excluded one. If it is in the way, listing it throws.
+  // Leave an unreadable folder, such as `lost+found`, in place like an excluded one. If the new files need its path,
+  // `listPaths` tries to read it and throws.
   const stays = (path: string, isFolder: boolean): boolean =>
     filter.ignores(path, isFolder) || (isFolder && !succeeds(() => accessSync(join(folder, path), constants.R_OK)));
   const old = await listPaths(

@@ -115,7 +115,8 @@ async function request<T>(bytes: number, send: () => Promise<T>, attemptsMax = A
         throw new CellError("UNAVAILABLE", "S3 does not answer");
       });
     } catch (error) {
-      // One connection may have died silently, so only a later time-out is final.
+      // Retry a timeout of the first attempt, because its connection may have died silently. Give up if a later attempt
+      // times out.
       if (error instanceof CellError && attempt > 1) throw error;
       const code = errorCode(error) ?? "an error";
       if (attempt === attemptsMax || LASTING_ERRORS.includes(code)) {

@@ -47,7 +47,8 @@ export class WriterState {
       if (this.#state === "closed") [this.#state, this.#openedAtMs] = ["unsure", performance.now()];
     } else if (mask & IN.CLOSE_WRITE) {
       const nowMs = performance.now();
-      // A file that has been open for long may have several writers.
+      // Do not mark a file as closed if it has been open for long. It may have several writers, of which only one has
+      // closed it.
       if (!this.isOpenForLong) this.#state = "closed";
       [this.isNew, this.#hasUnclosedWrite, this.#closedAtMs] = [false, false, nowMs];
       this.closes++;

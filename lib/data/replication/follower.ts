@@ -74,7 +74,10 @@ export class Follower implements CopyPeer {
     });
   }
 
-  /** Ends the session, and refuses new ones until the result is disposed of. The old owner can then confirm no write. */
+  /**
+   * Ends the replication session with the data's owner, and refuses new sessions until the result is disposed of. The
+   * old owner can then confirm no more writes.
+   */
   pause(): Promise<Disposable> {
     return this.#mutex.run("", () => {
       [this.#header, this.#heardAtMs, this.#isPaused, this.#isInSync] = [undefined, -Infinity, true, false];

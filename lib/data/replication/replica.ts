@@ -39,12 +39,15 @@ export class Replica {
   wantsLease: boolean;
   /** Whether the service may run on this node. */
   mayRun: boolean;
-  /** Why this copy may not become the owner, as far as it knows. */
+  /** The last known reason why this node's copy of the data may not become the owner; undefined if none is known. */
   problem: string | undefined;
   /** The id of the copy that `problem` applies to. A new or damaged copy has a different id. */
   #judgedId: string | undefined;
   #placement: Placement;
-  /** Whether the folder is that of an owner, and may have lost writes that were not synced. */
+  /**
+   * Whether this node was interrupted while it owned the data, so that its data folder may have lost writes that were
+   * not synced to disk.
+   */
   #hasCrashed: boolean;
   /**
    * The fencing token of a worker that survived the agent's restart. It is kept for as long as this node may resume
@@ -141,7 +144,8 @@ export class Replica {
     await this.#withoutOwner(async () => {
       const { disk } = this.ports;
       if (disk.state?.role !== "released" || disk.state.epoch !== epoch) throw notOwner();
-      // If the work is interrupted, the node recovers from another copy if there is one.
+      // Mark the copy as crashed while `work` changes its files. If the work is interrupted, the node then recovers the
+      // data from another copy, if there is one.
       this.#hasCrashed = true;
       await disk.save({ ...disk.state, role: "owner" });
       await work();
@@ -152,7 +156,10 @@ export class Replica {
     await this.owner.sync(TRANSFER_MS_MAX);
   }
 
-  /** Makes this copy the owner at a user's request. See `force`. */
+  /**
+   * Makes this node's files the service's authoritative data, for `cell data takeover`. `known` has the highest epoch
+   * and fencing token of all copies.
+   */
   takeOver(known: Pick<CopyState, "epoch" | "fence">): Promise<void> {
     return this.#withoutOwner(async () => {
       await this.#giveLeaseBack();
@@ -195,7 +202,8 @@ export class Replica {
     const fence = this.#fenceToOwn();
     if (fence === undefined) return;
     using _paused = await this.follower.pause();
-    // Read the record again, since the copy could change until the follower was paused.
+    // Read the ownership record from the store again, because this node's copy of the data could still change until the
+    // follower was paused.
     const stored = await this.ports.store.read();
     if (this.#mayOwn(stored)) await this.#own(await claim(this.ports, stored), fence);
   }
@@ -221,15 +229,16 @@ export class Replica {
       );
     if (!isSurplus || this.follower.hasOwner || this.ports.isRunning()) return;
     using _paused = await this.follower.pause();
-    // A session may have begun since the store was read.
+    // Discard the copy only if its record in the store is unchanged, because an owner may have begun to replicate to
+    // this node since the store was read.
     if ((await store.read()).revision === stored.revision) {
       await disk.discard(role !== "follower" || history !== record.history);
     }
   }
 
   /**
-   * Runs one step after a manual takeover. A forced owner needs neither the store nor a lease, and uses both again as
-   * soon as the store answers.
+   * Runs one step of the control loop after `cell data takeover` has forced this node to own the data. The node works
+   * without the Raft store and a lease until the store answers, and then uses both again.
    */
   async #stepForced(): Promise<void> {
     using _paused = await this.follower.pause();
@@ -337,7 +346,8 @@ export class Replica {
     await onEnd();
     const table = owner.close();
     if (!disk.isIntact()) return;
-    // If this fails, the role stays "owner", and a power cut counts as a crash.
+    // Sync the files before marking the copy as released. If the sync fails, the copy's stored role stays "owner", so
+    // after a power cut the node knows that it may have lost writes.
     await owner.capture.syncToDisk();
     owner.capture[Symbol.dispose]();
     await disk.release(isSynced ? table : undefined);

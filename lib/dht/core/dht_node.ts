@@ -168,7 +168,10 @@ export class DhtNode implements LookupHost, ServerHost {
     else if (!this.isReadOnly) this.#serve(from, message);
   }
 
-  /** See `TableRefresher.join`. */
+  /**
+   * Joins the DHT through these bootstrap addresses. Once the node knows its neighbours, it calls `onDone` with the
+   * number of addresses that answered.
+   */
   join(addresses: readonly Address[], nowMs: number, onDone: (answered: number) => void = () => {}): void {
     this.#nowMs = nowMs;
     this.#refresher.join(addresses, nowMs, onDone);
@@ -235,7 +238,9 @@ export class DhtNode implements LookupHost, ServerHost {
     if (mayMove && !isSecureId(this.id, this.#votes.address!)) this.#move(this.#votes.address!);
   }
 
-  /** Takes an id that fits the address (BEP 42), and finds the new neighbours. */
+  /**
+   * Gives this node a new id that is valid for its public address (BEP 42), and looks up the nodes nearest to that id.
+   */
   #move(address: Address): void {
     const before = this.#table;
     this.#movedAtMs = this.#nowMs;

@@ -13,7 +13,8 @@ export interface Survey {
   /** The distance of the farthest node that the lookup needs; Infinity while it has found too few nodes. */
   readonly horizon: number;
   /**
-   * The maximum number of times that a block is halved. Deeper blocks are crowded only by nodes that chose their ids.
+   * The maximum number of times that `gapsOf` halves a block of distances. A still smaller block can be crowded only if
+   * nodes chose their ids on purpose.
    */
   readonly depthMax: number;
   /** Whether a node was asked for the nodes nearest to this distance, and has answered. */

@@ -57,7 +57,9 @@ export class QueryRateLimiter {
   /** When each receiver's burst allowance is fully restored. */
   readonly #restedAt = new Map<Binary, number>();
 
-  /** Reserves a packet and returns when it may leave. */
+  /**
+   * Charges one packet to the allowance of `receiver`, and returns the earliest time at which the packet may be sent.
+   */
   reserve(receiver: Binary, nowMs: number): number {
     const restedAtMs = Math.max(this.#restedAt.get(receiver) ?? nowMs, nowMs) + PACKET_SPACING_MS;
     this.#restedAt.set(receiver, restedAtMs);

@@ -9,7 +9,10 @@ const BOUND_BITS = 0xffff_f800;
 /** CRC-32C (Castagnoli), bit-reversed. */
 const POLYNOMIAL = 0x82f6_3b78;
 
-/** An id that a node at this address may have (BEP 42). `last` is its last byte, which picks one of 8 places. */
+/**
+ * Returns a random id that is valid for a node at this address (BEP 42). `last` becomes the id's last byte, and selects
+ * one of the 8 id prefixes that the address allows.
+ */
 export function secureId(address: Address, random: () => number, last = Math.floor(random() * 256)): Id {
   const id = randomBinary(ID_BYTES - 1, random) + String.fromCharCode(last);
   return withHead(id, checksum(address, last) & BOUND_BITS | headOf(id) & ~BOUND_BITS);

@@ -32,7 +32,10 @@ export class RepublishList {
   #saving: ReturnType<typeof setTimeout> | undefined;
   /** The error of the last failed save, and the timer of the retry. */
   #unsaved: { readonly error: CellError; readonly again: ReturnType<typeof setTimeout> } | undefined;
-  /** How long the last save took. Changes are collected for as long, so saving takes half of the time at most. */
+  /**
+   * How long the last save of the file took. The list collects changes for that long before it saves again, so it
+   * spends at most half of its time saving.
+   */
   #saveMs = 0;
 
   /** Without a `path`, nothing is saved. Publications loaded from the file are due for republishing at once. */

@@ -27,7 +27,7 @@ const CHUNKS_MAX = Math.ceil(LARGE_VALUE_BYTES_MAX / CHUNK_BYTES);
 /** The value that replaces a removed value, since nothing can be deleted from other people's nodes. */
 export const TOMBSTONE: Binary = encodeBencode(new Map([["cell", "gone"]]));
 
-/** A value as bencoded items. */
+/** The bencoded DHT items that together store one value. */
 export interface ValueItems {
   /** The item that readers look up: the value itself, or an index of its chunks. */
   readonly root: Binary;

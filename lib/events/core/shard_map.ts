@@ -16,7 +16,10 @@ export function shardOf(key: string): number {
  */
 export type Side = "trial" | "usual";
 
-/** The owner of each shard of one handler. Nodes that have the same reports compute the same map. */
+/**
+ * Assigns each shard of an event handler's keys to the instance that handles it. Nodes that have received the same
+ * reports about instances compute the same map.
+ */
 export class ShardMap {
   /** The consumers whose nodes have enough cores and memory for the handler. */
   readonly consumers: readonly Consumer[];
@@ -71,7 +74,8 @@ export class ShardMap {
   }
 
   /**
-   * The winner of the rendezvous hash (Thaler and Ravishankar 1998), or the consumer to which slow owners have passed the shard.
+   * Returns the consumer that owns a shard. That is the winner of a rendezvous hash (Thaler and Ravishankar 1998),
+   * unless a slow owner has passed the shard on to another consumer.
    */
   ownerOf(shard: number, on: Side = this.sideOf(shard)): Consumer | undefined {
     const side = this.#sides[on];

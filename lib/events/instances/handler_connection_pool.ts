@@ -12,7 +12,7 @@ const REDIAL_MS = SECOND / 2;
 export interface LocalParty {
   readonly party: Party;
   readonly events: ServiceEvents;
-  /** See `InstanceReport.share`. */
+  /** The fraction of the shards that this release gets as a canary; null if it is not a canary. */
   readonly share: number | null;
   /** The instances of this release or process that are ready for calls. */
   readonly instances: readonly { readonly name: string; readonly pid: number; readonly cpuShare: number }[];

@@ -25,7 +25,10 @@ export class AcmeAccount {
     private readonly key: Awaited<ReturnType<typeof importKey>>,
   ) {}
 
-  /** Finds the account of a key, or registers it. So an authority that has lost its accounts needs no special case. */
+  /**
+   * Finds the ACME account of a key, or registers a new account. One request does both, so this also works if the
+   * certificate authority has lost the account.
+   */
   static async open(
     transport: AcmeTransport,
     directory: Directory,

@@ -9,7 +9,10 @@ export async function newPrivateKey(): Promise<string> {
   return formatPem("PRIVATE KEY", new Uint8Array(await crypto.subtle.exportKey("pkcs8", privateKey)));
 }
 
-/** Reads a key of `newPrivateKey`. The members of `jwk`, its public half, have the order that a thumbprint needs (RFC 7638). */
+/**
+ * Imports a PEM key that `newPrivateKey` created. `jwk` is its public key, with the fields in the order that a JWK
+ * thumbprint requires (RFC 7638).
+ */
 export async function importKey(pem: string): Promise<CryptoKeyPair & { jwk: object }> {
   const der = Uint8Array.from(readPem(pem, "PRIVATE KEY")[0] ?? []);
   const privateKey = await crypto.subtle.importKey("pkcs8", der, ES256, true, ["sign"]);

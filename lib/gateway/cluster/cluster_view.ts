@@ -8,7 +8,7 @@ import { nameOwners, type NodeSettings, NUCLEUS, ownerOf } from "../../host/home
  */
 const POLL_MS = 1 * SECOND;
 const ASK_MS_MAX = 5 * SECOND;
-/** The id of a node whose agent does not run. */
+/** The placeholder for this node's id while its agent is not running. */
 const NO_ID = "0".repeat(32);
 
 /** The cluster at one moment. Never changed: a change makes a new object. */
@@ -92,7 +92,7 @@ export class ClusterView {
         this.#wake.notify();
       }
     } catch {
-      // The next poll connects again.
+      // Ignore the broken stream of instances. The next poll connects to the agent again.
     }
     if (this.#agent === agent) this.#agent = undefined;
     await agent.close();

@@ -47,7 +47,8 @@ export class LogTail implements Disposable {
       // Stat before reading, so that the read includes everything written before a rotation that the stat sees.
       const current = statOf(this.#paths.current);
       const length = readSync(file.fd, block, 0, left, this.#position);
-      // Check after the read, which may have returned new contents at the old position.
+      // Check for a truncation after the read. If the file was emptied and has grown again, the read returned new
+      // contents from the old position.
       if (this.#wasEmptied(file.fd, length)) {
         this.#afterEmptying(lines);
         continue;
@@ -77,14 +78,18 @@ export class LogTail implements Disposable {
     return false;
   }
 
-  /** After a truncation, continues in the copy that the rotation made, or else at the beginning of the file. */
+  /**
+   * Finds where to continue after a rotation has emptied the log file: at the same position in the rotated copy if
+   * there is one, or else at the beginning of the emptied file.
+   */
   #afterEmptying(lines: LogLine[]): void {
     const [position, head] = [this.#position, this.#head];
     this[Symbol.dispose]();
     if (!this.#open("old")) return;
     const { fd } = this.#file!;
     if (this.#head.startsWith(head) && fstatSync(fd).size >= position) return void (this.#position = position);
-    // An old file that begins later is from a rotation that this reader has missed.
+    // If the rotated copy has a later first timestamp than the file that was being read, this reader has missed a whole
+    // rotation.
     if (this.#head > head) return this.#tellOfGap(lines);
     this[Symbol.dispose]();
   }

@@ -48,7 +48,10 @@ export class TrialSandbox {
     return this.#chosen.level;
   }
 
-  /** Whether the service is to see only its own files, and this machine has no sandbox. */
+  /**
+   * Whether the service's settings ask for a sandbox that shows only its own files, but this machine cannot provide any
+   * sandbox.
+   */
   get isMissing(): boolean {
     const { level, view, settings } = this.#chosen;
     return level === "none" && view === "own" && settings.sandbox !== "off";

@@ -77,7 +77,8 @@ export function adoptIdentity(folder: string, adopted: AdoptedIdentity): StoredI
   const path = join(folder, FILE_NAME);
   const node = new NodeIdentity(adopted.key, adopted.certificatePem, adopted.authorityPem);
   const before = loadIdentity(folder)?.authority;
-  // Recreate the authority, because its certificate may have been renewed.
+  // Pair the stored authority key with the authority's certificate that was just received, because that certificate may
+  // have been renewed.
   const authority = before?.clusterId === node.clusterId ? new Authority(before.key, node.authorityPem) : undefined;
   if (before !== undefined && authority === undefined) keep(path, join(folder, `identity-${before.clusterId}.pem`));
   const stored = { node, authority };

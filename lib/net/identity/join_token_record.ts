@@ -25,7 +25,7 @@ export interface TokenRecord {
 export interface TokenOptions {
   readonly fingerprint: Uint8Array;
   readonly addresses: readonly string[];
-  /** See `JoinToken.node`. */
+  /** The id of the only node that may answer a join with this token. See `JoinToken.node`. */
   readonly node?: string | undefined;
   /** How long the token is valid: 1 second to TOKEN_LIFETIME_MS_MAX. */
   readonly lifetimeMs: number;

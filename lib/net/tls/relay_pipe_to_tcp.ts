@@ -117,7 +117,7 @@ class RelayedConnection {
   }
 
   onOpen(socket: Bun.Socket<RelayedConnection>): void {
-    // The connection may have opened after it was given up.
+    // Close a socket that finished connecting after the relay had already been terminated.
     if (this.closed) return socket.terminate();
     prepare(socket);
     this.socket = socket;

@@ -56,7 +56,10 @@ export class ShapeTable {
     return [...this.#named, ...this.#unnamed];
   }
 
-  /** Creates the slot of a property, element or parameter. `place` supplies the name if its type is anonymous. */
+  /**
+   * Creates a `Slot`: the name, shape and documentation of one property, element or parameter. If its type is
+   * anonymous, the generated type is named after `place`.
+   */
   slot(name: string, about: Annotations & { doc?: string; type: Type; optional?: true }, place: string): Slot {
     const isOptional = about.optional === true;
     const shape = this.shapeOf(about.type, place);
@@ -193,7 +196,8 @@ export class ShapeTable {
 
   #nullable(type: Of<"union">, name: string): Shape {
     const written = type.members.filter((member) => !isNil(resolve(member, this.#definitions)));
-    // `Color | null` keeps the declaration of Color.
+    // If only one member is neither null nor undefined, use that member's own shape. So `Color | null` refers to the
+    // declared type Color, and not to a new union.
     const of = written.length === 1 ? this.shapeOf(written[0]!, name) : this.#union(type, name);
     if (nilMeaning(type, this.#definitions) === "none" || of.kind === "nullable" || of.kind === "nil") return of;
     return this.#intern(`nullable ${of.id}`, { kind: "nullable", of, text: alternativesText([of.text, "null"]) });

@@ -9,8 +9,8 @@ import type { ProjectPlan } from "./planned_changes.ts";
 import type { TaggedTypes } from "./tagged_type_reader.ts";
 
 /**
- * Records in the cache that the files' macro expansions are up to date. It uses the texts that the check read, since a
- * source may have been saved since.
+ * Records in the cache that the files' macro expansions are up to date. It hashes the sources as the macro check read
+ * them, and does not read them again, because a user may have saved a file since.
  */
 export function recordStamp(
   files: readonly string[],

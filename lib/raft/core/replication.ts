@@ -4,7 +4,8 @@ import type { MemberState } from "./member_state.ts";
 import type { PeerProgress } from "./peer_progress.ts";
 
 /**
- * Sends a member the entries that it may be sent now. Decides on a snapshot if the log does not reach back far enough.
+ * Sends a member as many of its missing log entries as flow control allows. If the leader's log no longer reaches back
+ * that far, it marks the member as needing a snapshot.
  */
 export function replicate(state: MemberState, to: MemberId, progress: PeerProgress, nowMs: number): void {
   const { log } = state;

@@ -15,7 +15,10 @@ export interface Revocation {
   /** The release keys after the revocation. */
   readonly next: KeysBody;
   readonly authorityKey: SigningKey;
-  /** A temporary key that signs the kept lines again, so that the other signers need not take part. */
+  /**
+   * A temporary key that signs again the lines of the author's history that stay valid, so that their original signers
+   * need not take part.
+   */
   readonly passingKey: SigningKey;
   readonly nowMs: number;
 }

@@ -25,13 +25,14 @@ export interface InstallOptions extends InstallTerms {
   /** Extra mirrors, in addition to those of the trusted authors. */
   readonly mirrors: readonly string[];
   readonly env?: Record<string, string> | undefined;
-  /** See `Installation.hosts`. */
+  /** The HTTP host names of the service to install. They replace the previous ones. */
   readonly hosts?: string[] | undefined;
 }
 
 /**
- * Installs the newest release of `exchange`, `alice/exchange`, `KEY/exchange` or a renamed service of the node, and all that it
- * needs. Throws as `findService`, `resolveReleases` and `installReleases`.
+ * Installs the newest release of a service and all that it needs. `text` is a name such as `exchange`, `alice/exchange`
+ * or `KEY/exchange`, or one that `--as` gave a service on the node. Throws like `findService`, `resolveReleases` and
+ * `installReleases`.
  */
 export async function installByName(text: string, options: InstallOptions): Promise<InstallOutcome[]> {
   const { mirrors, env, hosts, node, warn } = options;

@@ -26,7 +26,10 @@ export interface ClientFramesOwner {
 
 /** Encodes a client's frames into its link's buffer. The caller must commit them. */
 export class ClientFrames {
-  /** A value is being written: user code that runs meanwhile must not write another frame into this one. */
+  /**
+   * Whether a value is being encoded into a frame. User code that runs meanwhile, such as a getter, must not start
+   * another frame, which would land inside the unfinished one.
+   */
   isEncoding = false;
 
   constructor(private readonly link: Link, private readonly owner: ClientFramesOwner) {}

@@ -26,7 +26,10 @@ const QUEUE_MS_MIN = 5 * MS;
  * The length of a measurement period. The base round-trip time is the minimum of the current and the previous period.
  */
 const PERIOD_MS = 5 * SECOND;
-/** The number of slow rounds at the minimum window after which a delay counts as external, and not as a brief stall. */
+/**
+ * The number of consecutive slow round trips at the smallest send window after which the delay is blamed on other
+ * traffic or the route. Fewer could be just a brief stall.
+ */
 const STUCK_ROUNDS_MAX = 3;
 /** The minimum interval between the pings that measure the base round trip when a stream begins. */
 const PROBE_PAUSE_MS = 1 * SECOND;
@@ -48,7 +51,7 @@ const DRAIN_FACTOR = 0.6;
 export class SendWindow {
   #windowBytes = FIRST_WINDOW_BYTES;
   #isStarting = true;
-  /** Rounds in a row that were too long with the smallest window. */
+  /** The number of consecutive round trips that were too slow although the send window was at its minimum. */
   #stuckRounds = 0;
   #flightBytes = 0;
   readonly #pings: { readonly sentAtMs: number; readonly bytes: number }[] = [];

@@ -91,8 +91,8 @@ export class ServiceClient implements RemoteService {
     this.directory.avoidProxies?.();
     const keyHash = this.#keyHash(method, args, options);
     let connection = this.#pool.pick(method, keyHash);
-    // A new connection switches to shared memory only after some use, so synchronous calls use the others until then.
-    // They also cannot wait for a connection to the owner of their key.
+    // A synchronous call cannot wait for a connection to the instance that owns its key, nor for a new connection to
+    // switch to shared memory. In both cases it uses another connection that is already in shared memory.
     if (connection === undefined && keyHash !== undefined) connection = this.#pool.pickMoved(method, keyHash);
     if (connection?.client.transport === "uds") {
       if (this.#transport === "uds") throw this.#cannotCallSync(method, this.#whyOnSocket());
@@ -186,7 +186,10 @@ export class ServiceClient implements RemoteService {
     return this.#send(method, args, this.#prioritised(options), this.#keyHash(method, args, options));
   }
 
-  /** Whether the first attempt of a stream needs nothing but a connection. */
+  /**
+   * Whether a stream's first attempt can go straight to a connection. That requires valid options, no `onAttempt`
+   * callback, no fault injection, and no recently missed deadline.
+   */
   #needsNoCare(method: string, options: RemoteCallOptions): boolean {
     const { endpointSet, traffic } = this.#pool;
     return options.onAttempt === undefined && !endpointSet.injectsFaults &&
@@ -263,7 +266,8 @@ export class ServiceClient implements RemoteService {
     isUnread = true,
   ): Request<unknown> {
     const { args, areUntouched } = watchStreams(given);
-    // Arguments that `watchStreams` did not wrap can be read any number of times.
+    // If `watchStreams` returned the arguments unchanged, none of them is a stream that can be read only once, so a
+    // retry can send them again.
     const isReplayable = isUnread || args === given;
     return {
       what: `calling ${this.service}.${method}`,

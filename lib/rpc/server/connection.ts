@@ -54,7 +54,7 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
   timing: CallTiming | undefined;
   /** The statistics of the service that made this connection's first call. */
   caller: CallerStats | undefined = undefined;
-  /** The calls that `Server.takeCallsByNode` has yet to collect. */
+  /** The number of this connection's calls that have ended since `Server.takeCallsByNode` last collected the count. */
   endedCalls = 0;
   /** The calls in flight, by id. */
   private readonly calls = new CallTable<ActiveCall>();
@@ -429,7 +429,8 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
       : frame.method === Reflection.extend
       ? reflection.extend(this.calls, frame.bytes, argsStart, frame.end)
       : reflection.answer(peer, frame.method, frame.bytes, argsStart, frame.end, this.negotiated);
-    // A hello is also answered while the access check cannot decide.
+    // Answer a hello even if the access check throws because it cannot decide. The answer then marks the caller as
+    // refused.
     if (frame.method === Reflection.hello && orElse(() => this.refusal() !== undefined, true)) {
       (answer as Hello).isRefused = true;
     }

@@ -38,7 +38,8 @@ export function sequenceFunction(
  */
 function arrivingItems(source: EncoderSource, items: Type): string {
   const { program } = source;
-  // Skip the uniqueness check if this code skips already validated values, because it does not encode them.
+  // The code for `compileCheck` does not check uniqueness. It does not encode values that were validated before, so the
+  // items cannot be read back for comparison.
   if (program.known !== undefined) return "[]";
   if (unionMembers(items, program.definitions).every(arrivesAsItIs)) return "v";
   return `${program.constant(`reader ${program.local()}`, () => source.readBack(items))}(w, start, p)`;

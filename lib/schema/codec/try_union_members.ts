@@ -18,7 +18,10 @@ export function chosen<F>(choice: Choice, functions: readonly F[]): readonly F[]
   return typeof choice === "number" ? functions : choice.map((index) => functions[index]!);
 }
 
-/** A function that refused an object, and why. */
+/**
+ * A failed attempt on a value: the union member's encoder or decoder that refused it, the reason, and the previous
+ * failed attempt on the same value.
+ */
 interface Attempt {
   readonly by: Encode | Decode;
   readonly refusal: unknown;
@@ -33,7 +36,10 @@ interface Attempt {
 let attempts = new Map<unknown, Attempt>();
 let isInUnion = false;
 
-/** Runs a decoder inside an encoder, with a separate memo of refusals. */
+/**
+ * Calls `run` with an empty `attempts` memo, and restores the outer memo afterwards. This lets an encoder run a decoder
+ * without mixing their records of refused union members.
+ */
 export function apart<Result>(run: () => Result): Result {
   const outer = { attempts, isInUnion };
   attempts = new Map();

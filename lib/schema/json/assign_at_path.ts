@@ -74,7 +74,8 @@ export function innerType(type: Type, name: string, existing: unknown, definitio
     const partsOf = (some: readonly Alternative[]): Type[] =>
       some.map((member) => partOf(member, name, definitions)).filter((part) => part !== undefined);
     const types = partsOf(members);
-    // The value so far may fit no member that has this part. The codec then reports the error.
+    // If no union member that matches the value so far has a part called `name`, take the part's type from all members.
+    // The codec reports the mismatch later.
     return typeOfAny(types.length > 0 ? types : partsOf(decision.members), definitions);
   }
   if (list !== undefined && INDEX.test(name)) return partOf(list, name, definitions);

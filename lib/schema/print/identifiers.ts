@@ -29,7 +29,8 @@ export function parameterIdentifiers(names: readonly string[]): string[] {
 
 function identifiers(names: readonly string[], isForbidden: (name: string) => boolean): Map<string, string> {
   const taken = new Map<string, number>();
-  // Names that may stay as they are go first, so that no other one takes their place.
+  // Assign identifiers first to the names that are already valid, so that a name that has to be changed cannot take one
+  // of them.
   const rank = (name: string): number => (identifierOf(name, "Type") === name && !isForbidden(name) ? 0 : 1);
   const ordered = [...names].sort((a, b) => rank(a) - rank(b));
   const found = new Map(ordered.map((name) => [name, unique(identifierOf(name, "Type"), taken, isForbidden)]));

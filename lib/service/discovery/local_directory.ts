@@ -166,7 +166,10 @@ function notAccepting(owner: NameOwner, cause?: CellError): CellError {
   });
 }
 
-/** The error for a client that requires shared memory. An owner without a pid has not published its transports yet. */
+/**
+ * Returns the error for a client that requires shared memory from an instance that does not offer it. An instance
+ * without a pid has not published its transports yet, so it is reported as not accepting connections.
+ */
 function cannotShare(owner: NameOwner): CellError {
   if (owner.pid === undefined) return notAccepting(owner);
   const { instance, pid } = owner;
@@ -193,7 +196,7 @@ function notRunning(access: MachineAccess, service: string): CellError {
 
 function adviceFor(access: MachineAccess, service: string): string {
   const running = access.servedNames();
-  // Only the agent knows what is deployed, and it is not running.
+  // The advice cannot say whether the service was deployed, because only the agent knows that and it is not running.
   const deployed = existsSync(stateFile(access.home())) ? " If it was deployed, cell up brings it back." : "";
   const near = didYouMean(service, running);
   if (near !== "") return near + deployed;

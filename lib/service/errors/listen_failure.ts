@@ -17,7 +17,7 @@ export function listenFailureOf(error: unknown): string | undefined {
       if (CODES.has(code) && SYSTEM_CALLS.has((cause as { syscall?: unknown }).syscall)) return code;
     }
   } catch {
-    // User code may throw a value whose properties throw.
+    // Ignore an error whose getters throw when they are read. User code may throw any value.
   }
   return undefined;
 }

@@ -44,7 +44,8 @@ export class RecentActivity {
     const fromMs = this.#lastMs;
     this.#lastMs = nowMs;
     if (fromMs === undefined || nowMs <= fromMs) return [];
-    // Skip the first reading of an old process that did not answer earlier, since it covers more than this interval.
+    // Skip the first reading of a process that started well before this interval but did not answer earlier. Its
+    // counters cover its whole life, and would inflate the rates.
     const increases = all.filter(({ lifeMs = 0 }) => lifeMs <= nowMs - fromMs + RECENT_MS);
     const kept = this.#intervals.filter(({ toMs }) => nowMs - toMs < RECENT_MS_MAX);
     this.#intervals = [...kept, { fromMs, toMs: nowMs, increases }];

@@ -27,7 +27,7 @@ export interface Role {
    * that process with `RoleHost.endPredecessor`. `stop` may be called before `start` has ended. @default false
    */
   readonly startsEarly?: boolean;
-  /** Files of the home without which the role cannot go on. @default none */
+  /** The files in Cell's home directory that the role needs in order to keep running. @default none */
   readonly needs?: readonly string[];
   /** The methods that sandboxed workers of this machine may call. @default all */
   readonly forSandboxes?: ReadonlySet<string>;

@@ -29,7 +29,7 @@ export interface CoreHost {
   now(): number;
   /** Lets others have this core. */
   yield(): void;
-  /** Whether a core is idle, given that two threads share this one. */
+  /** Whether another CPU core is idle, assuming that this process and its peer both run on the current core. */
   hasIdleCore(): boolean;
   /** Moves to another core; false where that is not possible. */
   leaveCore(): boolean;

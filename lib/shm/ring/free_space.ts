@@ -16,17 +16,20 @@ const MISALIGNED = RECORD_ALIGNMENT - 1;
 export class RingSpace {
   protected readonly words: Int32Array<ArrayBuffer>;
   protected readonly bytes: Uint8Array<ArrayBuffer>;
-  /** The same memory, for records' headers. */
+  /** The memory of `bytes` as 32-bit words, for writing the records' headers. */
   protected readonly headers: Int32Array<ArrayBuffer>;
   protected capacity: number;
   /** Where the next record begins. */
   protected tail: number;
-  /** The last `tail` that the consumer can have seen. */
+  /**
+   * The write position (`tail`) as it was last published to the consumer. The consumer cannot see the records after it
+   * yet.
+   */
   protected published: number;
   /** The consumer's position, as last read and validated. */
   protected head: number;
   private readonly bytesMax: number;
-  /** Above `capacity` when the ring is to grow as soon as it can. */
+  /** The requested size of the ring in bytes. While it exceeds `capacity`, the ring grows as soon as it can. */
   private capacityWanted: number;
 
   constructor(memory: RingMemory, private readonly allocate: (fromBytes: number, toBytes: number) => boolean) {
@@ -85,8 +88,8 @@ export class RingSpace {
   }
 
   /**
-   * Grows the ring towards the requested size. It can grow only at the end of an even lap, and only if the rest of that
-   * lap is free.
+   * Doubles the ring until it has the requested size. It can do so only in every second pass (lap) through the buffer,
+   * and only if the bytes from the write position to the buffer's end are free.
    */
   protected grow(): void {
     while (

@@ -6,7 +6,7 @@ import type { RingMemory } from "../memory/mod.ts";
  */
 const PARTS = 8;
 
-/** A range of the ring from its first byte on. */
+/** A byte array and a DataView over the same prefix of the ring buffer. */
 export interface RingView {
   readonly bytes: Uint8Array<ArrayBuffer>;
   readonly view: DataView;

@@ -97,7 +97,10 @@ export class MemberLinks {
     return this.all().filter(({ introducedAtMs }) => introducedAtMs > sinceMs);
   }
 
-  /** Returns the answering links that belong to store `group` and know a leader, which shows that it has a majority. */
+  /**
+   * Returns the links to the answering members of store `group` that know a leader. A known leader shows that the store
+   * has a majority.
+   */
   led(group: string): MemberLink[] {
     return this.answering().filter(({ introduction }) =>
       introduction.group === group && introduction.leader !== undefined

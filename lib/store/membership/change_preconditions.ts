@@ -37,7 +37,7 @@ export async function assertMajorityWithout(
 
 /** Throws FAILED_PRECONDITION if a voter does not answer this leader, or lacks too much of the log to take over soon. */
 export async function assertAbleToLead({ replica, links }: StoreMember, to: string): Promise<void> {
-  // Raft itself refuses a transfer to a non-voter.
+  // Skip the checks if the target is not a voter, because Raft itself refuses to transfer leadership to it.
   if (!isVoter(replica.status().configuration, to)) return;
   const refusal = (found: string) => new CellError("FAILED_PRECONDITION", `handing over leadership to ${to}: ${found}`);
   if ((await links.present([to])).length === 0) throw refusal("it does not answer");
@@ -45,7 +45,7 @@ export async function assertAbleToLead({ replica, links }: StoreMember, to: stri
   for (;;) {
     const { peers, lastIndex } = replica.status();
     const matchIndex = peers.find(({ id }) => id === to)?.matchIndex;
-    // Another member leads now.
+    // Only a leader tracks its peers' logs, so a missing index means that another member leads now.
     if (matchIndex === undefined) return;
     const missing = lastIndex - matchIndex;
     if (missing <= BEHIND_MAX) return;

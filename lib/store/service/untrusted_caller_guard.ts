@@ -27,7 +27,10 @@ const ADMIN = "change the store's rules, limits or members, or save or restore i
  */
 export class UntrustedCallerGuard {
   readonly #caller = callerName();
-  /** The stage that the caller's name suggests, if any. Only `#stage` can confirm it. */
+  /**
+   * The stage suffix of the calling service's name, if it has one. The name alone does not prove that the caller
+   * belongs to that stage; `#stage` checks that.
+   */
   readonly #suffix = stageSuffix(this.#caller);
   readonly #peer = currentCall()?.peer;
 

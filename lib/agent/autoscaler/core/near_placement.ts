@@ -7,7 +7,10 @@
 import type { CallerRate, NearCause, ShortId } from "./near_record.ts";
 import { sumOf } from "./scaling_policy.ts";
 
-/** A new replica has to shorten a far caller's round trip to this share. A smaller gain may be an error of the coordinates. */
+/**
+ * A new replica must cut a distant caller's round trip to this fraction of its current length. A smaller gain may be
+ * only an error of the network coordinates that estimate round trips.
+ */
 const SHORTENED_SHARE_MAX = 0.75;
 
 /** The callers of a service, and their distances. */
@@ -15,7 +18,7 @@ export interface CallerMap {
   readonly callers: readonly CallerRate[];
   /** The estimated round trip; Infinity if the caller would not use an instance on that node. */
   rttMs(caller: ShortId, node: ShortId): number;
-  /** Whether a caller with this round trip asks for a nearer instance. */
+  /** Whether the round trip `rttMs` is so long that the caller should get a nearer instance. */
   isFar(caller: ShortId, rttMs: number): boolean;
 }
 
@@ -30,7 +33,7 @@ export interface Route extends CallerRate {
 /** A replica to start. */
 export interface Addition {
   readonly node: ShortId;
-  /** The milliseconds of waiting that it saves all callers in each second. */
+  /** The network latency that this replica would save all callers together, in milliseconds per second. */
   readonly saving: number;
   readonly cause: NearCause;
 }
@@ -71,8 +74,8 @@ export function bestAdditions(
 }
 
 /**
- * Returns the best replica to start in place of one of the `movable` sites. Its saving includes the cost of ending that
- * site.
+ * Returns the best replica to start in place of the replica on one of the `movable` nodes. Its `saving` is reduced by
+ * the latency that stopping the replaced replica adds.
  */
 export function bestExchange(
   map: CallerMap,
@@ -83,7 +86,10 @@ export function bestExchange(
   return movable.length === 0 ? undefined : bestOf(map, routes, candidates, movable, 1);
 }
 
-/** Removes the least useful of the `movable` sites one by one, and returns the `count` that remain. */
+/**
+ * Chooses which `count` of the `movable` nodes keep their replicas. It repeatedly drops the node whose loss would add
+ * the least latency for the callers.
+ */
 export function mostUseful(
   map: CallerMap,
   fixed: readonly ShortId[],
@@ -101,7 +107,10 @@ export function mostUseful(
   return kept;
 }
 
-/** The candidate with the greatest saving among those that shorten the route of a far caller below `shareMax` of it. */
+/**
+ * Returns the candidate node on which a replica saves the most latency. A node qualifies only if it cuts some distant
+ * caller's round trip below the fraction `shareMax` of its current length.
+ */
 function bestOf(
   map: CallerMap,
   routes: readonly Route[],

@@ -5,7 +5,10 @@ import { CellError, MIB, optionError, SECOND, toCellError } from "../../../base/
 import { assertOwnSandbox } from "../../../service/mod.ts";
 import type * as Api from "./role_api.ts";
 
-/** The numeric fields of a policy: the rule that each stands for, the rule's units in one of the field's, and its values. */
+/**
+ * The numeric fields of a scaling policy. Each row has the field's name, the scaling rule that it sets, the factor that
+ * converts the field's unit to the rule's, and a description of the valid values.
+ */
 const FIELDS = [
   ["target_cpu", "cpuTarget", 0.01, "percent of one core above 0, such as 70.0"],
   ["target_memory_mb", "memoryTargetBytes", MIB, "MiB above the use of an idle instance, such as 512"],

@@ -24,7 +24,7 @@ export function examineKernel(name: string, release: string) {
 export const LIBC: Check = {
   name: "libc",
   run: () => {
-    // Any open file will do; it must be one that nobody else locks.
+    // Test locking on /dev/null. Any file that no other process locks would do.
     const file = openSync("/dev/null", "r");
     try {
       tryLockExclusive(file);

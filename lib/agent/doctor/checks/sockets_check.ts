@@ -10,7 +10,7 @@ import { type Check, fail, ok, warn } from "../finding.ts";
 export const SOCKETS: Check = {
   name: "unix sockets",
   run: async () => {
-    // No service has this name: names begin with a letter.
+    // The test socket's name begins with a dot, so it cannot clash with a service's name, which begins with a letter.
     const path = join(runDirectory(), `.doctor-${process.pid}.sock`);
     const listener = await listenUnix(path, { onLink: (link) => link.destroy() });
     try {

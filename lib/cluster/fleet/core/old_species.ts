@@ -31,7 +31,10 @@ export function oldSpeciesOf(release: Release | undefined, releases: readonly Re
   return releases.filter(({ number }) => release?.beside?.includes(number));
 }
 
-/** The newest of these releases, followed by those that run beside it. */
+/**
+ * Returns the releases that run: the newest of `releases`, followed by the releases of earlier API versions that run
+ * beside it.
+ */
 export function runningSpeciesOf(releases: readonly Release[]): Release[] {
   return [...releases.slice(0, 1), ...oldSpeciesOf(releases[0], releases)];
 }
@@ -68,8 +71,8 @@ export function hasOldSpecies({ releases }: CodeRecord): boolean {
 }
 
 /**
- * Copies the old species of `replaced` into `outcome`, a roll-out result that an earlier version of Cell signed without
- * them.
+ * Returns the roll-out result `outcome` with each release's list of old API versions (`beside`) restored from
+ * `replaced`. An earlier version of Cell drops those lists when it signs a result.
  */
 export function withOldSpeciesOf(replaced: CodeRecord, outcome: CodeRecord): CodeRecord {
   const releases = outcome.releases.map((release) => (

@@ -144,7 +144,8 @@ export class RecordStore {
   /** Stores and announces a drafted record, unless a newer record has arrived since it was drafted. */
   publish(record: Signed): void {
     if (!this.#isNewer(record)) return;
-    // Looking up this node's certificate stores it in the record file, before its first record.
+    // This lookup is made for its side effect: it stores this node's certificate in the record file, ahead of the first
+    // record that the node has signed.
     this.writers.get(record.writer);
     this.#put(record);
     this.options.onWritten(record);
@@ -155,8 +156,8 @@ export class RecordStore {
   }
 
   /**
-   * Re-signs a record, unchanged or with a later phase. The author and clock are kept, so it overrides no other
-   * version.
+   * Signs a record again as this node and publishes it, either unchanged or with a `body` that has advanced to a later
+   * phase. The record keeps its author and clock, so it cannot override a newer change.
    */
   endorse(record: Signed, body: RecordBody = record.body): void {
     const endorsements = Math.min(record.endorsements + 1, 255);
@@ -209,7 +210,10 @@ export class RecordStore {
     return !isLasting && this.options.wallMs() - clock > keptMs;
   }
 
-  /** Reports whether this is an old size or application record whose service no longer has a code record. */
+  /**
+   * Reports whether this is a `SizeRecord` or an application record that is older than `DELETION_KEPT_MS`, and whose
+   * service no longer has a `CodeRecord` (the record of its releases).
+   */
   #isOrphan({ body, subject, clock }: Signed): boolean {
     const isOld = this.options.wallMs() - clock > DELETION_KEPT_MS;
     const service = body.kind === "app" ? body.service : subject;

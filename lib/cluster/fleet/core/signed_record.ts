@@ -104,7 +104,7 @@ export function fitsIntoRecord(body: RecordBody): boolean {
     RECORD_BYTES_MAX;
 }
 
-/** Whether only the writer may replace a record of this kind: each node has its own. */
+/** Whether each node has its own record of this kind, which no other node may replace. */
 export function isPersonal(kind: RecordBody["kind"]): boolean {
   return kind === "node" || kind === "holding" || kind === "note";
 }

@@ -7,7 +7,7 @@ import { PERMIT_MS, type PermitSlot } from "./lease_renewer.ts";
 export class WorkerPermitFile implements PermitSlot {
   /** The permit file. It stays open while a worker may run, because a replacement file would have a different lock. */
   #file: PermitFile | undefined;
-  /** The last permit that the open file has got. */
+  /** The permit that was last written to the open permit file, or renewed in it. */
   #permit: Permit | undefined;
 
   constructor(private readonly service: string) {}
@@ -42,8 +42,8 @@ export class WorkerPermitFile implements PermitSlot {
   }
 
   /**
-   * Writes the last lease renewal into the permit file's content, so that it outlasts this agent. If that fails, the
-   * permit only expires sooner.
+   * Writes the permit's latest deadline to disk, which an ordinary renewal skips, so that the deadline outlasts this
+   * agent. If the write fails, the permit only expires sooner.
    */
   persist(): void {
     succeeds(() => this.#permit && this.#file?.write(this.#permit));
@@ -56,7 +56,7 @@ export class WorkerPermitFile implements PermitSlot {
       const permit = file.read();
       if (permit !== undefined) file.write({ ...permit, untilMs: 0 });
     } catch {
-      // The file was removed, so no worker finds it.
+      // The permit file was removed, so no worker can find the permit and it need not be withdrawn.
     }
     this.close();
     return true;

@@ -9,7 +9,7 @@ import type { PageState } from "./page_state.ts";
 import { serviceTable } from "./service_table.ts";
 import { needsToken, statusSummary, tokenView } from "./status_summary.ts";
 
-/** The cards that keep a state of their own. */
+/** The dashboard's cards that keep their own state outside `PageState`. */
 export interface Panels {
   readonly call: CallPanel;
   readonly traces: TracePanel;

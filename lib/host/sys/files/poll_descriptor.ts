@@ -14,14 +14,14 @@ const POLLFD_BYTES = 8;
  * does not report it.
  */
 export function isHungUp(fd: number): boolean {
-  // No events are requested, because poll always reports these two.
+  // Request no events, because `poll` always reports errors and hang-ups.
   return (poll(fd, 0, 0) & (POLL_FAILED | POLL_HUNG_UP)) !== 0;
 }
 
 /** Blocks until reading from `fd` would not wait, for at most `timeoutMs`. */
 export function isReadableWithin(fd: number, timeoutMs: number): boolean {
   const untilMs = performance.now() + timeoutMs;
-  // A signal ends the wait early.
+  // Poll in a loop, because a signal makes `poll` return before the timeout.
   do {
     if (poll(fd, POLL_READABLE, Math.max(0, Math.ceil(untilMs - performance.now()))) !== 0) return true;
   } while (performance.now() < untilMs);

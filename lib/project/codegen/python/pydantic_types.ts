@@ -219,7 +219,7 @@ function literalTypes(values: readonly Literal[]): string[] {
     (value) => typeof value === "bigint" ? "bigints" : isFraction(value) ? "fractions" : "plain",
   );
   const exactly = (some: Literal[]): string => `Literal[${some.map(literal).join(", ")}]`;
-  // `Literal` treats 1 as True and 0 as False.
+  // Add an exact type check for the literals 0, 1, False and True, because `Literal` treats 1 as True and 0 as False.
   const uncoerced = (some: Literal[]): string[] => {
     const bits = some.filter((value) => typeof value !== "string" && [0, 1].includes(Number(value)));
     return bits.length === 0 ? [] : [`_same_type(${bits.map(literal).join(", ")})`];

@@ -28,7 +28,8 @@ export async function withThrownMessages(
     onFile();
     const thrown = await thrownIn(path, file, run, mkdtempSync(join(folder, "file-")));
     told.push(...ofFile.map((error) => {
-      // If a macro fails only sometimes, the messages cannot be matched to the failures.
+      // Messages are matched to failures by position, so use them only if the second bundler run threw as often as the
+      // first. The counts can differ if a macro fails only sometimes.
       const message = thrown.length === failures.length ? thrown[failures.indexOf(error)] : undefined;
       return message === undefined ? error : { ...error, message };
     }));

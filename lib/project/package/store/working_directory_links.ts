@@ -91,8 +91,8 @@ export function showFilesUnlessHeld(opened: Package): void {
 }
 
 /**
- * Links a package's files into the working directory, and returns the names that were already taken. `onRecord` gets
- * the new record before other processes can see it.
+ * Links a package's files into the working directory, and returns the names that other files already occupy. `onRecord`
+ * gets the temporary path of the new `RECORD_FILE` before other processes can see that file.
  */
 function show({ sha256, path, manifest }: Package, onRecord?: (draft: string) => void): string[] {
   const folder = dataDirectory(manifest.service);
@@ -158,7 +158,7 @@ function remove(folder: string, name: string): void {
   try {
     for (let above = dirname(name); above !== "."; above = dirname(above)) rmdirSync(join(folder, above));
   } catch {
-    // The folder holds something else.
+    // Stop at the first parent folder that is not empty.
   }
 }
 

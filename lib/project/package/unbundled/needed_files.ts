@@ -89,7 +89,8 @@ export class NeededFiles {
     for (let followed = 0; followed < this.#scripts.size;) {
       const entries = [...this.#scripts].slice(followed);
       followed += entries.length;
-      // Tolerate errors: a browser script is found in the same way as a worker, and need not be a valid module here.
+      // Tolerate errors in the scripts that the code names by path. Such a script may be meant for a browser instead of
+      // a worker, and then need not be a valid module here.
       await this.#visit(await this.#graphOf(entries, () => true));
     }
   }
@@ -139,7 +140,8 @@ export class NeededFiles {
   }
 
   async #visit({ files, edges, services, unreadable, macros }: ImportGraph): Promise<void> {
-    // The runtime calls the macros when it loads the files.
+    // Include the modules that define macros, because in an unbundled package the runtime calls the macros when it
+    // loads the files.
     for (const module of macros.modules) this.#scripts.add(module);
     for (const service of services) this.services.add(service);
     const own: string[] = [];
@@ -192,8 +194,8 @@ export class NeededFiles {
       if (kind === "write") this.#written.add(pattern!);
     }
     for (const { file, references, requirements } of found) {
-      // Follow path references in every file, since any file may use a folder path that another one exports. Computed
-      // imports count only in location-dependent files.
+      // Follow path references in every file, since any file may use a folder path that another one exports. Follow
+      // computed imports only in files that would not work in a bundle.
       const open = references.filter(({ kind }) => dependent.has(file) || kind !== "import");
       for (const reference of open) this.#addReference(reference, file);
       for (const same of Map.groupBy(requirements, ({ specifier }) => specifier).values()) {

@@ -46,7 +46,7 @@ export function packageInSpecifier(specifier: string): string | undefined {
  * if it is not installed.
  */
 export function findPackage(name: string, from: string, hidden: UntrustedPackageFilter): string | undefined {
-  // An instance gets this module from the binary.
+  // Ignore an installed package named "cell", because a running service gets that module from Cell's binary.
   if (name === "cell") return undefined;
   return foldersAbove(from).map((folder) => join(folder, "node_modules", name))
     .find((path) => kindOf(path) === "folder" && !hidden.has(path));

@@ -140,7 +140,8 @@ async function tryInPlace(needed: NeededFiles, trials: TrialStarts): Promise<Tri
       if (!isLazy) throw unloadable(packageNameOf(folder), failure.message);
       needed.warnings.push(`${importer}: ${packageNameOf(folder)} fails when it is loaded: ${failure.message}`);
     }
-    // The failed trial did not show which files the package opens, so include all of them.
+    // If the npm package failed its test load, include all its files, because the test did not show which of them it
+    // opens.
     if (failure !== null) needed.addPackage(folder);
   }
   for (const path of [...opened, ...libraries]) needed.addOpened(path);

@@ -129,7 +129,10 @@ export class TrackedInstance {
     return this.#weight;
   }
 
-  /** Whether the instance is ejected or unhealthy, so that the caller needs a replacement. */
+  /**
+   * Whether the caller needs another instance in place of this one, because this one is unhealthy or its circuit
+   * breaker is not closed.
+   */
   get isSpent(): boolean {
     return this.health !== "up" || this.breaker.state !== "closed";
   }

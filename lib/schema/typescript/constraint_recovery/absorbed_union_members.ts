@@ -45,14 +45,17 @@ function hidesConstraints(context: ReadContext, type: ts.Type): boolean {
   return (type.flags & (TypeFlags.String | TypeFlags.Number | TypeFlags.BigInt)) !== 0;
 }
 
-/** The literals among `members` that a plain string, number or bigint absorbs. A sized one such as `u64` absorbs none. */
+/**
+ * Returns the literals among `members` that TypeScript merges into `type` in a union, as `"a" | string` becomes
+ * `string`. Only a plain string, number or bigint does that, and a sized type such as `u64` does not.
+ */
 export function literalsOf(type: Type, members: readonly ResolvedType[]): ResolvedType[] {
   const kindOf = (member: ResolvedType): string => typeof valueOf(member);
   const isPlain = /^(string|number|bigint)$/.test(type.kind) && !("format" in type);
   return isPlain ? members.filter((member) => kindOf(member) === type.kind) : [];
 }
 
-/** Whether `members` have literals of a plain type, but not that type itself. */
+/** Whether a union's `members` include literals of `type`, such as "a" for `string`, but not `type` itself. */
 export function isLiteralsOf(type: Type, members: readonly ResolvedType[]): boolean {
   return literalsOf(type, members).length > 0 && !members.some(({ kind }) => kind === type.kind);
 }
@@ -69,7 +72,9 @@ export function refusesKey(type: Type, partners: readonly ResolvedType[], [tag, 
   return refusedBy({ kind: "string", checks: checks as TextChecks }, keys).length > 0;
 }
 
-/** The literals that a type without parts refuses. */
+/**
+ * Returns those of `literals` that are not valid values of `type`. The type must not contain or refer to other types.
+ */
 export function refusedBy(type: Type, literals: readonly ResolvedType[]): ResolvedType[] {
   const takes = compileCheck(type, {}, { has: () => false });
   return literals.filter((literal) => !takes(valueOf(literal)));

@@ -3,7 +3,10 @@ import type { Type } from "../../types/mod.ts";
 import { BadConstraint, countOf, inOrder, numberOf, patternOf } from "./constraint_values.ts";
 import type { ConstraintTag } from "./jsdoc.ts";
 
-/** A type with a constraint that is part of its fingerprint. */
+/**
+ * Returns `type` with the constraint of a JSDoc tag added, such as a bound or a pattern. `text` is the tag's value, and
+ * the constraint becomes part of the type's fingerprint.
+ */
 export function narrowed(type: Type, tag: ConstraintTag, text: string): Type {
   switch (type.kind) {
     case "number":
@@ -19,7 +22,7 @@ export function narrowed(type: Type, tag: ConstraintTag, text: string): Type {
   }
 }
 
-/** The stricter of the bound that is there, from a type alias, and the new one. */
+/** Returns the bound for `tag`. If the type already has that bound from a type alias, the stricter of the two wins. */
 function bound(type: Type, tag: ConstraintTag, value: number): { [tag: string]: number } {
   const before = (type as { [tag: string]: unknown })[tag];
   if (typeof before !== "number") return { [tag]: value };

@@ -74,7 +74,8 @@ function* records(state: HeldState, writer: ByteWriter): Generator<void, void, v
 
 function writeChange(writer: ByteWriter, state: HeldState, { revision, key, entry, previous }: Change): void {
   writeStoredKey(writer.uint53(revision), key);
-  // A revision changes a key once: entries of one key and revision are the same.
+  // Comparing revisions is enough to tell whether this is the key's current entry, because one revision changes a key
+  // at most once.
   const isCurrent = entry !== undefined && state.entries.get(key)?.modRevision === entry.modRevision;
   writeOneOf(writer, GIVEN, entry === undefined ? "none" : isCurrent ? "known" : "written");
   if (entry !== undefined && !isCurrent) writeEntry(writer, entry);
