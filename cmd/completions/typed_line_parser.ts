@@ -66,7 +66,8 @@ function unquoted(text: string, quote: Exclude<ShellQuote, "">): string {
   if (quote === '"') {
     return text.replace(/\\([$`"\\]|\n|$)/g, (_, escaped: string) => (escaped === "\n" ? "" : escaped));
   }
-  // Where several names fit, bash inserts what they have in common, which may end in the middle of an escape.
+  // Drop an incomplete escape sequence at the end of the text. If several completions match, bash inserts their common
+  // prefix, which may end in the middle of one.
   return text.replace(
     /((?:\\x[\da-fA-F]{2})+)|\\x[\da-fA-F]?$|\\([^]?)/g,
     (_, bytes?: string, escaped = "") =>

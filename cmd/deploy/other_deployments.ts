@@ -36,7 +36,8 @@ export async function warnOfBareNodes(
   if (newNodes.length === 0) return;
   const { deployedOn } = await whereaboutsOf(agent, service);
   const all = await deploymentsOn(agent, service, [...deployedOn, ...newNodes]);
-  // Variables on the command line replace every node's variables.
+  // Do not warn of existing variables if the command line gives variables, because those replace the variables on every
+  // node.
   const others = all.filter(({ isDeployed }) => isDeployed).map((one) => env ? { ...one, variables: [] } : one);
   const gaps = all.filter(({ node }) => newNodes.includes(node))
     .map(({ node, secrets }) => ({ node, lacking: namesBeyond(others, [...secrets, ...Object.keys(env ?? {})]) }));
@@ -67,7 +68,8 @@ export async function warnOfTakeoverLosses(
       warn(guardWarnings(`${service} on ${node}`, guards, { ...after, ...own?.guards }));
     }
   }
-  // If the service is not deployed on this node, the agent fetches the other nodes' settings, and refuses if it cannot.
+  // No further warning is needed if the service is not deployed on this node. The agent then fetches the other nodes'
+  // settings, and refuses the deploy if it cannot.
   if (!own?.isDeployed) return;
   const silent = deployedOn.filter((name) => !all.some(({ node }) => node === name));
   if (silent.length > 0) {

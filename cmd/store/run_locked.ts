@@ -45,7 +45,7 @@ export async function runLocked(
     clearTimeout(killing);
     killing = setTimeout(() => {
       tree.signal("SIGKILL");
-      // A killed process may have just started another.
+      // Repeat the kill, because a process may have started a child just before it was killed.
       killAfter(POLL_MS);
     }, graceMs);
   };

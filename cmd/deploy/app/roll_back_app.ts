@@ -26,7 +26,8 @@ export async function rollBackApp(path: string, { dryRun, json }: { dryRun?: tru
   );
   const created = last.filter(({ isKept, releaseBefore }) => isKept && releaseBefore === null);
   if (removed.length > 0 && created.length > 0) {
-    // After a rename, a rollback would stop the new service and leave none in its place.
+    // Refuse to roll back a deploy that both removed and created services, as a rename does. The rollback would stop
+    // the new service, and could not bring the old one back.
     const added = nameList(created.map(({ service }) => service));
     const why = `it would stop ${added}, and cannot bring ${
       nameList(removed)

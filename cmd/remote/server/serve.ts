@@ -34,7 +34,9 @@ export async function main(args: string[], { roles }: Program): Promise<void> {
     restrict: (_, method) => limit?.sessionRefusal(method),
     handlers: handlersOf({
       heartbeat: () => void (missed = 0),
-      /** Throws unless a service or the agent answers. */
+      /**
+       * Connects to the named service or the agent, and keeps the proxy for `connect`. Throws if it does not answer.
+       */
       find: async (service: string) => void proxies.set(service, proxies.get(service) ?? await proxyOf(service, limit)),
       /** Relays a connection to a service or the agent. */
       async *connect(service: string, input: AsyncIterable<Uint8Array>) {

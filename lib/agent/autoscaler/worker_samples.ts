@@ -62,7 +62,8 @@ export class WorkerSamples {
   standIn(pid: number, load: InstanceLoad, spanMs: number): Sample | undefined {
     const worker = this.#workers.get(pid);
     if (worker === undefined || worker.isSampling) return undefined;
-    // A worker sends a heartbeat as soon as it has registered, and its first report a second later.
+    // Skip the first heartbeat of a worker that was asked for samples. It sends that heartbeat as soon as it has
+    // registered, and its first sample only a second later.
     if (worker.sampling !== undefined && worker.beats++ === 0) return undefined;
     const { cpuShare: cpu, inFlight, callsPerSecond: rps, memoryBytes: memory } = load;
     const sample = this.take(pid, { spanMs, cpu, inFlight, rps, memory, custom: null, latencies: [] });

@@ -56,7 +56,7 @@ export class Slot {
   /** The reason for the current state, such as the last failure. */
   reason: string | undefined;
   load: LoadReport | undefined;
-  /** Its recent mean latency, where the autoscaler measures it. */
+  /** The instance's recent mean latency; 0 unless the autoscaler measures it. */
   latencyMs = 0;
   /** Whether the slot is removed when its process exits. */
   isLeaving = false;
@@ -205,7 +205,8 @@ export class Slot {
   /** Records an unexpected exit of the slot's process, and schedules the restart. */
   fail(reason: string, { now, random }: StepContext): void {
     this.reason = reason;
-    // A start that times out is a quick failure, however long the release allows it to take.
+    // Do not count the extra start time that the release allows as part of the process's lifetime. A start that times
+    // out then counts toward a crash loop, however long its timeout is.
     const extraStartMs = Math.max(0, this.timeouts.startTimeoutMs - DEFAULT_TIMEOUTS.startTimeoutMs);
     const startMs = (this.upSince ?? now) - this.#startedAt;
     this.failures = failuresAfter(this.failures, now - this.#startedAt - Math.min(startMs, extraStartMs));
@@ -296,7 +297,7 @@ export class Slot {
     return this.isUp && this.load !== undefined ? this.#liveness.heartbeatAt - this.idleSince : 0;
   }
 
-  /** Counts calls anew, for a comparison of releases. */
+  /** Starts a new observation period, whose call and error counts are used to compare releases. */
   observe(): void {
     this.#observedFrom = this.load ?? NONE;
     this.#unanswered = undefined;
@@ -310,7 +311,7 @@ export class Slot {
     return this.#unanswered && Math.max(0, this.#unanswered.last - this.#unanswered.first);
   }
 
-  /** Calls since `observe`. */
+  /** Returns the numbers of calls and errors since `observe` was last called. */
   observed(): CallCounts {
     const { calls, errors } = this.load ?? NONE;
     return { calls: calls - this.#observedFrom.calls, errors: errors - this.#observedFrom.errors };

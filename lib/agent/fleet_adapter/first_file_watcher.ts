@@ -32,7 +32,8 @@ export class FirstFileWatcher {
     const startedAtMs = performance.now();
     const current = this.#watches.get(service) ?? { folders: new Map(), restsUntilMs: 0 };
     if (startedAtMs < current.restsUntilMs) return false;
-    // A service with files needs no watcher, and most searches end in the first folder.
+    // Search without watchers first, because a service that has files needs none. This is cheap, since most searches
+    // end in the first folder.
     if (current.folders.size === 0 && hasData(service)) return true;
     this.#watches.set(service, current);
     const isFound = hasData(service, (folder) => this.#watch(service, current, folder));

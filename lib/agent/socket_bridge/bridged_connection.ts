@@ -24,7 +24,7 @@ export class BridgedConnection {
   readonly closed: Promise<void>;
   /** The newest request that went to the instance; 0 before the first. */
   #newestCallId = 0;
-  /** Why no further request is passed on. */
+  /** The reason why the bridge refuses the client's new requests; undefined while it still forwards them. */
   #refusal: string | undefined;
   #hasSentGoaway = false;
   /** The ids of the calls in flight. */
@@ -32,7 +32,7 @@ export class BridgedConnection {
   #isDraining = false;
   #doubt: ReturnType<typeof setTimeout> | undefined;
   readonly #deadPeerDetector: DeadPeerDetector | undefined;
-  /** When the first ping came since the client's last frame. */
+  /** When the instance first pinged the client after the client's last frame; undefined if it has not pinged since. */
   #pingedAtMs: number | undefined;
 
   constructor(private readonly client: Link, private readonly instance: Link) {
@@ -89,7 +89,8 @@ export class BridgedConnection {
   }
 
   onSilence(silentMs: number): void {
-    // While the client does not read, the bridge does not either, and cannot hear the pong.
+    // Ignore the instance's silence while the client is not reading. The bridge then stops reading from the instance,
+    // and so cannot receive its pong.
     if (!this.client.writable) return;
     this.instance.destroy(new CellError("UNAVAILABLE", `no sign of life for ${silentMs} ms`));
   }

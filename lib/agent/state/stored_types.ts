@@ -33,7 +33,7 @@ export interface StoredService extends StoredSettings {
   readonly earlier: EarlierStates;
 }
 
-/** The states that a service may go back to. */
+/** A service's earlier settings and releases, which are kept so that a failed deploy or a rollback can restore them. */
 export interface EarlierStates {
   /** The settings that are restored if the candidate fails. */
   readonly beforeTrial?: StoredSettings | undefined;
@@ -61,7 +61,7 @@ export interface Deployment {
   readonly releases: readonly (ReleaseCode & { readonly number: number })[];
 }
 
-/** The package, variables and marks of a release. */
+/** The package, environment variables and other stored facts (`ReleaseMarks`) of a release. */
 export interface ReleaseCode {
   /** The SHA-256 of the package. */
   readonly package: string;
@@ -90,7 +90,10 @@ export interface ReleaseMarks {
    * secrets.
    */
   readonly again?: number | undefined;
-  /** The swap mode from before this kept release. It is restored if the cluster undoes the release. */
+  /**
+   * The service's swap mode before this cluster-wide release was deployed. It is restored if the cluster undoes the
+   * release.
+   */
   readonly swapBefore?: SwapMode | undefined;
   /**
    * The hash of the release's encrypted variables and secrets. The agent decrypts them for each worker that it starts.

@@ -47,9 +47,10 @@ export function markChange(database: Database): void {
 }
 
 /**
- * Throws DATA_LOSS if the log beside the database at `path` belongs to another database or another state of this one,
- * since SQLite would replay it anyway. A log without marks passes, because 5e40779 wrote none. Call it before this
- * process opens the database: closing a file releases SQLite's locks on it.
+ * Throws DATA_LOSS if the write-ahead log beside the database at `path` belongs to another database or another state of
+ * this one, since SQLite would replay it anyway. A log without the marks of `markChange` passes, because older agents
+ * (commit 5e40779) wrote none. Call it before this process opens the database: closing a file releases SQLite's locks
+ * on it.
  */
 export function assertOwnLog(path: string): void {
   let seen: string | undefined;
@@ -58,7 +59,8 @@ export function assertOwnLog(path: string): void {
     const stored = storedMark(path);
     const logged = marksIn(`${path}-wal`);
     const isNext = logged[0]?.previous === stored.own;
-    // Checkpointed changes stay in the log until it is reset.
+    // The log belongs to this database if it contains the database's current mark, because checkpointed changes stay in
+    // the log until SQLite resets it.
     const isOwn = logged.length === 0 || logged.some(({ own }) => own === stored.own);
     if (isOwn || (isNext && !isYoungerThanLog(path))) return;
     const now = JSON.stringify([stored, logged]);

@@ -23,7 +23,7 @@ interface Change {
   readonly restartedFor: readonly number[];
   /** When the instances reached the desired state. */
   settledAt: number | undefined;
-  /** An instance has printed that a port was taken. */
+  /** Whether an instance has logged that a port was already in use. */
   hasComplained: boolean;
   /** Ports that did not open again; undefined until that is known. */
   lost: readonly number[] | undefined;
@@ -72,7 +72,7 @@ export class LostPortDetector {
     }
   }
 
-  /** Whether it is not known yet if the last change has cost a service a port. */
+  /** Whether the detector has yet to decide if the service lost a port in its last swap or restart. */
   isUndecided(service: string): boolean {
     const change = this.#changes.get(service);
     return change !== undefined && change.lost === undefined;

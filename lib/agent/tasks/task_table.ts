@@ -12,7 +12,10 @@ const POLL_MS = 50 * MS;
  */
 const COPY_MS_MAX = 1 * MINUTE;
 
-/** The leases of this node, as `DataLeases` has them. */
+/**
+ * The methods of `DataLeases` that tasks need: getting a service's fencing token, and waiting until its data is
+ * replicated.
+ */
 export interface TaskLeases {
   fenceOf(service: string): number | undefined;
   sync(service: string, fence: number): Promise<void>;

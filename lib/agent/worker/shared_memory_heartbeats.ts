@@ -18,7 +18,10 @@ export class SharedMemoryHeartbeats {
   #told: InstanceLoad | undefined;
   #isRefused = false;
 
-  /** Writes a heartbeat into the page. False if it has to be a call: it reports a change, or no agent reads the page. */
+  /**
+   * Writes a heartbeat into the shared-memory page. Returns false if the worker must send it as a call instead, because
+   * the load has changed or no agent reads the page.
+   */
   write(load: InstanceLoad): boolean {
     if (this.#page?.isRead !== true || !this.#isAsTold(load)) return false;
     this.#page.write({ load, writtenAtMs: Date.now() });

@@ -57,7 +57,8 @@ export class AuthorityService implements AuthorityApi, MembershipApi {
     }
     return await this.#forwardCall(await this.#context("making a token"), async (agent, { name }) => {
       const issued = await agent.createToken(request);
-      // Verify the token: with a single root, only the answering node's own record claims that it is the authority.
+      // Check that the token belongs to this cluster. While the cluster has a single root key, nothing but the
+      // answering node's own claim shows that it is the authority.
       const own = fingerprintOf(network.identity.trust.caCertificate.publicKey);
       if (Buffer.compare(parseToken(issued.token).fingerprint, own) === 0) return { ...issued, holder: name };
       throw new CellError("FAILED_PRECONDITION", "it has answered with a token of another cluster. Look at that node");

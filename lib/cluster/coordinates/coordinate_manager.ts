@@ -69,7 +69,7 @@ export class CoordinateManager {
   #toldAtMs: number | undefined;
   #fetchAtMs = 0;
   #saveAtMs = performance.now() + SAVE.firstMs;
-  /** The published coordinate when it was last broadcast, and when it was last saved. */
+  /** `#told` is the coordinate that this node last broadcast, and `#saved` is the one that it last saved to disk. */
   #told: Coordinate | undefined;
   #saved: Coordinate;
   #isStopped = false;
@@ -218,7 +218,8 @@ export class CoordinateManager {
   }
 
   #onStatement(node: string): void {
-    // This node's own coordinate came back from before a restart, so broadcast the current one again.
+    // If another node has sent a coordinate that this node published before a restart, broadcast the current coordinate
+    // again.
     if (node === this.options.gossip.id) this.#told = undefined;
     else if (this.#estimate(node)) this.options.onEstimate(node);
   }

@@ -35,7 +35,7 @@ export class ExtraPings {
     this.#timer ??= setInterval(() => this.#pingNext(), HURRY_MS).unref();
   }
 
-  /** A node has answered a ping with a sample. */
+  /** Handles a node's answer to a ping. In a large cluster, every few answers trigger an extra ping to a near peer. */
   onSample(node: string): void {
     if (node === this.#asked) return void (this.#asked = undefined);
     if (!this.#isLarge || ++this.#answers % (SAMPLES_PER_NEAR - 1) !== 0) return;

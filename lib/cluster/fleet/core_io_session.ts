@@ -159,7 +159,8 @@ export class FleetSession {
 
   async #exchange(peer: string, request: Uint8Array, done: (answer: Uint8Array | undefined) => void): Promise<void> {
     const answer = await this.link?.exchange(peer, request).catch(() => undefined);
-    // Call `done` even after the stop: `FleetCore.handOver` runs then, and waits for its answers.
+    // Call `done` even if the session has stopped, because `FleetCore.handOver` runs after the stop and waits for its
+    // exchanges to finish.
     done(this.#isStopped ? undefined : answer);
     this.#timer.setFor(performance.now());
   }

@@ -362,7 +362,7 @@ export class GossipNode {
     });
   }
 
-  /** Does what is due, then waits for what is next. */
+  /** Runs the gossip work that is due, and sets the timer for the next tick. */
   #tick(): void {
     const steadyMs = this.#options.clocks.steadyMs();
     this.#state.tick();

@@ -9,7 +9,7 @@ export interface LinkedMember {
   readonly isLive: boolean;
   /** How long the member has been in its current gossip state. */
   readonly forMs: number;
-  /** When its agent joined the gossip, by its own clock; 0 for one that gossip does not know. */
+  /** When the member's agent joined the gossip, by that member's clock; 0 if gossip does not know the member. */
   readonly startedAtMs: number;
 }
 

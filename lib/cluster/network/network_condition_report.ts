@@ -9,7 +9,7 @@ export interface SkewFacts {
   readonly name: string;
   /** HOST:PORT where its datagrams come from. */
   readonly from: string;
-  /** By how much its clock is ahead of this one's, in milliseconds; negative where it is behind. */
+  /** How far the other node's clock is ahead of this node's, in milliseconds; negative if it is behind. */
   readonly aheadMs: number;
 }
 

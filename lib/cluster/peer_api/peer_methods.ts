@@ -167,7 +167,10 @@ export const PEER_METHODS = {
     timeoutMs: 10 * SECOND,
   },
 
-  /** An authority signs the calling node's request, and returns the new certificate with its lineage as PEM. */
+  /**
+   * Renews the calling node's certificate, which only an authority can do. Returns the new certificate and its chain of
+   * issuers as PEM.
+   */
   renew: {
     from: "agent",
     params: [{ name: "request", type: bytes(NODE_REQUEST_BYTES_MAX) }],

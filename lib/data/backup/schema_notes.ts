@@ -13,7 +13,10 @@ const NOTES_MAX = 16;
  * checked.
  */
 const SEARCH_MS_MAX = 100 * MS;
-/** https://sqlite.org/fileformat.html */
+/**
+ * The offset of the schema cookie in a database, and the header sizes of a write-ahead log and of its frames. See
+ * https://sqlite.org/fileformat.html
+ */
 const [COOKIE_AT, LOG_HEADER_BYTES, FRAME_HEADER_BYTES] = [40, 32, 24];
 
 interface Notes {

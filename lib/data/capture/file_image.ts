@@ -39,7 +39,7 @@ export class FileImage implements Contents {
   /** Sets the file's size. New blocks are `UNKNOWN`. Throws FileTooLarge. */
   resize(size: number): void {
     const count = Math.ceil(size / this.blockBytes);
-    // A file that shrinks keeps its memory.
+    // Keep counting a shrunken file's former blocks toward `BLOCKS_MAX`, because its array of hashes does not shrink.
     const charged = Math.max(count, Math.floor(this.hashes.length / GROWTH));
     if (this.file.context.blocks - this.file.blocks + charged > BLOCKS_MAX) throw new FileTooLarge();
     this.file.charge(charged);

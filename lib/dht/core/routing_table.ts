@@ -13,7 +13,7 @@ export const FAILURES_MAX = 2;
 /** A node in the routing table. It has answered at least one query. */
 export interface TableEntry extends Contact {
   readonly head: number;
-  /** Whether its id fits its address (BEP 42). */
+  /** Whether the node's id is derived from its IP address, as BEP 42 requires. */
   readonly isVerified: boolean;
   heardAtMs: number;
   failures: number;

@@ -131,7 +131,10 @@ export class TableRefresher {
     }
   }
 
-  /** The nodes of this family in an answer. Those of the other family are bootstrap nodes for the sibling (BEP 32). */
+  /**
+   * Returns the nodes in a reply that have the sender's IP version. If the sibling DHT node for the other IP version
+   * has an empty table, it joins through the reply's other nodes (BEP 32).
+   */
   #toldBy(address: Address, { values }: Reply): Contact[] {
     const named = (family: 4 | 6) =>
       contactsIn(values, family).filter((one) => mayTell(address, one.address)).slice(0, K);

@@ -11,7 +11,7 @@ export interface Gateway {
 export interface LeaseRequest {
   readonly transport: "udp" | "tcp";
   readonly port: number;
-  /** The port outside: the requested one at first, then the one that was granted. */
+  /** The external port to ask the router for. Once the router has granted a port, later requests name that one. */
   readonly outsidePort: number;
   /** The requested lifetime of the mapping; 0 releases it. */
   readonly lifetimeSecs: number;

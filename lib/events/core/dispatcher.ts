@@ -79,7 +79,10 @@ export class Dispatcher {
     }
   }
 
-  /** Updates a backlog's shard map. Returns false if no instance can receive its jobs now. */
+  /**
+   * Updates the map that assigns the shards of a handler's queued jobs to instances. Returns false if no instance can
+   * receive those jobs now.
+   */
   #prepare(backlog: Backlog): boolean {
     const handler = this.registry.handler(backlog.handler);
     if (handler !== undefined && backlog.options !== handler.options) this.#warnOfNewKeys(backlog, handler);

@@ -43,7 +43,7 @@ export class DelayedEvents {
   /** A wall-clock time before which no stored event is due. */
   #nextDueMs = 0;
   readonly #startMs = performance.now();
-  /** The publishers whose due events have to wait, and until when by the steady clock. */
+  /** Maps each publisher whose due events must wait to the end of that wait, on the monotonic clock. */
   readonly #heldUntilMs = new Map<string, number>();
   #informed: Promise<void> | undefined;
   #isReleasing = false;
@@ -126,8 +126,8 @@ export class DelayedEvents {
     if (superseded.length === 0) return;
     const newIds = new Set(rows.filter(({ isNew }) => isNew).map(({ id }) => id));
     await store.delayed("cancel", superseded.map(({ id }) => id).filter((id) => !newIds.has(id)));
-    // The other node's clock is ahead, so postdate the new events. Timestamps must still decide, or two simultaneous
-    // events would delete each other.
+    // Another node's event can supersede a newly published one only if that node's clock is ahead, so date the new
+    // event just after it and compare again. If new events simply won, two simultaneous ones would delete each other.
     await this.#compare(
       await store.delayed("postdate", superseded.filter(({ id }) => newIds.has(id))) ?? [],
       () => "both",

@@ -21,7 +21,7 @@ export interface RecordFiles {
  * again.
  */
 export class RecordStore {
-  /** Counts the changes. */
+  /** A counter that increases whenever a record changes. */
   revision = 0;
   /** Why some records are not on the disk. */
   diskError: string | undefined;

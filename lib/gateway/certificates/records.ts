@@ -7,23 +7,23 @@ import { MalformedError } from "../../base/mod.ts";
 import type { PendingOrder } from "../acme/mod.ts";
 import { type Certificate, readCertificate } from "./certificate.ts";
 
-/** The key with which all public nodes sign in at an authority. */
+/** The ACME account that all public nodes share at one certificate authority. */
 export interface Account {
   readonly key: string;
   /** The nodes that were removed from the cluster before the key was made, and so cannot have it. */
   readonly removedNodes: readonly string[];
 }
 
-/** An order under way. */
+/** A certificate order that was placed with the certificate authority and is not finished yet. */
 export interface OpenOrder extends PendingOrder {
   readonly createdAtMs: number;
-  /** The key of the account that owns it. */
+  /** The key of the ACME account that placed the order. */
   readonly accountKey: string;
-  /** The id of the node that has worked on it last. */
+  /** The id of the node that last worked on the order. */
   readonly node: string;
 }
 
-/** The progress towards a host's next certificate. All times are the authority's. */
+/** The progress towards a host's next certificate. All times are by the certificate authority's clock. */
 export interface Attempt {
   /** The serial number of the certificate to replace; empty for the first. The attempt is over when the host has another one. */
   readonly replaces: string;
@@ -66,7 +66,7 @@ export interface RecordText {
   readonly json: string;
 }
 
-/** A record that has been checked. */
+/** A certificate record that `checkRecord` has parsed and validated. */
 export interface CheckedRecord<Kind extends RecordKind = RecordKind> extends RecordText {
   readonly kind: Kind;
   readonly host: string;

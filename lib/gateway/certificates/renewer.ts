@@ -12,7 +12,10 @@ import { afterFailure, currentAttempt, limitEndMs, orderTimeMs, scaledMs } from 
  * first node orders. An order takes a few seconds.
  */
 const TURN_MS = 15 * SECOND;
-/** How often the authority is asked for renewal information, within these bounds on its `Retry-After`. */
+/**
+ * The bounds of the interval at which the certificate authority is asked for renewal information. Within them, its
+ * `Retry-After` sets the interval.
+ */
 const INFO_MS_MIN = 1 * MINUTE;
 const INFO_MS_MAX = 6 * HOUR;
 /**
@@ -32,7 +35,7 @@ export interface RenewerOptions {
   nodeId(): string;
   /** The ids of the nodes that were removed from the cluster. */
   removedNodes(): readonly string[];
-  /** The authority's time if it is known, and else this machine's. */
+  /** Returns the time by the certificate authority's clock if that is known, and otherwise by this machine's. */
   nowMs(): number;
   steadyMs(): number;
   log(line: string): void;
@@ -64,7 +67,10 @@ export class Renewer {
     );
   }
 
-  /** Why the last order has failed. A single lost request is no failure. */
+  /**
+   * The error of the last certificate order. An unreachable certificate authority is reported only from the second
+   * failed try on.
+   */
   get error(): string | undefined {
     const { replaces, error } = this.#attempt;
     return this.#outage?.replaces === replaces && this.#outage.count > 1 ? this.#outage.error : error || undefined;
@@ -204,7 +210,8 @@ export class Renewer {
    */
   async #accountKey(wish?: "new"): Promise<string> {
     const { store, authorityUrl, nowMs } = this.options;
-    // The key is made first, so that nothing waits between reading and writing the record.
+    // Generate the key before it is known to be needed, so that no `await` comes between reading and writing the
+    // account record.
     const key = await newPrivateKey();
     const removedNodes = this.options.removedNodes();
     const account = store.get("account", "", authorityUrl)?.value;

@@ -43,7 +43,7 @@ export function currentAttempt(stored: Attempt | undefined, certificate: Validit
   const replaces = certificate?.serial ?? "";
   if (stored?.replaces === replaces) return stored;
   const failedAtMs = stored?.failedAtMs ?? [];
-  // Only the first certificate of a host may be replaced at once.
+  // After a renewal, wait a minimum time before the next order. There is no such wait after a host's first certificate.
   const isRenewal = certificate !== undefined && stored?.replaces && stored.order;
   const retryAtMs = isRenewal ? stored.order.createdAtMs + scaledMs(AGE_MS_MIN, certificate) : 0;
   return { replaces, isForced: false, failures: 0, retryAtMs, blockedUntilMs: 0, failedAtMs, error: "", order: null };
@@ -54,7 +54,10 @@ export function limitEndMs({ blockedUntilMs, failedAtMs }: Attempt): number {
   return Math.max(blockedUntilMs, (failedAtMs.at(-FAILURES_PER_HOUR_MAX) ?? -Infinity) + HOUR + MINUTE);
 }
 
-/** When to begin or resume an order. An attempt that has begun goes on, also if the authority moves its window. */
+/**
+ * Returns when to begin or resume a certificate order. An attempt that has begun continues even if the certificate
+ * authority moves its suggested renewal window.
+ */
 export function orderTimeMs(
   attempt: Attempt,
   certificate: Validity | undefined,

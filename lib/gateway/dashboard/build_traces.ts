@@ -17,8 +17,8 @@ export function buildTraces(spans: ReadonlyMap<string, CollectedSpan>, maySee: (
   const isRoot = ({ parent, kind }: CollectedSpan): boolean => {
     if (parent === null) return true;
     const above = spans.get(parent);
-    // A missing parent span is still running or was dropped. Only an event is a root without it, since it may be
-    // handled much later.
+    // A span whose parent is missing (still running, or dropped) starts no trace. An event's span is the exception,
+    // because an event may be handled long after it was published.
     return above === undefined ? kind === "event" : !isVisible(above);
   };
   return visible.filter(isRoot).map((root) => traceOf(root, children));

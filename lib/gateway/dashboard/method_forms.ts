@@ -18,7 +18,7 @@ import type { Control, Field, MethodForm } from "./form_types.ts";
 export const FIELDS_MAX = 200;
 const DEPTH_MAX = 4;
 
-/** The forms of the methods that HTTP clients can call. */
+/** Returns the dashboard's input form for each method that HTTP clients can call. */
 export function methodForms({ methods, types }: Schema): MethodForm[] {
   const printer = new TypePrinter(types);
   return Object.entries(methods).filter(([name]) => !isProxyMethod(name)).map(([name, method]) => ({
@@ -55,7 +55,7 @@ function fieldsOf(method: Method, types: Definitions, printer: TypePrinter): Fie
         return { kind: "object", fields: properties.map(([name, one]) => fieldOf({ ...one, name }, [...outer, only])) };
       }
     }
-    // Some constraints admit no example.
+    // Leave the example empty if no value can be generated that satisfies the type's constraints.
     const example = orElse(
       () => exampleArguments({ ...method, params: [{ name: "value", type }] }, types)[0],
       undefined,

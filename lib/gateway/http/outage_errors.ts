@@ -2,7 +2,10 @@ import { CellError } from "../../base/mod.ts";
 import { refusal } from "../http_mapping/mod.ts";
 import type { Grant } from "../access/mod.ts";
 
-/** Matches an agent's message for a service that `cell stop` has stopped, including that of 5e40779. */
+/**
+ * Matches an agent's message for a service that `cell stop` has stopped, including the wording of older agents (commit
+ * 5e40779).
+ */
 const STOPPED = /^([a-z][a-z0-9-]*) is stopped(?: on node \S+)?: cell restart /;
 /** Matches an agent's message for an `exactly-one` service that no node runs. The rest of the message names nodes. */
 const NO_INSTANCE = /\b([a-z][a-z0-9-]*) is kept as exactly-one, and no instance runs: /;

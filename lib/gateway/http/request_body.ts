@@ -17,7 +17,10 @@ import { ClientWaits } from "../proxy/mod.ts";
 
 /** The maximum size of a request body, or of one line of a streamed request. */
 export const BODY_BYTES_MAX = 16 * MIB;
-/** The maximum total size of all long bodies that are being received. */
+/**
+ * The maximum total size of the request bodies that are being received. Only bodies longer than `SHORT_BYTES_MAX`
+ * count.
+ */
 export const RECEIVING_BYTES_MAX = 4 * BODY_BYTES_MAX;
 /**
  * A body up to this size does not count toward `RECEIVING_BYTES_MAX`, so short calls continue while long ones are

@@ -124,7 +124,7 @@ function subjectOf({ service, nodes }: Trouble): string {
   return service ?? `node ${nodes[0]}`;
 }
 
-/** The first clause of a line of `cell health`. Figures and advice follow it. */
+/** Returns the first clause of a trouble's `cell health` line, without the numbers and advice that follow it. */
 function topicOf({ detail }: Trouble): string {
   return (detail ?? "").split(/[.,:;]\s/)[0]!.slice(0, TITLE_LENGTH_MAX);
 }

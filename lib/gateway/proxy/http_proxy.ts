@@ -28,7 +28,7 @@ import { TrustedProxies } from "./trusted_proxies.ts";
  * request.
  */
 export const IDLE_SECONDS = 65;
-/** The header of a 503. */
+/** The header that the proxy adds to its 503 responses, which tells clients when to retry. */
 export const RETRY_AFTER: Record<string, string> = { "Retry-After": "5" };
 /** The maximum number of log lines about failed requests per minute. */
 const LOG_LINES_MAX = 20;
@@ -161,8 +161,8 @@ export class HttpProxy {
       if (this.options.stopping.aborted) return statusResponse(503, RETRY_AFTER);
       const headers = headersOf(response.head);
       for (const name of ["sec-websocket-accept", "sec-websocket-extensions", "content-length"]) headers.delete(name);
-      // Remove the client's offer. Otherwise the runtime would accept its first subprotocol if the service has chosen
-      // none.
+      // Remove the client's list of WebSocket subprotocols. Otherwise the runtime would accept the first of them if the
+      // service has chosen none.
       request.headers.delete("sec-websocket-protocol");
       isUpgraded = server.upgrade(request, { data: socket.client, headers });
       if (!isUpgraded) return statusResponse(400, { "Sec-WebSocket-Version": "13" });

@@ -24,7 +24,7 @@ export interface Lane {
   calls: number;
 }
 
-/** The proxy's clients of services: as many for each as its calls need. */
+/** The proxy's pool of RPC clients (lanes). It opens another client for a service when the existing ones are full. */
 export class Lanes {
   readonly #ofService = new Map<string, Lane[]>();
   #calls = 0;

@@ -7,7 +7,10 @@ export const GZIP_BYTES_MIN = 1 * KIB;
 /** Compression runs on the event loop, where higher levels cost more time than they save bytes. */
 export const GZIP_LEVEL = 4;
 const TEXT_TYPE = /^(?:text\/(?!event-stream)|[^;]*[/+-](?:(?:nd)?json|javascript|xml|wasm|yaml)\s*(?:;|$))/i;
-/** Headers that describe the program's exact bytes. A response with one of them is not compressed. */
+/**
+ * The headers that depend on the exact bytes of the body as the service sent it. A response with one of them is not
+ * compressed.
+ */
 const OF_EXACT_BYTES = ["content-encoding", "content-range", "content-digest", "repr-digest", "digest", "content-md5"];
 /** The ETag suffix of a compressed response, which needs its own strong ETag. A weak one would fail every If-Match. */
 const TAG_END = '-cell-gzip"';

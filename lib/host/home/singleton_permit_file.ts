@@ -67,7 +67,8 @@ export class PermitFile {
     if (stored === undefined || stored.untilMs === 0) return stored;
     const knownMs = Bun.deepEquals(stored, this.#known?.stored) ? this.#known!.untilMs : stored.untilMs;
     const renewedMs = this.#renewal.read();
-    // If the agent has written meanwhile, the renewal may be that of another lease.
+    // Read the file again before trusting a later deadline. If the agent has written a new permit meanwhile, that
+    // deadline may belong to another lease.
     if (renewedMs > knownMs && !Bun.deepEquals(stored, this.#readStored())) return undefined;
     this.#known = { stored, untilMs: Math.max(knownMs, renewedMs) };
     return { ...stored, untilMs: this.#known.untilMs };
@@ -78,7 +79,10 @@ export class PermitFile {
     this.#acknowledgement.raise(untilMs);
   }
 
-  /** The time that the running worker has acknowledged; 0 if there is none. */
+  /**
+   * Returns the time until which the running worker relies on the permit (see `acknowledge`); 0 if no worker has given
+   * one.
+   */
   acknowledgedMs(): number {
     return this.#acknowledgement.read();
   }

@@ -54,7 +54,8 @@ function ownView(plan: BubblewrapSetup): string[] {
   const size = memoryBytes === undefined ? [] : ["--size", String(memoryBytes)];
   const isInside = (path: string): boolean => isWithin(path, home());
   const isOutside = (path: string): boolean => !isInside(path);
-  // A part of the home may be inside a readable system folder, as in /usr/local/var.
+  // Find the hidden parts of Cell's home that lie inside a readable system folder, as in /usr/local/var. They are
+  // covered with an empty tmpfs below.
   const exposed = plan.hidden.filter((place) => plan.read.some((path) => isWithin(place, path)));
   const covered = [...new Set([...exposed, ...plan.read.some(isInside) ? [home()] : []])];
   return [

@@ -68,7 +68,10 @@ export class RootStore {
     rmSync(listFile(keys, node.clusterId), { force: true });
   }
 
-  /** The key with which this node admits others now; undefined if it is no authority. */
+  /**
+   * Returns the key with which this node currently admits other nodes to the cluster; undefined if this node is not an
+   * authority.
+   */
   authorityOf({ node, authority }: StoredIdentity): Authority | undefined {
     const { list } = this.signedRoots;
     if (list.isEmpty) return authority;

@@ -33,7 +33,8 @@ export async function sendHeldPackets(
     const { address, destroyed } = endpoint;
     if (address === undefined || destroyed) return lost;
     const nobody = formatAddress(address.address, DISCARD_PORT);
-    // Connecting first flushes all packets that are not blocked, so that only a refused one is discarded.
+    // Opening the dummy connection sends all queued packets that are not blocked. So the packet that is discarded below
+    // can only be one that the kernel refuses.
     const session = await quic.connect(nobody, connectOptions(endpoint, credentials(), options));
     session.onerror = () => {};
     for (const end of [session.opened, session.closed]) end.catch(() => {});

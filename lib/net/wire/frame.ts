@@ -21,7 +21,7 @@ export const Kind = {
 export const Flag = {
   /** A request's payload begins with a metadata map. */
   metadata: 1,
-  /** This item is the last one of its direction: it counts as an item and an end. */
+  /** Marks the sender's last stream item, so that no separate end frame is needed. */
   last: 2,
   /** Reserved; a frame that sets it is refused. */
   compressed: 4,

@@ -20,7 +20,8 @@ export function unionTable(plan: UnionPlan, keepsLiterals: boolean): UnionTable 
   const add = (...types: (ResolvedType | undefined)[]): number[] =>
     types.flatMap((type) => type === undefined ? [] : [members.push({ type }) - 1]);
   const literal = (value: string | number | boolean): ResolvedType => ({ kind: "literal", value });
-  // A literal needs no variant if a general member covers it, unless that member's constraints may exclude it.
+  // A literal such as "a" gets no variant of its own if the union also has its general type, such as `string`. It keeps
+  // one if that type's constraints may exclude it.
   const strings = add(...(plan.string && !keepsLiterals ? [] : plan.strings.map(literal)), plan.string);
   const holdsAllNumbers = !keepsLiterals && plan.number?.kind === "number" && plan.number.format === undefined;
   const numbers = add(...(holdsAllNumbers ? [] : plan.numbers.map(literal)), plan.number);

@@ -73,7 +73,8 @@ function mayNameOwnFiles(file: string, names: readonly string[]): boolean {
     if (/^[./]/.test(name)) return true;
     const packageName = name.split("/", name.startsWith("@") ? 2 : 1).join("/");
     const installed = folders.map((folder) => join(folder, "node_modules", packageName)).find(existsSync);
-    // The packages of a workspace are links to the user's files.
+    // A package whose real path is outside node_modules counts as the user's own code, because a workspace installs its
+    // packages as symlinks.
     return installed === undefined
       ? hasAliases || name.startsWith("#")
       : !realPath(installed).includes("/node_modules/");

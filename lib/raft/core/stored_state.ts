@@ -13,7 +13,7 @@ export interface StoredState {
   readonly entries: readonly Entry[];
   /** The index of the last entry applied to the state machine; at least the base's index. */
   readonly appliedIndex: number;
-  /** How much there is of a snapshot that is being received. */
+  /** The progress of a snapshot that the member has only partly received; undefined if there is none. */
   readonly partialSnapshot: PartialSnapshot | undefined;
 }
 

@@ -34,7 +34,7 @@ export class DeadPeerDetector {
 
   constructor(private readonly owner: KeepAliveOwner, private readonly link: WatchedLink) {}
 
-  /** A call begins. */
+  /** Starts the periodic checks of the peer when a call begins, unless they are already running. */
   onCall(): void {
     if (this.timer === undefined) this.start();
   }

@@ -18,7 +18,7 @@ export class TraceSampler {
     this.credit = mode === "all" ? Infinity : mode === "off" ? 0 : TRACES_BURST;
   }
 
-  /** Whether a trace begins. */
+  /** Returns whether a call may begin a new trace now, and if so uses up one credit. */
   take(): boolean {
     if (this.credit === 0) return false;
     if (this.credit-- === TRACES_BURST) this.#refill();

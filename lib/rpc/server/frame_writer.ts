@@ -102,7 +102,10 @@ export class ServerFrames {
     writeGoaway(this.link.writer, lastCallId, reason, message);
   }
 
-  /** Begins the last frame of a call, with a load report that does not count it any more. */
+  /**
+   * Begins the last frame of a call. Its header reports the server's load, in which this call no longer counts as in
+   * flight.
+   */
   private answer(call: ActiveCall, kind: number): number {
     const { inFlight, latencyMicros } = this.load;
     return beginFrame(this.link.writer, kind, 0, call.served.index, call.id, inFlight - 1, latencyMicros);

@@ -17,7 +17,7 @@ export class RequestMetadata implements Metadata {
   http: Uint8Array | undefined = undefined;
   span: string | undefined = undefined;
 
-  /** The last map that named a service and nothing else, and that service. */
+  /** The bytes of the last metadata map that held only the caller's service name. `rememberedService` is that name. */
   private rememberedBytes = new Uint8Array(0);
   private rememberedService: string | undefined = undefined;
 

@@ -275,7 +275,10 @@ export class Server implements RpcServer, LoadReport {
     return { outcomes: this.methods.flatMap((served) => served.totals()), callers: this.callers.totals() };
   }
 
-  /** The answer to the reserved method `stats` with an argument. */
+  /**
+   * Returns the server's stats, plus its call totals and the callers that have calls in flight. The reserved method
+   * `stats` returns this when it is called with an argument.
+   */
   statsWithTotals(): ServerStats {
     const callers = new Set(this.callsInFlight().map(({ namedCaller }) => namedCaller ?? ""));
     const waitingCallers = [...callers].slice(0, CALLERS_MAX);
@@ -385,7 +388,7 @@ export class Server implements RpcServer, LoadReport {
     if (this.connections.size === 0) this.onAllClosed?.();
   }
 
-  /** A timed call has ended. */
+  /** Records the latency and outcome of a finished call whose duration was measured. */
   private record(call: ActiveCall, errorCode: Code | undefined, now: number): void {
     const { served, arrivedAt, ranAt = arrivedAt, hasStarted, hasWaited } = call;
     const answeredAt = served.proxyKind === "http" ? call.answeredAt ?? now : now;

@@ -49,7 +49,10 @@ export interface EventType {
 
 /** A method that handles an event. */
 export interface EventHandler extends Handling {
-  /** The type of its parameter. Absent for a method without one, which takes every event of that name. */
+  /**
+   * The type of the handler's parameter. Absent if the handler has none, in which case it accepts the event with any
+   * payload.
+   */
   takes?: EventType;
 }
 

@@ -13,7 +13,7 @@ import { jsonOfText, jsonOfWord } from "./unquoted_text.ts";
 const FILE_BYTES_MAX = 64 * MIB;
 /** `name=text` and `name:=json`, where the name may be a path: `address.city=Oslo`, `lines.0.count:=2`. */
 const ASSIGNMENT = /^([\w$][\w$-]*(?:\.[\w$-]+)*)(:?=)([\s\S]*)$/;
-/** The word for stdin. */
+/** The command-line argument that stands for stdin. */
 const STDIN = "-";
 
 /** A method's arguments, parsed from a command line. */

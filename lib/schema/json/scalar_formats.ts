@@ -4,7 +4,7 @@ const ISO_DATE = /^(?:\d{4}|[+-]\d{6})(?:-\d\d(?:-\d\d)?)?(?:T\d\d:\d\d(?::\d\d(
 const LOOSE_TIME =
   /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d(?:[.,]\d+)?)?)(?: ?(?:(Z|UTC|GMT)|([+-]\d\d)(?::?(\d\d))?))?$/i;
 
-/** The numbers that JSON writes as text. */
+/** The numbers that JSON cannot represent, keyed by the strings that Cell writes in their place. */
 export const NUMBER_WORDS: { readonly [word: string]: number } = {
   NaN: NaN,
   Infinity: Infinity,

@@ -29,15 +29,15 @@ export interface ProgramReading {
   events?: EventsDraft;
   /** The remaining fields of the `ReadResult`. Undefined if the attempt had problems. */
   about: Omit<ReadResult, "schema" | "files" | "runtimeOptions"> & { doc?: string } | undefined;
-  /** The aliases whose constraints the checker has dropped. */
+  /** The sources for a second type-checking pass, which recovers the JSDoc constraints that the checker has dropped. */
   marked: MarkedTypes | undefined;
   /** Where each method is declared, and whether the type of its result is written there. */
   methods: ReadonlyMap<string, { node: ts.Node; hasResultType: boolean }>;
 }
 
 /**
- * Reads the methods, types and events of a TypeScript program. In the pass that recovers lost constraints, `marks` has
- * the JSDoc comment of each marker type.
+ * Reads the methods, types and events of a TypeScript program. `marks` is given in the second pass, which recovers the
+ * JSDoc constraints that the type checker drops; it has the comment that each marker type stands for.
  */
 export function readProgram(
   source: SourceProgram,

@@ -146,7 +146,8 @@ export class AmbiguousEncodings {
     for (let index = 0; index <= count; index++) {
       const [expected, found] = lists.map((list) => elementAt(list, index));
       const isFirst = isTested && index === 0;
-      // Lists whose first elements differ have only the empty one in common.
+      // If the two list types allow disjoint first elements, only the empty list matches both, so there is no ambiguous
+      // value.
       if (isFirst && expected && found && areDisjoint(this.admission(expected), this.admission(found))) {
         return undefined;
       }

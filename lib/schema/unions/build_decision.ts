@@ -18,8 +18,9 @@ type Place = string | number;
 type Pair = readonly [one: number, other: number];
 
 /**
- * Builds the decision between members that are all encoded as arrays, or all as maps. Throws INVALID_ARGUMENT with an
- * example if two of them would decode one value differently. `charge` is called with the number of steps of work.
+ * Builds the tests by which a decoder chooses among union members that are all encoded as arrays, or all as maps.
+ * Throws INVALID_ARGUMENT with an example if two of them would decode one value differently. `charge` is called with
+ * the number of steps of work.
  */
 export function decide(
   members: readonly Alternative[],
@@ -129,7 +130,8 @@ class Alternatives {
     let bestRank = -Infinity;
     const isTested = this.somePlace(one, other, (at, first = NOTHING_THERE, second = NOTHING_THERE) => {
       if (first === second || !areDisjoint(first, second)) return false;
-      // Some languages encode every large integer like a bigint, so prefer any other difference.
+      // Prefer a test that does not depend on telling a number from a bigint, because some languages encode every large
+      // integer like a bigint.
       const isSure = areDisjoint(asWritten(first), asWritten(second));
       if (isSure && this.tested.has(at)) return true;
       // Prefer a property that both members declare, since it also detects values that match neither.

@@ -21,7 +21,7 @@ export interface ProcessReading {
   pid: number;
   /** CPU time since its start. Null where the kernel does not tell, and for a role inside the agent's process. */
   cpuMs: number | null;
-  /** Private memory; null like `cpuMs`. */
+  /** The process's private memory. It is null in the same cases as `cpuMs`. */
   memoryBytes: number | null;
   /** The process's own counters; null if it did not answer in time. */
   counters: ProcessCounters | null;

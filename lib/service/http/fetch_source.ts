@@ -32,7 +32,7 @@ export class FetchSource implements Source {
     get pendingWebSockets() {
       return inner()?.pendingWebSockets ?? 0;
     },
-    // A request has no time limit here.
+    // Does nothing, because requests to this server have no timeout to change.
     timeout() {},
     development: false,
   }))(() => this.#private?.server);
@@ -84,7 +84,8 @@ export class FetchSource implements Source {
   }
 
   async #fail(head: RequestHead, reply: Reply, error: unknown): Promise<void> {
-    // After the client has left, an error is most likely the abort of its signal or its body.
+    // Ignore an error after the client has disconnected. Most likely the handler failed only because the request's
+    // signal or body was aborted.
     if (reply.isOver) return;
     const request = describeRequest(head);
     try {

@@ -90,7 +90,8 @@ function save(worker: ReadProcess, counters: () => ProcessCounters): void {
     writeFileSync(path, JSON.stringify(reading));
     renameSync(path, path + EXTENSION);
   } catch {
-    // With a full or read-only disk, or a crashed worker, only the counts of the last second are lost.
+    // Ignore the failure, as from a full or read-only disk or a crashed worker. It loses only the call counts of the
+    // instance's last second.
   }
 }
 
@@ -112,7 +113,8 @@ export function takeFinalCounters(): ProcessReading[] {
       readings.push(JSON.parse(text) as ProcessReading);
     }
   } catch {
-    // A file that a power loss truncated is deleted by now. The next call reads the others.
+    // Ignore the error. A file that a power loss truncated was deleted before it failed to parse, so the next call
+    // reads the remaining files.
   }
   return readings;
 }

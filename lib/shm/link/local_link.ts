@@ -191,7 +191,7 @@ export class LocalLink extends Polled implements Link, LinkReceiver, Stallable, 
   }
 
   ref(): void {
-    // A new wait begins now, so the time since the last answer must not count towards it.
+    // Make the poller time the wait for this answer from now, and not from when the previous answer arrived.
     this.isQuiet = false;
     this.isAwaited = true;
     this.control.ref();

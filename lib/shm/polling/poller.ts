@@ -141,7 +141,8 @@ export class Poller {
   #markAwake(polled: Polled): void {
     if (polled.isAwake) return;
     polled.isAwake = true;
-    // The first arrival was not spun for, so the spin policy must not count it.
+    // The poller was not spinning while this connection slept, so the spin policy must not count the wait for the first
+    // data after the wake-up.
     polled.isQuiet = false;
     polled.wakeUp();
     this.#awake.push(polled);

@@ -17,7 +17,10 @@ export interface UpgradeHello {
   readonly nonce: Uint8Array;
 }
 
-/** The server shows that it has the secret, and says how large it lets a ring grow. */
+/**
+ * The server's answer to a hello. It proves that the server knows the user's secret, and gives the largest ring buffer
+ * size that the server allows.
+ */
 export interface UpgradeChallenge {
   readonly step: "challenge";
   readonly nonce: Uint8Array;
@@ -30,7 +33,10 @@ export interface UpgradeChallenge {
   readonly mailbox?: string;
 }
 
-/** The client shows that it has the secret too, and where the memory is. */
+/**
+ * The client's answer to a challenge. It proves that the client knows the user's secret, and tells the server how to
+ * open the shared memory.
+ */
 export interface UpgradeOffer {
   readonly step: "offer";
   readonly proof: Uint8Array;

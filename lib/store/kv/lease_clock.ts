@@ -18,7 +18,7 @@ export const OWNER_SHARE = 0.8;
 interface Deadline extends Keyed {
   readonly lease: Lease;
   readonly atMs: number;
-  /** Whether the command to end it is under way. */
+  /** Whether the lease has expired and the command that ends it is still pending. */
   readonly isEnding: boolean;
 }
 

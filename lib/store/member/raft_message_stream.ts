@@ -55,7 +55,7 @@ export class RaftMessageStream implements AsyncIterator<Uint8Array[], undefined>
     try {
       await outsideCalls(() => this.client.call("deliver", [{ [Symbol.asyncIterator]: () => this }]));
     } catch {
-      // The messages are lost, as on any network.
+      // Ignore the failed call. Raft tolerates the loss of the messages that it carried.
     }
     this.#isOpen = false;
   }

@@ -7,7 +7,7 @@ import { type LogRecord, sizeOfRecord, writeRecord } from "./log_record.ts";
 export interface LogFile {
   readonly number: number;
   bytes: number;
-  /** The highest index of an entry in it. */
+  /** The highest index of a log entry in this file. */
   lastIndex: number;
 }
 

@@ -83,11 +83,12 @@ export class DemandMeter {
     for (const key of this.#reports.keys()) if (!keys.has(key)) this.#reports.delete(key);
     const all = [...this.#reports.values()];
     const groups = [...Map.groupBy(instances, ({ group }) => group).values()];
-    // Two releases side by side are not twice the demand: the busier one counts.
+    // If two releases run side by side, take the load of the busier one. Adding both would count the demand twice.
     const sums = amounts((metric) => Math.max(0, ...groups.map((one) => sumOf(one, (i) => this.#value(i, metric)))));
     const hasCalls = sums.rps > 0 || sums.inFlight > 0 || this.#ticks.some((tick) => tick.sums.rps > 0);
     this.#ticks.push({
-      // Runtimes keep their memory. Without calls it is no demand, or the service would never shrink.
+      // Count memory as 0 if there were no recent calls. An idle runtime does not give its memory back, so the service
+      // would otherwise never scale in.
       sums: { ...sums, inFlight: sums.inFlight + this.waitingEvents, memory: hasCalls ? sums.memory : 0 },
       latencies: all.flatMap(({ fresh }) => fresh.flatMap(({ latencies }) => latencies)),
     });
@@ -96,9 +97,10 @@ export class DemandMeter {
     const latencies = this.#ticks.slice(-ALARM_TICKS).flatMap((tick) => tick.latencies);
     const slow = sumOf(latencies, ([micros, calls]) => micros > p99Ms * 1000 ? calls : 0);
     return {
-      // One wild reading of a custom metric must not fill the long window.
+      // Cap the custom metric at twice the combined target of `max` instances, so that one extreme reading cannot
+      // dominate the long window's mean.
       calm: this.#mean(CALM_TICKS, 2 * Math.max(1, max) * (targets.custom ?? Infinity)),
-      // Memory is a level, and needs no mean.
+      // Use the latest memory reading instead of a mean, because memory use is a current amount and not a rate.
       alarm: { ...this.#mean(ALARM_TICKS), memory: this.#mean(1).memory },
       p99Ms: p99Micros(latencies) / 1000,
       slowPerSecond: slow / (ALARM_MS / SECOND),

@@ -15,13 +15,19 @@ export interface Measured {
   readonly latencyMs: number;
   /** Instances that answer calls. */
   readonly serving: number;
-  /** An instance has not reported yet, or its custom metric has failed. */
+  /**
+   * Whether the measured load is incomplete, because an instance has not reported after its warm-up or its custom
+   * metric has failed.
+   */
   readonly isUnknown: boolean;
 }
 
 /** The record that a node publishes for each scaled service. */
 export interface Demand extends Measured {
-  /** Instances of one release that the node runs or starts beyond its `Member.base`. */
+  /**
+   * The number of instances per release that the node runs or is starting, beyond those that the cluster's placement
+   * gives it (`Member.base`).
+   */
   readonly extra: number;
   /** The cluster-wide instance count that this node wants; 0 if the node has no instances. */
   readonly wanted: number;
@@ -115,8 +121,9 @@ const REPUBLISH_SHARE = 0.02;
 const ORDER_FACTOR = 1.5;
 
 /**
- * The record to publish after `before`: `before` itself if nothing has changed that matters, so a quiet service sends
- * nothing. The figures that order the nodes keep their old value while they are near it, so that all nodes see one order.
+ * Returns the demand record to publish, which is `before` itself if nothing significant has changed, so that a quiet
+ * service sends nothing. Weight, latency and headroom keep their old values after small changes, so that all nodes rank
+ * the nodes alike.
  */
 export function nextRecord(before: Demand | undefined, measured: Demand, { targets, p99Ms }: Policy): Demand {
   // Round to 32 bits as the encoding does, so that this node breaks ties like the nodes that read the record.
@@ -128,7 +135,8 @@ export function nextRecord(before: Demand | undefined, measured: Demand, { targe
   const hasMoved = (window: "calm" | "alarm"): boolean =>
     METRICS.some((metric) => {
       const [old, now] = [before[window][metric], next[window][metric]];
-      // The latency rule reads calls and CPU, whether or not they have a target.
+      // With a latency target, changes in call rate and CPU count even if those metrics have no target, because scaling
+      // by latency uses both.
       const unit = targets[metric] ?? (p99Ms !== undefined && (metric === "rps" || metric === "cpu") ? 1 : Infinity);
       return Math.abs(now - old) > REPUBLISH_SHARE * Math.max(old, unit);
     });

@@ -26,9 +26,11 @@ const RULES: readonly { readonly forMs: number; holds(saving: Saving): boolean }
   { forMs: 1 * MINUTE, holds: ({ share }) => share > 0.2 },
 ];
 
-/** The nodes of a service whose near replicas have reached the maximum. */
+/** The nodes that run, or could run, a service that already has its maximum number of near replicas. */
 export interface FullSites {
-  /** All nodes with an instance, and those of them with a near replica. */
+  /**
+   * `sites` lists all nodes with an instance of the service, and `near` lists those of them that run a near replica.
+   */
   readonly sites: readonly ShortId[];
   readonly near: readonly ShortId[];
   readonly candidates: readonly ShortId[];

@@ -12,16 +12,22 @@ export interface CallerRate {
 
 /** The caller that a near replica was started for. */
 export interface NearCause extends CallerRate {
-  /** The node that had the caller's nearest instance, and the round trip to it. */
+  /**
+   * `from` is the node that had the caller's nearest instance before the near replica started. `beforeMs` is the
+   * caller's round-trip time to that node.
+   */
   readonly from: ShortId;
   readonly beforeMs: number;
-  /** The round trip to the near replica. */
+  /** The caller's round-trip time to the near replica. */
   readonly afterMs: number;
 }
 
 /** A replica that a node runs in addition to the placement, because the node is near callers. */
 export interface NearReplica {
-  /** A node announces a claim before it starts the replica, so that two nodes do not take one free place. */
+  /**
+   * A node publishes "claimed" before it starts the replica, so that two nodes do not both start one when only one more
+   * is allowed.
+   */
   readonly state: "claimed" | "running";
   readonly cause: NearCause;
 }

@@ -21,7 +21,7 @@ const LENGTH_BYTES = 4;
 export interface Reader {
   readonly id: string;
   readonly name: string;
-  /** Its X25519 key, from its signed record. */
+  /** The node's X25519 public key, taken from the node's signed record. */
   readonly sealKey: Uint8Array;
 }
 

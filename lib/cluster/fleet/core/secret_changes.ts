@@ -17,7 +17,7 @@ export interface ListedName {
 /** The latest change of one secret. */
 export interface SecretChange extends SecretValue {
   readonly name: string;
-  /** The id of the node where it was made. */
+  /** The id of the node on which the secret was changed. */
   readonly writer: string;
 }
 

@@ -33,7 +33,7 @@ export interface AbsentMember {
   readonly addresses: readonly string[];
   readonly gossipPort: number;
   readonly nodePort: number;
-  /** For how long it has been away. */
+  /** How long the member has been absent. */
   readonly absentMs: number;
 }
 

@@ -24,7 +24,10 @@ export interface OwnEntry {
   /** How busy it is, from 0 to `LOAD_MAX`. */
   readonly load: number;
   readonly health: Health;
-  /** Whether it has an access list. Informational: the instance itself enforces it. */
+  /**
+   * Whether the instance has an access list. This flag is only informational, because the instance enforces the list
+   * itself.
+   */
   readonly access: boolean;
 }
 

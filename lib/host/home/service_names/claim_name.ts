@@ -139,8 +139,9 @@ async function lock(id: InstanceId, path: string): Promise<number> {
 }
 
 /**
- * Returns the owner that `find` still reports after `waitMs`; a process that only probes or backs off is gone by then.
- * Waits longer if the recorded pid is dead, because a paused process may be probing a stale lock.
+ * Returns the name's owner if `find` still reports one after `waitMs`, which rules out a process that holds the lock
+ * only briefly. Waits longer if the pid in the lock file is dead, because a process may have been paused while it
+ * tested that stale lock.
  */
 async function heldFor(waitMs: number, find: () => NameOwner | undefined): Promise<NameOwner | undefined> {
   for (let waitedMs = 0;; waitedMs += RETRY_MS) {

@@ -69,7 +69,8 @@ export function firstInstanceOf(pids: readonly number[]): InstanceId | undefined
   const found = heldIn(run, signed, probeUnlessForeign);
   for (const pid of pids) {
     const names = found.filter((one) => one.pid === pid);
-    // The agent also holds instances of the roles that it runs in-process, but its calls count as the agent's.
+    // Prefer a name without an instance number. The agent's process also holds the numbered instances of its in-process
+    // roles, but its calls must count as the agent's.
     const owner = names.find(({ number }) => number === undefined) ?? names[0];
     const id = owner === undefined ? markOf(pid) : { service: owner.service, number: owner.number };
     if (id !== undefined) return id;

@@ -83,7 +83,7 @@ export function newMemfd(label: string): number {
   const { memfd_create, errno } = memoryFunctions();
   const name = new TextEncoder().encode(`${label}\0`);
   let fd = memfd_create(name, MEMFD_FLAGS | MEMFD_NOT_EXECUTABLE);
-  // Older kernels do not know the second flag.
+  // Retry without `MEMFD_NOT_EXECUTABLE`, which older kernels reject.
   if (fd === -1 && errnoName(errno()) === "EINVAL") fd = memfd_create(name, MEMFD_FLAGS);
   if (fd === -1) throw lastError("creating shared memory", errno());
   return fd;

@@ -32,7 +32,7 @@ export function tcpBacklog(fd: number): TcpBacklog | undefined {
   const info = tcp && readOption(fd, tcp.info, INFO.size);
   if (info === undefined) return undefined;
   const count = (at: number) => Number(info.readBigUInt64LE(at));
-  // The side that has connected counts its SYN as an acknowledged byte.
+  // The difference can be -1, because on the connecting side the kernel counts the SYN as an acknowledged byte.
   const onTheWay = Math.max(0, count(INFO.sent) - count(INFO.resent) - count(INFO.acked));
   const notSent = info.readUInt32LE(INFO.notSent);
   const isPeerFull = notSent > 0 && info.readUInt32LE(INFO.peerWindow) < info.readUInt32LE(INFO.segmentBytes);

@@ -44,7 +44,7 @@ export class RustObject {
     );
   }
 
-  /** A pattern that binds the fields. */
+  /** Returns a Rust pattern that destructures the struct or variant `path` into one variable for each field. */
   pattern(path: string): string {
     const bindings = this.#fields.map(({ name, variable }) => name === variable ? name : `${name}: ${variable}`);
     return this.isEmpty ? `${path} {}` : `${path} { ${bindings.join(", ")} }`;

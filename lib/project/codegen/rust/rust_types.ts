@@ -41,8 +41,8 @@ export class RustTypes {
   /** The shapes to declare. It grows while their declarations are written. */
   readonly used = new Set<NamedShape>();
   /**
-   * The names of the tuple structs, which parameters must avoid. In a script without letter case, the two could be
-   * equal.
+   * The names of the tuple structs, which no parameter may have. A type and a parameter can get the same name in a
+   * writing system without capital letters, such as Chinese.
    */
   readonly constructors: string[] = [];
   readonly #model: Declarations;

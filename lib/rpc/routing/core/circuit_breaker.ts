@@ -29,7 +29,7 @@ export class CircuitBreaker {
   reason: EjectionReason | undefined = undefined;
   /** When an open breaker becomes half-open. */
   openUntilMs = 0;
-  /** How often it has opened. */
+  /** The number of times that the breaker has opened. */
   openings = 0;
   #failures = 0;
   #nextOpenMs = OPEN_FIRST_MS;

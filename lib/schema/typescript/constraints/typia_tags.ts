@@ -21,7 +21,8 @@ export function docOfTypeTags(context: ReadContext, type: ts.IntersectionType, p
   const file = place.node.getSourceFile();
   const offset = place.node.getStart(file);
   const tags = constraints.map(([name, value]) =>
-    // An unenforced format gets the same warning as in a comment.
+    // Keep a format that Cell does not enforce as a `format` tag, so that it causes the same warning as it would in a
+    // JSDoc comment.
     name === "format" && formatOf(value) === undefined
       ? { name, text: value, offset }
       : { name: "check", text: `${name} ${value}`, offset }

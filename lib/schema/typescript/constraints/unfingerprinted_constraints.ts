@@ -4,7 +4,10 @@ import type { ConstraintTag } from "./jsdoc.ts";
 
 type Checks = { readonly [name: string]: string | number | true | undefined };
 
-/** A type with a constraint in its `checks`, which are no part of its fingerprint. The stricter of two bounds counts. */
+/**
+ * Returns `type` with a constraint added to its `checks`, which are not part of its fingerprint. If it already has such
+ * a bound, the stricter one is kept.
+ */
 export function withCheck(type: Type, tag: ConstraintTag, text: string): Type {
   const before = (type as { checks?: Checks }).checks ?? {};
   const value = type.kind === "bigint" ? wholeOf(tag, text) : valueOf(type, tag, text);
