@@ -49,7 +49,8 @@ async function run(program: Program, name: string | undefined, args: string[]): 
     (await import("./non_utf8_arguments.ts")).refuseNonUtf8Arguments(args.length + 1);
   }
   if (name === "call") postponeCompiling();
-  // A command without options needs no parser. Loading it takes a tenth of a call's time, and a tenth of a service's memory.
+  // Run `cell call` and `cell run` without the argument parser if they have no options. Loading the parser takes a
+  // tenth of the time of `cell call`, and a tenth of a service's memory.
   const isPlain = !args.some((word) => word.startsWith("-"));
   if (isPlain && name === "call" && args.length >= 2) {
     await noteHome();

@@ -36,8 +36,8 @@ const MISSING: ReadonlySet<Code> = new Set<Code>(["NOT_FOUND", "UNIMPLEMENTED", 
 const answered = new WeakSet<Error>();
 
 /**
- * Marks a call's error as thrown by the method itself, so that its NOT_FOUND exits with 1. Does not mark the error of a
- * call that never started.
+ * Marks a call's error as thrown by the method itself, so that a NOT_FOUND gives exit code 1 instead of the code for a
+ * missing service. Does not mark the error of a call that never started.
  */
 export function markAnswered(error: unknown): unknown {
   if (error instanceof CellError && !hasNotStarted(error.data)) answered.add(error);

@@ -72,7 +72,7 @@ function sayChangesOf(
   else if (isDryRun) say(`${service} has this code and these settings already`);
   for (const line of lines) say(`  ${line}`);
   const ofAgents = answers.flatMap(({ preview }) => preview?.warnings ?? []);
-  // A real deploy prints the sandbox warnings after the node has accepted the release.
+  // Only a dry run prints the sandbox warnings here. A real deploy prints them after the node has accepted the release.
   const ofSandboxes = answers.flatMap(({ node, preview }) =>
     preview?.sandboxWarnings?.map((line) => `${service}${onNode(node)}: ${line}`) ?? []
   );

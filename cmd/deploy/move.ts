@@ -30,7 +30,8 @@ export function command(): AnyCommand {
       await using agent = await connectToAgent();
       const { holders, copies } = await requireKept(agent, service);
       const members = await agent.members();
-      // The member list may lack a node that has been down for long, or may have a new node with the same name.
+      // Look for the source node among the service's missing nodes first. The member list may lack a node that has been
+      // down for long, or may have a new node with the same name.
       const missing = holders.find(({ node, nodeId, state }) =>
         state === "missing" && (node === fromNode || isIdOf(fromNode, nodeId))
       );

@@ -34,7 +34,8 @@ export function command(program: Program): AnyCommand {
     .option("--yes", "do not ask before deleting the key of a backup")
     .action(async (service, { species, on, yes, app, deleteData }, rm) => {
       if (service === undefined) {
-        // CELL_STAGE is not enough: `cell rm $UNSET` must not remove a whole stage.
+        // Require an explicit `--stage` and ignore CELL_STAGE, or `cell rm $NAME` with an unset variable would remove a
+        // whole stage.
         const stage = rm.getOptionValue("stage");
         if (typeof stage !== "string") {
           throw new UsageError("missing required argument 'service'. Write `cell rm <service>`");

@@ -59,7 +59,7 @@ export async function runDev(
   const watcher = stack.use(new DevWatcher({ root, isApp, agent, log, inspected, deployed, port }));
   const running = port.then(async (port) => {
     say(`dashboard: http://127.0.0.1:${port}/`);
-    // CELL_REMOTE or CELL_STAGE would direct the suggested command at another node or stage.
+    // The suggested command unsets CELL_REMOTE and CELL_STAGE, which would direct it at another node or stage.
     say(
       `in a second terminal: env -u CELL_REMOTE -u CELL_STAGE CELL_HOME=${shellText(home())} cell call SERVICE METHOD`,
     );

@@ -37,7 +37,9 @@ export function listSources(root: string, skipped: readonly string[]): { files: 
 export class ServiceInputs {
   /** The folders in which a new file would be an input. */
   folders: readonly string[] = [];
-  /** The files that only the compiler finds, such as those of `paths` in a tsconfig.json. */
+  /**
+   * The input files that only the compiler can find, such as imports that resolve through `paths` in a tsconfig.json.
+   */
   compiled: readonly string[] = [];
   #imported = new Set<string>();
   #states = new Map<string, string>();
@@ -69,7 +71,8 @@ export class ServiceInputs {
     const isBuilt = config.build !== undefined;
     const listings = [listSources(folder, site), ...isBuilt ? [] : site.map((path) => listSources(path, []))];
     this.folders = listings.flatMap(({ folders }) => folders);
-    // Git may ignore these files. Without a build command, another tool writes them, so they are inputs.
+    // Without a build command, the files that cell.toml names are inputs even if git ignores them, because another tool
+    // writes them.
     const patterns = isBuilt
       ? []
       : [...config.files ?? [], ...command.slice(0, 1), ...config.entry ? [config.entry] : []];

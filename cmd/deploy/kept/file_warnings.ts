@@ -19,7 +19,8 @@ function warnOfFilesLeft(before: KeptService, after: KeptService): void {
   const service = after.name;
   const left = before.holders.filter(({ nodeId, wanted, hasData }) => {
     const now = after.holders.find((holder) => holder.nodeId === nodeId);
-    // A service that is scaled to 0 stays placed on the node with its files.
+    // Warn only of nodes that the service is leaving or has left. A service that is scaled to 0 stays placed on the
+    // node with its files.
     return wanted > 0 && (now?.hasData ?? hasData) && (now === undefined || now.state === "leaving");
   }).map(({ node }) => node);
   if (left.length === 0) return;

@@ -24,7 +24,7 @@ export async function* mergedLines(
   const sinceMs = query.since?.getTime() ?? Date.now();
   const logs = new Map<string, NodeLogs>();
   const add = (node: LogNode): void => {
-    // This node's id is unknown while its agent is down.
+    // Use an empty key for this node, because its id is unknown while its agent is down.
     const key = node.isSelf ? "" : node.id;
     if (!logs.has(key)) logs.set(key, new NodeLogs(node, query, sinceMs));
   };

@@ -34,7 +34,7 @@ export class ChildCommand {
     this.#child = Bun.spawn(["/bin/sh", "-c", `exec "$@" ${moves}`, "sh", ...selfCommand(...words)], {
       env: { ...process.env, ...Object.fromEntries(forwarded) },
       stdio: ["ignore", "ignore", "ignore", ...childEnds],
-      // In both cases the child leads a process group.
+      // The child leads its own process group, whether it gets a terminal or is detached.
       ...terminals.length > 0 ? { terminal } : { detached: true },
     });
     for (const fd of childEnds) closeSync(fd);

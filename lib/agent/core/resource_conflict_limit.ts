@@ -15,8 +15,8 @@ export class ResourceConflictLimit {
   }
 
   /**
-   * Records that `slot` failed on a resource of `owner`. That the slot was up earlier proves nothing: it had not opened
-   * the resource yet.
+   * Records that `slot` failed because `owner` holds a resource, such as a port. The slot no longer counts as proof
+   * that the instances can run together, since it had not opened the resource while it was up.
    */
   disprove(slot: Slot, owner: Slot | undefined): void {
     if (owner !== undefined) owner.ownsResource = true;

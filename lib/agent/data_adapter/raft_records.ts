@@ -18,8 +18,8 @@ export class RaftRecords {
       read: () =>
         this.#ask(async (client) => {
           const item = await client.ask("read", { key }, REQUEST_MS_MAX);
-          // Read the store's identity after the record. If the store is replaced in between, the record counts as one
-          // from a snapshot.
+          // Read the store's id after the ownership record. If the store is replaced in between, the id differs from
+          // the record's `store`, so the record is treated as possibly outdated.
           const { group } = await client.ask("identify", undefined, REQUEST_MS_MAX);
           if (group === undefined) throw new CellError("UNAVAILABLE", "the store is starting");
           return {
@@ -75,7 +75,7 @@ function parseRecord(key: string, value: unknown): OwnerRecord {
       return record;
     }
   } catch {
-    // The error below names the key.
+    // Ignore the parse error, and throw the error below, which names the damaged key.
   }
   throw new CellError("DATA_LOSS", `the store's key ${key} was overwritten. Delete it, then run cell data takeover`);
 }

@@ -42,7 +42,10 @@ export interface OrderExecutorOptions {
   flush(): Promise<void>;
   /** Returns the names of the secrets for which `release` has an outdated value. */
   outdatedSecrets(service: string, release: Release): Promise<string[]>;
-  /** Called when the folder of a service without files changes. */
+  /**
+   * Called when the data folder of a service that had no files changes, since the service may have created its first
+   * file.
+   */
   onFiles(service: string): void;
   /** Called after the supervisor has reloaded a service's releases. */
   onReloaded(service: string): void;
@@ -58,7 +61,7 @@ export class OrderExecutor implements SupervisorPort {
   /** Serializes changes. Each blocks on the disk, so the queue lets the agent's other work run in between. */
   #queue: Promise<unknown> = Promise.resolve();
 
-  /** The last order of each service that has old species. */
+  /** The cluster's last order for each service that must also keep earlier API versions (old species) running. */
   readonly #orders = new Map<string, Order>();
 
   #pruning: Timer | undefined;
@@ -160,7 +163,8 @@ export class OrderExecutor implements SupervisorPort {
     const { release, where } = order;
     const stored = this.#stored(service);
     const isThere = stored !== undefined && orderedOf(stored, order) !== undefined;
-    // A release that fails may have lost its package or its sealed settings, which other nodes have.
+    // Do not take the shortcut below for a failing release. This node may have lost its package or its encrypted
+    // settings, which it can fetch again from other nodes.
     const isFailing = !order.isStopped && this.view(service)?.failure !== undefined;
     if (isThere && !isFailing && !this.options.heldBack.has(service)) {
       const olds = await this.#oldSpecies(service, order);
@@ -214,7 +218,8 @@ export class OrderExecutor implements SupervisorPort {
     await this.#change(service, () => {
       const { releases } = this.#stored(service) ?? { releases: [] };
       const newest = releases.at(-1);
-      // Change nothing while a release is on trial: the next order lists the old species that its outcome requires.
+      // Do not change the earlier API versions (old species) while a release is on trial. The trial's outcome decides
+      // which are needed, and the cluster's next order lists them.
       if (!isDue() || newest?.role !== "active" || newest.marks.kept?.id !== order.release.id) return;
       if (this.options.heldBack.has(service) || areOldSpeciesInPlace(releases, olds)) return;
       this.options.local.store.atomically(() => storeOldSpecies(this.options.local, service, olds));
@@ -262,8 +267,8 @@ export class OrderExecutor implements SupervisorPort {
   }
 
   /**
-   * Applies an order whose release is already stored. Removes all other releases, except its old species and those that
-   * its trial compares with.
+   * Applies an order whose release is already stored. Removes all other releases, except the earlier API versions that
+   * run beside it (`olds`) and the releases that it is compared with while on trial.
    */
   #configure(service: string, order: Order, olds: readonly ReleaseCode[]): void {
     const { store, supervisor } = this.options.local;
@@ -351,8 +356,9 @@ function beforeReleaseMark({ beforeRelease }: Order): ReleaseMarks["beforeReleas
 }
 
 /**
- * Returns the stored release that `order` asks for, if it is this node's newest or its candidate. A release that is
- * stored only as an old species must be installed again as the newest.
+ * Returns the stored release that `order` asks for, if it is this node's newest active release or its candidate. A
+ * release that only serves an earlier API version (an old species) is not returned, because it must be installed again
+ * as the newest.
  */
 function orderedOf({ releases }: StoredService, { release: { id }, isLeased }: Order): StoredRelease | undefined {
   const newest = releases.findLast(({ role }) => role === "active");
@@ -361,7 +367,8 @@ function orderedOf({ releases }: StoredService, { release: { id }, isLeased }: O
 }
 
 /**
- * Returns the swap mode that a new release inherits. A mode that an undone release or a lease introduced is reverted.
+ * Returns the swap mode that a new release inherits from the stored service. If the order undoes the active release, or
+ * installs it again after it ran under a lease, this is the mode from before that release.
  */
 function inheritedSwap({ releases, swap }: StoredService, { release }: Order): StoredSettings["swap"] {
   const { kept, isLeased, swapBefore } = releases.findLast(({ role }) => role === "active")?.marks ?? {};

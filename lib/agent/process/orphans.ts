@@ -25,8 +25,8 @@ export interface WorkerProcess extends InstanceProcess {
 /**
  * Finds the processes of this home's instances that belong to no worker in `livePids`. A process counts only if its
  * environment has the home and an instance's name, and it is a worker or is in the session of a dead worker. A process
- * with its own session has left on purpose. A daemon's session leader is dead too, so instances that still have a
- * worker are skipped.
+ * that leads its own session has detached on purpose, and is spared. Instances that still have a worker are skipped,
+ * because a daemon that they started also has a dead session leader and would look like an orphan.
  */
 export function findOrphans(home: string, livePids: ReadonlySet<number>): Orphans {
   const workers: WorkerProcess[] = [];

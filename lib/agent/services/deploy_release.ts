@@ -31,10 +31,10 @@ import { assertNotNear, assertRulesFit } from "../autoscaler/mod.ts";
 import type { StateStore, StoredRelease, StoredService } from "../state/mod.ts";
 
 /**
- * Opens and verifies the package of a deploy request. With `use` "kept", the package is for the cluster, so its program
- * need not run on this node. A package with `[cell.data]` runs here only with "copied". Throws INVALID_ARGUMENT if the
- * package is of another service, FAILED_PRECONDITION if no code can be loaded from this home, and like
- * `assertRunsHere`.
+ * Opens and verifies the package of a deploy request. `use` is "here" for a deploy to this node alone, which refuses
+ * `[cell.data]`; "copied" to run it here with replicated data; or "kept" for the cluster, so that its program need not
+ * run on this node. Throws INVALID_ARGUMENT if the package is of another service, FAILED_PRECONDITION if no code can be
+ * loaded from this home, and like `assertRunsHere`.
  */
 export async function codeOf(
   { service, package: sha256 }: DeployRequest,

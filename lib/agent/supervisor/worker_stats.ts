@@ -3,11 +3,11 @@ import { formatInstanceId } from "../../host/home/mod.ts";
 import type { InstanceId, InstanceView } from "../core/mod.ts";
 import { processEntry } from "../process/mod.ts";
 
-/** The load and uptime of workers, which status replies need and the core does not. */
+/** Tracks the load and uptime of workers for status replies. The supervisor's state machine does not need them. */
 export class WorkerStats {
-  /** Full reports of the last heartbeats. */
+  /** The full load report from each worker's last heartbeat. */
   readonly #loads = new Map<string, InstanceLoad>();
-  /** When adopted workers began, on the caller's clock. */
+  /** The start time of each worker adopted from a previous agent, on the clock that supplies the `now` arguments. */
   readonly #bornAtMs = new Map<string, number>();
 
   reported(id: InstanceId, pid: number, load: InstanceLoad): void {

@@ -12,7 +12,8 @@ export interface Build {
 
 /** Throws FAILED_PRECONDITION if the binary `next` does not run here, or is an unwanted downgrade from `current`. */
 export async function checkBuild(next: string, current: string, allowsDowngrade: boolean): Promise<void> {
-  // An agent that runs from the sources has Bun as its binary.
+  // Check that the current binary is Cell. For an agent that runs from the sources it is Bun, which an upgrade must not
+  // replace.
   const { stdout } = await runChild([current, "--version"], CHILD_OPTIONS);
   if (!stdout.startsWith("cell ")) throw refusal("the agent was not started by a binary of Cell");
   const [wanted, running] = await Promise.all([buildOf(next), buildOf(current)]);

@@ -36,7 +36,7 @@ export interface AgentListenerOptions {
  * agent-to-agent methods. Machines without a certificate connect over TLS and may only ask to join.
  */
 export class AgentListener {
-  /** The other ends of this node's reverse tunnels. */
+  /** The peers of the links that carry this node's reverse tunnels. `dismiss` leaves these links open. */
   readonly #carriers = new WeakSet<Link["peer"]>();
 
   private constructor(

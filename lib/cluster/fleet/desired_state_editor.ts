@@ -118,7 +118,10 @@ export class DesiredStateEditor {
     });
   }
 
-  /** See `FleetApi.rollback`. With `restored`, these settings come back too, and code that runs already gets no new release. */
+  /**
+   * See `FleetApi.rollback`. If `restored` is given, the rollback also applies those settings, and creates no new
+   * release if the target's code is already running.
+   */
   rollback(service: string, to: number | undefined, restored?: Partial<Sizing>): Promise<KeepAnswer> {
     return this.#serialized(service, async (session) => {
       const { changes } = session;
@@ -148,7 +151,7 @@ export class DesiredStateEditor {
     });
   }
 
-  /** Brings the first of these releases back under a new number, with the others beside it. */
+  /** Republishes the earlier release `first` under a new release number. The releases in `beside` run alongside it. */
   async #repeat(
     session: FleetSession,
     service: string,
@@ -169,7 +172,8 @@ export class DesiredStateEditor {
       });
     }
     if (hasCopies(where) && size.keep !== "exactly-one") await this.options.leases.assertPossible(service);
-    // A rollback during a trial restores the settings from before the trial.
+    // While a release is on trial, refuse a rollback that adds or removes `[cell.data]`. Such a rollback restores the
+    // settings from before the trial, which would not fit the restored release.
     if (before !== undefined && earlier.id !== trial?.id && hasCopies(where) !== hasCopies(asked)) {
       const why = `release ${earlier.number} differs in [cell.data], and a roll-out is under way. Roll that back first`;
       throw new CellError("FAILED_PRECONDITION", `rolling ${service} back: ${why}`, { data: { started: false } });
@@ -229,8 +233,8 @@ export class DesiredStateEditor {
       const { settings, warnings: ofArtifacts } = await seal(release, atMs);
       warnings.push(...ofArtifacts);
       const after = await this.options.artifacts.listedSecrets({ ...release, settings });
-      // Record only the secrets that changed. An unchanged secret keeps its time, so a newer record would make every
-      // release seem outdated.
+      // Record a change only for the secrets that really changed. An unchanged secret keeps its old `setAtMs`, so
+      // recording a later change would make every release seem to have an outdated value.
       const changed = names.flatMap((name) => {
         const secret = after.find((one) => one.name === name);
         return secret === undefined || secret.setAtMs === atMs ? [{ name, atMs, isRemoved: secret === undefined }] : [];
@@ -362,7 +366,8 @@ export class DesiredStateEditor {
     changes.assertOnePerNode(service, sizing);
     changes.assertOneSetOfFiles(service, sizing);
     if (!request.leaveData) changes.assertDataStays(service, sizing);
-    // Skip the check for a Raft store with `[cell.data]`: the deploy command creates the store after its preview.
+    // An exactly-one service needs the Raft store for its lease. Do not check for the store if the service has
+    // `[cell.data]`, because the deploy command then creates it after its preview.
     if (sizing.keep === "exactly-one" && before?.size.keep !== sizing.keep && !hasCopies(sizing.where)) {
       await leases.assertPossible(service);
     }

@@ -15,10 +15,10 @@ export interface LocalFacts {
   readonly conditions: ReadonlyMap<string, Condition>;
 }
 
-/** Where instances of this node listen to others. */
+/** The network addresses at which this node's instances accept connections. */
 export interface Listening {
   readonly advertisements: AdvertisementTable;
-  /** The host that they are reached at from this machine. */
+  /** The host at which callers on this machine reach this node's instances. */
   readonly instanceHost: string;
 }
 

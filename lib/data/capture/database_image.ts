@@ -67,13 +67,15 @@ export class DatabaseImage extends FileImage {
    * WAL or journal does not explain, which invalidates the image.
    */
   *update(): Steps<boolean> {
-    // A page that is overwritten while it is hashed here is in the log, which then corrects the hash.
+    // The program may overwrite a page while this loop hashes it. That page is then also in the WAL or journal, from
+    // which `#followLogs` corrects its hash.
     for (let startMs = performance.now(); yield* this.#followLogs(); startMs = performance.now()) {
       // Give hashing as much time as following the log took, or a fast writer would starve it.
       const endMs = 2 * performance.now() - startMs;
       if (!this.#hashUnknownRun()) return true;
       while (performance.now() < endMs && this.#hashUnknownRun()) yield;
-      // A write is visible in the file shortly before its inotify event arrives.
+      // Give up if a transaction may be open while no WAL or journal is being followed. Its writes may have been hashed
+      // unnoticed, because a write is visible in the file shortly before its inotify event arrives.
       if ((this.#wal ?? this.#journal) === undefined && this.#mayBeInTransaction()) return false;
       yield;
     }
@@ -137,7 +139,8 @@ export class DatabaseImage extends FileImage {
    * deleted without a checkpoint.
    */
   *#finishRemovedWal({ writes, walWrites, writesBeforeWal }: WalRemoval): Steps<boolean> {
-    // A log that was never read has all commits if no checkpoint came before its last write.
+    // A WAL that was never read still contains all new commits if no checkpoint wrote to the main file before the WAL's
+    // last write.
     const isWhole = this.file.hasEarlyWal && writesBeforeWal === this.#explainedWrites;
     if (this.#wal === undefined) this.#readWalWrites = -1;
     const wal = this.#wal ?? (isWhole ? this.#openWal() : undefined);
@@ -157,8 +160,8 @@ export class DatabaseImage extends FileImage {
   }
 
   /**
-   * Whether a write transaction may be open. With `locking_mode=EXCLUSIVE`, the lock persists between transactions, as
-   * does the log or an emptied journal.
+   * Whether a write transaction may be open. An exclusive lock alone does not prove that: with
+   * `locking_mode=EXCLUSIVE`, SQLite keeps the lock, and the WAL or an emptied journal, between transactions.
    */
   #mayBeInTransaction(): boolean {
     const { file } = this;

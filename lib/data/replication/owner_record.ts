@@ -13,8 +13,8 @@ export interface CopyName {
 /** The store's record of a service's data: its owner, its epoch and its in-sync copies. */
 export interface OwnerRecord {
   /**
-   * The id of the store that the record was written in. In any other store, it came from a snapshot and may be
-   * outdated.
+   * The id of the Raft store in which this record was written. If a store with another id has the record, it was
+   * restored from a snapshot and may be outdated.
    */
   readonly store: string;
   /** The random, permanent id that ties the data to its backup. */
@@ -33,7 +33,7 @@ export interface OwnerRecord {
    * more copies have been in sync.
    */
   readonly waiver: "new" | "takeover" | null;
-  /** Whether all wanted copies are in sync, so that any other may be deleted. */
+  /** Whether all wanted copies of the data are in sync, so that any surplus copy may be deleted. */
   readonly isComplete: boolean;
   /** Whether the owner has files that are copied only when its program has ended. */
   readonly hasUnprotected: boolean;

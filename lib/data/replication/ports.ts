@@ -12,7 +12,7 @@ export interface Clock {
   wait(ms: number, notifier: Notifier, seen: number): Promise<void>;
 }
 
-/** The service's record in the Raft store. Both methods throw if no majority answers. */
+/** Reads and writes a service's `OwnerRecord` in the Raft store. Both methods throw if no majority answers. */
 export interface RecordStore {
   read(): Promise<StoredRecord>;
   /**
@@ -73,8 +73,8 @@ export interface CopyDisk {
   /** Compares a follower's files with their checksums, while batches go on. A damaged copy gets a new id. */
   verify(): Promise<void>;
   /**
-   * Makes the folder the owner's, and starts capturing its changes. `checksum` is empty unless the copy was a follower.
-   * Throws if the copy is damaged.
+   * Makes this copy the owner of the data, and starts capturing its folder's changes. The returned `checksum` is empty
+   * unless the copy was a follower. Throws if the copy is damaged.
    */
   own(state: CopyState, onChange: () => void): Promise<{ capture: Capture; checksum: string }>;
   /** Ends the ownership after the files were synced. `table` describes the files, if known. */

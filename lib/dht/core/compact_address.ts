@@ -48,7 +48,8 @@ export function scopeOf(address: Address): Scope {
   if (familyOf(address) === 6) {
     if (first === 0) return address.startsWith(LOOPBACK_6) ? "loopback" : "none";
     if ((first & 0xfe) === 0xfc) return "private";
-    // Link-local addresses mean nothing without their interface.
+    // Treat link-local and multicast addresses as unusable. A link-local address cannot be reached without knowing its
+    // interface.
     return first >= 0xfe ? "none" : "public";
   }
   if (first === 127) return "loopback";

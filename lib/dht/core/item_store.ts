@@ -36,10 +36,12 @@ export class ItemStore {
     if (item.key !== undefined && item.salt.length > SALT_BYTES_MAX) return 207;
     if (!this.#held.hasHeadroomFor(target)) return 202;
     const before = this.get(target, nowMs);
-    // A key and salt can also be a valid bencoded value, which anybody could put. It must not replace the signed item.
+    // Refuse to replace a signed item with an unsigned one. If a signed item's key and salt form a valid bencoded
+    // value, anybody could put that value at the same target.
     if (before?.key !== undefined && item.key === undefined) return 203;
     if (item.key !== undefined) {
-      // A repeated packet of a put with `cas` finds its own item, which is no conflict.
+      // Skip the sequence checks if the same item is already stored, so that a retransmitted put with `cas` does not
+      // conflict with itself.
       if (before?.key !== undefined && !isSameItem(before, item)) {
         if (cas !== undefined && cas !== before.seq) return 301;
         if (item.seq <= before.seq) return 302;

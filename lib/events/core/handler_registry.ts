@@ -181,8 +181,8 @@ export class HandlerRegistry {
   }
 
   /**
-   * Merges a sync reply. A relayed declaration of a third node triggers a sync with that node, which corrects a forged
-   * one.
+   * Merges a sync reply. If the sender relays a third node's declaration, this node then syncs with that node directly,
+   * in case the sender forged the declaration.
    */
   learn(selfId: string, sender: string, { versions, declarations }: SyncMessage): void {
     for (const one of declarations) {

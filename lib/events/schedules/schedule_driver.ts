@@ -51,7 +51,10 @@ export function runError({ code, message }: Pick<Outcome, "code" | "message">): 
   return `${code}: ${message}`.slice(0, ERROR_LENGTH_MAX).toWellFormed();
 }
 
-/** Drives the core of one schedule on this node. */
+/**
+ * Runs one schedule on this node, by connecting its state machine (`ScheduleCore`) to timers, the shared
+ * `ScheduleRecord` and event delivery.
+ */
 export class ScheduleDriver {
   /** Why the last check of the schedule failed or delayed a run; undefined if it did neither. */
   problem: string | undefined;
@@ -70,12 +73,15 @@ export class ScheduleDriver {
     this.#core = new ScheduleCore(ports.self, startedMs);
   }
 
-  /** This node's copy of the schedule's record. */
+  /** This node's copy of the schedule's cluster-wide state, which includes its unfinished runs and its last result. */
   get record(): ScheduleRecord | undefined {
     return this.ports.file.copyOf(this.schedule.handler)?.record;
   }
 
-  /** Schedules a review. Call it when the record, the schedule or the members have changed. */
+  /**
+   * Makes the driver check the schedule's runs again shortly. Call it when the `ScheduleRecord`, the schedule or the
+   * cluster's members have changed.
+   */
   reviewSoon(): void {
     this.#isStale = true;
     this.#wakeAfter(CHANGED_MS);
@@ -134,7 +140,8 @@ export class ScheduleDriver {
         const { record = { rule: "", covered: [], runs: [], last: null }, swap } = await records.read(
           this.schedule.handler,
         );
-        // Wait, because another node is about to record this run's result, which would also end the new event.
+        // Wait if another node has claimed a run with this id. That node is about to record its result, which would
+        // also mark the newly requested run as finished.
         if (record.runs.some((run) => run.id === id && (run.runner ?? self) !== self)) await Bun.sleep(3 * CHANGED_MS);
         else if (await swap(withRun(record, { id, atMs, publisher: self }))) {
           return await publish().catch(async (error: unknown) => {
@@ -163,7 +170,10 @@ export class ScheduleDriver {
     });
   }
 
-  /** A node that fails twice to store a run's event passes the run to the next node, so that it holds up no later ones. */
+  /**
+   * Publishes the event that starts a run. If this node fails twice to store the event, it passes the run to the next
+   * node, so that the run does not block later runs.
+   */
   async #publish(run: OpenRun): Promise<string | undefined> {
     const { self, view, publish } = this.ports;
     try {
@@ -179,7 +189,10 @@ export class ScheduleDriver {
     }
   }
 
-  /** The process that may still run an attempt: it has outlived the previous agent, or it cleans up before it stops. */
+  /**
+   * Returns the pid of a process that may still be executing the schedule's last attempt, if any. Such a process has
+   * outlived the previous agent, or is cleaning up before it stops.
+   */
   #survivorPid(): number | undefined {
     const attempt = this.ports.file.attemptOf(this.schedule.handler);
     if (attempt === undefined) return undefined;

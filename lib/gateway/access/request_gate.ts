@@ -13,8 +13,8 @@ import type { TokenGrants } from "./token_grants.ts";
  */
 const PAGE_GRANT: Grant = { ...OPEN_GRANT, observes: false, maySee: () => false };
 /**
- * The rights of a link from another site: it may open the dashboard or metrics, which that site cannot read, but not
- * call.
+ * The rights of a request that follows a link on another site. It may not call services, but it may open the dashboard
+ * or metrics, because that site cannot read the response.
  */
 const LINK_GRANT: Grant = {
   ...OPEN_GRANT,
@@ -53,7 +53,8 @@ export class Gate {
     const service = this.serviceInHost(request);
     const bySource = this.#grantOfSource(request);
     const token = tokenIn(request);
-    // A token that is sent counts on loopback, too: a client behaves there as it will in production.
+    // Apply a request's token even on loopback, where none is required, so that a client behaves there as it will in
+    // production.
     if (token !== undefined) return this.options.tokens.use(token);
     if (this.needsToken) throw tokenMissing();
     const ofService = this.options.localServices.grantOf(request, server);
@@ -144,8 +145,8 @@ export class Gate {
   }
 
   /**
-   * Judges by Referer, which a page can omit but not forge. Browsers send Sec-Fetch-Site only to https and the usual
-   * loopback names.
+   * Returns a request's rights from its Referer header, which a page can omit but not forge. This fallback is needed
+   * because browsers send Sec-Fetch-Site only to https and the usual loopback names.
    */
   #grantOfReferrer(headers: Headers): Grant {
     const page = URL.parse(headers.get("referer") ?? "");

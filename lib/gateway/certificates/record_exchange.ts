@@ -75,7 +75,7 @@ export class RecordExchange {
       } catch (error) {
         const { code } = toCellError(error);
         if (code === "PERMISSION_DENIED") excluded.push(gateway.name);
-        // A node that is not public, or is too old for this method, answers NOT_FOUND.
+        // Retry after any error but NOT_FOUND, which means that the node is not public or is too old for this method.
         else if (code !== "NOT_FOUND") this.#dueAtMs = this.steadyMs() + RETRY_MS;
       }
     });

@@ -1,4 +1,4 @@
-/** The forms for calls, as the page gets them. */
+/** The types that describe the dashboard's forms for calling methods, as the gateway sends them to the page. */
 
 /** How a value is entered. Choices and examples are JSON. */
 export type Control =

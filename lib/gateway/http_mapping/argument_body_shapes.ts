@@ -3,7 +3,7 @@ import { type Definitions, type Method, type Param, resolve, unionPlan } from ".
 
 /** The ways in which a JSON body may hold a method's arguments. No JSON value has two meanings. */
 export interface BodyForms {
-  /** The only parameter, if the body may be its value. */
+  /** The method's only parameter, if the whole JSON body may be that parameter's value; otherwise undefined. */
   readonly only: Param | undefined;
   /** Whether an array holds the arguments by position. */
   readonly byPosition: boolean;

@@ -16,7 +16,7 @@ export class Survey {
   readonly #nodes = new Map<string, { readonly agent: PeerAgentConnection; readonly tracker: NodeReportTracker }>();
   readonly #finder = new ProblemFinder();
 
-  /** The problems of this moment. Throws if this node's own agent does not answer. */
+  /** Polls the agents and returns the cluster's current problems. Throws if this node's own agent does not answer. */
   async problems(): Promise<Problem[]> {
     await using own = await connectToAgent({ timeoutMs: ASK_MS_MAX });
     const [members, catalog, { services: kept }] = await Promise.all([own.members(), own.discover(), own.fleet()]);

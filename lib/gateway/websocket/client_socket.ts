@@ -103,7 +103,8 @@ export class ClientSocket {
 /** Gives the events of each WebSocket to its `ClientSocket`. The runtime pings a silent client, and drops one that does not answer. */
 export const SOCKET_HANDLER: Bun.WebSocketHandler<ClientSocket> = {
   maxPayloadLength: MESSAGE_BYTES_MAX,
-  // Beyond this the runtime drops messages. `send` waits for each one, so it is never reached.
+  // The runtime drops outgoing messages once this many bytes are buffered. The limit is never reached, because `send`
+  // waits for each message to leave.
   backpressureLimit: 2 ** 30,
   idleTimeout: 30,
   open: (socket) => socket.data.onOpen(socket),

@@ -261,7 +261,8 @@ function whoIsInTheWay(path: string): string {
   for (let folder = dirname(path);; folder = dirname(folder)) {
     try {
       const { uid } = statSync(folder);
-      // A directory of root is rarely a home, so do not advise running as root.
+      // Do not advise running as the directory's owner if that is root, because a directory that root owns is rarely a
+      // home.
       const isOthers = uid !== effectiveUserId() && uid !== 0;
       return `${folder} belongs to ${describeUser(uid)}. ${isOthers ? runAs(uid) : ADVICE}`;
     } catch {

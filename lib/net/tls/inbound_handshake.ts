@@ -141,7 +141,7 @@ export class InboundHandshake {
     this.onClosed();
   }
 
-  /** Closes at once, as long as the client has not been let in. */
+  /** Closes the connection immediately, unless the client has been admitted. */
   abandon(): void {
     if (this.link === undefined) this.socket?.terminate();
   }

@@ -1,9 +1,9 @@
 import { createHash } from "node:crypto";
 
 /**
- * The SHA-256 of the runtimes that earlier releases put into clients, and that behave like today's outside of stages
- * and canaries.
- * Remove a hash as soon as the runtime gets a fix that those clients lack.
+ * The SHA-256 hashes of the runtime code that earlier versions of Cell embedded in generated clients, and that behaves
+ * like today's except with stages and canaries. Remove a hash as soon as the runtime gets a fix that those clients
+ * lack.
  */
 const EQUIVALENT_RUNTIMES: ReadonlySet<string> = new Set([
   // The TypeScript runtime of release fdf4ef19. The bundle contains Cell's own paths and names, so it changes when a

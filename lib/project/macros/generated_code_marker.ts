@@ -13,7 +13,7 @@ const MARK = "// Written by `cell expand`. Do not edit it.\n";
 /** Returns the text to write for a macro's output file. TypeScript and JavaScript get the generated-code marker. */
 export function markedText(path: string, text: string): string {
   if (!CODE_ENDING.test(path)) return text;
-  // A hashbang counts only as the very first bytes.
+  // Strip any byte order mark, because a hashbang works only at the very start of a file.
   const code = text.replace(/^\uFEFF/, "");
   const [hashbang] = HASHBANG.exec(code) ?? [""];
   return hashbang.replace(/[^\n]$/, "$&\n") + MARK + code.slice(hashbang.length);

@@ -144,7 +144,8 @@ export function configIn(folder: string): ServiceConfig {
 function countedConfig(folder: string, source: string): ServiceConfig {
   const path = configFile(folder);
   const { objection, isOwn = true } = inspectPath(path, usersThatCount(source)) ?? {};
-  // A script may be in an application's folder, whose cell.toml does not apply to it.
+  // Ignore an application's cell.toml, because it does not apply to a script that happens to be in the application's
+  // folder.
   if ((objection === undefined || isOwn) && isAppFolder(folder)) return NO_CONFIG;
   if (objection === undefined) return readServiceConfig(folder);
   if (isOwn && readServiceConfig(folder).allow !== undefined) {

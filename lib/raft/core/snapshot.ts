@@ -3,7 +3,7 @@ import type { Position } from "./log_entry.ts";
 
 /** The position up to which the log has been compacted into the state machine, with the configuration at that point. */
 export interface Base extends Position {
-  /** The members at that position. */
+  /** The group's members as of the last compacted log entry. */
   readonly configuration: Configuration;
 }
 
@@ -31,7 +31,7 @@ export interface SnapshotPieceRequest {
   readonly offset: number;
 }
 
-/** A piece that the driver has read. */
+/** A piece of a snapshot that the driver has read in response to a `SnapshotPieceRequest`. */
 export interface SnapshotPiece {
   readonly id: string;
   /** The last entry that the state machine had applied when the snapshot was made. */

@@ -31,8 +31,8 @@ export async function collectSource(working: WorkingSource): Promise<{ source: P
   const paths = reproducibleFiles(entry, inputs);
   assertFits(entry, paths);
   const files = new Map<string, Uint8Array>(paths.map((path) => [path, readFileSync(join(folder, path))]));
-  // A pattern in `files` may match cell.toml under its actual letter case, and that copy must be stripped of its
-  // variables too.
+  // If a `files` pattern has already included cell.toml, perhaps in another letter case, overwrite that entry.
+  // Otherwise a copy with the `[cell.env]` variables would be published.
   const configName = [basename(configFile(folder))].find((name) => files.has(name)) ?? CONFIG_FILE;
   if (Object.keys(config).length > 0) files.set(configName, publicConfig(entry));
   for (const service of inputs.services.filter((service) => service !== name)) {

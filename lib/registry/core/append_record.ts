@@ -30,7 +30,8 @@ export function appendRecord(
   keys: readonly SigningKey[],
   nowMs: number,
 ): History {
-  // Forks are decided by the times of their `keys` records, so those must increase even if the clock goes back.
+  // Give each `keys` record a later time than the previous one, even if the clock went back. If an author's history
+  // forks, these times decide which branch wins.
   const timeMs = body.kind === "keys" && history ? Math.max(nowMs, lastKeysMs(history, 0) + 1) : nowMs;
   const json = jsonText({
     number: (history?.lines.length ?? 0) + 1,

@@ -39,7 +39,7 @@ const GOAWAY_CODES: { [reason in GoawayReason]: Code } = {
 
 /** The callbacks of a `ClientConnection` for events that concern more than one call. */
 export interface ClientConnectionOwner extends ClientFramesOwner {
-  /** There may be capacity for a call that waits. */
+  /** Called when the connection may have room to send a waiting call. */
   onCapacity(): void;
   /** No further call can be sent. */
   onDraining(error: CellError): void;
@@ -51,7 +51,7 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
   readonly load: { -readonly [field in keyof LoadReport]: number } = { inFlight: 0, latencyMicros: 0 };
   /** How many load reports have come. */
   reports = 0;
-  /** A call that does not keep the process alive. It is set before it is sent. */
+  /** A call that does not keep the process alive. Set this field before the call is sent. */
   background: PendingCall | undefined = undefined;
   readonly closed: Promise<CellError | undefined>;
   /** Why no further call can be sent; undefined while calls can be. */
@@ -107,7 +107,9 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     return this.lost !== undefined;
   }
 
-  /** Whether the process waits for an answer. */
+  /**
+   * Whether any call other than `background` is waiting for its answer, so that the link must keep the process alive.
+   */
   private get isAwaited(): boolean {
     return this.calls.size > (this.background?.isSent ? 1 : 0);
   }
@@ -168,7 +170,7 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
   follow(call: PendingCall): void {
     call.endOffset = this.link.committedBytes;
     this.enter(call);
-    // The link may have broken in the commit.
+    // Fail the call if the link broke while `sendAhead` sent its request, before the call was registered.
     if (this.lost !== undefined) this.failLost(call, this.lost);
   }
 
@@ -414,7 +416,10 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     if (!this.isBusy) this.link.close();
   }
 
-  /** Lets the calls in flight finish, and closes. */
+  /**
+   * Called when the relay that carries this connection is stopping. Lets the calls in flight finish, and then closes
+   * the connection.
+   */
   private onRelayStopping(why: CellError): void {
     if (this.isClosed) return;
     this.drain(
@@ -425,7 +430,7 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     if (!this.isBusy) this.link.close();
   }
 
-  /** Sends no further call. */
+  /** Stops this connection from sending new calls, and tells its owner why. Calls in flight continue. */
   private drain(error: CellError): void {
     if (this.drainingError !== undefined) return;
     this.drainingError = notStarted(error);

@@ -13,7 +13,10 @@ export const SPAN_ID = /^[\w-]{8,64}$/;
 export interface RecordedSpan {
   id: string;
   parent: string | null;
-  /** A gateway makes a "request" and a service a "call"; a "handler" answers both. An "event" handles a "publish". */
+  /**
+   * What the span covers: a gateway's "request", a service's outgoing "call", the "handler" that answers either, the
+   * publishing of an event ("publish"), or its handling ("event").
+   */
   kind: "request" | "call" | "handler" | "publish" | "event";
   /** The service that is called, or that publishes. */
   service: string;

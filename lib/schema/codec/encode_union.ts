@@ -148,8 +148,8 @@ b = w.bytes;\n`,
 }
 
 /**
- * Returns the function that encodes a union member. It refuses an object of which other members would keep more
- * properties.
+ * Returns the function that encodes a union member. That function refuses an object if it would drop a property that
+ * only other members of the union declare.
  */
 function wholeFunction(source: EncoderSource, decision: Decision, member: Alternative): string {
   const { program } = source;

@@ -1,6 +1,8 @@
 /** The agent's methods that read or replace a service's data as a whole: part of `AgentMethods`. */
 
-/** One chunk of a data folder in transfer. Only the last chunk has a `mark`. */
+/**
+ * One chunk of a data folder in transfer. Only the last chunk has a `mark`, which gives the data's time and checksum.
+ */
 export interface DataFrame {
   changes: Uint8Array;
   mark: { timeMs: number; checksum: string } | null;

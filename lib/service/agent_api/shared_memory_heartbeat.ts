@@ -14,7 +14,7 @@ const LAG_MS = 5;
 /** The figures that change while an instance has no calls. */
 export type IdleLoad = Pick<InstanceLoad, "memoryBytes" | "cpuShare" | "eventLoopLagMs">;
 
-/** A heartbeat that was found in a page. */
+/** A worker's heartbeat, as the agent has read it from shared memory (`HeartbeatPage`). */
 export interface WrittenHeartbeat {
   readonly load: IdleLoad;
   /** When the heartbeat was written, by the wall clock, which is the only clock that both processes share. */

@@ -6,7 +6,10 @@ import { withLooseMetadata } from "./decorator_metadata.ts";
 /** Matches the user's TypeScript and JSX files. Installed packages are already compiled. */
 const OWN_SOURCE = /^(?!.*\/node_modules\/).*\.(?:[cm]?ts|[jt]sx)$/;
 const OWN_JSX = /^(?!.*\/node_modules\/).*\.[jt]sx$/;
-/** Detects a class. The options for decorators and fields affect no other file. */
+/**
+ * Matches source code that may contain a class. The tsconfig options for decorators and class fields affect only such
+ * files.
+ */
 const CLASS = /\bclass\b/;
 
 /**

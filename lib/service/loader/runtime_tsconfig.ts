@@ -80,7 +80,8 @@ export function runtimeOptions(): BunTsconfigOptions {
 }
 
 function putInPlace(fd: number, isNeeded: boolean): void {
-  // A new file gets the lowest free descriptor, so `DESCRIPTOR` is already in use and must not be replaced.
+  // A new file gets the lowest free descriptor. So if `fd` is above `DESCRIPTOR`, another file already uses
+  // `DESCRIPTOR` and must not be replaced.
   if (fd > DESCRIPTOR) {
     throw new CellError(
       "RESOURCE_EXHAUSTED",

@@ -134,7 +134,7 @@ export class ConnectedStream<T> implements AgentStream<T> {
   #client: RpcClient | undefined;
   #isClosed = false;
 
-  /** `older` is called instead at an agent that lacks `method`. */
+  /** `older` names the method to call instead if the agent is too old to have `method`. */
   constructor(
     private readonly method: string,
     private readonly args: readonly unknown[],

@@ -20,7 +20,7 @@ const LISTEN_MS_MAX = 100 * MS;
 /** The TypeScript entry of a service. */
 export interface ProgramEntry {
   load(): Promise<Exports>;
-  /** Makes the handlers of its typed methods. Undefined if it has none. */
+  /** Creates the RPC handlers for the entry's typed methods. Undefined if the entry has no methods. */
   readonly handlersOf: ((exports: Exports) => Record<string, Handler>) | undefined;
 }
 
@@ -32,7 +32,7 @@ export interface ProgramOptions {
   /** Where the command and the static files are found. */
   readonly filesFolder: string;
   readonly workingFolder: string;
-  /** Makes the folder that `{data}` stands for. */
+  /** Creates the service's data folder and returns its path, which replaces the placeholder `{data}`. */
   dataFolder(): string;
   /** The folder that no second process of a database may use; undefined for other services. */
   readonly exclusiveFolder: string | undefined;
@@ -41,7 +41,7 @@ export interface ProgramOptions {
   readonly startTimeoutMs: number;
   /** The time of `performance.now` at which the start is given up. */
   readonly readyByMs: number;
-  /** The watcher of this process's children. */
+  /** Returns the watcher that kills this process's descendants when this process ends. */
   watcher(): TreeWatcher;
   /** Logs what the children have printed so far. */
   flushOutput(): void;
@@ -51,7 +51,7 @@ export interface ProgramOptions {
 interface Front {
   readonly handlers: Record<string, Handler>;
   readonly check?: HealthCheck;
-  /** Whether a client waits for an answer to begin. */
+  /** Whether any HTTP request is still waiting for the headers of the program's response. */
   readonly isAwaited?: () => boolean;
   /** Whether the handlers forward to the program's port. */
   readonly usesPort?: boolean;

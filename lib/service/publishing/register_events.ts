@@ -13,8 +13,8 @@ import { readParties } from "./known_event_types.ts";
 const REGISTER_MS_MAX = 5 * SECOND;
 
 /**
- * Registers the events of a service without a manifest with the agent, and with each later one, until the result is
- * closed. Resolves when new events will reach the service, or at once without an agent.
+ * Registers the events of a service that has no manifest with the agent, and again whenever a new agent starts, until
+ * the result is closed. Resolves when new events will reach the service, or at once if no agent runs.
  */
 export async function registerEvents(
   { name, instance }: { name: string; instance: string },

@@ -40,7 +40,7 @@ export interface RunOptions {
   routing?: ServiceRouting | undefined;
   /** `[cell] drain_timeout` in `cell.toml`. @default 8_000 */
   drainTimeoutMs?: number | undefined;
-  /** A name that is held already (`cell run --watch` keeps it across restarts). */
+  /** The lock on the service's name, if the caller already holds it. `cell run --watch` holds it across restarts. */
   claim?: Claim;
   /**
    * A command that, given FILE and NAME as further arguments, calls `cacheSchema(FILE, NAME)`. When the schema is not
@@ -148,7 +148,7 @@ async function runService(
   const release = () => claim.release();
   process.once("exit", release);
   const guard = guardStart(name, (line) => options.log(`error: ${line}`), "ends nothing");
-  // Needed only until the service is up, when `serve` logs uncaught errors itself.
+  // Log uncaught errors while the service starts. Once it is up, `serve` logs them itself.
   const stopLoggingErrors = logUncaughtErrors(options.log);
   try {
     setOwnService(name);

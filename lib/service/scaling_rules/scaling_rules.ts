@@ -149,8 +149,8 @@ export function rulesAfter(before: ScalingRules, given: ScalingRules): ScalingRu
 }
 
 /**
- * Returns the rules after a deploy. `scaling` replaces all of them, even if it is empty. The older `cpuTarget` has its
- * own field.
+ * Returns the scaling rules after a deploy. The request's `scaling` replaces all earlier rules, even if it is empty.
+ * Its `cpuTarget`, a field that predates `scaling`, is applied on top.
  */
 export function rulesAfterDeploy(
   before: ScalingRules,

@@ -74,7 +74,10 @@ export class RingFrameReader implements RecordSink {
     this.consumer.wake();
   }
 
-  /** Whether the peer is to be told that there is space again. */
+  /**
+   * Whether to wake the peer, because it is waiting for space in the ring and enough is now free. If so, clears the
+   * peer's waiting flag.
+   */
   takeSpaceWake(): boolean {
     return this.consumer.takeSpaceWake();
   }

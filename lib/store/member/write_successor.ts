@@ -6,10 +6,10 @@ import { RaftLogStore } from "../storage/mod.ts";
 /** A store that replaces an earlier store, and the folder to write it to. */
 export interface Successor {
   readonly service: string;
-  /** The folder of the service. */
+  /** The store service's folder, in which the new member's folder is created. */
   readonly parent: string;
   readonly group: string;
-  /** Its contents, after `beginAnew`. */
+  /** The contents of the new store. The caller must already have called `KeyValueStore.beginAnew` on it. */
   readonly store: KeyValueStore;
 }
 
@@ -32,8 +32,8 @@ export async function writeSuccessor({ service, parent, group, store }: Successo
       folder.remove();
       throw error;
     }
-    // Switch while the folder is still locked, or another process would move it aside as belonging to a different
-    // store.
+    // Switch this machine to the new store while the new member's folder is still locked. Otherwise another process
+    // would move that folder aside as belonging to a different store.
     switchStore(parent, group);
   } finally {
     await (files ?? folder.disk).close();

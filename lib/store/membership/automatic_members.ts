@@ -29,7 +29,7 @@ export type SendPackage = (agent: AgentClient, sha256: string) => Promise<void>;
 export async function isAutomaticOn(node: string, service: string): Promise<boolean> {
   await using agent = await connectToAgent({ node, timeoutMs: ASK_MS_MAX });
   const request = await deploymentOn(agent, service);
-  // A member whose deployment was removed does not count as a user's.
+  // Treat a member whose deployment was removed as automatic, not as deployed by a user.
   return request === undefined ||
     (await agent.previewDeploy({ ...request, env: {} })).turnsOff?.includes(AUTOMATIC) === true;
 }
@@ -98,7 +98,8 @@ export class AutomaticMembers {
     if (request === undefined || !this.#isLeading) return;
     if ("remove" in change) return await this.#remove(change.remove, nodeOf(change.remove, live)?.id, members);
     await this.#add(change.add, { ...request, env: this.env });
-    // Check again at once: until the replaced member is removed, a majority needs all three other members.
+    // Check again at once, to remove the member that was replaced. Until then the store has four members, and a
+    // majority needs all three others.
     await this.#check();
   }
 

@@ -30,7 +30,10 @@ export async function copyStore(store: KeyValueStore, entries: readonly Entry[])
   return copy;
 }
 
-/** Begins the log of a new group with a copy of another store, after its `beginAnew`. */
+/**
+ * Writes the first checkpoint and log of a new Raft group, with `store` as its state and `member` as its only member.
+ * The caller must already have called `store.beginAnew`.
+ */
 export async function restoreStore(files: RaftLogStore, member: string, store: KeyValueStore): Promise<StoredState> {
   const { index } = store;
   const base = { index, term: 1, configuration: configurationOf([member]) };
@@ -45,7 +48,7 @@ export interface WholeStore {
   /** The store with the whole log applied, including entries that may be uncommitted. */
   readonly store: KeyValueStore;
   readonly members: readonly MemberId[];
-  /** The end of its log. */
+  /** The position of the last entry in the member's log. */
   readonly last: Position;
 }
 

@@ -59,9 +59,9 @@ export class Autoscaler {
   #extra: number | undefined;
   readonly #resends = new DemandResendSchedule();
   #record: Demand | undefined;
-  /** The instances of each node that had a record at the last tick. */
+  /** The instance count of each node whose demand record was known at the last tick. */
   #heard = new Map<string, number>();
-  /** Since when each member's record is missing. */
+  /** For each node whose demand record is missing, the time since which it has been missing. */
   #unheardSince = new Map<string, number>();
   /** The nodes that had a near replica at the last tick. */
   #nearNodes: readonly string[] = [];
@@ -79,7 +79,8 @@ export class Autoscaler {
     const { policy } = input;
     const own = this.#measure(input, now);
     const placed = input.members.map((one) => one.node === this.node ? { ...one, demand: own } : one);
-    // A near replica counts as its node's base, so that scaling by load neither ends it nor replaces it.
+    // Count a replica that runs near its callers as if the placement had assigned it (`base`), so that scaling by load
+    // neither stops nor replaces it.
     const members = placed.map((one) => hasNearReplica(one) ? { ...one, base: 1 } : one);
     // Detect a node that has just become reachable: it has missed this node's demand records.
     const isMeeting = members.some(({ node, demand }) => demand !== undefined && !this.#heard.has(node));
@@ -158,7 +159,8 @@ export class Autoscaler {
 
   /** Adjusts the desired count when near replicas start or end. `all` is the number of running instances. */
   #followNearReplicas(placed: readonly Member[], all: number, { isLive }: TickInput, now: number): void {
-    // Near replicas of lost nodes are left out here, because `#follow` subtracts them.
+    // Do not count the near replicas of lost nodes as ended, because `#follow` subtracts those nodes' instances from
+    // the desired count.
     const before = this.#nearNodes.filter((node) => isLive?.(node) || placed.some((one) => one.node === node)).length;
     this.#nearNodes = placed.filter(hasNearReplica).map(({ node }) => node);
     const change = this.#nearNodes.length - before;
@@ -180,7 +182,8 @@ export class Autoscaler {
     if (policy.isFixed === true) return;
     const lost = sumOf([...before], ([node, count]) => heard.has(node) || isLive?.(node) ? 0 : count);
     if (lost > 0) {
-      // The callers of the lost nodes may be lost too. If they call this node instead, the demand will rise.
+      // Lower the desired count by the lost nodes' instances instead of replacing them, because their callers may be
+      // gone too. If those callers turn to this node, the demand will rise again.
       this.#controller.forgetCounts();
       this.#decide(Math.max(this.#wanted - lost, Math.min(this.#wanted, all)), "nodes were lost", now);
     }

@@ -11,7 +11,7 @@ const CLAIM_MS = 1.5 * TICK_MS;
 /** A caller's rate is published again when it has changed by this factor. */
 const RATE_FACTOR = 1.2;
 
-/** The facts of one service that only this node knows. */
+/** This node's local state for one service, which decides whether it can run a replica near the service's callers. */
 export interface OwnFacts {
   /** Whether this node may run a near replica. False if the placement already gives it a replica. */
   readonly isAllowed: boolean;
@@ -22,7 +22,10 @@ export interface OwnFacts {
    * replica.
    */
   readonly hasInstance: boolean;
-  /** Whether replicas that are about to stop still fill the service's maximum. A new near replica waits for them. */
+  /**
+   * Whether the running replicas and those that are about to stop together reach the service's maximum. If so, a new
+   * near replica must wait to start.
+   */
   readonly isFull: boolean;
   /** The replica ends when no caller has needed it for this long. */
   readonly idleMs: number;

@@ -6,9 +6,9 @@ export interface Member {
   readonly node: string;
   /** The instances that the cluster's placement gives the node whatever the load. */
   readonly base: number;
-  /** The node's latest load report; undefined until the first arrives. */
+  /** The node's relative weight. A node with a greater capacity gets proportionally more instances. */
   readonly capacity: number;
-  /** The node's last record; undefined before the first. */
+  /** The node's latest load report; undefined until the first arrives. */
   readonly demand: Demand | undefined;
 }
 

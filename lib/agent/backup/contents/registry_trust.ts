@@ -25,6 +25,6 @@ export const REGISTRY: BackupStore = {
     ];
   },
 
-  // A history is checked against its hashes whenever it is read.
+  // The backup needs no check here, because an author's history is verified against its hashes whenever it is read.
   check() {},
 };

@@ -33,7 +33,8 @@ export const DATA: BackupStore = {
   },
 
   check(folder): void {
-    // Only a service could validate its own files.
+    // Check only that the backup's data folder is a folder, because only a service knows whether its own files are
+    // valid.
     if (!statSync(join(folder, FOLDER)).isDirectory()) throw unusableBackup(`its ${FOLDER} is no folder`);
   },
 };
@@ -53,7 +54,7 @@ function* folderEntries(path: FilePath, copy: string, warn: Warn): Generator<Bac
       if (found === undefined || (found.isSymbolicLink() && isLinkIntoPackage(original(inner).source))) continue;
       if (found.isDirectory()) yield* folderEntries(inner, copy, warn);
       else if (!found.isFile()) warn(`${inner} is neither a file nor a folder: left out`);
-      // SQLite accepts only UTF-8 paths.
+      // Copy the file without a SQLite snapshot if SQLite could not open it safely. SQLite accepts only UTF-8 paths.
       else if (typeof inner !== "string" || hasLinkAsLog(inner)) yield* unsteadyEntries([inner], found, warn);
       else if (!isPartOfDatabase(String(name), names)) yield* fileEntries(inner, found, copy, warn);
     } catch (error) {

@@ -32,7 +32,7 @@ export interface Answerer {
   readonly take: TakeRecords;
   /** Whether the node has just started, so that its records may be stale. */
   readonly isListening: boolean;
-  /** Brings its status of a service up to date. */
+  /** Brings the answering node's status record for a service up to date. */
   refreshStatus(service: string): void;
 }
 

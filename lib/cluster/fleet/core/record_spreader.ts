@@ -129,8 +129,8 @@ export class RecordSpreader {
     if (nowMs < this.#exchangeAtMs) return;
     const pauseMs = Math.min(Math.max((nowMs - this.#changedAtMs) / 2, PAUSE_MS_MIN), PAUSE_MS_MAX);
     this.#exchangeAtMs = this.#peers.length === 0 ? Infinity : nowMs + pauseMs;
-    // Prefer members with a spec. A member without one either runs an old version, or has just joined and starts an
-    // exchange itself.
+    // Prefer members whose `NodeSpec` record this node has. Any other member either runs an old version of Cell, or has
+    // just joined and starts an exchange itself.
     const known = this.#peers.filter((node) => this.options.records.table.get("node", "", node) !== undefined);
     const peers = known.length > 0 ? known : this.#peers;
     const peer = peers[Math.floor(this.options.random() * peers.length)];

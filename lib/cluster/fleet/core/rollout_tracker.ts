@@ -94,7 +94,7 @@ export function failsToRestart({ status }: Report, size: SizeRecord): boolean {
 }
 
 function restartProgress(report: Report | undefined, size: SizeRecord): WaveProgress {
-  // A node that gets the service now starts fresh instances anyway.
+  // A node that does not have the service yet needs no restart, because it will start fresh instances anyway.
   if (report?.status.isHeld !== true) return "over";
   const { status } = report;
   if (failsToRestart(report, size)) return "busy";

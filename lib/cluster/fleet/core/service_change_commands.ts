@@ -120,7 +120,8 @@ export class ServiceChanges {
     const after = { ...before, ...change };
     const isKept = plan !== undefined && plan.releases.length > 0;
     const { context, records } = this.core;
-    // `--parallel` and `--canary` add a placement condition. It clears earlier moves only if it excludes a node.
+    // `--parallel` and `--canary` add the placement condition `SPECIES_CONDITION`. Ignore it if every node meets it,
+    // because a change of conditions would clear the pins of earlier `cell move` commands.
     const areAllNew = context.membership.values().every((node) => node.spec === undefined || knowsSpecies(node));
     const placeOf = ({ spread, where }: Sizing): string =>
       [spread, ...where.filter((condition) => !areAllNew || condition !== SPECIES_CONDITION)].join();
@@ -211,7 +212,10 @@ export class ServiceChanges {
     throw refusal(`keeping ${keep} replicas of ${service} on ${counted(count, "node")}: ${ONE_PER_NODE_TEXT}`);
   }
 
-  /** The settings after a command such as `cell scale`. It also changes those that a failed release would bring back. */
+  /**
+   * Returns a service's settings after a command such as `cell scale`. If a release is on trial, the change also
+   * applies to the earlier settings that are restored if that release fails.
+   */
   adjusted(service: string, change: (before: Sizing) => Partial<Sizing>): Sizing {
     const { size } = this.require(service);
     const sizing = { ...size, ...change(size) };
@@ -266,7 +270,10 @@ export class ServiceChanges {
     return this.#code(service, releaseSpec, { again, beside, ...trial });
   }
 
-  /** The releases that a new release falls back on, newest first: all but one that still rolls out. */
+  /**
+   * Returns the service's releases, newest first, without one that is still rolling out. A new release falls back on
+   * these if it fails.
+   */
   proved(service: string): readonly Release[] {
     const plan = this.current(service);
     return plan?.releases.slice(Number(this.core.report(plan).service.isRollingOut)) ?? [];
@@ -388,8 +395,8 @@ export class ServiceChanges {
     const movesId = this.newId();
     const sharesWith = (moves: SizeRecord["moves"]) =>
       planOf({ ...plan, size: { ...plan.size, id: movesId, moves, movesId } }, context).ownShares;
-    // A single replica would prefer any other node with files to the target, so the move has to exclude those nodes
-    // too.
+    // For a service with a single replica, also exclude the other nodes that have its files. The placement would
+    // otherwise prefer them to the move's target.
     const others = isSingle(plan.size) ? dataReportsOf(plan.size, plan.reports.values()) : [];
     const left = others.map(({ node }) => node.id).filter((id) => id !== from && id !== to);
     const moves = plan.copies !== undefined
@@ -558,8 +565,8 @@ function stoppedText(service: string): string {
 }
 
 /**
- * Throws unless the service is settled on the owner of its data. `[cell.data]` may be removed only then, since
- * afterwards only the owner's files count.
+ * Throws unless the node that owns the service's data is present, is not drained, and is not handing the data over.
+ * `[cell.data]` may be removed only then, since afterwards the service uses only that node's files.
  */
 function assertOwnerStays({ service, copies, reports }: Plan): void {
   const { node, status } = reports.get(copies!.candidates[0]?.id ?? "") ?? {};

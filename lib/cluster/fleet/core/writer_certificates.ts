@@ -27,7 +27,9 @@ export interface FleetKeys {
  */
 export class WriterCertificates {
   readonly #writers = new Map<string, RecordWriter>();
-  /** The certificate of each member that was looked at last. */
+  /**
+   * The certificate that gossip last reported for each member, so that an unchanged certificate is not checked again.
+   */
   readonly #seen = new Map<string, Uint8Array>();
 
   /** `onNew` is called with each certificate that has to be stored. */

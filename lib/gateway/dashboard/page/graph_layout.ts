@@ -9,7 +9,10 @@ const SWEEPS = 8;
 /** The width reserved for an arrow that only crosses a layer. */
 const PASSING = 8;
 
-/** An extent in the direction of the calls, and across it. */
+/**
+ * A size in the drawing. `along` is measured in the direction from callers to callees, and `across` at a right angle to
+ * that.
+ */
 export interface Size {
   readonly along: number;
   readonly across: number;

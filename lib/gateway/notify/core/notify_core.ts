@@ -25,7 +25,7 @@ const RETRY_AFTER_MS_MAX = 1 * HOUR;
 const DEMOTING_FAILURES = 3;
 const DEMOTED_MS = 1 * HOUR;
 
-/** This node, and its clocks. */
+/** Gives `NotifyCore` this node's identity and clocks. */
 export interface NotifyEnvironment {
   /** `managed` is the number of nodes whose problems this node may ask for. */
   self(): { readonly id: string; readonly name: string; readonly managed: number };

@@ -64,7 +64,10 @@ export class ProcessTree {
     return [this.rootPid, ...[...pids].filter((pid) => this.#isDescendant(pid))];
   }
 
-  /** The descendants that have not ended. A process whose first thread has ended looks like a zombie. */
+  /**
+   * Returns the descendants that are still running. This includes an apparent zombie with further threads, because a
+   * process looks like a zombie as soon as its first thread has ended.
+   */
   descendants(): ProcessEntry[] {
     return this.pids().slice(1).flatMap((pid) => processEntry(pid) ?? [])
       .filter(({ pid, isZombie }) => !isZombie || namesIfReadable(`/proc/${pid}/task`).length > 1);
@@ -110,7 +113,10 @@ export class ProcessTree {
     return isMember;
   }
 
-  /** A process that has changed the limit is still a member if its parent is one. */
+  /**
+   * Whether a process's parent is in the tree. This also finds a descendant that has lost the tree's mark by changing
+   * the resource limit that stores it.
+   */
   #hasParentInTree(pid: number): boolean {
     const parent = processEntry(pid)?.parent ?? 0;
     return parent === this.rootPid ? this.#earlierChildren?.has(pid) === false : this.#isDescendant(parent);
@@ -122,7 +128,8 @@ export class ProcessTree {
  * limit is too low for that, as in some desktop sessions, the tree falls back to `followParents`.
  */
 export function markOwnTree(): ProcessTree {
-  // In a pid namespace, `process.pid` is the pid outside the namespace.
+  // Read the pid from /proc, because in a pid namespace Cell overrides `process.pid` with the pid outside the
+  // namespace.
   const innerPid = orElse(() => Number(readlinkSync("/proc/self")), process.pid);
   const tree = new ProcessTree({ pid: process.pid, startTicks: processEntry(innerPid)?.startTicks ?? 0 }, innerPid);
   const limits = new BigUint64Array(2);

@@ -38,8 +38,8 @@ const NAME_BYTES = 32;
 /** The number of receive buffers. When all are in use, datagrams wait in the socket. */
 const BUFFERS = 256;
 /**
- * The size of the completion queue. It cannot overflow, because each completion but the last occupies one of `BUFFERS`.
- * After an overflow, no wake-up would follow.
+ * The size of the completion queue, which must not overflow because no wake-up would follow. It is large enough, since
+ * each completion but the last occupies one of the `BUFFERS` receive buffers.
  */
 const COMPLETIONS = 2 * BUFFERS;
 const SUBMISSIONS = 2;

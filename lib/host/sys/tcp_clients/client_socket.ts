@@ -48,7 +48,7 @@ const reply = Buffer.alloc(1024);
 /** The socket that connects `client` to `server`; undefined if it is closed, or not in this network namespace. */
 export function clientSocketOf(client: Address, server: Address): ClientSocket | undefined {
   const socket = orElse(() => askNetlink(client, server), undefined) ?? findInProc(client, server);
-  // A socket that its process has closed has no inode, and counts as root's.
+  // Ignore a socket without an inode: its process has closed it, and the kernel then reports root as its owner.
   return socket?.inode === 0 ? undefined : socket;
 }
 

@@ -17,8 +17,8 @@ export const TREE_FORMAT = 2;
  */
 export const PROGRAM_FORMAT = 3;
 /**
- * The `format` in the manifest of a package with `[cell.data]`; its `layout` then has one of the numbers above. A Cell
- * that would run the service without copies refuses this number.
+ * The manifest `format` of a package with `[cell.data]`; the manifest's `layout` then has the bundle, tree or program
+ * format number. An older Cell refuses this number; it would otherwise run the service without replicating its data.
  */
 const DATA_FORMAT = 4;
 /**

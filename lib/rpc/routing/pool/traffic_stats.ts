@@ -51,7 +51,7 @@ export class TrafficStats {
     findingMs: 0,
     connectingMs: 0,
   };
-  /** The time of the last pick. */
+  /** The time on `clock` at which the client last picked an instance for a call. */
   nowMs = 0;
   /** When a call of any method last missed its deadline. */
   missedAtMs = -Infinity;

@@ -26,7 +26,7 @@ export function convertExtended(context: ReadContext, type: ts.ObjectType, place
   return { kind: "array", items: convertType(context, items, inside(place, "[]"), written) };
 }
 
-/** The container that an interface extends, over other interfaces too. */
+/** Returns the container type, such as an array, that an interface extends directly or through other interfaces. */
 function containerBelow(
   context: ReadContext,
   type: ts.Type,

@@ -8,7 +8,10 @@ import { isFromLibrary, type ReadContext } from "../read_context.ts";
  */
 export type Written = ts.TypeNode | undefined;
 
-/** Returns the node if it denotes exactly `type`. Inside a generic type it denotes the type parameter instead. */
+/**
+ * Returns the syntax node `written` if it denotes exactly `type`, and otherwise undefined. For example, a node inside a
+ * generic type denotes the parameter `T`, not the type that was substituted for it.
+ */
 export function confirmed(context: ReadContext, type: ts.Type, written: Written): Written {
   const node = unwrapped(context, written);
   return node !== undefined && context.checker.getTypeFromTypeNode(node) === type ? node : undefined;

@@ -27,7 +27,8 @@ export function followImports(compiler: typeof ts, entries: readonly string[]): 
   const find = (specifier: string, importer: string, options: ts.CompilerOptions): string[] => {
     if (/^cell(?:$|[:/])/.test(specifier) || isRuntimeModule(specifier)) return [];
     const tried: string[] = [];
-    // Without `directoryExists` the compiler also asks for the files of folders that are not there yet.
+    // Leave out `directoryExists`, so that the compiler also tries paths in folders that do not exist yet, and `tried`
+    // records them.
     const host: ts.ModuleResolutionHost = {
       fileExists: (path) => files.fileExists(path) || (tried.push(path), false),
       readFile: (path) => files.readFile(path),
