@@ -110,7 +110,8 @@ export function sampleBetween(before: CounterSnapshot, after: CounterSnapshot, i
     shareOf: isForeign ? "all callers" : "this client",
     instances: instances.map((route, index) => ({
       ...route,
-      // Probes do not count as load.
+      // If this client only sent probes, do not show them as load. Show the instance's own count of calls in flight
+      // instead.
       ...(isPassive && { inFlight: 0, load: after.stats.get(route.instance)?.inFlight ?? route.load }),
       share: counts[index]! / Math.max(1, sum(counts)),
       callsPerSecond: perSecond(grown(route.instance, "calls")),

@@ -20,7 +20,7 @@ export async function askEvents<T>(attempted: string, ask: (agent: AgentClient) 
  */
 export async function assertKnowsEvents(target: AgentClient, service: string): Promise<void> {
   try {
-    // No event has this name, so the answer is empty.
+    // This call only tests whether the agent has the method. No event has an empty name, so the answer is empty.
     await target.eventParties("");
   } catch (error) {
     throw withoutEvents(`deploying ${service}`, error) ?? error;

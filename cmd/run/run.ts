@@ -42,7 +42,7 @@ export function command(): AnyCommand {
       }
       if (HAS_DEBUGGER) warn(["BUN_INSPECT reaches only the process that watches. For the service, give --inspect"]);
       const { file, name, folder } = await watchedFile(path, givenName);
-      // The types of the dependencies are needed before the file is read.
+      // Resolve the service's registry dependencies first, because reading the source file's schema needs their types.
       if (existsSync(file) && existsSync(findTomlFile(dirname(file), "cell.toml"))) {
         await (await import("../registry/install_dependencies.ts")).dependenciesToCheck(resolve(file), name);
       }

@@ -5,7 +5,10 @@ export interface Status {
   http: string | null;
   consul: string | null;
   dns: string | null;
-  /** Listeners that could not be opened or that other machines reach without TLS, and a proxy that needs no token. */
+  /**
+   * Warnings about listeners that could not be opened or that other machines reach without TLS, and about a proxy that
+   * forwards requests without a token.
+   */
   warnings: string[];
 }
 

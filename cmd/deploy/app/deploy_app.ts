@@ -62,7 +62,8 @@ export async function deployApp(path: string, options: AppOptions): Promise<void
   if (pruned.length > 0) await agent.beginAppStep(app, plan.steps.length, pruned);
   await agent.finishAppDeploy(app, [...plan.services.keys()]);
   await Promise.all(pruned.map((service) => removeKept(agent, service)));
-  // A first certificate may take a while, and another deploy need not wait for it.
+  // Release the application's lock now. The output below may wait for a site's first TLS certificate, which need not
+  // delay another deploy.
   await lock[Symbol.asyncDispose]();
   if (options.json) await printJson(await planJson(agent, app, plan, options));
   say(outcomeText(app, plan, options));
@@ -78,7 +79,7 @@ export async function deployApp(path: string, options: AppOptions): Promise<void
  * the deploy fails.
  */
 async function prepareCluster(agent: AgentClient, changed: readonly ServicePreview[]): Promise<void> {
-  // Create the store here, or else two services of one step would both create it.
+  // Create the Raft store before deploying, or else two services that are deployed concurrently would both create it.
   const first = changed.find(({ prepared, kept }) => dataSettings(prepared.built.config) && kept?.copies === undefined);
   if (first) await (await import("../kept/data_store.ts")).provideStore(agent, first.prepared.built.service);
   for (const { prepared, byHand } of changed) if (byHand !== undefined) await keepAsItRuns(prepared.built, byHand);
@@ -117,7 +118,7 @@ async function applySteps(
 function sayOnInterrupt(text: string): Disposable {
   const interrupt = (): void => {
     say(text);
-    // Under --remote, another listener ends the command.
+    // Raise SIGINT again to end the process, unless another SIGINT listener will end the command, as under `--remote`.
     if (process.listenerCount("SIGINT") === 0) process.kill(process.pid, "SIGINT");
   };
   process.prependOnceListener("SIGINT", interrupt);

@@ -98,7 +98,8 @@ export function clusterTarget(release: Release, options: ClusterOptions): Source
     connect: () => connectFleet(),
     async preview(agent, prepared) {
       const request = requestOf(prepared);
-      // The deploy would generate a random key as a secret, which would override this variable.
+      // Refuse a backup key that is given as an environment variable. The deploy would generate a random key as a
+      // secret, which would override the variable.
       if (dataSettings(prepared.built.config)?.backup !== undefined && request.env?.[BACKUP_KEY_SECRET] !== undefined) {
         throw new UsageError(
           `${BACKUP_KEY_SECRET} is a secret, not a variable. Set it with: cell secret set ${request.service} ${BACKUP_KEY_SECRET}`,
@@ -194,7 +195,8 @@ async function keep(
     return false;
   }
   if (action !== "unchanged" && beforeReleaseOf(packageManifest(request.package))) warnOfUnmigratedFiles(kept);
-  // An exactly-one service gets more replicas only after its release has succeeded.
+  // Warn about replicas without the files only now, because a service that was `exactly-one` gets more replicas only
+  // after its new release has succeeded.
   if (action === "swapping" && before?.keep === "exactly-one") warnOfSeparateFiles(before, kept);
   if (action === "swapping" && options.observe !== 0 && programSettings(packageManifest(request.package)).http) {
     await sayIfUnvisited(agent, service, true);

@@ -47,7 +47,8 @@ export function sizeOf(
   }
   const replaceAfterMs = options.replaceAfterMs ?? config.replaceAfterMs;
   const size = {
-    // Let the agent decide whether an instance count conflicts with the exactly-one guarantee.
+    // `--instances` overrides the `keep` of cell.toml, except for "exactly-one". That value is still sent, so that the
+    // agent can decide whether the instance count conflicts with it.
     keep: options.keep ?? (options.instances === undefined || config.keep === "exactly-one" ? config.keep : undefined),
     replicas: options.instances,
     spread: options.spread ?? config.spread,

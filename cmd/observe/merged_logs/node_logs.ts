@@ -84,7 +84,8 @@ export class NodeLogs {
   }
 
   async #lastLines(service: string): Promise<LogLine[]> {
-    // The cursor needs the newest line, also if none is to be shown.
+    // Fetch at least one line even if none is to be shown, because the newest line sets the position from which the log
+    // is followed.
     const last = Math.max(1, this.query.last);
     const stream = this.#open({ ...this.query, service, last, follow: false });
     const lines: LogLine[] = [];

@@ -31,7 +31,8 @@ export class ServiceTrustService implements Pick<SandboxApi, "isUntrusted"> {
    * sandbox fails, as when this machine cannot enforce its sandbox settings.
    */
   #isUntrustedHere(service: string): boolean {
-    // An instance that drains belongs to no deployed release any more.
+    // Check the stored sandbox plans first, since they also cover draining instances, whose release is no longer
+    // deployed.
     if (storedPlansOf(service).some(isUntrusted)) return true;
     const { deployed, sandboxes } = this.supervisor;
     return (deployed.get(service)?.releases ?? []).some((release) =>

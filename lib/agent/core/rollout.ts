@@ -5,7 +5,7 @@ import type { ReleaseSpec } from "./service_spec.ts";
 
 /** The state from which a rollout judges its candidate release. */
 export interface Evidence {
-  /** Slots of the candidate. */
+  /** The instance slots of the candidate, the new release that is on trial. */
   readonly fresh: readonly Slot[];
   /** The slots of the releases that the candidate would replace. */
   readonly before: readonly Slot[];

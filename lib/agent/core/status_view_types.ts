@@ -35,8 +35,8 @@ export interface ServiceView {
   /** The desired instance count, over all active releases. */
   readonly wanted: number;
   /**
-   * The counts of the new instances of the last change: the candidate's during a swap, the fresh processes during a
-   * restart.
+   * How many new instances of the last deploy or restart are up, and how many are wanted. These are the new release's
+   * instances for a deploy, and the replacement processes for a restart.
    */
   readonly arrived: { readonly up: number; readonly wanted: number };
   /** The phase of the last swap or restart. */

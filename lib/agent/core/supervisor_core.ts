@@ -98,7 +98,10 @@ export class SupervisorCore {
     });
   }
 
-  /** Reports that a held process is ready. A `proceed` effect later lets it run the service's code. */
+  /**
+   * Reports that a process that was spawned with `isHeld` has initialized and is waiting. A `proceed` effect later lets
+   * it run the service's code.
+   */
   onHeld(id: InstanceId, pid: number, now: number): Effect[] {
     return this.#at(id, pid, now, (service, slot, step) => service.onHeld(slot, step));
   }
@@ -120,7 +123,8 @@ export class SupervisorCore {
     const isTried = service.trial.rollout !== undefined;
     service.onHeartbeat(slot, load, ageMs, step);
     if (isTried || step.effects.length > 0 || step.now >= this.#nextTickAt) return this.#finish(step);
-    // Only the deadline of this slot has moved. A tick that comes too early costs less than checking every slot now.
+    // The heartbeat has changed only this slot's deadline, so do not recompute the next tick from all slots. The tick
+    // may then come too early, which is cheaper.
     this.#nextTickAt = Math.min(this.#nextTickAt, slot.deadlineAt(this.#options));
     return step.effects;
   }

@@ -30,7 +30,7 @@ export interface DomainsAdapterOptions {
 /** Connects `lib/gateway/certificates` with this agent's sites and network. The first poll of a public gateway loads it. */
 export class DomainsAdapter implements DomainsApi {
   readonly #startedAtMs = performance.now();
-  /** Notified by each poll of a gateway that has tried to open its listeners. */
+  /** Notified each time a gateway polls this agent for certificates after it has tried to open its listeners. */
   readonly #polled = new Notifier();
   #node: PublicNode | undefined;
 

@@ -20,7 +20,7 @@ const SIGNAL_EXIT_CODES = { SIGINT: 130, SIGTERM: 143 } as const;
 export async function runNodeAgent(options: AgentOptions): Promise<void> {
   withholdLowPorts(false);
   const agent = new Agent(options);
-  // A signal that comes while the agent starts is not to be lost.
+  // Install the signal handlers before starting the agent, so that a signal during the start is not lost.
   let hosted: Promise<RunningService> | undefined;
   let isEnding = false;
   const tell = (error: unknown) => options.log(`error: ${toCellError(error).message}`);

@@ -10,13 +10,17 @@ import type { Transfers } from "./transfers.ts";
  * expire first. The time to verify the local copy does not count.
  */
 const OWN_MS_MAX = 25 * SECOND;
-/** The maximum time for which a command that waits at a prompt keeps a failing service from moving. */
+/**
+ * The maximum time for which a data command keeps a failing service's data on this node. Without a limit, a command
+ * that waits at a prompt would keep the service from moving.
+ */
 const PINNED_MS_MAX = 5 * MINUTE;
 const POLL_MS = 20 * MS;
 
 /**
- * Tracks the commands that need this node to own a service's data. The data of a stopped service has an owner only
- * during such a hold. A hold only makes the node request ownership: the store and the lease decide, as for a start.
+ * Tracks holds: requests by running commands that this node own a service's data, which otherwise has no owner while
+ * the service is stopped. A hold does not grant ownership; the node must still get it through the Raft store and the
+ * lease.
  */
 export class DataHolds {
   readonly #holds = new Set<{ readonly service: string; wasFailing: boolean }>();
@@ -29,8 +33,8 @@ export class DataHolds {
 
   /**
    * Whether a running command needs this node to own the service's data. False once the placement moves the service
-   * away, unless files are being replaced or the service is failing. A failing service moves from node to node, so no
-   * repair could finish.
+   * away, unless files are being replaced or the service is failing: a failing service keeps moving between nodes,
+   * which would interrupt every command that repairs its data.
    */
   has(service: string): boolean {
     const holds = [...this.#holds].filter((hold) => hold.service === service);
@@ -63,7 +67,8 @@ export class DataHolds {
     } finally {
       clearTimeout(timer);
       hold.wasFailing = false;
-      // Keep the hold until the pushed files are backed up: a stopped service has no other owner that would do it.
+      // Keep owning the data until the files that the command has pushed are backed up. Only the owner makes backups,
+      // and a stopped service's data has no owner after the hold ends.
       outsideCalls(() =>
         void this.transfers.backedUp(service).then(() => {
           this.#holds.delete(hold);

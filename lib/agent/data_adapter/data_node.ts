@@ -30,9 +30,12 @@ export interface OwnedData extends Pick<OwnerRecord, "dataId" | "epoch"> {
   readonly capture: Capture;
   readonly ended: AbortSignal;
   settings(): DataSettings;
-  /** See `BackupSource`. */
+  /** Whether old generations of the backup may be deleted; see `BackupSource`. */
   mayPrune(): boolean;
-  /** See `Replica.replaceFiles`. It ends this object; the folder has no `-wal` when `work` runs. */
+  /**
+   * Stops the service and runs `work` on its data folder, which then has no SQLite `-wal` files; see
+   * `Replica.replaceFiles`. This `OwnedData` is no longer valid afterwards.
+   */
   replaceFiles(work: () => Promise<void>): Promise<void>;
 }
 
@@ -196,7 +199,7 @@ export class DataNode implements DataApi {
       onOwner: (capture, record) => this.#onOwner(service, capture, record),
       onChange: () => {
         const replica = this.replica(service);
-        // A dropped replica still finishes its last step.
+        // A replica that `drop` has removed may still call this while it finishes its last operation.
         if (replica === undefined) return;
         const { hint, mayRun, wantsLease, problem, isPreparing, owner } = replica;
         const state = JSON.stringify([hint, mayRun, wantsLease, problem, isPreparing, owner === undefined]);

@@ -7,7 +7,7 @@ import type { Supervisor } from "../supervisor/mod.ts";
 
 /** Handles `syncData`, with which a worker waits for its writes to be replicated before it sends a reply. */
 export class SyncService implements DataGateApi {
-  /** The service of each connection that was checked. */
+  /** For each connection, the service whose worker the caller was verified to be, so that the check runs only once. */
   readonly #services = new WeakMap<Peer, string>();
 
   constructor(private readonly supervisor: Supervisor, private readonly sync: DataGateApi["syncData"]) {}
@@ -16,7 +16,8 @@ export class SyncService implements DataGateApi {
     const call = currentCall()!;
     if (this.#services.get(call.peer) !== service) {
       const origin = call.peer.kind === "process" ? originOf(call.peer) : undefined;
-      // A new agent does not adopt a worker that drains, so the supervisor may not know it.
+      // Also accept a process that the kernel attributes to the service. The supervisor may not know a draining worker,
+      // because a restarted agent does not adopt it.
       if (!this.#isWorker(service, origin?.pid) && origin?.service() !== service) {
         throw new CellError("PERMISSION_DENIED", `syncing the data of ${service}: the caller is not its worker`);
       }

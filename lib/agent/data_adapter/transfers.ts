@@ -41,7 +41,10 @@ export class Transfers implements DataTransferApi {
 
   constructor(private readonly options: DataOptions) {}
 
-  /** Starts the backup. Returns a function that stops it, which must be awaited before `owned` ends. */
+  /**
+   * Starts backing up the data that this node has just become the owner of. Returns a function that stops the backup,
+   * which must be awaited before the ownership ends.
+   */
   onOwner(owned: OwnedData): () => Promise<void> {
     const { service } = owned;
     const backup = new OwnedBackup(owned, this.#variablesOf(service), this.options.log);
@@ -57,8 +60,8 @@ export class Transfers implements DataTransferApi {
   }
 
   /**
-   * Records that a worker of a kept release is about to start. A failure to write the record does not prevent the
-   * start.
+   * Records the databases' schema versions before a worker of a new cluster-managed release starts; see
+   * `noteReleaseStart`. A failure to record them does not prevent the start.
    */
   beforeStart(service: string, release: number | undefined): void {
     const entry = this.#entries.get(service);
@@ -97,7 +100,8 @@ export class Transfers implements DataTransferApi {
     const [entry, signal] = [this.#required(service), currentCall()?.signal];
     const repository = await entry.backup.flushed();
     const replaced = await this.#replace(service, readBackup(repository, at?.getTime()), signal);
-    // Adopt the backup only after the restore, so that the earlier files never become its newest state.
+    // Allow this node to append to the backup (`adopt`) only after the restore. Otherwise the files from before the
+    // restore could become the backup's newest state.
     const next = this.#entries.get(service);
     const isAdopted = await repository.adopt(next ?? entry).catch((error: unknown) => {
       this.options.log(`warn: ${service}: its data is restored, and its backup fails: ${toCellError(error).message}`);
@@ -152,7 +156,10 @@ export class Transfers implements DataTransferApi {
     return entry;
   }
 
-  /** The variables of the newest release, or the last ones after the service has left this node. */
+  /**
+   * Returns a getter for the variables and secrets of the service's newest release. After the service has left this
+   * node, the getter returns the values that it last read.
+   */
   #variablesOf(service: string): () => Variables {
     let read: { number?: number; variables: Variables } = { variables: {} };
     return () => {

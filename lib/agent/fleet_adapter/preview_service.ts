@@ -120,7 +120,10 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
     return previewOf(service, await describe(current), await describe(earlier), { secrets });
   }
 
-  /** Describes the single-node deployment that a first kept release takes over: this node's, or else another node's. */
+  /**
+   * Describes the single-node deployment that a service's first cluster-managed release would replace. That deployment
+   * may be on this node or on another.
+   */
   async #takenOver({ service, env }: KeepRequest): Promise<Current | undefined> {
     const { settings: other } = await this.parts.takeover.fetch(service, env !== undefined);
     if (other !== undefined) return { ...other, secrets: Object.keys(other.secrets), settings: {} };

@@ -71,7 +71,10 @@ export class SecretsService implements SecretsApi {
     return Promise.resolve(settings.dropAllWaiting((service) => stageSuffix(service) === stage));
   }
 
-  /** Changes the secrets of a kept service, or those that wait for a first release. */
+  /**
+   * Changes the secrets of a service that the cluster manages. If the service has no release yet, stores them for its
+   * first release.
+   */
   async #amend(service: string, secrets: SecretValues): Promise<KeepAnswer | null> {
     const { fleet, editor, artifacts } = this.parts;
     await fleet.opened(`changing a secret of ${service}`);

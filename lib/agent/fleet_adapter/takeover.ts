@@ -35,8 +35,8 @@ export function undoTakeover(store: StateStore, service: StoredService): void {
 }
 
 /**
- * Returns a service that is deployed on this node, unless the cluster keeps it. After this node has left the cluster,
- * every service counts.
+ * Returns a service that is deployed on this node; undefined if the cluster manages it. Once this node has left the
+ * cluster, formerly managed services are returned too.
  */
 export async function deployedByHand(
   local: LocalServices,
@@ -52,7 +52,7 @@ export function hasKeptActive(service: StoredService): boolean {
   return activeOf(service).some(({ marks }) => marks.kept !== undefined);
 }
 
-/** Whether the remembered releases are still the active ones. */
+/** Whether the releases that `beginTakeover` recorded are still the service's active releases. */
 function isUnchanged(service: StoredService): boolean {
   const numbers = (releases: readonly { number: number }[] = []) => releases.map(({ number }) => number).join();
   return numbers(service.earlier.beforeTakeover?.releases) === numbers(activeOf(service));

@@ -15,8 +15,8 @@ export interface KeptSources {
 }
 
 /**
- * The variables of a worker of a release that starts now. Throws FAILED_PRECONDITION when its sealed settings do not open, or it
- * needs a lease that this node does not have.
+ * Returns the environment variables for a worker that is about to start. Throws FAILED_PRECONDITION if the release's
+ * settings cannot be decrypted, or if the release needs a lease that this node does not have.
  */
 export function workerVariables(service: string, { env, marks }: ReleaseCode, sources: KeptSources): Variables {
   const { sealed, origin, canary, isLeased } = marks;

@@ -20,7 +20,8 @@ export interface ProgramProblems {
 
 /** Collects the problems that instances report about the external programs that they run. */
 export async function programProblems(instances: readonly InstanceStatus[]): Promise<ProgramProblems> {
-  // Only Linux shows which workers run a program. Elsewhere all instances are asked.
+  // On Linux, ask only the workers that run an external program. Other platforms cannot identify those workers, so all
+  // instances are asked.
   const asked = instances.filter(({ pid }) =>
     pid !== null && (process.platform !== "linux" || treeRootOf(pid)?.pid === pid)
   );

@@ -11,9 +11,12 @@ export interface Code {
   readonly sha256: string;
   readonly species: string;
   readonly schema: Schema;
-  /** The swap mode, if the package's cell.toml sets one. */
+  /**
+   * Whether a new release starts beside the old instances or after they have exited, if the package's cell.toml
+   * specifies it.
+   */
   readonly swap?: "beside" | "after" | undefined;
-  /** Whether its cell.toml has `[cell.capsid]`. */
+  /** Whether the package's cell.toml has `[cell.capsid]`, the table of sandbox settings and resource limits. */
   readonly hasCapsid?: boolean;
   /** Whether a node may run at most one instance of this package. */
   readonly isSingle?: boolean;
@@ -43,7 +46,10 @@ export interface DeployPlan {
   readonly observeMs: number;
   /** The release that the new one succeeds. */
   readonly previous: StoredRelease | undefined;
-  /** The release whose variables are carried over: `previous`, unless that is another package on trial. */
+  /**
+   * The release whose variables the new release inherits. It is `previous`, unless `previous` is a different package
+   * that is still on trial; then it is an active release.
+   */
   readonly tried: StoredRelease | undefined;
   /** The release that already runs, if `action` is "configured" or "unchanged". */
   readonly release: StoredRelease | undefined;
@@ -70,12 +76,14 @@ export async function planDeploy(
   if (code.isSingle) assertSingle(`deploying ${request.service}`, settings);
   const { force = false, observeMs = OBSERVE_MS_DEFAULT } = request;
   const isBeside = request.parallel === true;
-  // The releases of a stopped service do not start again beside the new one.
+  // Ignore `parallel` for a stopped service, so that its old releases do not start again beside the new release.
   const parallel = isBeside && existing?.stopped !== true;
   const previous = previousOf(existing?.releases ?? [], code);
-  // A package stays marked as installed, whatever request deploys it again.
+  // A package that was installed from a registry keeps its `origin`, even if a request without an origin deploys it
+  // again.
   const origin = request.origin ?? existing?.releases.find((one) => one.package === code.sha256)?.marks.origin;
-  // A rollback or a change of secrets reuses variables that have already passed a trial.
+  // Do not inherit variables from a different package that is still on trial. The exception is a rollback or a change
+  // of secrets (`marks.again`), whose variables have already passed a trial.
   const isUntried = previous?.role === "candidate" && previous.package !== code.sha256 &&
     previous.marks.again === undefined;
   const active = existing?.releases.filter(({ role }) => role === "active") ?? [];

@@ -7,7 +7,7 @@ export const WAITERS_MAX = 10_000;
 /** Whether a service that callers wait for is available. */
 export type Availability =
   | { readonly kind: "up"; readonly instances: number }
-  /** An instance is on its way. */
+  /** No instance is up yet, but one is expected, so callers keep waiting. */
   | { readonly kind: "wait" }
   /** No instance will start. */
   | { readonly kind: "failed"; readonly error: CellError };

@@ -36,7 +36,10 @@ export function isStateMigrated(): boolean {
   return orElse(() => formatAt(stateFile()), undefined) !== formatAt(savedState());
 }
 
-/** Puts the backup in place. No agent may have the state open. Returns a sentence about the changes that this undoes, if any. */
+/**
+ * Restores the agent's state from the backup made before the upgrade; no agent may have the state open. Returns a
+ * message for the user if this undoes changes to services.
+ */
 export function restoreState(): string | undefined {
   const folder = upgradeFile("backup");
   const changed = orElse(changedServices, undefined);
@@ -50,7 +53,10 @@ export function restoreState(): string | undefined {
   return `That has undone the changes to ${changed.join(", ")} during the upgrade: repeat them`;
 }
 
-/** The services that a user has changed since the backup. The agent itself deploys roles and kept services again. */
+/**
+ * Returns the services that a user has changed since the backup. It omits built-in roles and cluster-managed services,
+ * because the agent redeploys those itself.
+ */
 function changedServices(): string[] {
   const summaries = (path: string) =>
     new Map(StateStore.read(path).filter(isByHand).map((one) => [one.name, summaryOf(one)]));

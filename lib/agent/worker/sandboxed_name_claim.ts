@@ -86,8 +86,8 @@ class SandboxedClaim implements Claim {
   }
 
   /**
-   * Returns the claim's state. It also asks the agent to recreate files missing from `run/`, since `retake` cannot wait
-   * for that.
+   * Returns the claim's state, and asks the agent in the background to recreate any of the instance's files that are
+   * missing from `run/`. `retake` cannot do that, because it is synchronous.
    */
   state(): ClaimState {
     if (this.#isTaken) return "taken";
@@ -116,7 +116,8 @@ class SandboxedClaim implements Claim {
       await agent.register();
       this.note(`warn: the files of ${this.instance} were removed from ${home()}/run; they are back`);
     } catch (error) {
-      // Any other failure is the agent's absence, and the next poll asks again.
+      // These two codes mean that the agent refuses the name. Any other error counts as an unreachable agent, and the
+      // next poll asks again.
       this.#isTaken = ["ALREADY_EXISTS", "FAILED_PRECONDITION"].includes(toCellError(error).code);
     } finally {
       agent.close();

@@ -132,7 +132,8 @@ export class AuthorityManager implements Disposable {
   }
 
   /**
-   * Re-signs the removals that demoted authorities signed, and demotes removed nodes, as far as `signer` is allowed to.
+   * Demotes the authorities whose nodes were removed from the cluster, and re-signs the node removals that demoted
+   * authorities had signed. Does only what `signer` is entitled to do.
    */
   tidy(signer: Authority): void {
     const { revocations, gossip } = this.options;

@@ -38,8 +38,8 @@ export function assertMayFollowCallers(
   filesOn: string | undefined,
 ): void {
   if (decodeRules(policy).rules.nearMs === undefined) return;
-  // Refuse a service with files only when `near` is newly set. Otherwise the files merely keep extra replicas from
-  // starting.
+  // Refuse a service that has files only if this change adds the `near` setting. If it already had `near`, the files
+  // just keep extra replicas from starting.
   const isNew = before === undefined || decodeRules(before.policy).rules.nearMs === undefined;
   const why = hasCopies(where) || isOnePerNode(where)
     ? "it has data, which a further replica would lack"

@@ -256,7 +256,10 @@ export class Cluster {
     });
   }
 
-  /** Founds a new cluster if this node is out of its old cluster and cannot admit others to it. */
+  /**
+   * Founds a new cluster if this node was removed from its old cluster, or has left it and has no authority key with
+   * which to admit nodes to it.
+   */
   async #foundIfOut(): Promise<void> {
     const { authority, node } = await this.#identity.standing();
     const { departure } = this.#file.memory;

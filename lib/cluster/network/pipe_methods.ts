@@ -34,7 +34,10 @@ export interface PipeEnds {
   peerOf(node: string): RemotePeer;
 }
 
-/** The handlers of the methods that carry a connection in the two streams of a call. */
+/**
+ * Returns the handlers of the agent's relay and tunnel methods. Each method carries a connection's bytes in the request
+ * and response streams of one call.
+ */
 export function pipeMethods(ends: PipeEnds): PeerAnswers {
   const relays = new ConnectionQuota({ max: RELAYS_MAX, nodeMax: NODE_RELAYS_MAX });
   const tunnels = new ConnectionQuota({ max: AGENT_TUNNELS_MAX, nodeMax: NODE_TUNNELS_MAX });

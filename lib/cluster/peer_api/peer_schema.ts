@@ -29,10 +29,10 @@ export type PeerApi = {
   [Name in keyof Table]: (...args: [...PeerArguments<Name>, signal?: AbortSignal]) => PeerResult<Name>;
 };
 
-/** The rows of `PEER_METHODS`, for code that treats all alike. */
+/** The entries of `PEER_METHODS` with one common type, for code that loops over all methods. */
 export const PEER_ROWS = Object.entries(PEER_METHODS) as [PeerMethodName, PeerMethod][];
 
-/** The part of `PEER_METHODS` that is on the wire. */
+/** The RPC schema of the methods between agents. It omits the fields of `PEER_METHODS` that are only used locally. */
 export const PEER_SCHEMA: Schema = finishSchema({
   name: "nucleus",
   methods: Object.fromEntries(PEER_ROWS.map(([name, row]) => [name, onTheWire(row)])),

@@ -19,14 +19,16 @@ export async function* readSourceFolder(folder: string): AsyncGenerator<Frame, v
   using locks = new DisposableStack();
   for (const { path, header } of findDatabases(folder)) {
     if (header[18] === WAL_VERSION) continue;
-    // Lock the database: without a log to follow, every commit would restart the read.
+    // Take a shared lock to block writers. The database has no WAL from which to read new commits, so every commit
+    // would restart the read.
     const { fd } = locks.use(openToRead(join(folder, path)));
     for (const untilMs = performance.now() + LOCK_MS_MAX; !tryLockShared(fd, READ_LOCK); await Bun.sleep(1 * MS)) {
       if (performance.now() > untilMs) throw unreadable(join(folder, path), "a program keeps the database locked");
     }
   }
   using capture = openCapture(folder, { exclude: () => [], onChange: () => {} });
-  // From here on, the capture also reads open files, and does not switch databases to WAL.
+  // Tell the capture that no program is running, so that it also reads files that are open, and does not switch
+  // databases to WAL mode.
   await capture.onProgramEnd();
   using reader = capture.reader(new FileTable());
   for await (const frame of readFrames(reader)) {

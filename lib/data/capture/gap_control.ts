@@ -26,7 +26,9 @@ const LEASE_TRY_MS = 20;
  * The maximum time to hold a file lease, which blocks the program. A worker that blocks for much longer counts as hung.
  */
 const LEASE_MS_MAX = 3 * SECOND;
-/** How long no new file lease is taken after one expired before hashing finished. */
+/**
+ * How long Cell takes no new kernel file lease on a database after a lease timed out before the database was hashed.
+ */
 const LEASE_PAUSE_MS = 30 * SECOND;
 const GUARD_MS = 10 * SECOND;
 /** For how long after its last connection closed the program is expected to reopen a database. */
@@ -42,12 +44,18 @@ const RECONNECT_MS = 2 * SECOND;
  * - If logs still end before they are read, checkpoints and new connections wait until the file has been hashed.
  */
 export class GapControl {
-  /** Tracks the database's log. Set once Cell has switched the database to WAL. */
+  /**
+   * Renames or deletes the WAL when the program renames or deletes the database. Set once Cell has switched the
+   * database to WAL mode.
+   */
   orphanedLog: OrphanedLog | undefined;
   /** The accumulated cost of rehashing the database after missed writes (gaps), since its journal mode last changed. */
   #cost = { gaps: 0, bytes: 0, walRemovals: 0 };
   #wasWal = false;
-  /** Whether the program has switched back from WAL mode. That switch fails while another connection is open. */
+  /**
+   * Whether the program has switched the database out of WAL mode. Cell then avoids switching it to WAL again, because
+   * the program's switch back fails while another connection is open.
+   */
   #hasLeftWal = false;
   readonly #locks = new Map<ByteRange | typeof LEASE, number>();
   #walRemovals = 0;
@@ -114,8 +122,8 @@ export class GapControl {
   }
 
   /**
-   * Takes a file lease, which the kernel grants between two connections. The next connection then waits in `open` and
-   * gets no SQLITE_BUSY.
+   * Takes a kernel file lease on the database, which succeeds only at a moment between the program's SQLite
+   * connections. The program's next connection then blocks in `open` instead of failing with SQLITE_BUSY.
    */
   *#delayConnections(): Steps {
     if (this.#locks.has(LEASE) || performance.now() - this.#leaseExpiredAtMs < LEASE_PAUSE_MS) return;
@@ -123,7 +131,10 @@ export class GapControl {
     while (!this.#lock("", LEASE) && performance.now() - this.#leasedAtMs < LEASE_TRY_MS) yield;
   }
 
-  /** Changes the header as `PRAGMA journal_mode=WAL` does. A transaction that overwrites it only undoes the switch. */
+  /**
+   * Switches the database to WAL mode by editing its header, as `PRAGMA journal_mode=WAL` does. If a concurrent
+   * transaction overwrites the header, only the switch is lost.
+   */
   *#switchToWal(isStarved: boolean): Steps {
     const { file } = this;
     if (file.locksByFolder) return;
@@ -165,7 +176,8 @@ export class GapControl {
    */
   #guardSwitch(): void {
     if (this.#guard === undefined) return;
-    // A log is removed only when no other transaction is open.
+    // Release the locks once the WAL has been removed. SQLite removes it only when no other transaction is open, so no
+    // transaction with the old header remains.
     if (this.file.walRemovals !== this.#guard.walRemovals || performance.now() > this.#guard.untilMs) this.release();
     else if (this.#lock("", RESERVED_LOCK)) this.#unlock(DATABASE_LOCK);
     else this.#lock("", DATABASE_LOCK);

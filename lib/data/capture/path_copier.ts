@@ -148,8 +148,8 @@ export class PathCopier {
   }
 
   /**
-   * Returns the file's image. If the program is overwriting a version that the copy should get, waits for the next
-   * version.
+   * Returns the file's image (its block hashes), or undefined if the file cannot be copied now. If the program is
+   * overwriting a finished version that the copy lacks, waits for the next version.
    */
   *#imageOf(file: TrackedFile): Steps<FileImage | undefined> {
     for (;; yield PAUSE) {
@@ -157,7 +157,8 @@ export class PathCopier {
       if (image !== undefined) return image;
       if (file.isReplaced) throw new FileReplaced();
       this.tracked.unsettled.add(file);
-      // A database without tables is an empty file that stays open.
+      // Do not report a problem for an empty file that stays open without writes. It may be a SQLite database that has
+      // no tables yet.
       if (file.writes === 0 && !this.#isTorn && fstatSync(file.fd()).size === 0) return undefined;
       if (file.writer.isOpenForLong) file.problem ??= CHANGED_IN_PLACE;
       if (file.problem !== undefined || !file.hasClosedVersionBeyond(this.#entry(file.path))) return undefined;
@@ -198,7 +199,7 @@ export class PathCopier {
   #complete(file: TrackedFile, image: FileImage): void {
     this.#isTorn = false;
     file.problem = undefined;
-    // Other readers may have skipped this file.
+    // Announce the file to the capture's other readers, which may have skipped it while it could not be copied.
     if (this.tracked.unsettled.delete(file)) this.tracked.announce(file.path);
     if (!file.isDatabase) return;
     this.#versions.set(image, { entry: this.#entry(file.path), version: image.version });

@@ -1,10 +1,13 @@
 /**
- * A task that runs in short synchronous steps. A step yields `PAUSE` to wait for the program. Unlike an `await`, a step
- * costs no turn of the event loop.
+ * A task that runs in short synchronous steps, which unlike an `await` cost no turn of the event loop. A step yields
+ * `PAUSE` to wait for the service's program, which writes the captured files.
  */
 export type Steps<Result = void> = Generator<typeof PAUSE | undefined, Result, void>;
 
-/** The value that a step yields to wait briefly for the program. */
+/**
+ * The value that a step yields to sleep for a millisecond, so that the program that writes the captured files can make
+ * progress.
+ */
 export const PAUSE = "pause";
 const SLICE_MS = 2;
 

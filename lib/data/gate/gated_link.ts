@@ -86,8 +86,8 @@ export class GatedLink implements Link, LinkReceiver {
   }
 
   /**
-   * Receives for a synchronous call. That call blocks the event loop, so held frames are first released with a blocking
-   * sync.
+   * Receives frames for a synchronous RPC call. That call blocks the event loop, so this first blocks until the pending
+   * writes are replicated, and sends the frames that were held back.
    */
   receiveNow(): void {
     if (this.#held.length > 0) {
@@ -157,7 +157,10 @@ export class GatedLink implements Link, LinkReceiver {
     else if (wasFull) this.onWritable();
   }
 
-  /** Ends the calls of the first batch on both sides. Their later frames are dropped too, so that no stream has a gap. */
+  /**
+   * Fails the calls that have frames in the oldest held batch, for both the client and the server. Their frames in
+   * later batches are dropped too, so that no stream has a gap.
+   */
   #fail(frames: readonly Frame[], error: CellError): void {
     const calls = new Map(frames.map((frame) => [frame.callId, frame]));
     const endings = [...calls.values()].flatMap((frame) => endingFrames(frame, error));

@@ -14,7 +14,7 @@ export function frameAt({ bytes }: GrowableBuffer, offset: number): Frame {
 
 /** Whether a frame may overtake held ones: flow control, reflection, and the refusal of a call that did not start. */
 export function revealsNoData({ kind, method, bytes, start, end }: Frame): boolean {
-  // An `extend` must not overtake the request that it extends.
+  // An `extend` request prolongs another call's deadline, so it must not overtake that call's request.
   if (kind === Kind.request && method === Reflection.extend) return false;
   if (CONTROL_KINDS.has(kind) || method >= REFLECTION_FIRST) return true;
   return kind === Kind.error && (readError(bytes, start, end).data as { started?: unknown } | null)?.started === false;

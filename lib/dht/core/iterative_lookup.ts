@@ -25,7 +25,10 @@ const PROBES_PER_GAP = 2;
  */
 const GAP_DEPTH_EXTRA = 6;
 const METHOD_UNKNOWN = 204;
-/** An answer without any of these comes from a node that does not store what is looked for. */
+/**
+ * The response fields that show that a DHT node supports storage. A node whose response has none of them only helps to
+ * find other nodes.
+ */
 const STORE_FIELDS = ["token", "v", "values"];
 
 /** One step of a lookup. `hop` counts the queries that led to the node one after the other, from 1. */
@@ -34,7 +37,7 @@ export interface LookupEvent {
   readonly contact: Contact;
   readonly hop: number;
   readonly path: number;
-  /** The fields of an answer. */
+  /** The fields of the node's response, if `kind` is "answer". */
   readonly values?: Dictionary;
 }
 
@@ -104,11 +107,14 @@ const isLive = ({ state }: Candidate): boolean => state === "new" || state === "
  * only while no node at all has answered.
  */
 export class IterativeLookup {
-  /** The candidates, nearest first. */
+  /** The DHT nodes that this lookup has learned of, nearest to the target first. */
   readonly #candidates: Candidate[] = [];
   readonly #known = new Set<Binary>();
   readonly #addressGroups = new Set<Binary>();
-  /** The number of outstanding probes, by distance. */
+  /**
+   * The number of pending queries for each unexplored id range (gap), keyed by the gap's distance to the target. 0
+   * means that probing the gap has finished.
+   */
   readonly #probes = new Map<number, number>();
   #queries = 0;
   #hasAnswer = false;
@@ -169,7 +175,10 @@ export class IterativeLookup {
     return heads;
   }
 
-  /** The nearest `count` verified candidates, and up to as many unverified ones that are nearer than the last of them. */
+  /**
+   * Returns the nearest `count` candidates whose node ids are valid for their IP addresses (verified), plus up to
+   * `count` unverified candidates that are nearer than the last of them.
+   */
   #needed(counts: (candidate: Candidate) => boolean): Candidate[] {
     const { count } = this.request;
     const needed: Candidate[] = [];
@@ -221,8 +230,8 @@ export class IterativeLookup {
     if (this.#isDone) return;
     const { id, address, hop, path } = candidate;
     if (sender !== id) {
-      // The node's id differs from the reported id. Add it under its real id, so that it is queried again if it is near
-      // enough.
+      // The node answered with a different id than the lookup expected at its address. Add it under its real id, so
+      // that it is queried again if it is near enough.
       this.#addressGroups.delete(addressGroupOf(this.host.limited, address));
       this.#add({ id: sender, address }, hop, path);
       return this.#settle(candidate, "failed");

@@ -12,7 +12,10 @@ import { announcePeer, putItem, storingNodesOf } from "./send_put_and_announce.t
 export const REPUBLISH_MS = 60 * MINUTE;
 /** The interval at which a peer is announced again. */
 export const REANNOUNCE_MS = 15 * MINUTE;
-/** After a skipped round, the item is put again this long before its copies expire. */
+/**
+ * If republishing an item was skipped because the nearest nodes still had it, it is republished this long before their
+ * copies expire.
+ */
 const EXPIRY_MARGIN_MS = 10 * MINUTE;
 /** The delay before an entry is republished if too few nodes stored it. It doubles with each retry. */
 const RETRY_MS = 1 * MINUTE;
@@ -64,8 +67,8 @@ export class Republisher {
   }
 
   /**
-   * Begins the rounds that are due. A write to a small network is repeated once the network has grown, and an
-   * announcement when the node has another address.
+   * Starts republishing the entries that are due. An entry with too few copies is republished early once a small
+   * routing table has grown, and a peer announcement once this node's IP address has changed.
    */
   runDue(): void {
     const { nowMs, table } = this.node;
@@ -98,7 +101,8 @@ export class Republisher {
     if ("item" in kept) {
       const target = targetOf(kept.item, node.cryptography);
       findItem(node, { target, salt: saltOf(kept.item), purpose: "write" }, node.nowMs, (found) => {
-        // Another writer with this key may have written since. Then that item is the one to keep.
+        // If the DHT has a newer version of the item, from another writer with the same key, republish that version
+        // from now on.
         const item = found.item !== undefined && isNewer(found.item, kept.item) ? found.item : kept.item;
         job.kept = { item };
         if (!this.#maySkip(job, item, found)) return putItem(node, found, { item }, node.nowMs, onWritten);

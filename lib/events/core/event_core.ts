@@ -108,7 +108,10 @@ export class EventCore {
     this.#tracker.release(job);
   }
 
-  /** Stops delivering this node's events to these handlers, and resumes the others. Running ones still get their outcomes. */
+  /**
+   * Pauses the delivery of this node's events to `handlers`, and resumes it for all other handlers. The outcomes of
+   * deliveries that are already running are still processed.
+   */
   setPaused(handlers: ReadonlySet<string>): void {
     this.#dispatcher.paused = handlers;
   }

@@ -12,9 +12,15 @@ export interface ShardLock {
   wanted: number;
   /** Whether an event has started since this node last granted the shard to another node. */
   hasRun: boolean;
-  /** By node: the ticket of this node's claim, or true once that node has granted it. */
+  /**
+   * This node's requests for the lock, keyed by the node that was asked. The value is the request's number (ticket), or
+   * true once that node has granted it.
+   */
   readonly claims: Map<string, number | true>;
-  /** By node: the ticket of its claim that this node has not granted yet. */
+  /**
+   * The other nodes' requests for the lock that this node has not granted yet. It maps each node to its request's
+   * number (ticket).
+   */
   readonly claimants: Map<string, number>;
 }
 
@@ -45,8 +51,8 @@ export class ShardLocks {
   }
 
   /**
-   * Marks a key as running and returns true if the lock allows it. Otherwise sends a claim to each of the `contenders`
-   * that has not been asked.
+   * Marks an event's key as running and returns true if the shard's lock allows it. Otherwise requests the lock from
+   * each node in `contenders` that has not been asked yet.
    */
   enter(lock: ShardLock, key: string, instance: string, contenders: readonly string[]): boolean {
     let isGranted = true;
@@ -88,7 +94,8 @@ export class ShardLocks {
       for (const [node, ticket] of lock.claimants) {
         if (hasPrecedence && this.host.selfId() < node) continue;
         lock.claimants.delete(node);
-        // A grant from that node may be in flight. It predates the node's claim, so it must be ignored.
+        // Forget this node's own claim to the node that now gets the shard. A grant from that node may still be in
+        // flight, but it predates that node's claim and must be ignored.
         lock.claims.delete(node);
         lock.hasRun = false;
         isWanted ||= lock.wanted > 0;

@@ -39,7 +39,10 @@ export class Scheduler {
   readonly #records: SharedRecords;
   /** The driver of each schedule, by handler id. */
   readonly #drivers = new Map<string, ScheduleDriver>();
-  /** A fingerprint of the registry and the members at the last refresh of the drivers. */
+  /**
+   * A fingerprint of the event handler registry and the cluster's members at the last `refresh`, which does nothing
+   * while they are unchanged.
+   */
   #stamp = "";
 
   constructor(private readonly ports: SchedulerPorts) {
@@ -47,7 +50,10 @@ export class Scheduler {
     this.#records = new SharedRecords(ports.self, ports.cluster, ports.syncer.registry, this.#file);
   }
 
-  /** Updates the drivers. Call it when the handlers or the members may have changed. */
+  /**
+   * Updates the `ScheduleDriver` objects to match the current schedules. Call it when the event handlers or the
+   * cluster's members may have changed.
+   */
   refresh(): void {
     const { registry, link } = this.ports.syncer;
     const handlers = registry.handlersOf(CRON_EVENT);

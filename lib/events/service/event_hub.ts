@@ -106,7 +106,8 @@ export class EventHub {
     const local = [...this.options.deployed(), ...this.#offered];
     this.#handlers.follow(local, this.options.drainingPids());
     const all = [...local.map(({ party }) => party), ...this.#handlers.parties, ...this.#expected];
-    // If a release appears twice, keep the first declaration. A connection's copy may predate the release's promotion.
+    // If a release's event declarations appear twice, keep the first. The later copy comes from a connection to an
+    // instance, and may predate the release's promotion.
     const parties = [...Map.groupBy(all, (party) => `${party.service} ${party.sinceMs}`).values()].map(([one]) => one!);
     const { registry } = this.syncer;
     const { revision } = registry;

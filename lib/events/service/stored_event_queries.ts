@@ -179,8 +179,8 @@ export class StoredEventQueries implements Answers {
   }
 
   /**
-   * Returns the job for a dead letter, keyed by its handler's current options. Returns none if the handler no longer
-   * exists.
+   * Returns the delivery job that retries a dead letter, with the event's key recomputed from the handler's current
+   * options. Returns no job if the handler no longer exists.
    */
   #jobsOf({ handler, key, payload }: DeadRow): NewEvent["jobs"] {
     const { registry } = this.hub.syncer;

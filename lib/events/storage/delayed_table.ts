@@ -60,7 +60,7 @@ export interface DelayedHead {
 export interface DelayedRow extends DelayedHead {
   /** The publishing service; empty if a user published the event directly. */
   readonly publisher: string;
-  /** The ids of its handlers when it was published, separated by commas. */
+  /** The ids of the handlers that the event had when it was published, separated by commas. */
   readonly handlers: string;
   /** Whether another node, or the publishing service's replicated journal, may have a copy of this event. */
   readonly hasCopies: boolean;
@@ -78,7 +78,10 @@ export interface ArrivingRow extends DelayedRow {
  */
 export interface Superseded {
   readonly id: string;
-  /** When the event that replaces it was published. Null if the answering node keeps the same event, or has ended it. */
+  /**
+   * The publication time of the event that replaces this event. Null if the responding node keeps its own copy of this
+   * event, or has already delivered or cancelled it.
+   */
   readonly replacedAtMs: number | null;
 }
 
@@ -193,14 +196,14 @@ export class DelayedTable {
     return this.database.transaction(() => heads.flatMap((head) => this.#compare(head, keeper) ?? [])).immediate();
   }
 
-  /** Deletes events for good: their copies will be ignored. */
+  /** Deletes delayed events and remembers their ids, so that copies that arrive later are ignored. */
   cancel(ids: readonly string[]): void {
     this.database.transaction(() => ids.forEach((id) => this.#cancel(id))).immediate();
   }
 
   /**
-   * Moves each event's publication time to just after that of the event that would replace it. Returns the events that
-   * are still stored.
+   * Moves each event's publication time to just after that of the event that would replace it, to compensate for
+   * another node's clock being ahead. Returns the events that were updated.
    */
   postdate(events: readonly Superseded[]): DelayedHead[] {
     const sql =
@@ -230,7 +233,8 @@ export class DelayedTable {
       return true;
     }
     if (!this.#hasHeadroom(row)) return false;
-    // An event that was due before the next one was published is not replaced. It only gives up the key.
+    // The new event replaces the stored event with the same deduplication key. If the stored event was already due when
+    // the new one was published, it stays and only loses its key.
     if (stored !== undefined && !isOlder) {
       if (stored.dueAtMs > publishedAtMs) this.#cancel(stored.id);
       else this.#all("UPDATE delayed SET key = NULL WHERE id = ?", stored.id);

@@ -61,7 +61,7 @@ export interface DeadRow {
 /** A page of dead letters, without payloads. */
 export interface DeadPage {
   readonly letters: DeadRow[];
-  /** The argument for the next page; null after the last. */
+  /** The value to pass to `deadPage` to get the next page; null on the last page. */
   readonly next: number | null;
 }
 

@@ -29,7 +29,10 @@ const EXTENSION = ".service-host";
 export interface HostOptions {
   /** The names in `[gateway] hosts`. */
   readonly listed: readonly string[];
-  /** `[network] addresses`, which the catalog of every gateway hands out for this node. */
+  /**
+   * This node's `[network] addresses`. Clients may send them as Host, because every gateway's catalog lists them for
+   * this node.
+   */
   readonly addresses: readonly string[];
   /** Where the gateway keeps files across its restarts. */
   readonly folder: string;
@@ -55,7 +58,10 @@ export class AllowedHosts {
     this.#ceded = new Set(files.map((file) => file.slice(0, -EXTENSION.length)));
   }
 
-  /** Permanently gives up each gateway name that is now also a service's name. Call it when the view has changed. */
+  /**
+   * Permanently stops treating a host name as the gateway's own if a service now has that name. Call it when the
+   * gateway's view of the cluster has changed.
+   */
   cedeNames(): void {
     const { listed, folder } = this.options;
     for (const name of [...this.#ownNames(), ...listed, ...this.#addresses()]) {

@@ -25,8 +25,9 @@ const CONNECTIONS_MAX = 4096;
 const ROOT_GROUP_ID = 1n;
 
 /**
- * Finds the requests on loopback that come from a confined service: one that sees only its own files, or was installed from
- * elsewhere. Such code may hide its socket, so a client counts as a user of the machine only on evidence.
+ * Identifies the loopback requests that come from a confined service: one that sees only its own files, or was
+ * installed from elsewhere. A client that cannot be identified is refused, because such a service could hide its socket
+ * to pass as a user of the machine.
  */
 export class LocalServices {
   readonly #folder = join(home(), "run", SANDBOXES_FOLDER);
@@ -36,12 +37,18 @@ export class LocalServices {
   #checkedAtMs = -Infinity;
   /** The service of each connection's process, by the inode and port of the client's socket. */
   readonly #services = new Map<string, string>();
-  /** The grant of each service. It is shared, because stream limits count per grant. */
+  /**
+   * The access rights of each confined service. All of a service's requests share one `Grant` object, because open
+   * streams are counted per object.
+   */
   readonly #grants = new Map<string, Grant>();
   /** The process of the last connection. It is checked first, because a client often connects repeatedly. */
   #lastPid: number | undefined;
 
-  /** The rights of a confined service; undefined for any other client. Throws UNAUTHENTICATED for a client that may be one. */
+  /**
+   * Returns the rights of the confined service that sent a request; undefined for any other client. Throws
+   * UNAUTHENTICATED if the client cannot be identified, since it may be a confined service.
+   */
   grantOf(request: Request, server: Bun.Server<unknown>): Grant | undefined {
     const confined = this.#confinedSandboxes();
     if (confined.length === 0) return undefined;

@@ -11,7 +11,7 @@ const FILE = /^gateway-([0-9a-f]{8})\.token$/;
 
 /** The rights and limits of a token. */
 export interface TokenTerms {
-  /** The services that it may call; "*" stands for all. */
+  /** The services that the token may call; "*" stands for all. */
   readonly services: readonly string[];
   /**
    * Whether the token may read the dashboard, logs, metrics and the catalog. It sees only the services in `services`,

@@ -33,7 +33,10 @@ export type RecordData =
 /** A record and its name. */
 export type DnsRecord = RecordData & { readonly name: Name };
 
-/** A record under the question's name, with the records that belong to it in the additional section. */
+/**
+ * A record for a DNS reply's answer section, which takes its name from the question. `additional` has the related
+ * records for the reply's additional section.
+ */
 export type Answer = RecordData & { readonly additional?: readonly DnsRecord[] };
 
 /** A question, in the letter case in which it was asked. */
@@ -228,7 +231,8 @@ class MessageWriter {
         return this.uint16(1, 1, record.port).name(record.target, false);
       case "SOA":
         this.name(record.server).name(record.mailbox).uint16(record.serial >>> 16, record.serial);
-        // Refresh, retry and expiry concern secondaries, and there are none. Denials are cached for 0 s.
+        // Write the SOA's refresh, retry and expiry times, which matter only to secondary DNS servers, and there are
+        // none. The last field, the TTL of negative answers, is 0 s.
         return this.uint16(0, 3600, 0, 600, 0, 43200, 0, 0);
     }
   }

@@ -11,7 +11,7 @@ export const DATACENTER = "dc1";
 
 /** Consul's health statuses, from best to worst. */
 export const STATUSES = ["passing", "warning", "critical"] as const;
-/** One of the statuses. */
+/** A Consul health status. */
 export type Status = (typeof STATUSES)[number];
 
 /**
@@ -26,7 +26,7 @@ export interface Check {
 export interface ListedNode {
   readonly id: string;
   readonly name: string;
-  /** The host of its gateway, else that of its agent: an IP address or a name. */
+  /** The IP address or name of the node's gateway, or else of the node's agent. */
   readonly host: string;
   readonly region: string;
   readonly zone: string;

@@ -20,7 +20,9 @@ export interface HostCertificate {
   readonly services: string[];
   readonly kind: Domain["certificate"];
   readonly certificate: Certificate | undefined;
-  /** The name under which the user has set its certificate: the host, or a wildcard. */
+  /**
+   * The name under which the user has supplied this host's certificate: the host itself, or a wildcard that covers it.
+   */
   readonly ownName: string | undefined;
 }
 
@@ -38,7 +40,8 @@ export function hostCertificates(
     other.length - one.length
   );
   const ownHosts = store.all("own").flatMap(({ host, value }) => value === null ? [] : [host]);
-  // After a change of the authority, the old certificate serves until the new one has come.
+  // Also consider the certificates from other ACME authorities. After the configured authority changes, a host keeps
+  // its old certificate until the new one is issued.
   const issued = store.all("issued").sort((one, other) => one.value.notAfterMs - other.value.notAfterMs);
   const ofAnyAuthority = new Map(issued.map(({ host, value }) => [host, value]));
   return [...new Set([...claims.keys(), ...ownHosts])].sort().map((host) => {
@@ -58,7 +61,10 @@ export function hostCertificates(
   });
 }
 
-/** The hosts whose certificates come from the authority. HTTP-01 cannot validate a wildcard. */
+/**
+ * Returns the hosts whose certificates are ordered from the ACME authority. Wildcard hosts are excluded, because the
+ * HTTP-01 challenge cannot validate them.
+ */
 export function orderedHosts(hosts: readonly HostCertificate[]): string[] {
   const ofKind = (wanted: Domain["certificate"]): string[] =>
     hosts.flatMap(({ host, kind }) => kind === wanted ? [host] : []);
@@ -72,7 +78,7 @@ export function servedCertificates(hosts: readonly HostCertificate[]): Certifica
   );
 }
 
-/** The row of `cell domains`. */
+/** Returns a host's row in the output of `cell domains`. */
 export function domainOf(entry: HostCertificate, renewer: Renewer | undefined, nowMs: number): Domain {
   const { host, services, kind, certificate } = entry;
   return {

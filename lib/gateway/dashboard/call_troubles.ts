@@ -111,7 +111,8 @@ function faultsOf(work: readonly Work[], isFault = (code: string) => FAULTS.has(
   for (const { calls, errors, outcomes, perSecond } of work) {
     all += calls * perSecond;
     if (errors === 0) continue;
-    // A worker of commit 5e40779 does not tell the codes of its errors.
+    // Count all errors as faults if their codes are missing. Workers of an older Cell version (commit 5e40779) do not
+    // report the codes.
     if (outcomes.length === 0) faults += errors * perSecond;
     for (const { method, code, durations } of outcomes.filter(({ code }) => isFault(code))) {
       const rate = durations.counts.reduce((sum, count) => sum + count, 0) * perSecond;

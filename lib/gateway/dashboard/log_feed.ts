@@ -37,7 +37,7 @@ interface Followed {
   readonly ending: AbortController;
   /** When to retry following the log; undefined while it is followed. */
   retryAtMs: number | undefined;
-  /** The time of its last line. */
+  /** The timestamp of the last line received from this log. */
   lastTime: number | undefined;
   isRefused: boolean;
 }

@@ -9,7 +9,10 @@ export interface RequestTarget {
   readonly text: string;
 }
 
-/** The target with its dot segments resolved. Without a usable Host, the runtime's URL is the path alone. */
+/**
+ * Extracts the path and query from a request's URL, and resolves `.` and `..` segments. `url` has no scheme or host if
+ * the request had no usable Host header.
+ */
 export function requestTarget(url: string): RequestTarget {
   const start = url.startsWith("/") ? 0 : url.indexOf("/", "https://".length);
   const fragment = url.indexOf("#", start);

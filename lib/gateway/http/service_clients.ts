@@ -33,7 +33,10 @@ export interface StreamSlot {
 export class ServiceClients {
   readonly #clients = new Map<string, RemoteService>();
   readonly #connecting = new Map<string, Promise<Schema>>();
-  /** The schemas of the connections whose instance admits the gateway. */
+  /**
+   * Records which connections have passed the check that the service's access list admits the gateway. A connection is
+   * identified by its schema object.
+   */
   readonly #admitted = new WeakSet<Schema>();
   readonly #forStreams = new Set<{ readonly client: RemoteService; open: number }>();
   readonly #streams = new Map<Grant, number>();

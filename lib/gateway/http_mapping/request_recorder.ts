@@ -14,7 +14,10 @@ export class RequestRecorder {
   /** `mode` is the value of `TRACES_VARIABLE`. */
   constructor(private readonly mode: string | undefined) {}
 
-  /** The span of a call, if it is sampled. With a valid `chosenId` it always is. */
+  /**
+   * Starts a trace span for a call; undefined if the call is not sampled. If `chosenId` is a valid span id, the call is
+   * always traced, under that id.
+   */
   ofCall(service: string, name: string, isStream: boolean, chosenId: string | null): OpenSpan | undefined {
     const id = chosenId !== null && SPAN_ID.test(chosenId) ? chosenId : undefined;
     if (id === undefined && !this.#samples(service)) return undefined;

@@ -15,7 +15,10 @@ const GARBAGE_BYTES_MAX = 16 * MIB;
 /** The requests and responses that are waiting for one client to send or read. */
 interface Client {
   readonly name: string;
-  /** The bytes of each wait, by the function that ends it. The longest wait is first. */
+  /**
+   * Maps the function that aborts each waiting request to the bytes that the request holds. The request that has waited
+   * longest is first.
+   */
   readonly waits: Map<() => void, number>;
   bytes: number;
 }
@@ -64,7 +67,10 @@ export class ClientWaits {
     Bun.gc(true);
   }
 
-  /** Awaits a read from a client. Returns undefined if the wait was evicted. */
+  /**
+   * Awaits a read from a client, counting `bytes` against the memory limit meanwhile. Returns undefined if the wait was
+   * aborted to free memory.
+   */
   during<Result>(reading: Promise<Result>, bytes: number): Promise<Result | undefined> {
     return new Promise((resolve, reject) => {
       const end = (): void => resolve(undefined);

@@ -17,7 +17,10 @@ export class RequestUpload {
   /** Why the body is incomplete: its client has left or fallen silent. */
   failure: CellError | undefined;
   readonly #reader: ReadableStreamDefaultReader<Uint8Array>;
-  /** The reads so far, while they can be repeated. An attempt that was given up may have left the last one pending. */
+  /**
+   * The reads of the request body so far, kept for a retry; undefined once too much has been sent. The last read may
+   * still be pending from an abandoned attempt.
+   */
   #reads: Promise<Uint8Array | undefined>[] | undefined = [];
 
   constructor(
@@ -28,7 +31,10 @@ export class RequestUpload {
     this.#reader = body.getReader() as ReadableStreamDefaultReader<Uint8Array>;
   }
 
-  /** Whether `items` can begin at the first byte once more. */
+  /**
+   * Whether everything read from the body is still buffered, so that `items` can start again at the first byte for a
+   * retry.
+   */
   get canReplay(): boolean {
     return this.#reads !== undefined;
   }

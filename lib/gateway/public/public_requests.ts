@@ -47,7 +47,10 @@ interface Visit {
   match: SiteMatch | undefined;
 }
 
-/** Answers the requests at the public listeners. It has no way to the gateway's own routes, and reads no token. */
+/**
+ * Answers the requests that arrive at the public HTTP and HTTPS listeners. These requests cannot reach the gateway's
+ * own routes, and their gateway tokens are not read.
+ */
 export class PublicRequests {
   readonly http: PortHandlers = this.#handlers(false);
   readonly https: PortHandlers = this.#handlers(true);

@@ -5,8 +5,8 @@ import { type LogLine, parseLine } from "./log_line.ts";
 import { logPaths } from "./log_paths.ts";
 
 /**
- * The limits on buffered native output. A longer run gets the timestamp of the following line instead of the preceding
- * one.
+ * The limits on consecutive lines without a timestamp (native output) that the reader buffers. Such lines normally get
+ * the timestamp of the preceding line; beyond the limits, they get that of the following line.
  */
 const NATIVE_RUN_MAX = 10_000;
 const NATIVE_LENGTH_MAX = 8 * MIB;

@@ -38,7 +38,7 @@ export function checkTime(certificate: Certificate, what: string, remedy: string
     );
   }
   if (nowMs < notBeforeMs - CLOCK_TOLERANCE_MS) {
-    // The certificate was backdated by the tolerance when it was issued.
+    // Add the tolerance to get the time of issue, because the issuer backdated the certificate by that much.
     const off = roundDuration(notBeforeMs + CLOCK_TOLERANCE_MS - nowMs);
     const start = `it begins at ${iso(notBeforeMs)} (${clock})`;
     throw refused(

@@ -50,7 +50,7 @@ export class RootList {
 
   constructor(readonly founder: RootId) {}
 
-  /** Whether the founder is the only root that there ever was. */
+  /** Whether the cluster has never had a root key other than its founder's. */
   get isEmpty(): boolean {
     return this.#log.length === 0;
   }

@@ -23,7 +23,10 @@ export interface Grant extends Signed {
   readonly root: RootId;
   /** The node that has the key; undefined for a recovery key. */
   readonly node: string | undefined;
-  /** The node that has the signer's key. The list learns the founder's node from this. */
+  /**
+   * The node that has the signer's key. `RootList` uses it to learn which node has the founder's key, since that key
+   * has no grant of its own.
+   */
   readonly signerNode: string | undefined;
 }
 
@@ -46,15 +49,21 @@ export interface Demotion extends Signed {
   readonly authorities: readonly RootId[];
   /** The votes of other authorities. The demotion's signature counts as its signer's vote. */
   readonly votes: readonly Vote[];
-  /** The ids of the target's grants and demotions that stay valid. */
+  /**
+   * The ids of the grants and demotions that the demoted key has signed and that stay valid. Its other statements
+   * become void.
+   */
   readonly cited: readonly string[];
-  /** The members whose certificates from the target stay valid until they are renewed. */
+  /** The members whose certificates from the demoted key stay valid until they are renewed. */
   readonly members: ReadonlySet<string>;
 }
 
 export type Statement = Grant | Vote | Demotion;
 
-/** Whether a vote counts for a demotion at `atMs`. Clocks differ, so a vote may be the later one. */
+/**
+ * Whether a vote is recent enough to count for a demotion signed at `atMs`. The vote may also be dated after the
+ * demotion, because the nodes' clocks differ.
+ */
 export function isFresh(vote: Vote, atMs: number): boolean {
   return Math.abs(atMs - vote.atMs) <= VOTE_LIFETIME_MS;
 }

@@ -30,8 +30,8 @@ export function orderTags(
       parts.set(type, new Set(candidates.filter(({ name }) => names.has(name))));
     }
   }
-  // Sorting by the number of parts gives a topological order: a type has more parts than any type that it mentions,
-  // except in a cycle.
+  // Sort by the number of tagged types that each type contains (`parts`). This gives a topological order, because a
+  // type contains more of them than any type that it mentions, except in a cycle.
   const tags = types.flatMap((type) => type.tags).sort((a, b) =>
     parts.get(a.on)!.size - parts.get(b.on)!.size ||
     roundOf(parts, a) - roundOf(parts, b) ||

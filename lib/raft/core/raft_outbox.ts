@@ -3,7 +3,7 @@ import type { Message } from "./raft_message.ts";
 import type { PendingDiskWrites } from "./pending_disk_writes.ts";
 
 interface Held {
-  /** The write that has to be durable first. */
+  /** The sequence number of the disk write that must be durable before the message is sent. */
   readonly sequence: number;
   readonly message: Message;
 }
@@ -20,7 +20,7 @@ export class RaftOutbox {
     this.#sendAfter(this.writes.ballotSequence, message);
   }
 
-  /** Sends a message when all that this member has taken into its log up to now is durable. */
+  /** Sends a message once all entries that this member has appended to its log so far are on disk. */
   sendWhenDurable(message: Message): void {
     const sequence = this.writes.latestSequence;
     const before = this.#held.at(-1);

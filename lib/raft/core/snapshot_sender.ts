@@ -16,7 +16,7 @@ export class SnapshotSender {
   /** This class starts and stops `retransmitTimer`. The timer's owner calls `repeat` when it expires. */
   constructor(private readonly retransmitTimer: RetransmitTimer) {}
 
-  /** The log has to keep what comes after this index until the snapshot has arrived. */
+  /** The index after which the leader must keep its log entries until the member has received the snapshot. */
   get index(): number {
     return this.#snapshot?.index ?? this.#indexMin;
   }
@@ -50,7 +50,8 @@ export class SnapshotSender {
     const isRequested = piece !== undefined && piece.offset === this.#offset &&
       (this.#snapshot === undefined || this.#snapshot.id === piece.id);
     if (base === undefined || !isRequested) {
-      // Start over when the retransmit timer expires, so that a driver without a snapshot is not polled in a loop.
+      // Restart the transfer, but only when the retransmit timer expires. Requesting a piece at once would cause a busy
+      // loop while no snapshot can be read.
       this.#snapshot = undefined;
       this.#offset = 0;
       return undefined;

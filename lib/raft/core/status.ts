@@ -34,7 +34,7 @@ export interface RaftStatus {
   readonly peers: readonly PeerStatus[];
 }
 
-/** The status of a member in a role. */
+/** Builds a member's `RaftStatus` from its state and its current Raft role. */
 export function statusOf(state: MemberState, role: RoleTransitions["current"]): RaftStatus {
   const { term, commitIndex, applyQueue, log, configurations } = state;
   const peers = role.kind === "leader" ? [...role.peers.all()] : [];

@@ -198,7 +198,8 @@ class ReleaseResolver {
         const fits = await Promise.all(left.map((want) => this.#accepts(release, want, all, usual)));
         return left.filter((_, index) => fits[index]);
       };
-      // One release for all callers is better than a newer one for some.
+      // First look for one release that fits all callers, even if a newer release fits some of them. Only then choose
+      // different releases for different callers.
       for (const isForAll of [true, false]) {
         for (const release of candidates) {
           if (left.length === 0) return;

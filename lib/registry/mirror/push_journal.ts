@@ -44,8 +44,8 @@ export class PushJournal implements Disposable {
   }
 
   /**
-   * Resolves an interrupted push by asking its mirror. If the mirror does not answer, the line counts as accepted.
-   * Returns warnings.
+   * Asks the mirror of an interrupted push whether it accepted the pushed history, and returns warnings. If the mirror
+   * does not answer, the history counts as published.
    */
   async settle(authority: PublicKey): Promise<string[]> {
     const open = readJsonFile(this.#path, (value): OpenPush => {
@@ -65,7 +65,8 @@ export class PushJournal implements Disposable {
 
   /** Durably records a history before it is pushed. */
   begin(mirror: string, history: History): void {
-    // Keep the existing record: the earlier mirror may still have accepted this history.
+    // If the same history was just pushed to another mirror without a known outcome, keep the journal's entry for that
+    // mirror, which may have accepted it.
     if (this.#open?.history === history) return;
     writeJson(this.#path, { mirror, history: Buffer.from(history.bytes).toString("base64") });
     this.#open = { mirror, history };

@@ -29,7 +29,10 @@ import {
 import { peerHistorySources } from "../peers/mod.ts";
 import { withoutProxyMethods } from "../../service/proxy_protocol/mod.ts";
 
-/** The limits of the description and the method list that a record has for `search`. The package has the rest. */
+/**
+ * The limits on the description and the method list that a release's registry record carries for searches. The package
+ * has both in full.
+ */
 const DESCRIPTION_LENGTH_MAX = 200;
 const METHODS_LISTED_MAX = 100;
 
@@ -100,7 +103,8 @@ export async function publishRelease(request: PublishRequest): Promise<Publicati
   const others = signer.mirrors.filter((mirror) => !mirrors.includes(mirror));
   const followers = mirrors.length === 0 ? [] : others;
   const sources = [
-    // Another machine of the author may have pushed a line that this one must sign on top of.
+    // Fetch the author's history even if nothing is pushed. Another of the author's machines may have appended a line,
+    // and the new release must follow that line.
     ...mirrors.length === 0 ? others.map((mirror) => new GitMirror(mirror)) : [],
     ...signer.isNew ? [] : await peerHistorySources(authority),
   ];
@@ -166,7 +170,10 @@ function isSame(last: PublishedRelease | undefined, content: ReleaseContent): bo
     Bun.deepEquals(last.dependencies, content.dependencies);
 }
 
-/** The package and its source by their refs, where they are small enough for git. */
+/**
+ * Returns the files of the package and of its source, keyed by the git ref to push each to. A part that is too large
+ * for git is omitted with a warning.
+ */
 function snapshotsOf({ sha256, files, source }: IsolatedBuild, warn: (line: string) => void): Map<string, GitFiles> {
   const snapshots = new Map<string, GitFiles>();
   for (const [part, tree] of [["package", files], ["source", sourceTree(source)]] as const) {

@@ -46,7 +46,10 @@ export class MethodLimiter {
     return this.queue?.shedCalls ?? 0;
   }
 
-  /** Runs the call now or when a running one leaves, or sheds it. */
+  /**
+   * Runs the call at once if a slot is free. Otherwise queues it until a running call ends; an overloaded queue may
+   * reject it.
+   */
   enter(call: Gated): void {
     if (this.running >= this.limit || (this.queue !== undefined && this.queue.size > 0)) return this.hold(call);
     this.running++;

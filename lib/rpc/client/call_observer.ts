@@ -11,7 +11,10 @@ export interface RunningCall extends FailedCall {
   /** Whether the request was sent. Only then does the outcome reflect on the server. */
   readonly isSent: boolean;
   readonly hasStreams: boolean;
-  /** When the first item of a timed call arrived. */
+  /**
+   * When the first item of the response stream arrived, in milliseconds of `performance.now`. Set only if the observer
+   * times this call.
+   */
   readonly answeredAt?: number | undefined;
   /** The call's deadline, in milliseconds of `performance.now`. */
   readonly deadlineAt: number;

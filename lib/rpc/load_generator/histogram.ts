@@ -3,9 +3,12 @@ const SUB_BUCKETS = 64;
 const SUB_BUCKET_BITS = Math.log2(SUB_BUCKETS);
 /** The histogram's resolution is 10 ns, because a call between two processes can take a microsecond or less. */
 const UNITS_PER_MICROSECOND = 100;
-/** Powers of two above the first SUB_BUCKETS units: 0.64 us * 2^34 is three hours. */
+/**
+ * The number of times that the histogram's range doubles beyond its first SUB_BUCKETS units (0.64 us). The range ends
+ * at 0.64 us * 2^34, which is three hours.
+ */
 const OCTAVES = 34;
-/** The first value that does not fit a 32-bit integer: 21 s. */
+/** The smallest latency, in the histogram's 10 ns units, that does not fit a signed 32-bit integer: about 21 s. */
 const SMALL_UNITS_END = 2 ** 31;
 
 /**
@@ -52,7 +55,10 @@ export class Histogram {
   }
 }
 
-/** Every octave has SUB_BUCKETS buckets; in front of the first one lie SUB_BUCKETS units with a bucket each. */
+/**
+ * Returns the index of a latency's bucket. Each value below SUB_BUCKETS has its own bucket; above that, each power of
+ * two (octave) is divided into SUB_BUCKETS buckets.
+ */
 function bucketOf(units: number): number {
   if (units < SUB_BUCKETS) return Math.max(0, Math.floor(units));
   if (units >= SMALL_UNITS_END) return bucketOfMany(units);

@@ -4,9 +4,9 @@ import { type RoutingOptions, usableRouting } from "./routing_options.ts";
 
 /** The routing hints that an instance sends to its callers in `hello`. */
 export interface InstanceAdvice {
-  /** `[cell.routing]` of its cell.toml. */
+  /** The `[cell.routing]` options from the service's cell.toml. */
   readonly options?: RoutingOptions | undefined;
-  /** `[node] weight` of its node.toml. */
+  /** The `[node] weight` from the node.toml of the instance's node. */
   readonly weight?: unknown;
   readonly canary?: Canary | undefined;
 }

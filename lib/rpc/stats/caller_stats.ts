@@ -21,7 +21,10 @@ export class CallerStats {
 export class CallerStatsTable {
   private readonly byService = new Map<string, CallerStats>();
 
-  /** The figures of a service; undefined stands for commands and scripts. Services beyond the limit share one. */
+  /**
+   * Returns the statistics of a calling service; omit `service` for commands and scripts. Services beyond `CALLERS_MAX`
+   * share one entry.
+   */
   of(service = ""): CallerStats {
     const hasCapacity = this.byService.size < CALLERS_MAX && service.length <= NAME_LENGTH_MAX;
     const name = hasCapacity || this.byService.has(service) ? service : OTHERS;

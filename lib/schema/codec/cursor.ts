@@ -29,7 +29,10 @@ export class Cursor {
     this.scansLeft = SCANNED_MAX;
   }
 
-  /** Releases the message, whose memory may be a mapping that is freed only when nothing refers to it. */
+  /**
+   * Drops the references to the message's bytes. They may be in mapped memory, which is freed only when nothing refers
+   * to it.
+   */
   stop(): void {
     this.bytes = EMPTY;
     if (this.view !== undefined) this.view = undefined;

@@ -63,7 +63,10 @@ export function formatCode(program: CodecSourceBuilder, name: string | undefined
   );
 }
 
-/** Statements that refuse an array with two equal elements. `items` gives an expression for these as they arrive. */
+/**
+ * Returns statements that refuse an array with two equal elements. `items` returns an expression for the elements as
+ * the receiver sees them.
+ */
 export function uniqueCode(
   program: CodecSourceBuilder,
   type: Of<"array" | "set">,

@@ -85,7 +85,7 @@ function objectOf(entries: readonly (readonly [string, unknown])[]): Record<stri
   return object;
 }
 
-/** Text that `JSON.stringify` copies as it is. */
+/** Wraps JSON text in a value that `JSON.stringify` outputs verbatim. */
 function rawJson(text: string): unknown {
   return (JSON as unknown as { rawJSON(text: string): unknown }).rawJSON(text);
 }

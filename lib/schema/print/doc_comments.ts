@@ -63,7 +63,7 @@ function annotationTags({ title, deprecated, default: initial, examples = [] }: 
   ];
 }
 
-/** Line ends and other control characters as they are written in a regular expression. */
+/** Replaces line ends and other control characters in a regular expression with their escape sequences. */
 function onOneLine(pattern: string): string {
   return pattern.replace(ESCAPED_IN_PATTERN, escapeControl);
 }

@@ -38,7 +38,7 @@ export interface NodeDataStatus {
    * that its files are not a complete copy.
    */
   role: "owner" | "former owner" | "follower" | "files" | "none";
-  /** The highest epoch and fence that the node knows. */
+  /** The highest ownership epoch and the highest fencing token that the node knows for this data. */
   epoch: number;
   fence: number;
   /** Identifies the data set. The positions of copies with different ids cannot be compared. */
@@ -47,7 +47,7 @@ export interface NodeDataStatus {
   position: { epoch: number; counter: number; checksum: string } | null;
   /** Why this node does not automatically become the data's owner with its replica. */
   problem: string | null;
-  /** The lines of `cell health`. */
+  /** The warnings that `cell health` shows about this copy of the data. */
   warnings: string[];
   owned: OwnedDataStatus | null;
 }

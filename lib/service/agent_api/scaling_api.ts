@@ -38,7 +38,7 @@ export interface ScalingChange {
   rules: ScalingRules;
 }
 
-/** One metric beside its target. */
+/** The measured value and the target of one autoscaling metric. */
 export interface ScalingGauge {
   metric: "cpu" | "inFlight" | "rps" | "memory" | "custom" | "p99";
   /** The mean per instance, in cores, calls, calls per second, bytes or the method's unit. For "p99", milliseconds. */
@@ -62,7 +62,7 @@ export interface ScalingShare {
    * before the node has reported.
    */
   weight: number | null;
-  /** Further instances that it has memory for; null before the node has reported. */
+  /** The number of additional instances that fit into the node's memory; null before the node has reported. */
   room: number | null;
 }
 
@@ -79,7 +79,7 @@ export interface ScalingReport {
   service: string;
   /** "auto": the load decides. "fixed": `scale` has set the number. "manual": the service has no target. */
   mode: "auto" | "fixed" | "manual";
-  /** Whether the numbers are the cluster's and not one node's. */
+  /** Whether the cluster manages the service. The report's counts then cover the whole cluster instead of one node. */
   isKept: boolean;
   /** The minimum instance count at this time of day. */
   min: number;
@@ -91,7 +91,7 @@ export interface ScalingReport {
   wanted: number;
   gauges: ScalingGauge[];
   shares: ScalingShare[];
-  /** The reasons why the desired count differs from the count that the gauges need. */
+  /** The reasons why the desired instance count differs from the count that the metrics in `gauges` call for. */
   notes: string[];
   /** The last ten decisions since this agent started, oldest first. */
   decisions: ScalingDecision[];

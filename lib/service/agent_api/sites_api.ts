@@ -6,7 +6,7 @@ export interface HttpSite {
   /** The hosts at which `path` belongs to this service. One may begin with "*.". */
   hosts: string[];
   path: string;
-  /** The path below which the typed methods answer. */
+  /** The URL path under which the service's RPC methods can be called over HTTP. */
   methods: string | null;
 }
 

@@ -24,7 +24,7 @@ export interface UpgradeStatus {
 export interface UpgradeRequest {
   sha256: string;
   allowsDowngrade: boolean;
-  /** Its size, so that a node without the space refuses before the transfer. */
+  /** The binary's size, so that a node without enough disk space can refuse before the transfer. */
   sizeBytes?: number;
 }
 

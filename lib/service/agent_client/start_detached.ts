@@ -18,9 +18,9 @@ const KILLED = "It was killed, perhaps by the kernel because memory is short";
 /** An agent that was started and may not answer yet. */
 export interface StartedAgent {
   readonly pid: number;
-  /** Whether it has ended already. */
+  /** Whether the agent's process has exited. */
   hasEnded(): boolean;
-  /** The end of what it has written since it was started. */
+  /** Returns the last part of the output that the agent has written since it was started. */
   output(): string;
 }
 
@@ -76,7 +76,10 @@ export async function waitForAgent(timeoutMs: number, started?: StartedAgent): P
   }
 }
 
-/** The end of a file from an offset on; everything when it has been rotated since. */
+/**
+ * Returns a file's text after `offset`, or from its start if the file has been rotated since. Only the last
+ * `COMPLAINT_BYTES_MAX` bytes are returned.
+ */
 function textFrom(path: string, offset: number): string {
   const fd = openSync(path, "r");
   try {

@@ -7,16 +7,18 @@ import { type FetchExport, hasRoutes } from "./fetch_export.ts";
 import { programSource } from "./program_source.ts";
 import type { Source } from "./request.ts";
 
-/** Carries the client's address to the server. Handlers do not see it. */
+/**
+ * The header that passes the client's address to the private `Bun.serve`. The user's request handlers do not see it.
+ */
 const ADDRESS_HEADER = "x-cell-client-address";
 const O_PATH = 0o10000000;
 
-/** A function of an export that answers a request. */
+/** A function in a module's default export that answers an HTTP request, such as `fetch`. */
 export type RequestHandler = NonNullable<FetchExport["fetch"]>;
 
 /** The callbacks that a private server needs from its `FetchSource`. */
 export interface PrivateServerOwner {
-  /** Calls a handler of the export. */
+  /** Calls a request handler from the module's default export. `address` is the client's address. */
   call(handler: RequestHandler, request: Request, address: string): unknown;
   /** The response to an error that a handler has thrown. */
   recover(error: unknown): Promise<Response>;

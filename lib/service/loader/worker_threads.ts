@@ -31,7 +31,8 @@ export function passModulesToThreads(preload: string, files: Iterable<string> | 
   runForksInRuntime();
   const targets: unknown[] = [globalThis];
   if (files === undefined || [...files].some((file) => MAY_START_THREADS.test(readFileSync(file, "latin1")))) {
-    // Do not import it, or user code would get a snapshot of the unpatched module.
+    // Get `node:worker_threads` without `import`. An import would fix its exports before `Worker` is patched, so user
+    // code would get the unpatched class.
     targets.push(process.getBuiltinModule("node:worker_threads"));
   }
   for (const target of targets as { Worker: WorkerClass }[]) {

@@ -22,7 +22,7 @@ export const FIRST_UPDATE_MS_MAX = 1 * SECOND;
 export const ENDPOINTS_MAX = 4_096;
 /** The error codes that mean that the agent is absent or does not answer. */
 const ABSENT: ReadonlySet<Code> = new Set(["UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED"]);
-/** Nodes in these states cannot be asked, and may be back in a moment. */
+/** The membership states of nodes that do not answer now, but may return soon. */
 const SILENT: ReadonlySet<string> = new Set(["suspect", "failed"]);
 
 /** The directory of this machine's instances. */
@@ -50,8 +50,8 @@ interface Answer {
 }
 
 /**
- * The instances of one service on this machine and, where its agent has a network, on all others. A machine without a
- * network pays for checking one lock, and only when nothing runs here.
+ * Finds one service's instances on this machine and, if the agent's network is on, on all other nodes. Without a
+ * network, the only extra cost is one check of a lock file when no instance runs locally.
  */
 export class ClusterDirectory implements Directory {
   #self: OwnNode | undefined;
@@ -168,7 +168,7 @@ export class ClusterDirectory implements Directory {
     return this.#endpoints(known, self);
   }
 
-  /** Instances of this machine with the ids that other nodes know them by. */
+  /** Adds to each local endpoint the `globalId` by which other nodes know its instance. */
   #named(here: readonly Endpoint[]): readonly Endpoint[] {
     const self = this.#self;
     return self === undefined ? here : here.map((endpoint) => ({ ...endpoint, globalId: `${self.id}/${endpoint.id}` }));

@@ -80,7 +80,7 @@ export class ProcessCredentials {
     try {
       if (!isRefusal(this.#lastError)) await answerWithin(this.#first.promise, CERTIFIED_MS_MAX);
     } catch {
-      // The error is remembered already.
+      // The error is already in `#lastError`, and `#absent` reports it below.
     }
     return this.#certificate ?? this.#absent();
   }
@@ -123,7 +123,8 @@ export class ProcessCredentials {
     const { chain, authority, expiresAt, revoked, roots = NO_ROOTS } = certification;
     const { createCredentials, createTrust } = this.identity;
     const issued = { chainPem: chain, notAfterMs: expiresAt.getTime() };
-    // This throws for a certificate that peers would reject, which reopens the stream.
+    // `createCredentials` throws for a certificate that peers would reject. The error makes this process reopen its
+    // stream of certificates from the agent.
     const credentials = createCredentials(key, issued, authority, Date.now());
     const before = this.#certificate;
     const isSame = before?.certification.authority === authority;

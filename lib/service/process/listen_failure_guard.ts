@@ -12,7 +12,7 @@ export const OPENING_MS = 30 * SECOND;
 
 /** Ends a process whose service fails to start. */
 export interface StartGuard {
-  /** Logs why, and ends the process. */
+  /** Logs the error as the reason for the failed start, and ends the process. */
   readonly fail: (error: unknown) => never;
   /** The service is up: from now on only failures to listen end the process, and after `OPENING_MS` nothing does. */
   onServing(): void;

@@ -17,7 +17,7 @@ export function setOwnService(name: string | undefined, instance: string | undef
   ownInstanceId = instance;
 }
 
-/** The worker of a service with `[cell.data]`. */
+/** The service, fencing token and data folder of a worker that writes replicated data (`[cell.data]`). */
 export interface DataOwner {
   readonly service: string;
   readonly fence: number;

@@ -12,7 +12,7 @@ const ENDED_DRAIN_MS = 1 * SECOND;
 /** How long the list of a program's non-loopback listeners is cached, since the kernel's socket table may be long. */
 const EXPOSURE_KEPT_MS = 10 * SECOND;
 
-/** A service with a program. */
+/** A running service whose worker also runs an external program. */
 export interface ServedProgram {
   /** The running service, which stops only after the program has. If the program fails, this process exits instead. */
   readonly service: RunningService;

@@ -4,7 +4,7 @@ import { outsideCalls } from "../../rpc/mod.ts";
 
 /** One call carries at most this many events. */
 export const BATCH_EVENTS_MAX = 1024;
-/** An event that would make a batch larger waits for the next one. */
+/** The maximum size of a batch of events. An event that would exceed it waits for the next batch. */
 const BATCH_BYTES_MAX = 4 * MIB;
 /** A process holds at most this many events that the agent has not been sent yet. */
 export const UNSENT_EVENTS_MAX = 65_536;

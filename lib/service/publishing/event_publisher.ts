@@ -107,7 +107,9 @@ export class EventPublisher {
     return await published;
   }
 
-  /** The types that the cluster knows of an event. */
+  /**
+   * Returns the types that the cluster's services declare for an event. The agent's answer is cached for `KNOWN_MS`.
+   */
   known(written: string): Promise<KnownEvent> {
     const name = stagedEvent(written, this.#stage);
     const now = performance.now();

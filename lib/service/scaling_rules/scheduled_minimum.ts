@@ -2,7 +2,7 @@ import { succeeds } from "../../base/mod.ts";
 
 /** A span of the week, such as `Mon-Fri 08:00-18:00`. */
 export interface Hours {
-  /** The days on which it begins; Monday is 0. */
+  /** The weekdays on which the time span begins; Monday is 0. */
   readonly days: ReadonlySet<number>;
   /** The start, in minutes since midnight. If `until` is not later, the span ends on the next day. */
   readonly from: number;

@@ -102,7 +102,7 @@ export class ServerUpgrade {
     return this.onMessage(message);
   }
 
-  /** The memory of the last `openMemory` is mapped. */
+  /** Reports that the shared memory that the last `openMemory` action requested has been mapped. */
   onMemoryReady(): readonly UpgradeAction[] {
     assert(this.state.name === "opening", "memory was asked for");
     this.state = { name: "accepted" };

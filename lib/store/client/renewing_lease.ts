@@ -5,8 +5,8 @@ import { isSilence, STORE_TIMEOUT_MS, type StoreClient } from "./store_client.ts
 const RENEWAL_SHARE = 0.2;
 const LOSS_SHARE = 0.6;
 /**
- * The fraction of the TTL that the owner has to stop after a loss. Four fifths of the TTL are guaranteed, counted from
- * the request.
+ * The fraction of the TTL within which the owner must stop after its lease counts as lost. With `LOSS_SHARE` it adds up
+ * to four fifths of the TTL, which is how long a lease is guaranteed to last after it was requested.
  */
 const GRACE_SHARE = 0.2;
 /** The maximum number of leases that `get` asks for while the store grants them too slowly. */

@@ -151,7 +151,7 @@ function isCopy(path: string): boolean {
     const hasData = names.some((name) => name !== LOCK_FILE && !name.startsWith(`.${ID_FILE}.`));
     return hasData && !names.includes(ID_FILE);
   } catch (error) {
-    // Another process has removed it.
+    // Another process has removed the folder.
     if (errorCode(error) === "ENOENT") return false;
     throw error;
   }

@@ -17,7 +17,8 @@ const trusted = new WeakSet<Peer>();
  */
 export async function isUntrustedCaller(service: string, peer: Peer): Promise<boolean> {
   if (trusted.has(peer)) return false;
-  // A sandboxed process whose mark matches no service has no valid service name.
+  // Treat a caller without a valid service name as untrusted. It may be a sandboxed process that could not be traced to
+  // any service.
   if (peer.kind === "anonymous" || !isServiceName(service)) return true;
   if (peer.kind === "process" ? isUntrustedHere(service, peer) : await askNode(service, peer.node)) return true;
   trusted.add(peer);

@@ -36,7 +36,8 @@ export class RevisionWriteBatch {
       isText,
       createRevision: old?.createRevision ?? this.revision,
       modRevision: this.revision,
-      // A second value in the same revision is not another version: nobody sees the first one.
+      // Increment the key's version only once per revision, because clients never see a value that is overwritten
+      // within the same revision.
       version: (old?.version ?? 0) + (isFirst ? 1 : 0),
       lease,
     });

@@ -4,7 +4,8 @@ import type { KeyValueStore } from "../kv/mod.ts";
 import { currentCall, DEFAULT_TIMEOUT_MS, openCall } from "../../rpc/mod.ts";
 
 /**
- * The maximum margin by which an answer precedes its call's deadline. Without it, the caller would get only a timeout.
+ * The maximum time before a call's deadline at which the member stops waiting and answers. Without this margin, the
+ * caller would get only a timeout instead of the member's error.
  */
 const MARGIN_MS_MAX = 0.2 * SECOND;
 const MARGIN_SHARE = 0.1;
@@ -30,7 +31,10 @@ export function assertMemberCalls(service: string): void {
   throw new CellError("PERMISSION_DENIED", `${caller} calls what only members of ${service} may call`);
 }
 
-/** Throws PERMISSION_DENIED unless the caller may do everything by the rules. Without rules everybody may. */
+/**
+ * Throws PERMISSION_DENIED unless the store's permission rules give the caller full access. If there are no rules,
+ * every caller has it.
+ */
 export function assertAdmin(service: string, store: Pick<KeyValueStore, "assertAdmin">): void {
   const caller = callerName();
   if (caller !== service) store.assertAdmin(caller);

@@ -116,7 +116,10 @@ export class StoreMember {
     return this.replica.store;
   }
 
-  /** The end of this member's log, or of that of a backup; undefined if it has no copy of the store. */
+  /**
+   * The index and term of the last entry in this member's Raft log, or in a restored backup if no log is open.
+   * Undefined if the member has no copy of the store.
+   */
   get logEnd(): Position | undefined {
     const { replica, backupEnd } = this.#lifecycle;
     if (replica === undefined) return backupEnd;

@@ -32,7 +32,10 @@ export class Replica {
   readonly #leases = new LeaseExpirer();
   readonly #reads: ReadBatcher;
   readonly #applied: AppliedStore;
-  /** The last log index at startup. No checkpoint is due before it is applied, since clients wait for the replay. */
+  /**
+   * The last log index at startup. No checkpoint is saved until that entry is applied, so that saving does not slow the
+   * log's replay, which clients wait for.
+   */
   readonly #firstSaveIndex: number;
   /** Reports finished writes to Raft in order, each after any snapshot that it completes has been loaded. */
   #reported: Promise<void> = Promise.resolve();
@@ -128,7 +131,7 @@ export class Replica {
     try {
       this.raft.propose([data]);
     } catch {
-      // Leadership is being handed over, or too much waits to be committed.
+      // Raft refuses a proposal while leadership is being transferred, or while too much of the log is uncommitted.
       return false;
     }
     this.wake();
@@ -257,7 +260,7 @@ export class Replica {
     return leases.map((lease) => this.#leases.keepAlive(lease, now) ?? 0);
   }
 
-  /** The leader ends the leases whose time is over. */
+  /** If this member is the leader, proposes a command that ends the expired leases. */
   #endLeases(now: number): void {
     const leases = this.#leases.follow(this.isLeader ? this.term : undefined, this.store, now);
     if (leases.length === 0) return;

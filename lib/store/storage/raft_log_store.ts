@@ -159,8 +159,9 @@ export class RaftLogStore {
   }
 
   /**
-   * Reads a piece of a checkpoint for another member; undefined if no checkpoint is suitable. The file is kept until
-   * the log after it is compacted, which makes it useless.
+   * Reads a piece of a checkpoint to send to another member; undefined if no checkpoint is suitable. The checkpoint's
+   * file is kept until the log entries that follow it are compacted, since the member could then no longer catch up
+   * from it.
    */
   async readPiece({ for: member, id, indexMin, offset }: SnapshotPieceRequest): Promise<SnapshotPiece | undefined> {
     const { base, checkpoint } = this.metadata;
@@ -287,7 +288,7 @@ export class RaftLogStore {
   }
 }
 
-/** Records after which some files may not be needed any more. */
+/** The kinds of log records that can make older log files or checkpoints obsolete. */
 const FREEING: ReadonlySet<LogRecord["kind"]> = new Set(["base", "checkpoint", "installed"]);
 
 function recordOf({ snapshot, offset, data, isLast }: SnapshotChunk): LogRecord {

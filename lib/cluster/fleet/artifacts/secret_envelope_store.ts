@@ -16,7 +16,10 @@ const WAITING_AGE_MS_MAX = 7 * DAY;
 const WAITING_SUFFIX = ".waiting";
 const FOLDER_MODE = 0o700;
 
-/** Settings that wait for the first release of a service. */
+/**
+ * Encrypted settings, such as secrets, that were set before a service's first deploy and are stored for its first
+ * release.
+ */
 export interface Waiting {
   readonly settings: string;
   /** The id of the release that has used these settings. */
@@ -31,7 +34,10 @@ export class EnvelopeStore {
   /** `folder` is made by the first write. */
   constructor(private readonly folder: string) {}
 
-  /** The bytes of a list or an envelope, unchecked. */
+  /**
+   * Returns the stored bytes of an envelope or an envelope list without verifying them; undefined if the file is
+   * missing.
+   */
   read(id: string): Uint8Array | undefined {
     if (!isHash(id)) return undefined;
     return tolerating(["ENOENT"], () => readFileSync(join(this.folder, id)));

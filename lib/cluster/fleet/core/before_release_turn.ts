@@ -1,6 +1,7 @@
 /**
  * Chooses the one node that runs a release's `before_release` hook for the cluster: the first node of the roll-out that
- * can. Nodes report the hook's progress in `Attempt.reason`, so the record format is unchanged.
+ * is able to. Nodes report the hook's progress in the existing field `Attempt.reason`, so their status records need no
+ * new format.
  */
 import { BEFORE_RELEASE_CONDITION } from "../../../base/mod.ts";
 import type { Attempt, Release } from "./record_types.ts";
@@ -42,14 +43,15 @@ export function beforeReleaseTurn(
     const { state, reason = "" } = attemptOn(node) ?? {};
     return reason === BEFORE_RELEASE_REASONS.due || (state === "failed" && reason.startsWith("before_release"));
   });
-  // A release that only changes secrets does not run the hook again, unless it replaces the trial of the same code.
+  // A release that only changes secrets does not run the `before_release` hook again, unless the release that it
+  // replaces has the same code and was still on trial.
   const isNew = release === trial && size.where.includes(BEFORE_RELEASE_CONDITION) &&
     (release.again === 0 || release.package !== releases[1]?.package);
   const isPending = local?.awaitingBeforeRelease?.includes(release.id) === true;
   if (!isNew && !isPending && runners.length === 0 && !isOwed(plan, release)) return undefined;
   if (!isPending && [local?.active, local?.candidate].includes(release.id)) return "done";
-  // The hook counts as done even if it succeeded on a node that is now gone. A settled but stopped service proves
-  // nothing: it rolls out without the hook, which runs before its first start.
+  // The hook counts as done even if it succeeded on a node that is now gone. A finished roll-out of a stopped service
+  // does not show success, because the hook is then postponed until the service starts.
   const showsSuccess = ({ node, status }: Report): boolean =>
     status.attempt?.release === release.id
       ? status.attempt.reason === BEFORE_RELEASE_REASONS.done

@@ -25,9 +25,9 @@ import type { ServiceChanges } from "./service_change_commands.ts";
 const SUBJECT_HASH_BYTES = 16;
 
 /**
- * Drafts the signed records for changing or merging secrets. They have no effect until published. Their code record
- * loses to any concurrent change (`yields` in `RecordStore.draft`), so a deploy elsewhere keeps its code and gets the
- * secret by a merge.
+ * Drafts the signed records that change or merge a service's secrets; they have no effect until published. If another
+ * node deploys concurrently, its release wins (`yields` in `RecordStore.draft`), and the secret is merged into that
+ * release afterwards.
  */
 export class SecretEdits {
   constructor(private readonly core: FleetCore, private readonly changes: ServiceChanges) {}
@@ -44,7 +44,9 @@ export class SecretEdits {
     return missedChanges(this.latest(service, release), listed, this.core.context);
   }
 
-  /** Reports whether this node is responsible for merging these changes. */
+  /**
+   * Reports whether this node is the one that must republish the service's release with the `missed` secret changes.
+   */
   isMerger(service: string, missed: readonly SecretChange[]): boolean {
     return mergerOf(this.changes.require(service), missed, this.core.context) === this.core.self.id;
   }
@@ -74,7 +76,10 @@ export class SecretEdits {
     );
   }
 
-  /** The records of a release that sets or removes secrets: its own, and one for each secret. `settings` are those of the release. */
+  /**
+   * Drafts the signed records that set or remove secrets: those of a new release with the encrypted `settings`, and one
+   * record for each secret.
+   */
   change(
     service: string,
     secrets: readonly { readonly name: string; readonly atMs: number; readonly isRemoved: boolean }[],
@@ -119,7 +124,8 @@ export class SecretEdits {
     const code = this.core.report(plan).service.isRollingOut
       ? this.changes.release(service, { ...current, settings }, observeMsOf(plan), current.number)
       : this.changes.rollback(service, current, settings);
-    // Carry the conflict record over, so that a deploy that lost is still reported.
+    // Point the record of a conflict between concurrent deploys at the new code record, so that the deploy that lost
+    // the conflict is still reported.
     const conflict: Conflict | undefined = records.table.get("code-conflict", service)?.body;
     const carried = conflict?.winner === plan.code.id ? [records.draft(service, { ...conflict, winner: code.id })] : [];
     return [...this.#drafts(service, code), ...carried];

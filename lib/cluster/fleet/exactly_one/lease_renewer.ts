@@ -70,7 +70,7 @@ export interface PermitSlot {
  * one clock that counts sleep.
  */
 export class LeaseRenewer {
-  /** Whether placement has chosen this node. */
+  /** Whether the cluster's placement has chosen this node to run the service. */
   isWanted = false;
   /** Why the last request has failed; undefined if it has not. */
   failure: string | undefined;
@@ -144,9 +144,10 @@ export class LeaseRenewer {
       this.#spent = undefined;
       this.slot.clear();
     } else if (request.kind === "renew" && this.#permit === undefined) {
-      // The permit was withdrawn while the renewal was under way.
+      // Ignore the reply, because the worker's permit was withdrawn while the renewal was in flight.
     } else if (isOwn) {
-      // A node renews all its leases at the same moments, so the store confirms them with the same rounds of heartbeats.
+      // Align the renewal times of all this node's leases, so that the Raft store can confirm them with the same round
+      // of heartbeats.
       this.#dueAtMs = atMs + alignedDelayMs(RENEW_MS, atMs);
       return this.#write({ lease: key.lease, fence: key.fence, untilMs: atMs + PERMIT_MS });
     } else if (this.#permit !== undefined) {

@@ -24,7 +24,7 @@ const REPEAT_MS_MAX = 5 * SECOND;
 /** A hello datagram received from another node. */
 export interface ReceivedHello {
   readonly record: NodeRecord;
-  /** Where its datagram came from. */
+  /** The source address of the hello datagram. */
   readonly from: SocketAddress;
   readonly wantsAnswer: boolean;
   /** Whether the hello was sent to the whole local network instead of only to this node. */
@@ -55,7 +55,10 @@ interface Pending {
 export class HelloHandler {
   /** The scheduled actions, by node id. */
   readonly #pending = new Map<string, Pending>();
-  /** When known nodes last said a hello that asks for no answer, by node id. */
+  /**
+   * The time of each known node's last hello datagram that requested no answer, by node id. It is used to detect
+   * repeated hellos.
+   */
   readonly #lastHelloMs = new Map<string, number>();
 
   /** `isKnown` reports whether the record, or a newer record of the same node, belongs to a live member. */

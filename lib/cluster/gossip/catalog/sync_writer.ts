@@ -65,7 +65,10 @@ export class SyncWriter {
     return true;
   }
 
-  /** Asks for records of an owner; false when that did not fit. */
+  /**
+   * Appends a request for the catalog records of node `owner` that have these key hashes. Returns false if it does not
+   * fit into the message.
+   */
   want(owner: NodeId, keyHashes: readonly number[]): boolean {
     if (!this.#head(SECTION.want, owner, keyHashes.length, KEY_HASH_BYTES)) return false;
     for (const keyHash of keyHashes) this.#writer.uint53(keyHash);

@@ -17,7 +17,7 @@ export const SENDER_BURST_MAX = 1000;
 export type SenderRefusal = "old_boot" | "replayed" | "flood";
 
 interface Sender {
-  /** The boot whose sequence numbers `window` tracks. */
+  /** The sender's boot time, which identifies the run of the sender whose sequence numbers `window` tracks. */
   bootMs: number;
   window: ReplayWindow;
   /** The highest boot time and clock time received from the sender. */
@@ -54,7 +54,10 @@ export class SenderTable {
     return this.#rates.of(id, nowMs).take(nowMs) ? undefined : "flood";
   }
 
-  /** Returns a sender's state, unless it was recorded while the local clock was far ahead. */
+  /**
+   * Returns a sender's replay state. Ignores a state whose times are too far in the future, since it was recorded
+   * before the local clock was set back.
+   */
   #known(id: string, nowMs: number): Sender | undefined {
     const known = this.#senders.get(id);
     if (known === undefined) return undefined;

@@ -37,7 +37,10 @@ export interface KeyUse {
 
 /** Decides when this node makes a new key for the cluster. */
 export class KeyRotationPolicy {
-  /** This node's random fraction, in [0, 1), of `OTHERS_WAIT_MS` or `OTHERS_HURRY_MS`. */
+  /**
+   * A random number in [0, 1) that sets how long this node delays a key rotation, as a fraction of `OTHERS_WAIT_MS` or
+   * `OTHERS_HURRY_MS`.
+   */
   readonly #delayShare: number;
 
   constructor(private readonly ring: KeyRing, random: () => number) {

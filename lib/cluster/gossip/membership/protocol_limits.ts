@@ -2,7 +2,10 @@ import { MINUTE } from "../../../base/mod.ts";
 
 /** The longest record of a member, in bytes: with its frame it fits into a packet of any path (1280 bytes of IPv6). */
 export const RECORD_BYTES_MAX = 1_024;
-/** The longest user broadcast, in bytes. It travels with pings, whose own part is short. */
+/**
+ * The maximum size of a user broadcast, in bytes. Broadcasts are attached to ping packets, in which the ping itself
+ * takes little space.
+ */
 export const BROADCAST_BYTES_MAX = 900;
 /** The longest address, in bytes of printable ASCII. */
 export const ADDRESS_BYTES_MAX = 64;

@@ -48,12 +48,12 @@ export class StreamClient {
     });
   }
 
-  /** Exchanges everything with a node that is probably off. A failure is not logged. */
+  /** Starts a full state exchange with a node that is probably down. A failure is not logged. */
   search(target: StreamTarget): void {
     this.#searches.run(target).then(this.onExchanged, () => {});
   }
 
-  /** Tries to reach a node; tells `onProbed`, unless this was stopped meanwhile. */
+  /** Tries to reach a node over a stream, and passes the result to `onProbed` unless `stop` was called meanwhile. */
   probe(target: StreamTarget, timeoutMs: number, onProbed: (isReached: boolean) => void): void {
     const signal = AbortSignal.any([this.#stopped.signal, AbortSignal.timeout(timeoutMs)]);
     const tell = (isReached: boolean) => {

@@ -28,7 +28,8 @@ export function callGraph({ services, calls }: Overview, selected: string | unde
   const all = calls.filter(({ from, to }) => from !== to);
   const touches = ({ from, to }: CallRow) => from === selected || to === selected;
   const weight = (call: CallRow) => 2 * Number(touches(call)) + Number(call.level === "bad" || call.level === "warn");
-  // Ignore the rates when choosing, so that the layout stays stable.
+  // Choose the arrows to draw without regard to their call rates, so that the layout stays stable while the rates
+  // change.
   const chosen = new Set(all.toSorted((a, b) => weight(b) - weight(a)).slice(0, ARROWS_MAX));
   const arrows = all.filter((call) => chosen.has(call));
   if (arrows.length === 0) {

@@ -6,13 +6,13 @@ const INDENTS_MAX = 8;
 /** The narrowest bar, in percent. */
 const WIDTH_MIN = 0.6;
 
-/** The service and the name of a step, and its error. */
+/** Renders the label of a trace's step: its service, its name and, if it failed, its error code. */
 export function stepName({ kind, service, name, code }: Pick<TraceRow, "kind" | "service" | "name" | "code">): Shape {
   const what = kind === "publish" ? `publishes ${name}` : kind === "event" ? `${name} (event)` : name;
   return h("span", { class: "step-name" }, h("b", {}, service), ` ${what}`, code !== "OK" && [" ", h("em", {}, code)]);
 }
 
-/** The steps of a trace on one axis of time. */
+/** Draws the steps of a trace as bars on a shared time axis. */
 export function waterfall({ rows, isCut }: Trace): Child {
   const endMs = (interval: Interval | null): number => interval === null ? 0 : interval.offsetMs + interval.durationMs;
   const wholeMs = Math.max(0.001, ...rows.flatMap((row) => [endMs(row), endMs(row.work)]));

@@ -44,7 +44,7 @@ export interface Claim {
 export type ClaimState =
   /** This process's lock and a socket are in place. */
   | "held"
-  /** No lock, or no socket: somebody has emptied `run/`. */
+  /** The lock file or the socket is missing, because `run/` was emptied. */
   | "removed"
   /** A sandboxed worker's own folder was removed with `run/`, and the worker cannot see a new one. */
   | "cut off"
@@ -74,7 +74,10 @@ export class HeldClaim implements Claim {
   readonly #home = homeIdentity();
   #lockFd: number;
   #isHeld = true;
-  /** Removes the marker that identifies this process as part of the instance while the lock file names its parent. */
+  /**
+   * Removes this process's instance marker (`markProcess`). A process that inherited the lock needs a marker, because
+   * the lock file has its parent's pid.
+   */
   readonly #unmark: () => void;
 
   constructor(

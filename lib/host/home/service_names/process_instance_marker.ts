@@ -42,7 +42,8 @@ function tryLock(path: string): number | undefined {
     const fd = openLocked(path, "create");
     return typeof fd === "number" ? fd : undefined;
   } catch {
-    // A full disk or a missing home must not keep the process from stopping.
+    // Continue without a marker. A draining process creates one, and a full disk or a missing home directory must not
+    // keep it from stopping.
     return undefined;
   }
 }

@@ -28,7 +28,10 @@ export function ownSocket(folder: string): string {
   return join(folder, "socket");
 }
 
-/** The lock of a sandboxed worker. The agent makes the file together with the own folder. */
+/**
+ * Returns the path of a sandboxed worker's lock file. The agent creates that file together with `folder`, the worker's
+ * private folder.
+ */
 export function ownLock(folder: string): string {
   return `${folder}.lock`;
 }
@@ -57,8 +60,8 @@ export async function publishName(
 ): Promise<void> {
   const fd = openSync(ownLock(folder), "r+");
   try {
-    // Keep the `stages` flag of the worker's existing record, because an agent of an earlier version may have started
-    // the worker.
+    // Keep the `stages` flag that the worker's lock file already has. The flag says that the worker supports `--stage`,
+    // which a worker started by an older agent may not.
     const before = readRecord(fd);
     signLock(fd, {
       pid,
@@ -70,7 +73,8 @@ export async function publishName(
   } finally {
     closeSync(fd);
   }
-  // The agent holds the name until the worker's lock has replaced its own, so the name is never free in between.
+  // The agent takes the instance's lock itself until the worker's lock file has replaced the agent's, so that no other
+  // process can claim the name in between.
   const claim = await claimInstance(service, number, origin, pid);
   try {
     linkOver(ownLock(folder), pathsOf(claim.instance).lock, (found) => found.isFile());

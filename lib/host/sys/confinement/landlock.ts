@@ -3,7 +3,10 @@ import { CellError, errorCode } from "../../../base/mod.ts";
 import { systemError } from "../ffi/errno.ts";
 import { systemCall } from "../ffi/system_call.ts";
 
-/** Access to a file, or to a folder with everything below it. Each includes those before it; "list" shows names only. */
+/**
+ * A level of access to a file, or to a folder with everything below it. "write" includes "read", and "read" includes
+ * "list", which shows only names.
+ */
 export type LandlockAccess = "list" | "read" | "write";
 
 /** Everything that a restricted thread may still do with files and TCP. */

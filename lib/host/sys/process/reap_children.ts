@@ -38,7 +38,10 @@ export function reapChildren(): number {
   return count;
 }
 
-/** WIFEXITED and WEXITSTATUS, WTERMSIG: the same bits on every platform (wait(2)). */
+/**
+ * Decodes a wait(2) status like the macros WIFEXITED, WEXITSTATUS and WTERMSIG, which use the same bits on every
+ * platform.
+ */
 function decode(status: number): ChildStatus {
   const signal = status & 0x7f;
   if (signal === 0) return { code: (status >> 8) & 0xff, signal: null };

@@ -40,7 +40,7 @@ export function hasField({ isOptional, shape }: Slot): boolean {
  */
 export class GoNames {
   readonly client: string;
-  /** The prefix of the names in `SUPPORT`. */
+  /** The prefix of the names of the generated helper types and constructors (`SUPPORT`). */
   readonly prefix: string;
   readonly isClient: boolean;
   readonly #warn: (message: string) => void;
@@ -103,7 +103,7 @@ export class GoNames {
     return this.#internal(role + this.of(what));
   }
 
-  /** Returns the name of the table that reads and writes a literal. */
+  /** Returns the name of the generated table with which the Go runtime encodes and decodes a literal type. */
   constant({ id }: ConstantShape): string {
     return this.#internal(`constantNo${id}`);
   }

@@ -18,7 +18,10 @@ export const SPILL_MS = 10 * SECOND;
 export const RETRIAL = { afterMs: 10 * SECOND, afterRounds: 20 };
 /** A caller sends at most one ping per this many calls, except to instances that have stopped answering. */
 export const PICKS_PER_PING = 8;
-/** A busy instance is asked for its weight again after this time. */
+/**
+ * How long the balancer relies on an instance's reported weight. After that it may ping the instance to refresh the
+ * weight, even if the instance is getting calls.
+ */
 export const WEIGHT_KEPT_MS = 15 * SECOND;
 /**
  * The default round-trip time for each `Distance` (machine, zone, region, elsewhere), used until there is an estimate

@@ -57,7 +57,10 @@ export class EndpointSet {
   policy: RoutingPolicy = DEFAULTS;
   /** Whether the policy delays calls or fails them on purpose. */
   injectsFaults = false;
-  /** Whether the policy has nothing to add to a call: no key, no priority, no fault. */
+  /**
+   * Whether the routing policy sets no routing key or priority and injects no faults, so that calls can be sent
+   * unchanged.
+   */
   isPlain = true;
   readonly owners = new KeyOwners();
   /** All open connections, including retired ones that are finishing their calls. */
@@ -78,7 +81,7 @@ export class EndpointSet {
     return this.kept?.canary !== undefined;
   }
 
-  /** Whether calls are placed by their keys. */
+  /** Whether the balancing strategy chooses each call's instance by the call's routing key. */
   get isKeyed(): boolean {
     return this.options.traffic.balancer.kind.scope === "owners";
   }
@@ -103,7 +106,8 @@ export class EndpointSet {
   /** Adds a connection, replacing any older one to the same instance. */
   add(connection: PooledConnection): void {
     const others = this.usable.filter(({ id }) => id !== connection.id);
-    // Allow a subset for each of the four distances, and as many again for ejected instances.
+    // Allow `#subset` connections for each of the four distances (machine, zone, region, elsewhere), and as many again
+    // for instances that the balancer has ejected.
     const connectionsMax = this.isKeyed ? SUBSET_MAX : 8 * this.#subset;
     if (others.length >= connectionsMax) others.sort((a, b) => b.lastPick - a.lastPick).length = connectionsMax - 1;
     this.usable = [...others, connection];
@@ -121,7 +125,10 @@ export class EndpointSet {
     this.sort();
   }
 
-  /** Closes and retires the connections that the last period did not need, and returns the instances to connect to. */
+  /**
+   * Reviews the connections periodically: closes the retired connections that are idle, and retires those that are no
+   * longer needed. Returns the instances to connect to.
+   */
   endPeriod(): Endpoint[] {
     const nowMs = this.options.traffic.clock.now();
     for (const connection of this.open) {
@@ -251,7 +258,10 @@ function mostAdvised(connections: readonly PooledConnection[]): RoutingOptions |
   return groups.reduce((most, group) => group.length >= most.length ? group : most)[0]!.advice.options;
 }
 
-/** The connections whose instances are listed; all, if none is. */
+/**
+ * Returns the connections whose instances are in the service's current listing, or all connections if there are no such
+ * connections.
+ */
 export function listedFirst(connections: readonly PooledConnection[]): readonly PooledConnection[] {
   const listed = connections.filter(({ isListed }) => isListed);
   return listed.length > 0 ? listed : connections;

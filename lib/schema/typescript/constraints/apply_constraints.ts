@@ -29,7 +29,7 @@ const FITS: { [Tag in ConstraintTag]: { kinds: Type["kind"][]; text: string } } 
 interface Constraint {
   tag: ConstraintTag;
   text: string;
-  /** Whether it is enforced without being part of the fingerprint. */
+  /** Whether the constraint is enforced without being part of the schema's fingerprint. */
   isFurther: boolean;
 }
 

@@ -35,7 +35,7 @@ export function sharedConstraints([first = [], ...others]: readonly (readonly Co
   });
 }
 
-/** Whether a type demands what a constraint demands, or more. */
+/** Whether a type already has this constraint, or a stricter bound with the same tag. */
 export function isEnforced(type: Type, constraint: Constraint): boolean {
   return constraintsOf(type).some((own) =>
     isSame(own, constraint) || (own[0] === constraint[0] && isBound(own[0]) && isStricter(own, constraint))

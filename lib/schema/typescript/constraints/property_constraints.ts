@@ -3,11 +3,9 @@ import type { ReadContext } from "../read_context.ts";
 import { type Doc, docOf } from "./jsdoc.ts";
 
 /**
- * Returns the comments whose constraints apply to a property. A property of an intersection gets those of every object
- * that declares it. A property derived from a union, as by `Omit<A | B, "id">`, gets only the constraints that all
- * members share.
- *
- * In the second reading it returns none, because the marks carry them
+ * Returns the JSDoc comments whose constraints apply to a property. A property of an intersection gets those of every
+ * object that declares it; one derived from a union, as by `Omit<A | B, "id">`, gets only the constraints that all
+ * members share. Returns none in the schema reader's second pass, where marker properties carry the constraints
  * (`../constraint_recovery/mark_constrained_types.ts`). `first` is the declaration that describes the property, and
  * `doc` is its comment.
  */
@@ -32,7 +30,7 @@ export function docsOfConstraints(
   return docs.filter((one) => one !== undefined);
 }
 
-/** The first of several comments, with the tags that all of them have. */
+/** Returns the first of several JSDoc comments, keeping only the tags that all the comments share. */
 function sharedDoc([first, ...others]: readonly Doc[]): Doc {
   const isShared = ({ name, text }: Doc["tags"][number]): boolean =>
     others.every(({ tags }) => tags.some((tag) => tag.name === name && tag.text === text));

@@ -4,7 +4,7 @@ import type ts from "typescript";
 export interface LibraryChunk {
   /** The global name. A variable or function is named `typeof x`, to distinguish it from the type `x`. */
   name: string;
-  /** The whole text, or with `members` everything up to and including the opening brace. */
+  /** The declaration's source text. If `members` is set, it ends with the interface's opening brace. */
   text: string;
   /** The names of other chunks that this one needs. */
   references: string[];
@@ -24,7 +24,10 @@ export interface LibraryMember {
  */
 const KEPT_METHODS = 2;
 
-/** Methods that the language itself uses or that tell similar types apart. */
+/**
+ * Methods that are never pruned from the standard library's declarations, because TypeScript itself uses them or needs
+ * them to distinguish similar types.
+ */
 const ALWAYS_KEPT: { [interfaceName: string]: string[] | undefined } = {
   Array: ["push", "concat"],
   ReadonlyArray: ["concat", "indexOf"],
@@ -35,8 +38,8 @@ const ALWAYS_KEPT: { [interfaceName: string]: string[] | undefined } = {
 const PRUNED_GENERICS = /^(Array|ReadonlyArray|IteratorObject|AsyncIteratorObject|\w+\d+(Clamped)?Array)$/;
 
 /**
- * Splits declaration files of the standard library into chunks by name. Interfaces are split further into members, save
- * generic ones: the checker finds the variance of a type parameter by comparing members.
+ * Splits the standard library's declaration files into chunks by name, and interfaces further into members. Most
+ * generic interfaces stay whole, because the type checker infers a type parameter's variance from the members.
  */
 export function libraryChunks(compiler: typeof ts, texts: string[]): LibraryChunk[] {
   const kept = new Map<string, Set<string>>();

@@ -128,7 +128,10 @@ interface Place<T extends Keyed> {
  * each node that they change once.
  */
 export class OrderedMap<T extends Keyed> extends OrderedItems<T> {
-  /** Nodes with this mark belong to this map alone, and are changed in place. */
+  /**
+   * The token that marks the tree nodes that this map shares with no snapshot. The map changes those nodes in place
+   * instead of copying them.
+   */
   #owner: Owner = {};
   /** The leaf and path of the last `get`, cached because the same key is usually set next. */
   #leaf: Leaf<T> | undefined;

@@ -3,9 +3,12 @@ import { NOISE_MS } from "../latency_estimate.ts";
 import { Sticky } from "./sticky.ts";
 import type { Strategy, StrategyKind } from "./strategy.ts";
 
-/** An instance is hot above this quantile of the known loads. */
+/** An instance counts as heavily loaded ("hot") if its load is above this quantile of the instances' known loads. */
 export const HOT_QUANTILE = 0.84;
-/** A hot instance counts as this many times slower. With Infinity, an idle instance would win however slow it is. */
+/**
+ * The factor by which an instance with a load above `HOT_QUANTILE` counts as slower. With Infinity, an idle instance
+ * would be preferred however slow it is.
+ */
 export const HOT_SLOWNESS = 2;
 /** The maximum number of instances that a pick compares. */
 export const SHORTLIST_MAX = 16;
