@@ -267,7 +267,7 @@ test.concurrent.each(["its process", "its node"])(
     await caller.until(() => caller.stdout.includes("again: node-3"), "the call to be answered elsewhere", 90_000);
     expect(caller.stdout).toContain("once: the connection to holding was lost: no sign of life from holding for ");
     // The agent lives and says that the instance is gone: nobody waits until the connection alone would tell.
-    if (what === "its process") expect(caller.stdout).toContain("for 3000 ms\n");
+    if (what === "its process") expect(caller.stdout).toContain("for 3000 ms (node node-2)\n");
     expect(await caller.exited()).toBe(0);
   },
 );
