@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
+import type { Whereabouts } from "../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 
 const HELLO = `
@@ -145,6 +146,10 @@ test.concurrent("what only a node has that does not answer is not said to be now
   await using cluster = await TestCluster.start(2);
   const [one, two] = cluster.nodes as [ClusterNode, ClusterNode];
   await one.deploy("hello", HELLO, named(one));
+  await until(
+    async () => (await two.ask<Whereabouts>("whereabouts", "hello")).deployedOn.includes("node-1"),
+    "node-2 to know where hello is deployed",
+  );
   await one.kill();
   await cluster.untilSeen(two, "node-1", "failed");
   // A call that waited for the node would end at its deadline, with another error.

@@ -1,12 +1,14 @@
 import { expect, test } from "bun:test";
 import { rmSync } from "node:fs";
 import { TestCluster } from "../harness/mod.ts";
+import { untilNodeSpecsKnown } from "./fleet/hello_fixture.ts";
 
 const TALKER = "export function say(text: string): void { console.log(text); }\nconsole.log('begins');";
 
 test("cell logs merges the nodes, and follows services and nodes that come or return", async () => {
   await using cluster = await TestCluster.start({ ann: {}, bob: {} });
   const [ann, bob] = [cluster.node("ann"), cluster.node("bob")];
+  await untilNodeSpecsKnown(cluster.nodes);
   await ann.deploy("kept", TALKER, ["--keep", "2"]);
   const lines = (await ann.ok(["logs", "kept", "--json"])).stdout.trim().split("\n").map((line) => JSON.parse(line));
   expect(new Set(lines.filter(({ text }) => text === "begins").map(({ node }) => node))).toEqual(

@@ -170,6 +170,8 @@ test.concurrent("a lost recovery key, a dead holder and a dead founder are shut 
   await vps.kill();
   await type(pi, remedy("a promoted node was lost or stolen"));
   await untilHolders("board,pi,recovery");
+  // The removal spreads by gossip, so it may arrive after the new list of authorities.
+  await cluster.untilSeen(board, "vps", "gone");
   await pi.kill();
   await type(board, remedy("the founder was lost or stolen"), { "key.txt": join(pi.folder, "key.txt") });
   await untilHolders("board,recovery");

@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import type { ScalingReport } from "../../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
+import { untilNodeSpecsKnown } from "./hello_fixture.ts";
 
 let cluster: TestCluster;
 let ann: ClusterNode;
@@ -10,6 +11,7 @@ let bob: ClusterNode;
 beforeAll(async () => {
   cluster = await TestCluster.start({ ann: {}, bob: {}, cid: {} });
   [ann, bob] = [cluster.node("ann"), cluster.node("bob")];
+  await untilNodeSpecsKnown(cluster.nodes);
 });
 afterAll(async () => {
   await cluster[Symbol.asyncDispose]();
