@@ -216,12 +216,18 @@ test.concurrent("tab completion knows the commands below kv, their options and t
   const offered = async (...words: string[]) =>
     (await machine.cell(["__complete", "words", ...words])).stdout.trimEnd().split("\n").slice(1)
       .map((line) => line.split("\t")[0]!);
+  // Completion offers nothing if the store is slow to answer, and it reads keys from a member that may lag.
+  const untilOffered = (count: number, ...words: string[]): Promise<string[]> =>
+    until(async () => {
+      const candidates = await offered(...words);
+      return candidates.length >= count ? candidates : undefined;
+    }, `${count} candidates for ${words.join(" ")}`);
   expect(await offered("kv", "")).toEqual(["put", "get", "del", "ls", "watch", "txn"]);
-  expect(await offered("kv", "get", "tab/")).toEqual(["tab/one", "tab/two"]);
+  expect(await untilOffered(2, "kv", "get", "tab/")).toEqual(["tab/one", "tab/two"]);
   expect(await offered("kv", "get", "x", "--consistency", "")).toEqual(["linearizable", "stale"]);
   expect(await offered("kv", "put", "--if")).toEqual(["--if-absent", "--if-revision"]);
   expect(await offered("consensus", "")).toEqual(["status", "members", "transfer", "remove", "recover", "snapshot"]);
-  expect(await offered("consensus", "remove", "")).toHaveLength(3);
+  expect(await untilOffered(3, "consensus", "remove", "")).toHaveLength(3);
 });
 
 test("a watch and many counting clients go on when the leader is killed: nothing is lost, doubled or left out", async () => {

@@ -64,8 +64,11 @@ test("a member whose disk was emptied joins as a new one, and the old one is rem
   process.kill(pid!, "SIGSTOP");
   rmSync(join(machine.home, "data/consensus", `member-${number}`), { recursive: true });
   process.kill(pid!, "SIGKILL");
-  const after = await machine.untilVoters(3);
-  expect(after.map(({ member }) => member)).not.toContain(lost!.member);
+  // The leader lists the killed member as reachable until it notices the closed connection.
+  await until(
+    async () => (await machine.untilVoters(3)).every(({ member }) => member !== lost!.member),
+    "a new member to replace the old one",
+  );
   expect(await client.call("read", [{ key: "a" }])).toMatchObject({ value: "kept" });
 });
 

@@ -85,7 +85,8 @@ test("a cluster is not healthy while its store has no majority, and each of its 
   const line = "consensus: no majority: 1 of 2 members answers";
   const { stdout, stderr } = await untilHealth(1);
   expect([stdout, stderr]).toEqual([expect.stringContaining(`node node-1: ${line}`), ""]);
-  expect((await one.ok(["health"])).stderr).toContain(`warn: ${line}`);
+  // The agent omits the warning if the store is slow to answer.
+  await until(async () => (await one.ok(["health"])).stderr.includes(`warn: ${line}`), "health to warn of the store");
   await two.up();
   await untilHealth(0);
 });
