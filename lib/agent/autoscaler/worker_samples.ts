@@ -1,5 +1,5 @@
 import type { InstanceLoad, LoadSample, Sampling } from "../../service/agent_api/mod.ts";
-import type { Sample } from "./core/mod.ts";
+import { type Sample, WARM_UP_MS } from "./core/mod.ts";
 
 interface Worker {
   /** The sampling settings that the worker received at its last registration. */
@@ -62,9 +62,9 @@ export class WorkerSamples {
   standIn(pid: number, load: InstanceLoad, spanMs: number): Sample | undefined {
     const worker = this.#workers.get(pid);
     if (worker === undefined || worker.isSampling) return undefined;
-    // Skip the first heartbeat of a worker that was asked for samples. It sends that heartbeat as soon as it has
-    // registered, and its first sample only a second later.
-    if (worker.sampling !== undefined && worker.beats++ === 0) return undefined;
+    // Wait for the first sample of a worker that was asked for samples. A heartbeat lacks the custom metric, which
+    // would then count as unknown.
+    if (worker.sampling !== undefined && worker.beats++ * spanMs < WARM_UP_MS) return undefined;
     const { cpuShare: cpu, inFlight, callsPerSecond: rps, memoryBytes: memory } = load;
     const sample = this.take(pid, { spanMs, cpu, inFlight, rps, memory, custom: null, latencies: [] });
     worker.isSampling = false;

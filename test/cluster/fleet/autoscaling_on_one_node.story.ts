@@ -44,6 +44,7 @@ test.concurrent("a custom metric grows a service; a count fixes the number and -
   await machine.ok(deployment("jobs", `${BACKLOG}\nmax_replicas = 3`, queue("jobs", "100")));
   const instances = await machine.untilUp("jobs", 3);
   expect(instances.map(({ load }) => load?.calls ?? 0)).toEqual([0, 0, 0]);
+  await untilReport("jobs", ({ shares, gauges }) => shares[0]?.serving === 3 && gauges[0]!.text.endsWith("of 10"));
   const { stdout } = await machine.ok(["scale", "jobs", "--why"]);
   expect(stdout).toStartWith("jobs: wanted 3, by its load: 1 to 3");
   expect(stdout).toMatch(/backlog [\d.]+ of 10[^]*\ntest +3 [^]*AGO +FROM +TO +REASON\n.* 1 +[23] +backlog/);

@@ -46,6 +46,6 @@ export { NearController } from "./near_controller.ts";
 export { type Distances, NearPlanner } from "./near_planner.ts";
 export { type NearCause, type NearRecord, type ShortId, shortId } from "./near_record.ts";
 export { burstOf } from "./replica_controller.ts";
-export { TICK_MS } from "./timing_constants.ts";
+export { TICK_MS, WARM_UP_MS } from "./timing_constants.ts";
 export { COOLDOWN_MS_DEFAULT, MAX_DEFAULT, type Policy } from "./scaling_policy.ts";
 export type { Member } from "./node_shares.ts";
