@@ -77,7 +77,8 @@ test.if(process.platform === "linux")(
     await using world = await QuicWorld.create();
     const listener = await world.listen();
     const client = new EchoClient(await world.dial(listener.port));
-    using flood = new Flood(listener.port);
+    const [firstPacket] = await captureInitials(world, 1);
+    using flood = new Flood(listener.port, firstPacket);
     await until(() => listener.unauthenticated > 0);
     for (let callId = 1; callId <= 10; callId++) await client.ask(callId);
     expect(flood.isOver).toBe(false);

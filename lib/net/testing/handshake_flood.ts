@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { initialPacketsLike } from "./initial_packets.ts";
 
 /** A flood that nobody stops ends after this time: what it has held up goes on then, and notices that it is over. */
 const FLOOD_MS_MAX = 30_000;
@@ -14,8 +15,10 @@ export class Flood implements Disposable {
   isOver = false;
   private readonly child: Bun.Subprocess;
 
-  constructor(port: number) {
-    this.child = Bun.spawn([process.execPath, import.meta.path, String(port)], { stdin: "ignore", stderr: "inherit" });
+  /** With the `firstPacket` of a real client, the packets are valid. Otherwise only their header is. */
+  constructor(port: number, firstPacket?: Uint8Array) {
+    const args = [String(port), firstPacket?.toHex() ?? ""];
+    this.child = Bun.spawn([process.execPath, import.meta.path, ...args], { stdin: "ignore", stderr: "inherit" });
     void this.child.exited.then(() => this.isOver = true);
   }
 
@@ -24,19 +27,22 @@ export class Flood implements Disposable {
   }
 }
 
-async function flood(port: number): Promise<void> {
+async function flood(port: number, nextPacket: () => Buffer): Promise<void> {
   const socket = await Bun.udpSocket({ hostname: "127.0.0.1" });
-  const datagrams = Array.from({ length: BATCH }, () => randomBytes(INITIAL_BYTES));
-  const batch = datagrams.flatMap((datagram) => [datagram, port, "127.0.0.1"] as const);
   const endMs = performance.now() + FLOOD_MS_MAX;
   while (performance.now() < endMs) {
-    for (const datagram of datagrams) {
-      randomBytes(INITIAL.length + 8).copy(datagram);
-      datagram.set(INITIAL);
-    }
-    socket.sendMany(batch as unknown as Parameters<typeof socket.sendMany>[0]);
+    socket.sendMany(Array.from({ length: BATCH }, () => [nextPacket(), port, "127.0.0.1"]).flat());
   }
   socket.close();
 }
 
-if (import.meta.main) await flood(Number(process.argv[2]));
+function undecryptablePacket(): Buffer {
+  const packet = randomBytes(INITIAL_BYTES);
+  packet.set(INITIAL);
+  return packet;
+}
+
+if (import.meta.main) {
+  const [port, firstPacket] = process.argv.slice(2);
+  await flood(Number(port), firstPacket ? initialPacketsLike(Uint8Array.fromHex(firstPacket)) : undecryptablePacket);
+}
