@@ -149,7 +149,12 @@ test("a release that does not get ready says why, and a failing check takes an i
   const sick = join(one.home, "data/web/sick");
   writeFileSync(sick, "");
   await until(async () => (await processOf(one, "web")).state === "degraded", "the failing check");
-  expect(await one.cell(["health"])).toMatchObject({ exit: 1, stdout: expect.stringContaining("GET / answered 500") });
+  // A late heartbeat also shows as "degraded", and `cell health` waits only a second for the instance's report.
+  const health = await until(async () => {
+    const finished = await one.cell(["health"]);
+    return finished.stdout.includes("GET / answered 500") ? finished : undefined;
+  }, "cell health to name the failing check");
+  expect(health.exit).toBe(1);
   rmSync(sick);
   await until(async () => (await processOf(one, "web")).state === "up", "the passing check");
   expect(await processOf(one, "web")).toMatchObject({ release: 1, calls: 0 });

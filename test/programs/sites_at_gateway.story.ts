@@ -68,6 +68,11 @@ beforeAll(async () => {
     machine.write("shop/cell.toml", SHOP_CONFIG);
     const started = await TestGateway.start(machine, args);
     await machine.ok(["deploy", "shop"]);
+    // The gateway polls for sites, and a request waits only briefly for a busy agent's list.
+    await until(
+      async () => (await started.fetch("/", { headers: { host: "shop.example.com" } })).ok,
+      "the gateway to know the site",
+    );
     return started;
   };
   [gateway, guardedGateway] = await Promise.all([
