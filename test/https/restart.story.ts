@@ -1,9 +1,11 @@
 /** The public ports stay open while the gateway is replaced, and close when it is no longer wanted. */
 import { expect, test } from "bun:test";
+import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { copyFileSync, renameSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
+import { succeeds } from "../../lib/base/mod.ts";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
 import { textIfReadable } from "../../lib/host/sys/mod.ts";
 import { NodeMachine } from "../agent/harness/mod.ts";
@@ -83,10 +85,15 @@ class PublicNode extends NodeMachine {
   }
 }
 
+/** Ports below the ephemeral range, so that the kernel gives them to no other test while the gateway has them closed. */
 function freePorts(): { own: number; http: number; https: number } {
-  const listen = () => Bun.listen({ hostname: "127.0.0.1", port: 0, socket: { data: () => {} } });
-  using own = listen(), http = listen(), https = listen();
-  return { own: own.port, http: http.port, https: https.port };
+  const isFree = (port: number): boolean =>
+    succeeds(() => Bun.listen({ hostname: "127.0.0.1", port, exclusive: true, socket: { data() {} } }).stop(true));
+  for (let own = randomInt(20_000, 30_000); own < 32_000; own++) {
+    const ports = { own, http: own + 1, https: own + 2 };
+    if (Object.values(ports).every(isFree)) return ports;
+  }
+  throw new Error("found no three free ports below the ephemeral range");
 }
 
 const isNotLinux = process.platform !== "linux";
