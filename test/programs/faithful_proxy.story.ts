@@ -6,7 +6,7 @@ import { KIB } from "../../lib/base/mod.ts";
 import { propertySeeds } from "../../lib/base/testing/mod.ts";
 import { RawHttp } from "../gateway/raw_http.ts";
 import { TestGateway } from "../gateway/test_gateway.ts";
-import { TestCluster } from "../harness/mod.ts";
+import { TestCluster, until } from "../harness/mod.ts";
 import { exchange, type RawRequest, type RawResponse } from "./raw_exchange.ts";
 
 const HOST = "shop.example.com";
@@ -25,7 +25,10 @@ beforeAll(async () => {
   node.write("mirror/cell.toml", `[cell]\ncommand = ["node", "app.mjs"]\n[cell.http]\nhosts = ["${HOST}"]`);
   const [gateway] = await Promise.all([TestGateway.start(node), node.ok(["deploy", "mirror"])]);
   proxyPort = gateway.portOf("http");
-  directPort = Number((await gateway.fetch("/", { headers: { host: HOST } })).headers.get("x-port"));
+  directPort = await until(
+    async () => Number((await gateway.fetch("/", { headers: { host: HOST } })).headers.get("x-port")),
+    "the gateway to know the site",
+  );
 });
 
 afterAll(() => machines[Symbol.asyncDispose]());
