@@ -141,17 +141,17 @@ export class ClusterPoller {
       const seen = this.#wake.count;
       const nowMs = performance.now();
       const isWatched = this.#watchers > 0;
-      const detail = isWatched ? "full" : "counts";
       // Allow half a tick of tolerance, because timers fire a little early or late.
       const isDue = (atMs: number, everyMs: number) =>
         nowMs - atMs > (isWatched ? WATCHED_MS : everyMs) - WATCHED_MS / 2;
       if (isDue(hereAtMs, HERE_MS)) {
         hereAtMs = nowMs;
         this.#here.onAsked(nowMs);
+        const detail = isWatched ? "full" : "counts";
         this.pollHere(detail).catch((error: unknown) => this.#here.onError(toCellError(error)));
       }
       for (const other of this.#reachable()) {
-        if (!other.isAsked && isDue(other.askedAtMs, THERE_MS)) void this.#pollThere(other, detail, nowMs);
+        if (!other.isAsked && isDue(other.askedAtMs, THERE_MS)) void this.#pollThere(other, nowMs);
       }
       await this.#wake.after(seen, this.stopping, isWatched ? WATCHED_MS : HERE_MS);
     }
@@ -178,12 +178,13 @@ export class ClusterPoller {
     });
   }
 
-  async #pollThere(other: Other, detail: ReportDetail, nowMs: number): Promise<void> {
+  /** Always asks for a full report, because a dashboard's first frame does not wait for other nodes. */
+  async #pollThere(other: Other, nowMs: number): Promise<void> {
     other.isAsked = true;
     other.askedAtMs = nowMs;
     other.tracker.onAsked(nowMs);
     try {
-      other.tracker.onReport(await other.remote.report(detail), [], performance.now());
+      other.tracker.onReport(await other.remote.report(), [], performance.now());
     } catch (error) {
       other.tracker.onError(toCellError(error));
     } finally {

@@ -1,7 +1,7 @@
 import type { LogQuery, ProcessSpans, RemoteLogLine, SpanCursors } from "../../service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
 import { answerWithin, CellError, SECOND } from "../../base/mod.ts";
-import { askDeployed, askReadings, type NodeReport, readingsOfHeartbeats, type ReportDetail } from "./node_report.ts";
+import { askDeployed, askReadings, type NodeReport, readingsOfHeartbeats } from "./node_report.ts";
 
 /** The timeout of a node's report. */
 const REPORT_MS_MAX = 3 * SECOND;
@@ -17,9 +17,9 @@ export class PeerAgentConnection {
   constructor(private readonly id: string) {}
 
   /** Fetches the node's report. Throws DEADLINE_EXCEEDED after `REPORT_MS_MAX`, and connection errors. */
-  async report(detail: ReportDetail = "full"): Promise<NodeReport> {
+  async report(): Promise<NodeReport> {
     try {
-      const report = await answerWithin(this.#ask(detail), REPORT_MS_MAX);
+      const report = await answerWithin(this.#ask(), REPORT_MS_MAX);
       if (report !== undefined) return report;
       throw new CellError("DEADLINE_EXCEEDED", `no answer within ${REPORT_MS_MAX / SECOND} s`);
     } catch (error) {
@@ -63,10 +63,10 @@ export class PeerAgentConnection {
     return this.#agent ??= connectToAgent({ node: this.id, timeoutMs: REPORT_MS_MAX });
   }
 
-  async #ask(detail: ReportDetail): Promise<NodeReport> {
+  async #ask(): Promise<NodeReport> {
     const agent = await this.#connect();
     const [deployed, readings] = await Promise.all([
-      askDeployed(agent, detail),
+      askDeployed(agent, "full"),
       this.#hasReadings ? askReadings(agent) : undefined,
     ]);
     this.#hasReadings = readings !== undefined;
