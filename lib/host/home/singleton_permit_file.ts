@@ -88,8 +88,8 @@ export class PermitFile {
   }
 
   /**
-   * Extends the permit's deadline without writing to the disk. Returns false if the caller must use `write` instead, or
-   * if a `write` would throw.
+   * Extends the permit's deadline without writing to the disk. Returns false if the caller must use `writeRenewal`
+   * instead, or if that would throw.
    */
   tryRenew(untilMs: number): boolean {
     if (this.acknowledgedMs() === 0 || fstatSync(this.fd).nlink === 0 || isReadOnly(dirname(this.path))) return false;
@@ -111,11 +111,16 @@ export class PermitFile {
    * Writes the permit. Throws FAILED_PRECONDITION if the file was removed, because its lock would no longer exclude a
    * second worker.
    */
-  write({ lease, fence, untilMs }: Permit): void {
+  write(permit: Permit): void {
+    this.#renewal.clear();
+    this.writeRenewal(permit);
+  }
+
+  /** Like `write`, for a later deadline of the same permit. The last renewal stays valid for concurrent readers. */
+  writeRenewal({ lease, fence, untilMs }: Permit): void {
     if (fstatSync(this.fd).nlink === 0) throw new CellError("FAILED_PRECONDITION", `${this.path} was removed`);
     const fields = new ByteWriter().uint53(lease).uint53(fence).uint53(Math.floor(untilMs)).finish();
     const bytes = new ByteWriter().raw(fields).uint32(Bun.hash.crc32(fields)).finish();
-    this.#renewal.clear();
     writeSync(this.fd, bytes, 0, bytes.length, 0);
   }
 

@@ -1,6 +1,6 @@
 /** Renewals that write nothing. Locks belong to open files, so one process can play the agent and the worker. */
 import { afterEach, beforeEach, describe, expect, test } from "bun:test";
-import { readFileSync, rmSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { HOUR } from "../../../base/mod.ts";
 import { type Permit, PermitFile } from "../../../host/home/mod.ts";
@@ -50,6 +50,17 @@ describe.if(process.platform === "linux")("a renewal", () => {
     const before = bytes();
     agent.write(permit(2000));
     expect(bytes()).not.toBe(before);
+  });
+
+  test("stays valid for a starting worker while the next renewal is being written", () => {
+    const before = readFileSync(path());
+    renew(2000);
+    worker.close();
+    agent.write(permit(3000));
+    // The new worker reads the bytes just before that write.
+    writeFileSync(path(), before);
+    worker = PermitFile.open("billing")!;
+    expect(worker.read()).toEqual(permit(2000));
   });
 
   test.each([permit(0), permit(1500), permit(1500, 8), permit(3000, 8)])("does not outlast the permit %j", (next) => {

@@ -33,7 +33,8 @@ export class WorkerPermitFile implements PermitSlot {
   write(permit: Permit): void {
     try {
       const file = this.#file ??= PermitFile.create(this.service);
-      if (!isRenewal(permit, this.#permit) || !file.tryRenew(permit.untilMs)) file.write(permit);
+      if (!isRenewal(permit, this.#permit)) file.write(permit);
+      else if (!file.tryRenew(permit.untilMs)) file.writeRenewal(permit);
       this.#permit = permit;
     } catch (error) {
       this.close();
@@ -46,7 +47,7 @@ export class WorkerPermitFile implements PermitSlot {
    * agent. If the write fails, the permit only expires sooner.
    */
   persist(): void {
-    succeeds(() => this.#permit && this.#file?.write(this.#permit));
+    succeeds(() => this.#permit && this.#file?.writeRenewal(this.#permit));
   }
 
   vacate(): boolean {

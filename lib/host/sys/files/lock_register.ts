@@ -21,7 +21,8 @@ export class LockRegister {
    * access to the file.
    */
   constructor(private readonly fd: number, index: number, private readonly setBy: "reader" | "writer") {
-    this.#start = BigInt(index) * SPAN;
+    // No register begins at offset 0, because NFS implements `flock` as a byte-range lock from there.
+    this.#start = BigInt(index + 1) * SPAN;
   }
 
   /** Raises the value atomically; a smaller value changes nothing. False if the kernel refuses. */
