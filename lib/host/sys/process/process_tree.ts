@@ -1,5 +1,5 @@
 import { readlinkSync } from "node:fs";
-import { errorCode, KIB, orElse, setBounded, succeeds } from "../../../base/mod.ts";
+import { errorCode, KIB, MINUTE, orElse, setBounded, succeeds } from "../../../base/mod.ts";
 import { systemCall } from "../ffi/system_call.ts";
 import { namesIfReadable, textIfReadable } from "../files/read_if_readable.ts";
 import { privateMemoryBytes } from "../memory/private_memory_usage.ts";
@@ -25,8 +25,10 @@ export interface TreeUsage {
 const NO_USAGE: TreeUsage = { memoryBytes: 0, cpuMs: 0 };
 
 const MEASURED_TREES_MAX = 256;
+/** A tree that was not measured for this long is built anew, because the pids that it knows may have been reused. */
+const UNUSED_MS_MAX = 1 * MINUTE;
 /** The trees that `descendantUsage` has seen, by their roots. A new tree reads two files for each process of the machine. */
-const measuredTrees = new Map<string, ProcessTree>();
+const measuredTrees = new Map<string, { tree: ProcessTree; usedAtMs: number }>();
 
 let own: ProcessTree | undefined;
 const ownTreeCpu = { lastMs: 0, totalMs: 0 };
@@ -167,8 +169,10 @@ export function descendantUsage(pid: number): TreeUsage {
   const root = treeRootOf(pid);
   if (root?.pid !== pid) return NO_USAGE;
   const key = `${pid} ${root.startTicks}`;
-  if (!measuredTrees.has(key)) setBounded(measuredTrees, key, new ProcessTree(root), MEASURED_TREES_MAX);
-  return measuredTrees.get(key)!.usage();
+  const [known, nowMs] = [measuredTrees.get(key), performance.now()];
+  const tree = known !== undefined && nowMs - known.usedAtMs < UNUSED_MS_MAX ? known.tree : new ProcessTree(root);
+  setBounded(measuredTrees, key, { tree, usedAtMs: nowMs }, MEASURED_TREES_MAX);
+  return tree.usage();
 }
 
 function markOf(pid: number): bigint | undefined {
