@@ -3,9 +3,10 @@ import { MINUTE, SECOND } from "../../base/mod.ts";
 import { eachAtTime, eachOnSteadyClock } from "../../base/testing/mod.ts";
 import { RetryTimer } from "./retry_timer.ts";
 
+// Fake timers may replace `Date`, so they come before the clocks.
+beforeEach(() => void jest.useFakeTimers());
 const timeOfDay = eachAtTime(0);
 const steady = eachOnSteadyClock();
-beforeEach(() => void jest.useFakeTimers());
 afterEach(() => void jest.useRealTimers());
 
 function pass(seconds: number): void {
