@@ -4,7 +4,7 @@
  */
 import { MS } from "./unit_constants.ts";
 
-/** A timer may fire this much too early. The multiple that it was set for then counts as passed. */
+/** A timer may fire this much too early. This tolerance keeps a job from running twice in one period. */
 const EARLY_MS_MAX = 2 * MS;
 
 /** The time until the next multiple of `periodMs`. */

@@ -7,5 +7,5 @@ export const db: Database = new Database(
 db.run(
   "PRAGMA busy_timeout = 5000; PRAGMA journal_mode = WAL; PRAGMA foreign_keys = ON",
 );
-// Cell syncs each write before its answer leaves, and many calls share one sync. SQLite need not sync each commit too.
+// With [cell.data], Cell syncs each write before its answer leaves. SQLite need not sync each commit too.
 db.run("PRAGMA synchronous = NORMAL");

@@ -4,7 +4,7 @@ import { MIB, MS } from "../../base/mod.ts";
 export interface RaftOptions {
   /**
    * The interval between a leader's heartbeats. Smaller detects lost messages sooner, and costs two small messages per
-   * member and heartbeat. At most half of `electionTimeoutMs`; a fifth tolerates four lost heartbeats.
+   * member and heartbeat. At most half of `electionTimeoutMs`; with a fifth, a busy group tolerates four losses.
    * @default 100
    */
   readonly heartbeatMs: number;

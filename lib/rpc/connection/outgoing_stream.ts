@@ -124,7 +124,7 @@ export class OutgoingStream {
 
   /**
    * Like `run`, with 6 to 11 % less CPU time for a small item: the runtime steps a generator faster in `for await` than by `next`.
-   * Leaving that loop waits for the generator's cleanup, so the outcome is settled before.
+   * The promise is settled inside the loop, because leaving `for await` waits for the generator's cleanup.
    */
   private runGenerator(generator: AsyncGenerator<unknown>): Promise<boolean> {
     const { promise, resolve, reject } = Promise.withResolvers<boolean>();
