@@ -108,6 +108,10 @@ export class DataLeases {
     return this.#hasCopies(service) && (this.#replica(service)?.isPreparing ?? true);
   }
 
+  askIsFree(service: string, done: (isFree: boolean) => void): void {
+    void outsideCalls(() => this.load().then((node) => node.isLeaseFree(service)).then(done, () => done(false)));
+  }
+
   /** See `DataGateApi.syncData`. */
   sync(service: string, fence: number): Promise<void> {
     return this.#replica(service)?.sync(fence) ??

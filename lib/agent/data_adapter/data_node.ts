@@ -79,6 +79,11 @@ export class DataNode implements DataApi {
     return state?.isForced ? state.fence : undefined;
   }
 
+  /** See `RaftRecords.isLeaseFree`. */
+  isLeaseFree(service: string): Promise<boolean> {
+    return this.#records.isLeaseFree(service);
+  }
+
   /** Returns the copy of a service, and creates it in memory if there is none. Changes no file. */
   add(service: string): LocalCopy {
     const known = this.#copies.get(service);

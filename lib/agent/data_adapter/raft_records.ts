@@ -39,6 +39,11 @@ export class RaftRecords {
     };
   }
 
+  /** Whether no node has a service's lease. Throws UNAVAILABLE if the store does not answer. */
+  async isLeaseFree(service: string): Promise<boolean> {
+    return !await this.#ask((client) => client.ask("read", { key: KEY_PREFIX + service }, REQUEST_MS_MAX));
+  }
+
   /**
    * Deletes a removed service's `OwnerRecord`, so that a later service of the same name does not wait for the old data.
    */

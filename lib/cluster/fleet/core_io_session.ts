@@ -63,6 +63,7 @@ export class FleetSession {
         broadcast: (key, record) => link?.broadcast(key, record),
         exchange: (peer, request, done) => void this.#exchange(peer, request, done),
       },
+      failSuspect: (suspect) => this.#isStopped || link?.failSuspect(suspect),
       hasJoined: options.identity.authority === undefined,
       sha256: sha256OfText,
       machineLabels: ownMachineLabels,

@@ -20,7 +20,7 @@
  * service that is not kept. A service with one replica runs on the node with its files, or waits for that node.
  *
  * **Copies** (`core/copy_placement.ts`). A service with `[cell.data]` runs on a node whose status reports that its copy
- * may take over.
+ * may take over. A suspect owner counts as failed as soon as its lease has expired (`core/suspect_owner_watch.ts`).
  *
  * **Secrets** (`core/secret_changes.ts`). Each change of a secret has its own record. A release that lacks a change is
  * republished with it, so secrets merge independently of code.

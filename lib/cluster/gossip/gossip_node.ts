@@ -210,6 +210,13 @@ export class GossipNode {
     return this.#state.membership.live;
   }
 
+  /** See `Membership.failSuspect`. */
+  failSuspect(node: NodeId): void {
+    if (this.#isStopped) return;
+    this.#state.failSuspect(node);
+    this.#schedule();
+  }
+
   /** Sends a member an extra ping, outside the probe schedule. The answer is reported to `onRoundTrip`. */
   ping(node: NodeId): void {
     this.#state.ping(node);

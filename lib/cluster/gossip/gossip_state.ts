@@ -175,6 +175,10 @@ export class GossipState implements ExchangeState {
     this.#broadcast(`record ${key}`, recordPayload(record));
   }
 
+  failSuspect(node: NodeId): void {
+    this.#apply(this.membership.failSuspect(node, this.options.clocks.steadyMs()));
+  }
+
   ping(node: NodeId): void {
     this.#apply(this.membership.touch(node, this.options.clocks.steadyMs()));
   }

@@ -7,6 +7,7 @@ export interface LinkedMember {
   readonly id: string;
   readonly name: string;
   readonly isLive: boolean;
+  readonly isSuspect?: boolean;
   /** How long the member has been in its current gossip state. */
   readonly forMs: number;
   /** When the member's agent joined the gossip, by that member's clock; 0 if gossip does not know the member. */
@@ -24,13 +25,18 @@ export class FleetTransport {
   /** Returns all members, including this node and remembered nodes that have been missing since it started. */
   members(): LinkedMember[] {
     const known = this.gossip.members().map(({ id, state, forMs, record: { name, startedAtMs } }) => (
-      { id, name, isLive: state === "alive" || state === "suspect", forMs, startedAtMs }
+      { id, name, isLive: state === "alive" || state === "suspect", isSuspect: state === "suspect", forMs, startedAtMs }
     ));
     const missed = this.remoteNodes.missing(new Set(known.map(({ id }) => id)));
     return [
       ...known,
       ...missed.map(({ id, name, sinceMs }) => ({ id, name, isLive: false, forMs: sinceMs, startedAtMs: 0 })),
     ];
+  }
+
+  /** See `Membership.failSuspect`. */
+  failSuspect(node: string): void {
+    this.gossip.failSuspect(node);
   }
 
   certificateOf(node: string): Uint8Array | undefined {

@@ -12,6 +12,7 @@ import { desiredStateOf, type Plan, type PlanContext, planOf } from "./service_p
 import { fitsIntoRecord, hasAuthor, isRecordSubject, isSameBody, serviceOf } from "./signed_record.ts";
 import { type ReconcilerOptions, ServiceReconciler, unheldStatus } from "./service_reconciler.ts";
 import type { LocalState } from "./supervisor_interface.ts";
+import { SuspectOwnerWatch, type SuspectOwnerWatchOptions } from "./suspect_owner_watch.ts";
 import type { FleetKeys } from "./writer_certificates.ts";
 
 /**
@@ -25,7 +26,7 @@ const SWEEP_MS = 10 * MINUTE;
 const PROGRAMS_POLL_MS = 10 * SECOND;
 
 /** The dependencies of a `FleetCore`. It does no I/O except through them. */
-export interface FleetCoreOptions extends Omit<ReconcilerOptions, "requestReconcile"> {
+export interface FleetCoreOptions extends Omit<ReconcilerOptions, "requestReconcile">, SuspectOwnerWatchOptions {
   readonly keys: FleetKeys;
   readonly wire: FleetWire;
   /** The entries passed to `store` in earlier runs. */
@@ -62,6 +63,7 @@ export class FleetCore {
   readonly spreader: RecordSpreader;
   readonly #reconcilers = new Map<string, ServiceReconciler>();
   readonly #endorser: RecordEndorser;
+  readonly #suspectOwners: SuspectOwnerWatch;
   readonly #downgrades = new DowngradeDetector();
   readonly #extras = new Map<string, ReadonlyMap<string, number>>();
   /** Services to reconcile, the longest waiting first. */
@@ -81,6 +83,7 @@ export class FleetCore {
     const onWritten = (record: Signed) => this.spreader.tell(record);
     this.#endorser = new RecordEndorser(keys.self);
     this.records = new RecordStore({ keys, sha256, wallMs, store, onChange, onWritten }, options.stored);
+    this.#suspectOwners = new SuspectOwnerWatch(this.records, options);
     const hasOthers = options.hasJoined ||
       this.records.table.group("node", "").some(({ writer }) => writer !== keys.self);
     this.spreader = new RecordSpreader({
@@ -99,7 +102,8 @@ export class FleetCore {
   get nextAtMs(): number {
     const isDue = this.#isAllDue || this.#due.size > 0;
     const plansAtMs = this.spreader.isListening ? Infinity : isDue ? -Infinity : this.#reconcilersAtMs;
-    return Math.min(this.spreader.nextAtMs, this.#sweepAtMs, this.#programsAtMs, this.#downgrades.nextAtMs, plansAtMs);
+    const watchesAtMs = Math.min(this.#downgrades.nextAtMs, this.#suspectOwners.nextAtMs);
+    return Math.min(this.spreader.nextAtMs, this.#sweepAtMs, this.#programsAtMs, watchesAtMs, plansAtMs);
   }
 
   /** All nodes by id, including this node. */
@@ -144,6 +148,7 @@ export class FleetCore {
 
   /** Sets the member list, which includes this node. Call it whenever a member changes. */
   setMembers(members: readonly FleetMember[]): void {
+    if (this.#suspectOwners.setMembers(members, this.options.steadyMs())) this.options.wake();
     const before = new Map(this.#members.map((member) => [member.id, member]));
     const isChanged = ({ id, name, isLive, startedAtMs }: FleetMember): boolean => {
       const known = before.get(id);
@@ -207,6 +212,7 @@ export class FleetCore {
   tick(): void {
     const nowMs = this.options.steadyMs();
     this.spreader.tick();
+    this.#suspectOwners.tick(nowMs);
     if (nowMs >= this.#sweepAtMs) this.#sweep(nowMs);
     if (this.#isAllDue || nowMs >= Math.min(this.#downgrades.nextAtMs, this.#programsAtMs)) this.#checkSpecs(nowMs);
     if (this.spreader.isListening) return;

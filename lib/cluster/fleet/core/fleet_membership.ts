@@ -12,6 +12,8 @@ export interface FleetMember {
   readonly name: string;
   /** Whether gossip lists the member as alive or suspect. */
   readonly isLive: boolean;
+  /** Whether the member has missed a probe, and has not answered since. @default false */
+  readonly isSuspect?: boolean;
   /** When the member stopped being live, by the monotonic clock. Meaningful only if `isLive` is false. */
   readonly goneSinceMs: number;
   /** When its agent joined the gossip, by its own clock. Its statuses from before that time describe an earlier run. */

@@ -117,4 +117,9 @@ export interface FleetLeases {
    * current owner has to keep the lease. Call `Fleet.requestReconcile` when this changes.
    */
   isPreparing?(service: string): boolean;
+  /**
+   * Asks the Raft store whether no node has the lease of a service of which this node has a copy. `done` is called
+   * asynchronously, with false if the store does not answer.
+   */
+  askIsFree?(service: string, done: (isFree: boolean) => void): void;
 }

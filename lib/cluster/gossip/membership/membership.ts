@@ -206,6 +206,18 @@ export class Membership {
     });
   }
 
+  /**
+   * Declares a suspect failed before its suspicion times out, because the caller has other evidence. Does nothing to a
+   * member in any other state. The member can refute the failure as usual.
+   */
+  failSuspect(id: NodeId, nowMs: number): Effect[] {
+    return this.#input(nowMs, () => {
+      const member = this.#states.table.get(id);
+      if (member?.state !== "suspect") return;
+      this.#states.hearGone({ kind: "failed", id, incarnation: member.incarnation }, nowMs);
+    });
+  }
+
   /** Forgets a member that was revoked; it is not taken again while `readRecord` refuses it. */
   remove(id: NodeId, nowMs: number): Effect[] {
     return this.#input(nowMs, () => {

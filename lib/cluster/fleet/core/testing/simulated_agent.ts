@@ -138,6 +138,7 @@ export class SimulatedAgent {
             this.#wake();
           }),
       },
+      failSuspect: (node) => gossip.do((core, nowMs) => core.failSuspect(node, nowMs)),
       host: this.host,
       leases: world.leasesOf(this),
       sha256: sha256OfText,
@@ -318,7 +319,8 @@ export class SimulatedAgent {
       const node = this.world.byId(view.id);
       const { startedAtMs } = node.#runs.findLast(({ incarnation }) => incarnation <= view.incarnation) ??
         { startedAtMs: 0 };
-      return { id: view.id, name: node.name, isLive: isLive(view), goneSinceMs: view.sinceMs, startedAtMs };
+      const isSuspect = view.state === "suspect";
+      return { id: view.id, name: node.name, isLive: isLive(view), isSuspect, goneSinceMs: view.sinceMs, startedAtMs };
     });
   }
 

@@ -1,4 +1,5 @@
 import { MINUTE, MS, SECOND } from "../../../../base/mod.ts";
+import { LAN, type MembershipOptions } from "../../../gossip/membership/mod.ts";
 import { SimulatedCluster } from "../../../gossip/membership/testing/simulated_cluster.ts";
 import type { LinkOptions, Skew } from "../../../../base/sim/mod.ts";
 import type { FleetLeases, Order } from "../mod.ts";
@@ -20,11 +21,13 @@ export interface WorldOptions {
   readonly nodes: number | readonly NodeTraits[];
   /** So many of them, the last ones, are off at first and have never been members. */
   readonly later?: number;
+  /** The preset of gossip. @default LAN */
+  readonly membership?: MembershipOptions;
   readonly link?: Partial<LinkOptions>;
   readonly skew?: (node: number) => Skew;
 }
 
-/** A cluster of simulated agents with the LAN preset of gossip. */
+/** A cluster of simulated agents. */
 export class SimulatedFleet {
   readonly gossip: SimulatedCluster;
   readonly authority = new FakeAuthority();
@@ -46,10 +49,10 @@ export class SimulatedFleet {
   #ids = 0;
 
   /** The nodes run, know each other, and have listened. */
-  constructor({ seed = 1, nodes, later = 0, link = {}, skew = () => ({}) }: WorldOptions) {
+  constructor({ seed = 1, nodes, later = 0, membership = LAN, link = {}, skew = () => ({}) }: WorldOptions) {
     const traits = typeof nodes === "number" ? Array.from({ length: nodes }, () => ({})) : nodes;
     const clockOf = (node: number): Skew => ({ ...skew(node), offsetMs: EPOCH_MS + (skew(node).offsetMs ?? 0) });
-    this.gossip = new SimulatedCluster({ seed, nodes: traits.length, link, skew: clockOf });
+    this.gossip = new SimulatedCluster({ seed, nodes: traits.length, membership, link, skew: clockOf });
     this.nodes = this.gossip.nodes.map((node, index) =>
       new SimulatedAgent(this, node, NAMES[index] ?? `node-${index + 1}`, traits[index]!)
     );
@@ -169,12 +172,12 @@ export class SimulatedFleet {
     const wanted = new Set<string>();
     const isOwn = (service: string) =>
       this.#leases.get(service)?.node === node && this.#leases.get(service)!.run === run;
+    const isFree = (service: string): boolean => (this.#leases.get(service)?.untilMs ?? 0) <= this.nowMs;
     const renew = (service: string): void => {
       if (node.gossip.machine.run !== run) return;
       const isNeeded = wanted.has(service) ||
         (isOwn(service) && node.host.instances.some((one) => one.service === service));
-      const isFree = (this.#leases.get(service)?.untilMs ?? 0) <= this.nowMs;
-      if (isNeeded && (isFree || isOwn(service))) {
+      if (isNeeded && (isFree(service) || isOwn(service))) {
         this.#leases.set(service, { node, run, untilMs: this.nowMs + LEASE_MS });
       }
       if (!isNeeded && isOwn(service)) this.#leases.delete(service);
@@ -190,6 +193,8 @@ export class SimulatedFleet {
       holds: (service) => wanted.has(service) && isOwn(service),
       copyOf: (service) => node.copies.get(service),
       isPreparing: () => node.isPreparing,
+      askIsFree: (service, done) =>
+        this.gossip.timeline.after(10 * MS, () => node.gossip.machine.run === run && done(isFree(service))),
       problem: () => undefined,
     };
   }
