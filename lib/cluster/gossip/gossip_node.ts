@@ -88,6 +88,8 @@ export class GossipNode {
       isMemberAt: (address: string) => this.#isMemberAt(address),
       sayHello: (to: SocketAddress) => this.#datagramSender.sayHello(to, true),
       exchange,
+      search: (target: StreamTarget) => this.#calls.search(target),
+      isMemberAbsent: () => options.absent().length > 0,
       random,
       steadyMs: clocks.steadyMs,
     };
@@ -96,7 +98,6 @@ export class GossipNode {
       ...dialerDeps,
       absent: () => options.absent(),
       live: () => this.live,
-      search: (target) => this.#calls.search(target),
     });
   }
 
@@ -230,6 +231,11 @@ export class GossipNode {
   greet(node: NodeId): void {
     const to = parseAddress(this.#state.routes.resolve(node) ?? "");
     if (to !== undefined) this.#datagramSender.sayHello(to, true);
+  }
+
+  /** Starts a state exchange with whichever member has this address. It works without a common gossip key. */
+  dial(host: string, nodePort: number): void {
+    this.#calls.search({ node: undefined, hosts: [host], nodePort, tlsPort: nodePort });
   }
 
   /** Sends these bytes with every answer to a ping from now on. */

@@ -8,12 +8,13 @@ const exchanges: string[] = [];
 const members = new Set<string>();
 let isAlone: boolean;
 let hasKey: boolean;
+let isMemberAbsent: boolean;
 let nowMs: number;
 
 beforeEach(() => {
   for (const list of [hellos, exchanges]) list.length = 0;
   members.clear();
-  [isAlone, hasKey, nowMs] = [true, true, 0];
+  [isAlone, hasKey, isMemberAbsent, nowMs] = [true, true, false, 0];
 });
 
 function seedDialer(seeds: string[], remembered: string[] = []): SeedDialer {
@@ -24,6 +25,8 @@ function seedDialer(seeds: string[], remembered: string[] = []): SeedDialer {
     sayHello: (to: { host: string; port: number }) => hellos.push(formatAddress(to.host, to.port)),
     exchange: ({ hosts, nodePort }: { hosts: readonly string[]; nodePort: number }) =>
       exchanges.push(`${hosts[0]}:${nodePort}`),
+    search: ({ hosts }: { hosts: readonly string[] }) => exchanges.push(`search at ${hosts[0]}`),
+    isMemberAbsent: () => isMemberAbsent,
     random: () => 0.5,
     steadyMs: () => nowMs,
   };
@@ -56,13 +59,20 @@ test("a node that dials in vain tries a stream after two rounds, where a node po
   expect(exchanges.sort()).toEqual(["192.0.2.1:9043", "192.0.2.3:2000"]);
 });
 
-test("a node without a key tries a stream at once, one that is not alone never", async () => {
+test("a node without a key tries a stream at once, one that sees all members never", async () => {
   hasKey = false;
   await rounds(seedDialer(["192.0.2.1:1/2"]), 1);
   expect(exchanges).toEqual(["192.0.2.1:2"]);
   [hasKey, isAlone] = [true, false];
   await rounds(seedDialer(["192.0.2.1:1/2"]), 5);
   expect(exchanges).toHaveLength(1);
+});
+
+test("a node that has peers searches for an absent member at its seeds, over a stream", async () => {
+  [isAlone, isMemberAbsent] = [false, true];
+  members.add("192.0.2.2:9044");
+  await rounds(seedDialer(["two.example:9044"], ["192.0.2.3:9044"]), 1);
+  expect(exchanges).toEqual(["search at 192.0.2.1"]);
 });
 
 test("rounds become rare, and are hurried when nobody is left", async () => {

@@ -27,6 +27,10 @@ export interface SeedDialerDependencies {
   isMemberAt(address: string): boolean;
   sayHello(to: SocketAddress): void;
   exchange(target: StreamTarget): void;
+  /** Like `exchange`, but a failure is expected and not logged. */
+  search(target: StreamTarget): void;
+  /** Whether a member that is not behind NAT has failed or left. */
+  isMemberAbsent(): boolean;
   random(): number;
   steadyMs(): number;
 }
@@ -76,10 +80,18 @@ export class SeedDialer {
       const address = { host, port: gossip.port };
       if (this.#isStopped || this.deps.isMemberAt(formatAddress(address.host, address.port))) continue;
       this.deps.sayHello(address);
-      const isImpatient = this.deps.isAlone() && (this.#rounds > DATAGRAM_ONLY_ROUNDS || !this.deps.hasKey());
       const port = nodePort ?? (gossip.port === GOSSIP_PORT ? NODE_PORT : undefined);
-      if (!isImpatient || port === undefined) continue;
-      this.deps.exchange({ node: undefined, hosts: [host], nodePort: port, tlsPort: port });
+      if (port !== undefined) this.#tryStream({ node: undefined, hosts: [host], nodePort: port, tlsPort: port });
+    }
+  }
+
+  /** Opens a stream if the two nodes may have no gossip key in common, so that a hello cannot be decrypted. */
+  #tryStream(target: StreamTarget): void {
+    if (this.deps.isAlone()) {
+      if (this.#rounds > DATAGRAM_ONLY_ROUNDS || !this.deps.hasKey()) this.deps.exchange(target);
+    } else if (this.deps.isMemberAbsent()) {
+      // The absent member may have been restored at the seed's address, from a backup with outdated keys.
+      this.deps.search(target);
     }
   }
 }
