@@ -21,12 +21,15 @@ export class Ssh {
   readonly #stderrRead: Promise<void>;
   #stderr = "";
 
-  /** The login shell of `host` runs `command`, so it must contain no user input. Throws FAILED_PRECONDITION without ssh. */
-  constructor(readonly host: string, command: string) {
+  /**
+   * The login shell of `host` runs `command`, so it must contain no user input. `options` override the usual options of
+   * ssh. Throws FAILED_PRECONDITION without ssh.
+   */
+  constructor(readonly host: string, command: string, options: readonly string[] = []) {
     // Make ssh ignore SIGINT and SIGQUIT. Ctrl-C signals the whole process group, and the connection must stay open for
     // the command's last output.
     const shielded = ["/bin/sh", "-c", `trap '' INT QUIT; exec "$@"`, "sh"];
-    this.process = Bun.spawn([...shielded, ...shellOf(host), command], {
+    this.process = Bun.spawn([...shielded, ...shellOf(host, options), command], {
       env: process.env,
       // The command may switch to the agent's user, who must not be able to inject input into root's terminal.
       detached: host === THIS_MACHINE,
@@ -58,11 +61,11 @@ export class Ssh {
   }
 }
 
-function shellOf(host: string): string[] {
+function shellOf(host: string, options: readonly string[]): string[] {
   if (host === THIS_MACHINE) return ["/bin/sh", "-c"];
   const ssh = Bun.which("ssh");
   if (ssh === null) {
     throw new CellError("FAILED_PRECONDITION", `reaching ${host}: there is no ssh in PATH. Install OpenSSH's client`);
   }
-  return [ssh, ...OPTIONS, "--", host];
+  return [ssh, ...options, ...OPTIONS, "--", host];
 }

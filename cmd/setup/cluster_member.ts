@@ -1,17 +1,22 @@
-import { CellError, MINUTE, SECOND } from "../../lib/base/mod.ts";
+import { CellError, formatAddress, isPrivateAddress, MINUTE, MS, SECOND, toCellError } from "../../lib/base/mod.ts";
 import type { ClusterStatus } from "../../lib/service/agent_api/mod.ts";
-import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import type { Program } from "../cli/command.ts";
 import { exitWithError } from "../cli/exit_with_error.ts";
 import { askFleet } from "../deploy/kept/fleet_queries.ts";
 import { useServerNode } from "../remote/run_on_client.ts";
 import { openSession } from "../remote/session.ts";
+import { THIS_MACHINE } from "../remote/ssh.ts";
 import { AS_AGENT } from "./host_facts.ts";
 import type { HostShell } from "./host_shell.ts";
+import { openJoinTunnel, TUNNEL_ADDRESS } from "./join_tunnel.ts";
 import { AGENT_BINARY } from "./layout.ts";
 
 /** The lifetime of the join token. It is used at once, but ssh may ask for a password first. */
 const TOKEN_MS = 10 * MINUTE;
+/** How long the `--join` node tries to reach the machine's node. */
+const CONTACT_MS_MAX = 30 * SECOND;
+const CONTACT_POLL_MS = 500 * MS;
 
 /** The node that `--join` names. */
 export interface ClusterMember {
@@ -27,6 +32,11 @@ export interface ClusterMember {
    * not logged.
    */
   admit(shell: HostShell): Promise<void>;
+  /**
+   * Waits until the `--join` node sees the machine's node, and makes it dial that node meanwhile. Returns a warning if
+   * they stay apart.
+   */
+  contact(shell: HostShell): Promise<string[]>;
 }
 
 /** Connects to the agent of `host` as `--remote` does, for the rest of this process. */
@@ -48,11 +58,44 @@ export async function connectToMember(host: string, program: Program, isDryRun: 
     preset: nodes.find(({ id }) => id === status.nodeId)?.preset || undefined,
     async admit(shell) {
       // The node may already be a member, if its agent was not running during planning.
-      if (sharesClusterWith(await shell.runAsRoot(`${AS_AGENT} ${AGENT_BINARY} call nucleus cluster`))) return;
-      const { token } = await agent.createToken({ ttlMs: TOKEN_MS });
-      await shell.runAsRoot(`${AS_AGENT} ${AGENT_BINARY} join -`, Buffer.from(token));
+      if (sharesClusterWith(await statusJsonOf(shell))) return;
+      try {
+        await join(agent, shell);
+      } catch (error) {
+        // An authority behind NAT accepts no connection from outside, but this machine reaches both ends over ssh.
+        const { authority, addresses, nodePort } = await agent.cluster();
+        const lanAddress = addresses.find(isPrivateAddress);
+        if (!authority || lanAddress === undefined || nodePort === null || shell.host === THIS_MACHINE) throw error;
+        using tunnel = await openJoinTunnel(host, formatAddress(lanAddress, nodePort));
+        await join(agent, shell.withSshOptions(tunnel.sshOptions), TUNNEL_ADDRESS).catch((second: unknown) => {
+          const { code, message } = toCellError(error);
+          const reason = toCellError(second).message;
+          throw reason === message ? error : new CellError(code, `${message} Through an ssh tunnel, ${reason}`);
+        });
+      }
+    },
+    async contact(shell) {
+      const { nodeId, node, addresses, nodePort }: ClusterStatus = JSON.parse(await statusJsonOf(shell));
+      const targets = nodePort === null ? [] : addresses.map((address) => formatAddress(address, nodePort));
+      for (const endMs = performance.now() + CONTACT_MS_MAX; performance.now() < endMs;) {
+        if ((await agent.members()).some(({ id, state }) => id === nodeId && state === "alive")) return [];
+        for (const target of targets) await unlessTooOld(agent.dialMember(target));
+        await Bun.sleep(CONTACT_POLL_MS);
+      }
+      const advice = `Open the ports in the firewall, check addresses in the node.toml of ${node}, and run setup again`;
+      return [`${node} is a member, but ${status.node} does not reach it at ${targets.join(", ")}. ${advice}`];
     },
   };
+}
+
+/** Joins a machine's node with a new token of `agent`: at `address`, or else at the token's addresses. */
+async function join(agent: AgentClient, shell: HostShell, address = ""): Promise<void> {
+  const { token } = await agent.createToken({ ttlMs: TOKEN_MS });
+  await shell.runAsRoot(`${AS_AGENT} ${AGENT_BINARY} join - ${address}`, Buffer.from(token));
+}
+
+function statusJsonOf(shell: HostShell): Promise<string> {
+  return shell.runAsRoot(`${AS_AGENT} ${AGENT_BINARY} call nucleus cluster`);
 }
 
 function isOut({ state }: ClusterStatus): boolean {

@@ -22,11 +22,18 @@ export class HostShell {
   #password: string | undefined;
 
   /** `host` must have been validated by `checkedHost`. */
-  constructor(readonly host: string = THIS_MACHINE) {}
+  constructor(readonly host: string = THIS_MACHINE, private readonly sshOptions: readonly string[] = []) {}
+
+  /** Returns a shell on the same host whose logins have further options of ssh. */
+  withSshOptions(options: readonly string[]): HostShell {
+    const shell = new HostShell(this.host, options);
+    shell.#password = this.#password;
+    return shell;
+  }
 
   /** Runs `script` with `input` as its stdin, and returns its stdout. Throws its last line of stderr if it fails. */
   async run(script: string, input: Uint8Array = new Uint8Array()): Promise<string> {
-    const ssh = new Ssh(this.host, COMMAND);
+    const ssh = new Ssh(this.host, COMMAND, this.sshOptions);
     const { stdin, stdout, exited } = ssh.process;
     const line = `${PREAMBLE}; echo ${MARKER}\n${script}`.replaceAll("\\", "\\\\").replaceAll("\n", "\\n");
     const send = async (): Promise<unknown> =>

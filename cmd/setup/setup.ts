@@ -43,7 +43,7 @@ interface SetupOptions {
 
 interface Plan {
   readonly steps: readonly Step[];
-  /** The member whose cluster the node still has to join, if any. */
+  /** The node that `--join` names. */
   readonly member?: ClusterMember | undefined;
   /** Notes on what the user still has to do. */
   readonly notes: readonly string[];
@@ -99,7 +99,7 @@ async function installation(
   const isOtherBuild = facts.agentHash !== "" && facts.agentHash !== binary.sha256;
   return {
     steps: planSetup(facts, binary, config),
-    member: member?.sharesClusterWith(facts.cluster) ? undefined : member,
+    member,
     notes: [
       ...config.conflicts,
       ...firewallNotes(facts, config.settings),
@@ -120,14 +120,14 @@ function removal(facts: HostFacts): Plan {
 
 async function carryOut(
   shell: HostShell,
-  { platform }: HostFacts,
+  { platform, cluster }: HostFacts,
   { steps, member, notes }: Plan,
   options: SetupOptions,
 ): Promise<void> {
   const { dryRun, json, remove } = options;
   const titles = [
     ...steps.map(({ title }) => title),
-    ...member ? [`join the cluster of ${options.join}, with its preset`] : [],
+    ...member?.sharesClusterWith(cluster) === false ? [`join the cluster of ${options.join}, with its preset`] : [],
   ];
   const intent = titles.length === 0 ? "has nothing to change" : dryRun ? "would:" : "will:";
   say(escapeControls(`on ${shell.host} (${platform}), setup ${intent}`));
@@ -138,9 +138,18 @@ async function carryOut(
     await shell.runAsRoot(steps.map(({ script }) => script).join("\n"), steps.find(({ input }) => input)?.input);
   }
   if (!dryRun) await member?.admit(shell);
+  const problems = dryRun ? [] : await member?.contact(shell) ?? [];
+  warn(problems);
+  if (problems.length > 0) process.exitCode = EXIT.failed;
   const doctor = dryRun || remove ? [] : await runDoctor(shell, json);
   if (!json) return await printLines(doctor.map((line) => escapeControls(line)));
-  await printJson({ host: shell.host, platform, steps: titles, notes, doctor: JSON.parse(doctor.join("") || "[]") });
+  await printJson({
+    host: shell.host,
+    platform,
+    steps: titles,
+    notes: [...notes, ...problems],
+    doctor: JSON.parse(doctor.join("") || "[]"),
+  });
 }
 
 /** Runs `cell doctor` on the host and returns its lines. If it fails, so does this command. */

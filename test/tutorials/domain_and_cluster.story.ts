@@ -1,7 +1,5 @@
 /** The two tutorials that need servers: a VPS, and two boards behind a router. The second goes on where the first one ended. */
 import { afterAll, beforeAll, describe, test } from "bun:test";
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
 import { lacksTools } from "../../lib/base/testing/mod.ts";
 import { HomeNetwork } from "../harness/home_network.ts";
@@ -9,6 +7,7 @@ import { ADDRESSES, INTERNET_ADDRESS, lacksSsh } from "../harness/mod.ts";
 import { Pebble } from "../https/fixtures/pebble.ts";
 import { lacksPublicStage } from "../https/fixtures/public_stage.ts";
 import { BlankServer } from "./fixtures/blank_server.ts";
+import { connectSsh } from "./fixtures/connect_reader.ts";
 import { Reader } from "./fixtures/reader.ts";
 
 const HOST = "shop.example.com";
@@ -18,9 +17,7 @@ const TUTORIAL_MS_MAX = 10 * MINUTE;
 
 /** Lets the reader's ssh reach the servers by name, and its curl reach the domain. */
 function connect(reader: Reader, servers: readonly BlankServer[], authority: Pebble): void {
-  const hosts = servers.map(({ hostname, ssh }) => `Host ${hostname}\nInclude ${ssh.clientConfig}\n`);
-  const config = reader.write("ssh_config", hosts.join(""));
-  writeFileSync(join(reader.bin, "ssh"), `#!/bin/sh\nexec ${Bun.which("ssh")} -F ${config} "$@"\n`, { mode: 0o755 });
+  connectSsh(reader, servers);
   const options = [`cacert ${authority.rootFile}`, `resolve ${HOST}:443:${ADDRESSES.vps}`];
   reader.write(".curlrc", [...options, "no-progress-meter", "fail-with-body", "max-time 60\n"].join("\n"));
 }

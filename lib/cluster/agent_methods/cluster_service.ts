@@ -1,3 +1,5 @@
+import { CellError } from "../../base/mod.ts";
+import { parseHostPort } from "../../host/home/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import {
   type Advertisement,
@@ -60,6 +62,16 @@ export class ClusterService implements Omit<ClusterApi, keyof MembershipApi | "l
   async join(token?: string, address?: string): Promise<ClusterStatus> {
     await this.clusterOfNode.join(token, address);
     return await this.clusterOfNode.overview.status();
+  }
+
+  dialMember(address: string): Promise<void> {
+    const what = `dialing ${address.slice(0, 64)}`;
+    const at = parseHostPort(address);
+    if (at === undefined) {
+      throw new CellError("INVALID_ARGUMENT", `${what}: expected HOST:PORT, such as 192.0.2.7:9043`);
+    }
+    this.clusterOfNode.networkFor(what).dial(at.host, at.port);
+    return Promise.resolve();
   }
 
   credentials(request: CredentialsRequest): AsyncGenerator<IssuedCredentials, void, void> {

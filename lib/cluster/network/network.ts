@@ -116,6 +116,11 @@ export class Network implements CredentialsIssuer {
     return this.#context.startedGossip().port;
   }
 
+  /** See `GossipNode.dial`. */
+  dial(host: string, nodePort: number): void {
+    this.#context.startedGossip().dial(host, nodePort);
+  }
+
   /** HOST:PORT where other nodes reach this one's agent. */
   get hints(): string[] {
     return this.#context.hints;

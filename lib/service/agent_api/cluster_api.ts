@@ -274,6 +274,11 @@ export interface ClusterApi {
    * the LAN. Without a token it rejoins the cluster that the node has left.
    */
   join(token?: string, address?: string): Promise<ClusterStatus>; // @local
+  /**
+   * Starts a gossip exchange with the member whose agent is at this HOST:PORT, and does not wait for it. A node behind
+   * NAT needs this to find a member at a new address, because that member cannot contact it first.
+   */
+  dialMember(address: string): Promise<void>; // @local @idempotent
   /** Leaves the cluster and turns the network off. Local services keep running for local callers. */
   leave(): Promise<void>; // @local @idempotent
   /**
