@@ -14,9 +14,9 @@ import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 import { type ClusterMember, connectToMember } from "./cluster_member.ts";
 import { findBinary } from "./find_binary.ts";
-import { AS_AGENT, type HostFacts, readHostFacts } from "./host_facts.ts";
+import { type HostFacts, readHostFacts } from "./host_facts.ts";
 import { HostShell } from "./host_shell.ts";
-import { AGENT_BINARY, AGENT_HOME, AGENT_USER } from "./layout.ts";
+import { AGENT_HOME, AGENT_USER } from "./layout.ts";
 import { configureNode } from "./node_settings.ts";
 import {
   assertManageable,
@@ -28,9 +28,7 @@ import {
   sudoNotes,
 } from "./plan.ts";
 import { addressNotes, isAdvertised, reachedAddress } from "./reached_address.ts";
-
-/** How often to try `cell doctor`. On a slow board, checks time out while the new agent starts its services. */
-const DOCTOR_ATTEMPTS = 3;
+import { runDoctor } from "./run_doctor.ts";
 
 interface SetupOptions {
   readonly public?: true;
@@ -140,25 +138,16 @@ async function carryOut(
   if (!dryRun) await member?.admit(shell);
   const problems = dryRun ? [] : await member?.contact(shell) ?? [];
   warn(problems);
-  if (problems.length > 0) process.exitCode = EXIT.failed;
-  const doctor = dryRun || remove ? [] : await runDoctor(shell, json);
-  if (!json) return await printLines(doctor.map((line) => escapeControls(line)));
-  await printJson({
-    host: shell.host,
-    platform,
-    steps: titles,
-    notes: [...notes, ...problems],
-    doctor: JSON.parse(doctor.join("") || "[]"),
-  });
-}
-
-/** Runs `cell doctor` on the host and returns its lines. If it fails, so does this command. */
-async function runDoctor(shell: HostShell, json: true | undefined): Promise<string[]> {
-  const script = `for attempt in $(seq ${DOCTOR_ATTEMPTS}); do
-  code=0; found=$(${AS_AGENT} ${AGENT_BINARY} doctor ${json ? "--json" : ""}) && break || code=$?
-done
-[ -n "$found" ]; printf '%s\\n%s' $code "$found"`;
-  const [code, ...lines] = (await shell.runAsRoot(script)).split("\n");
-  if (code !== "0") process.exitCode = EXIT.failed;
-  return lines;
+  const { hasPassed, lines } = dryRun || remove
+    ? { hasPassed: true, lines: [] }
+    : await runDoctor(shell, { isJson: json === true, hasJoined: member !== undefined && problems.length === 0 });
+  const isDone = hasPassed && problems.length === 0;
+  if (!isDone) process.exitCode = EXIT.failed;
+  if (json) {
+    const doctor: unknown = JSON.parse(lines.join("") || "[]");
+    return await printJson({ host: shell.host, platform, steps: titles, notes: [...notes, ...problems], doctor });
+  }
+  await printLines(lines.map((line) => escapeControls(line)));
+  const membership = member ? `, in the cluster of ${options.join}` : "";
+  if (isDone && !dryRun && !remove) say(`done: Cell runs on ${shell.host}${membership}`);
 }
