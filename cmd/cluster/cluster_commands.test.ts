@@ -161,6 +161,16 @@ test("members remove asks for a node and says what that means; it prints nothing
   expect((await cluster.cell(["members", "delete", "vps"])).exit).toBe(2);
 });
 
+test.each([["vps", true], ["dead", false]])(
+  "members remove %s says that services keep running: %p",
+  async (name, isSaid) => {
+    cluster.agent("pi").answers.removeMember = () => cluster.agent(name).member;
+    const { stderr } = await cluster.cell(["members", "remove", name]);
+    expect(stderr).toContain("it can join again");
+    expect(stderr.includes("services keep running")).toBe(isSaid);
+  },
+);
+
 test("token create prints the token alone, and on stderr what to do with it, without the secret", async () => {
   const { exit, stdout, stderr } = await cluster.cell(["token", "create", "--uses", "3", "--ttl", "10m"]);
   expect({ exit, stdout }).toEqual({ exit: 0, stdout: "cell-TOKEN\n" });

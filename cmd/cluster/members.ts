@@ -154,7 +154,8 @@ async function remove(program: Program, node: string, recovery: string | undefin
   say(
     `node ${name} (${shortNodeId(id)}) is removed: the other nodes disconnect it and refuse it from now on`,
   );
-  say("its services keep running there; it can join again with a new token");
+  const services = listed?.state === "alive" ? "its services keep running there; " : "";
+  say(`${services}it can join again with a new token`);
   if (isAuthority) {
     say("its key is no longer an authority. The authorities that it promoted stay: check cell members holders");
   }
