@@ -13,6 +13,9 @@ import { askForAdvice } from "./advice_query.ts";
  */
 const CLAIM_MS_MAX = 5 * SECOND;
 const ORDER_MS_MAX = 45 * SECOND;
+/** The advice if only private gateways run. A reverse proxy may already have ports 80 and 443. */
+const PROXY_OR_PUBLIC = "Behind a proxy such as nginx, you need none. " +
+  "Otherwise run on the node that the internet reaches: cell deploy gateway --public";
 
 /**
  * Waits for a service's first certificates, and prints its public URLs. Returns false if the cluster has no public
@@ -27,7 +30,11 @@ export async function sayPublicAddresses(
   await using nodes = await PublicNodes.connect();
   warn(nodes.silent);
   if (nodes.nodes.length === 0) {
-    const advice = hosts.every(isLocalName) ? "To serve it at port 80, run: cell deploy gateway --public" : GO_PUBLIC;
+    const advice = hosts.every(isLocalName)
+      ? "To serve it at port 80, run: cell deploy gateway --public"
+      : nodes.hasGateway
+      ? PROXY_OR_PUBLIC
+      : GO_PUBLIC;
     if (nodes.silent.length === 0) say(`No public gateway serves ${hosts.join(", ")}. ${nodes.offNote}${advice}`);
     return false;
   }

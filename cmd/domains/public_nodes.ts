@@ -25,6 +25,8 @@ export class PublicNodes implements AsyncDisposable {
   readonly silent: string[] = [];
   /** A note to print before `GO_PUBLIC` if members are offline, since one of them may be public. Otherwise empty. */
   offNote = "";
+  /** Whether any node runs a gateway, public or not. */
+  hasGateway = false;
   readonly #connections = new AsyncDisposableStack();
 
   /** Connects to this node and to all other nodes that run a gateway, and fetches their status. */
@@ -32,6 +34,7 @@ export class PublicNodes implements AsyncDisposable {
     const found = new PublicNodes();
     const own = await found.#connect();
     const [members, gateways] = await Promise.all([own.members(), own.discover("gateway")]);
+    found.hasGateway = gateways.length > 0;
     const off = members.filter(({ state }) => state !== "alive").map(({ name }) => name);
     if (off.length > 0) found.offNote = `These nodes are off: ${nameList(off)}. If one of them is public, start it. `;
     const asked = members.filter(({ id, isSelf }) => isSelf || gateways.some(({ nodeId }) => nodeId === id));
