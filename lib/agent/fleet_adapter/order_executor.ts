@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, hasCopies, MINUTE, orElse, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, hasCopies, MINUTE, orElse, SECOND, setBounded, toCellError } from "../../base/mod.ts";
 import {
   type Ending,
   type LocalState,
@@ -29,6 +29,7 @@ const PRUNE_AFTER_MS = 1 * MINUTE;
 
 /** The delay before retrying a failed download of an old species, an earlier API version that must keep running. */
 const REFETCH_AFTER_MS = 10 * SECOND;
+const LOGGED_FAILURES_MAX = 1024;
 
 /** The dependencies of `OrderExecutor`. */
 export interface OrderExecutorOptions {
@@ -64,6 +65,8 @@ export class OrderExecutor implements SupervisorPort {
   /** The cluster's last order for each service that must also keep earlier API versions (old species) running. */
   readonly #orders = new Map<string, Order>();
 
+  /** The last failure of each action, so that a retry that fails in the same way is not logged. */
+  readonly #logged = new Map<string, string>();
   #pruning: Timer | undefined;
   readonly #firstFiles = new FirstFileWatcher((service) => this.options.onFiles(service));
 
@@ -151,9 +154,16 @@ export class OrderExecutor implements SupervisorPort {
   }
 
   #report(what: string, work: Promise<void>, done: (trouble: string | undefined) => void): void {
-    work.then(() => done(undefined), (error) => {
+    work.then(() => {
+      this.#logged.delete(what);
+      done(undefined);
+    }, (error) => {
       const { message } = toCellError(error);
-      if (!this.options.local.isEnding) this.options.log(`warn: ${what} is postponed on this node: ${message}`);
+      const isNew = this.#logged.get(what) !== message;
+      setBounded(this.#logged, what, message, LOGGED_FAILURES_MAX);
+      if (isNew && !this.options.local.isEnding) {
+        this.options.log(`warn: ${what} is postponed on this node: ${message}`);
+      }
       done(message);
     });
   }

@@ -15,12 +15,15 @@ import { type MemberNode, obeys } from "./fleet_membership.ts";
 import {
   areChosenReady,
   areChosenUp,
+  attemptOf,
   isFirstTrial,
+  isHeard,
   isUndoneRelease,
   nodesWithData,
   partOf,
   type Plan,
 } from "./service_plan.ts";
+import { isStranded } from "./substitute_nodes.ts";
 
 /**
  * Surplus replicas stop once all chosen nodes have been up for this long. By then callers know the new instances, and
@@ -129,6 +132,7 @@ export class ServiceReconciler {
     // instance keeps its lease.
     if (isObeyed) this.#wantLease(input);
     if (isObeyed) this.#tidy(input);
+    if (isObeyed && !isChosen && this.#awaitsRetry(input, nowMs)) return this.#status(input, before);
     const isSpared = plan.releases.length === 0 && isByHand && !local.canGoBack;
     if (!isObeyed || (!isChosen && local === undefined) || isSpared) {
       this.#action.reset();
@@ -159,6 +163,21 @@ export class ServiceReconciler {
     if (release !== undefined) return this.#run(input, this.#orderOf(input, release, mayEnd));
     this.#action.reset();
     return this.#status(input, { ...before, attempt: undefined });
+  }
+
+  /**
+   * Whether this node has failed as a substitute, and no able node is left. It then reports its failure until the retry
+   * time. If it forgot the failure, the plan would choose it again at once.
+   */
+  #awaitsRetry({ plan, local, before }: StepInput, nowMs: number): boolean {
+    const [{ retryAtMs }, [release]] = [this.#action, plan.releases];
+    if (local !== undefined || retryAtMs === Infinity || nowMs >= retryAtMs) return false;
+    if (before.attempt?.release !== release?.id || before.size !== plan.size.id) return false;
+    const isUnable = (id: string): boolean => {
+      const report = plan.reports.get(id);
+      return !isHeard(report) || isStranded(report!.status, attemptOf(report, release));
+    };
+    return plan.stranded.length === 0 && plan.shares.keys().some(isUnable);
   }
 
   /** Cleans up the saved single-node deployment after a successful takeover, and old logs after `cell rm`. */
@@ -286,10 +305,10 @@ export class ServiceReconciler {
     const nowMs = this.options.steadyMs();
     if (!order.isStopped) this.#leaseBackoff.note(plan, action.failure, nowMs);
     const state = action.failure ?? this.#leaseBackoff.recall(plan, nowMs) ?? progress;
-    const isHeard = isDone || state !== undefined;
+    const hasApplied = isDone || state !== undefined;
     const owed = isPending ? BEFORE_RELEASE_OWED : undefined;
     const told = { attempt: state ? { ...state, release: release.id } : owed, restarts: this.#restarts.done };
-    return this.#status(input, { ...before, ...told, size: isHeard ? size.id : before.size });
+    return this.#status(input, { ...before, ...told, size: hasApplied ? size.id : before.size });
   }
 
   /** Checks the result of an order that the supervisor has started, and records its success or failure. */

@@ -215,11 +215,13 @@ function stateOf(node: MemberNode, plan: Plan, tracker: RolloutTracker, nowMs: n
   if (nonManager !== undefined) return ["skipped", `it does not have ${nonManager.name} among its managers`];
   const share = plan.shares.get(node.id);
   const report = plan.reports.get(node.id);
+  const attempt = attemptOf(report, release);
+  const isFailedSubstitute = share === undefined && attempt?.state === "skipped" && report!.status.number === 0;
+  if (isFailedSubstitute && !areChosenUp(plan)) return ["skipped", attempt.reason];
   if (share === undefined || (plan.copies?.isMoving && plan.before && report!.status.up > 0)) return ["leaving"];
   const isLate = nowMs >= tracker.silenceEndsAtMs;
   // Ignore `isLeaving` for a node that was chosen for its data copy: it wrote this status before it was chosen.
   if (plan.copies !== undefined && report!.status.isLeaving && !isLate) return ["waiting"];
-  const attempt = attemptOf(report, release);
   // Ignore an attempt that failed under earlier settings, because the node is retrying it.
   if (attempt !== undefined && report!.status.size === size.id) {
     return attempt.state === "standby"
@@ -245,10 +247,13 @@ function stateOf(node: MemberNode, plan: Plan, tracker: RolloutTracker, nowMs: n
  * the code record's.
  */
 function undoneOf({ code, failure, reports }: Plan): UndoneRelease | null {
-  const node = failure?.node.name ?? code.failure?.node;
-  if (node === undefined) return null;
+  if (failure !== undefined) {
+    return { release: code.lastNumber, node: failure.node.name, reason: failure.status.attempt!.reason };
+  }
+  if (code.failure === undefined) return null;
+  const { node, reason } = code.failure;
   const told = [...reports.values()].find((report) => report.node.name === node)?.status.attempt;
-  return { release: code.lastNumber, node, reason: told?.release === code.id ? told.reason : code.failure!.reason };
+  return { release: code.lastNumber, node, reason: told?.release === code.id ? told.reason : reason };
 }
 
 function conflictsOf({ service, code, size }: Plan, { records }: PlanContext): LostChange[] {
