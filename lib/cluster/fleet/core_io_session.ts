@@ -1,4 +1,4 @@
-import { DeadlineTimer, ifWellFormed, toCellError } from "../../base/mod.ts";
+import { DeadlineTimer, ifWellFormed, MS, toCellError } from "../../base/mod.ts";
 import type { FleetTransport } from "../network/mod.ts";
 import type { StoredIdentity } from "../../net/identity/mod.ts";
 import {
@@ -21,6 +21,9 @@ import { signingKeysOf } from "./signing_keys.ts";
 import { ownMachineLabels } from "./local_node_spec.ts";
 import { readRecordFile, RecordFile } from "./record_file.ts";
 import { sha256OfText } from "./sha256_of_text.ts";
+
+/** The pause after a tick that has thrown. Its work may still be due, and may fail again. */
+export const TICK_RETRY_MS: number = 100 * MS;
 
 /** The inputs of a `FleetSession`. */
 export interface SessionOptions extends Pick<FleetCoreOptions, "host" | "leases" | "heldBack" | "onRecord"> {
@@ -50,6 +53,7 @@ export class FleetSession {
   readonly #timer = new DeadlineTimer(() => performance.now(), () => this.#tick());
   readonly #startedAtMs = Date.now();
   #isStopped = false;
+  #lastFailure = "";
 
   /** Throws as `readRecordFile`. */
   constructor(private readonly options: SessionOptions) {
@@ -171,7 +175,10 @@ export class FleetSession {
       this.core.tick();
       this.options.onTick();
     } catch (error) {
-      this.options.log(`error: reconciling the kept services: ${toCellError(error).message}`);
+      const { message } = toCellError(error);
+      if (message !== this.#lastFailure) this.options.log(`error: reconciling the kept services: ${message}`);
+      this.#lastFailure = message;
+      return this.#timer.setFor(Math.max(this.core.nextAtMs, performance.now() + TICK_RETRY_MS));
     }
     this.#timer.setFor(this.core.nextAtMs);
   }
