@@ -121,6 +121,17 @@ describe("settings", () => {
     }
   });
 
+  test("a change of a secret is merged only from settings that have it, or merging would never end", async () => {
+    const before = await write(ann, undefined, secret("A", "1"));
+    const other = await write(ann, before, secret("A", "2"));
+    const { setAtMs } = (await ann.manager.settings.listedSecrets(other))[0]!;
+    const merge = (name: string, atMs: number) =>
+      write(ann, before, { merged: [{ name, atMs, settings: other.settings }] });
+    expect(await start(bob, await merge("A", setAtMs))).toEqual({ A: "2" });
+    await expect(merge("A", setAtMs + 1)).rejects.toThrow("Set the secret again");
+    await expect(merge("B", setAtMs)).rejects.toThrow("Set the secret again");
+  });
+
   test("a node outside of the conditions holds and changes settings, and cannot read them", async () => {
     cluster.allowed = ["bob"];
     const first = await write(ann, undefined, secret("A", "1"));

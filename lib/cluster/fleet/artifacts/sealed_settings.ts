@@ -49,7 +49,9 @@ export interface SettingsChange {
    */
   readonly takenOver?: Variables | undefined;
   /** Secrets to copy from the settings with the given hash. A secret whose `settings` is undefined is removed. */
-  readonly merged?: readonly { readonly name: string; readonly settings: string | undefined }[] | undefined;
+  readonly merged?:
+    | readonly { readonly name: string; readonly atMs: number; readonly settings: string | undefined }[]
+    | undefined;
 }
 
 /** A secret, and every node that is known to have been given its key. */
@@ -89,8 +91,12 @@ export class SealedSettings {
     for (const secret of [...taken, ...secrets ?? []]) {
       list = { ...list, secrets: await this.#withSecret(list, secret, readers) };
     }
-    for (const { name, settings } of change.merged ?? []) {
+    for (const { name, atMs, settings } of change.merged ?? []) {
       const other = await this.listedSecrets({ ...before!, settings });
+      // The merged release would still lack the change, so each merge would cause another one.
+      if (settings !== undefined && !other.some((one) => one.name === name && one.setAtMs >= atMs)) {
+        throw new CellError("DATA_LOSS", `the last change of ${name} refers to no value. Set the secret again`);
+      }
       const secrets = [...list.secrets.filter((one) => one.name !== name), ...other.filter((one) => one.name === name)];
       list = { ...list, secrets };
     }
