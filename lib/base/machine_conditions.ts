@@ -80,9 +80,10 @@ export function isMachineTerm(text: string): boolean {
   return text.startsWith("_");
 }
 
-/** Returns the programs that the conditions require on a machine. */
+/** Returns the programs that the conditions require on a machine. Omits a name that no label can hold. */
 export function programsIn(conditions: readonly string[]): string[] {
-  return conditions.filter((one) => one.startsWith(LACKS)).map((one) => one.slice(LACKS.length, -"!=1".length));
+  return conditions.filter((one) => one.startsWith(LACKS)).map((one) => one.slice(LACKS.length, -"!=1".length))
+    .filter((program) => PROGRAM_PATTERN.test(program));
 }
 
 /** Whether conditions allow only one replica on a node. */
@@ -115,5 +116,6 @@ export function unmetText(conditions: readonly string[], labels: Labels): string
   }
   if (unmet.startsWith(PLATFORM)) return `is ${labels[PLATFORM]}, and the program is for ${unmet.split("=")[1]}`;
   if (unmet.startsWith("arch=") && labels["arch"]) return `does not meet ${unmet}: it has arch=${labels["arch"]}`;
-  return unmet.startsWith(LACKS) ? `lacks the program ${programsIn([unmet])[0]}` : `does not meet ${unmet}`;
+  const [program] = programsIn([unmet]);
+  return program === undefined ? `does not meet ${unmet}` : `lacks the program ${program}`;
 }

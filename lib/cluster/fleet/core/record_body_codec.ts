@@ -1,5 +1,5 @@
 import type { Keep, Spread } from "../../../service/agent_api/mod.ts";
-import { type ByteReader, type ByteWriter, CONTROLS, MalformedError } from "../../../base/mod.ts";
+import { type ByteReader, type ByteWriter, CONTROLS, MalformedError, SERVICE_NAME } from "../../../base/mod.ts";
 import {
   type AppRecord,
   type Attempt,
@@ -177,6 +177,9 @@ function readCode(reader: ByteReader): CodeRecord {
     settings: reader.uint8("whether there are settings") === 0 ? undefined : reader.hex(32, "the settings"),
   }));
   if (phase === "rolling" && releases.length === 0) throw new MalformedError("a roll-out has no release");
+  if (phase === "removed" && releases.length > 0) throw new MalformedError("a removed service has releases");
+  // A node would mistake such a release for a single-node deployment, and never remove it.
+  if (releases.some(({ id }) => id === NO_VERSION)) throw new MalformedError("a release has no id");
   const failure = phase === "undone" ? { node: readWord(reader), reason: readText(reader) } : undefined;
   const code = { kind: "code", ...lineage, phase, releases, lastNumber, observeMs, failure } as const;
   const hasExtension = reader.left > 0 && reader.uint8("the mark of an extension") === EXTENSION_MARK;
@@ -350,14 +353,20 @@ function readAttempt(reader: ByteReader): Attempt | undefined {
 function readConflict(reader: ByteReader, kind: Conflict["kind"]): Conflict | SecretRecord | SiteRecord | AppRecord {
   const [winner, node, change] = [reader.hex(8, "the winner"), readWord(reader), readWord(reader)];
   const atMs = reader.uint48("the time");
-  if (kind === "size-conflict" && change === SITE_CHANGE) return readSite(reader, node, atMs);
-  if (kind === "size-conflict" && change === APP_CHANGE) return readApp(reader, node, atMs);
+  if (kind === "size-conflict" && change === SITE_CHANGE) return readSite(reader, serviceName(node), atMs);
+  if (kind === "size-conflict" && change === APP_CHANGE) return readApp(reader, serviceName(node), atMs);
   if (kind !== "code-conflict" || change !== SECRET_CHANGE) return { kind, winner, node, change, atMs };
   const phase = readChoice(reader, SECRET_PHASES, "the phase");
   const { hasEarlier } = readFlags(reader, ["hasEarlier"]);
   const [life, name, value] = [reader.uint32("the life"), readWord(reader), readSecretValue(reader, atMs)];
   const earlier = hasEarlier ? readSecretValue(reader, reader.uint48("the earlier time")) : undefined;
-  return { kind: "secret", release: winner, phase, service: node, life, name, value, earlier };
+  return { kind: "secret", release: winner, phase, service: serviceName(node), life, name, value, earlier };
+}
+
+/** Checks the name of a service in a record's body, because the agent builds paths from such names. */
+function serviceName(word: string): string {
+  if (!SERVICE_NAME.test(word)) throw new MalformedError("a record has no valid name of a service");
+  return word;
 }
 
 function writeApp(writer: ByteWriter, record: AppRecord): void {

@@ -1,5 +1,5 @@
 import type { KeepRequest, KeptService } from "../../../../service/agent_api/mod.ts";
-import { assert, machineLabels, MS, SECOND, SPECIES_CONDITION } from "../../../../base/mod.ts";
+import { assert, machineLabels, MS, SECOND, SPECIES_CONDITION, tolerating } from "../../../../base/mod.ts";
 import { type Effect, isLive } from "../../../gossip/membership/mod.ts";
 import type { SimulatedNode } from "../../../gossip/membership/testing/simulated_cluster.ts";
 import { assertParallel } from "../../species_checks.ts";
@@ -300,7 +300,8 @@ export class SimulatedAgent {
       if (missed.length === 0) return;
       this.#reviewSecrets(service);
       if (this.core.spreader.isListening || !this.secrets.isMerger(service, missed)) return;
-      this.core.spreader.exchangeWith(missed[0]!.writer, service, () => this.#mergeSecrets(service));
+      const merge = () => tolerating(["FAILED_PRECONDITION"], () => this.#mergeSecrets(service));
+      this.core.spreader.exchangeWith(missed[0]!.writer, service, merge);
     });
   }
 
@@ -311,6 +312,8 @@ export class SimulatedAgent {
     const others = world.secretsOf(this.changes.require(service).releases[0]!)
       .filter(({ name }) => !missed.some((change) => change.name === name));
     const merged = missed.flatMap((change) => world.secretsOf(change).filter(({ name }) => name === change.name));
+    // As in the agent, a merge fails if no node has the settings.
+    if (missed.some(({ settings }) => settings !== undefined && !world.settings.has(settings))) return;
     this.#publish(this.secrets.merge(service, world.seal([...others, ...merged])));
   }
 
