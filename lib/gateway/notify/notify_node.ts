@@ -2,7 +2,6 @@ import { CellError, mapConcurrent, Notifier, toCellError } from "../../base/mod.
 import type { NotifyApi, NotifyStatus, NotifyTarget, NotifyUrl } from "../../service/agent_api/mod.ts";
 import {
   type Destination,
-  type Exchange,
   mergeStates,
   NotifyCore,
   type NotifyEnvironment,
@@ -11,6 +10,7 @@ import {
   type SharedState,
 } from "./core/mod.ts";
 import { linesOf } from "./message_body.ts";
+import { readExchange } from "./read_exchange.ts";
 import { StateFile } from "./state_file.ts";
 import type { Survey } from "./survey.ts";
 import { callWebhook, checkedUrl, domainOf } from "./webhook.ts";
@@ -79,7 +79,7 @@ export class NotifyNode implements NotifyApi {
 
   /** See `PeerApi.exchangeNotify`. */
   async answer(json: string): Promise<string> {
-    this.#core.onExchange(JSON.parse(json) as Exchange);
+    this.#core.onExchange(readExchange(json));
     await this.#save();
     return JSON.stringify(this.#core.exchange);
   }
@@ -154,7 +154,7 @@ export class NotifyNode implements NotifyApi {
     const warnings: string[] = [];
     await mapConcurrent(this.options.peers(), EXCHANGES_AT_ONCE, async (peer) => {
       try {
-        this.#core.onExchange(JSON.parse(await peer.exchange(JSON.stringify(this.#core.exchange))) as Exchange);
+        this.#core.onExchange(readExchange(await peer.exchange(JSON.stringify(this.#core.exchange))));
       } catch (error) {
         const effect = this.#destinations.length > 0 ? "cannot take over the sending" : "may have URLs";
         warnings.push(`${peer.name} ${effect}: ${toCellError(error).message}`);

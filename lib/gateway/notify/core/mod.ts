@@ -14,4 +14,4 @@
  */
 export { type Exchange, NotifyCore, type NotifyEnvironment, type Outcome, type Post, ROUND_MS } from "./notify_core.ts";
 export { isBad, type Message, type Problem } from "./problem_watch.ts";
-export { type Destination, mergeStates, NO_STATE, type SharedState } from "./shared_state.ts";
+export { type Destination, mergeStates, NO_STATE, type SharedState, type Told } from "./shared_state.ts";
