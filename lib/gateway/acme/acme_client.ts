@@ -67,6 +67,7 @@ export class AcmeClient implements CertificateAuthority {
 
   async renewalInfo(chain: string): Promise<RenewalInfo | undefined> {
     const base = (await this.#directory()).renewalInfo;
+    if (typeof base !== "string") return undefined;
     const id = base && await renewalId(chain);
     if (!id) return undefined;
     const url = `${base.replace(/\/$/, "")}/${id}`;
@@ -75,8 +76,8 @@ export class AcmeClient implements CertificateAuthority {
       url,
     );
     const [startMs, endMs] = [
-      Date.parse(json.suggestedWindow?.start ?? ""),
-      Date.parse(json.suggestedWindow?.end ?? ""),
+      timeMsOf(json.suggestedWindow?.start),
+      timeMsOf(json.suggestedWindow?.end),
     ];
     return startMs < endMs ? { startMs, endMs, retryAfterMs } : undefined;
   }
@@ -184,4 +185,9 @@ async function readRoots(path: string): Promise<string> {
   const text = decodeText(bytes, path);
   if (!text.includes("-----BEGIN CERTIFICATE-----")) throw new Error(`acme_ca has no certificate in PEM: ${path}`);
   return text;
+}
+
+/** Parses a time in an answer of the authority; NaN if it is none. */
+function timeMsOf(value: unknown): number {
+  return typeof value === "string" ? Date.parse(value) : NaN;
 }

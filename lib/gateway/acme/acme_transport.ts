@@ -5,6 +5,8 @@ const REQUEST_MS_MAX = 20 * SECOND;
 const BODY_BYTES_MAX = 64 * KIB;
 /** The cap on `Retry-After`. The longest limit of Let's Encrypt lasts a week. */
 const RETRY_AFTER_MS_MAX = 7 * DAY;
+/** A later `Date` header is ignored, because the authority's clock dates the certificate records. */
+const DATE_MS_MAX = Date.UTC(2500, 0);
 const NONCES_MAX = 8;
 
 /** A successful response. The fields of `json` are unchecked, and it is empty for any other content. */
@@ -60,7 +62,8 @@ export class AcmeTransport {
     const dateMs = Date.parse(headers.get("date") ?? "");
     // Adjust the clock offset only for a difference above 2 s. The `Date` header has whole seconds, so following it
     // exactly would make the time step back and forth.
-    if (Math.abs(dateMs - (this.nowMs ?? Infinity)) > 2 * SECOND) this.#offsetMs = dateMs - performance.now();
+    const hasMoved = Math.abs(dateMs - (this.nowMs ?? Infinity)) > 2 * SECOND;
+    if (hasMoved && dateMs >= 0 && dateMs <= DATE_MS_MAX) this.#offsetMs = dateMs - performance.now();
     const nonce = headers.get("replay-nonce");
     if (nonce !== null && this.nonces.push(nonce) > NONCES_MAX) this.nonces.shift();
   }

@@ -114,7 +114,7 @@ test("records with odd contents are dropped, and replace nothing", async () => {
   const { world, ann } = twoNodes();
   await world.run(SECOND);
   const before = ann.served;
-  const version = nextVersion(undefined, world.nowMs + DAY);
+  const newVersion = (): string => nextVersion(undefined, world.nowMs + DAY);
   const contents = [
     "",
     "null",
@@ -125,7 +125,10 @@ test("records with odd contents are dropped, and replace nothing", async () => {
     JSON.stringify(await issue("other.example.com")),
   ];
   const keys = [...ann.disk.keys(), "", "later kind ", "own ../x "];
-  await ann.agent!.exchange.answer(keys.flatMap((key) => contents.map((json) => ({ key, version, json }))), []);
+  await ann.agent!.exchange.answer(
+    keys.flatMap((key) => contents.map((json) => ({ key, version: newVersion(), json }))),
+    [],
+  );
   await world.run(MINUTE);
   expect([ann.served, world.orders.length]).toEqual([before, 1]);
   expect(ann.log.filter((line) => line.includes("is ignored"))).toHaveLength(keys.length * contents.length);

@@ -60,7 +60,7 @@ export class PublicNode {
   #view: View | undefined;
 
   constructor(private gateway: PublicGateway, private readonly options: PublicNodeOptions) {
-    this.#store = new RecordStore(options.files, options.log);
+    this.#store = new RecordStore(options.files, options.log, options.wallMs);
     this.exchange = new RecordExchange(this.#store, options.gateways, options.steadyMs);
     this.#authority = options.authorityFor(gateway);
   }

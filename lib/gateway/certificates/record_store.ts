@@ -1,4 +1,4 @@
-import { CellError, toCellError } from "../../base/mod.ts";
+import { CellError, DAY, setBounded, toCellError } from "../../base/mod.ts";
 import { CERTIFICATE_RECORDS_MAX } from "../../cluster/peer_api/mod.ts";
 import {
   type CheckedRecord,
@@ -8,6 +8,12 @@ import {
   type RecordText,
   type RecordValues,
 } from "./records.ts";
+
+/**
+ * How far ahead of this node's clock the version of another node's record may be. It tolerates any wrong clock, and
+ * excludes the highest versions, which no node could replace.
+ */
+const AHEAD_MS_MAX = 1000 * 365 * DAY;
 
 /** The persistent storage of certificate records. */
 export interface RecordFiles {
@@ -27,9 +33,15 @@ export class RecordStore {
   diskError: string | undefined;
   readonly #records = new Map<string, CheckedRecord>();
   readonly #unsaved = new Set<string>();
+  /** The last refused version of each key. Peers offer a refused record in every exchange, and it is logged once. */
+  readonly #refused = new Map<string, string>();
   #flushed: Promise<void> = Promise.resolve();
 
-  constructor(private readonly files: RecordFiles, private readonly log: (line: string) => void) {
+  constructor(
+    private readonly files: RecordFiles,
+    private readonly log: (line: string) => void,
+    private readonly wallMs: () => number,
+  ) {
     for (const record of files.readAll()) this.#takeIfUsable(record);
     this.#unsaved.clear();
   }
@@ -92,8 +104,11 @@ export class RecordStore {
 
   #takeIfUsable(record: RecordText): void {
     try {
+      if (parseInt(record.version) > this.wallMs() + AHEAD_MS_MAX) throw new Error("it is dated too far ahead");
       this.#take(record);
     } catch (error) {
+      if (this.#refused.get(record.key) === record.version) return;
+      setBounded(this.#refused, record.key, record.version, CERTIFICATE_RECORDS_MAX);
       // The message of a SyntaxError may quote a private key.
       const why = error instanceof SyntaxError ? "it is not JSON" : toCellError(error).message;
       this.log(`warn: the certificate record ${JSON.stringify(record.key)} is ignored: ${why}`);

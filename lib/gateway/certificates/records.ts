@@ -3,7 +3,8 @@
  * orders, and two nodes with different authorities do not replace each other's certificates.
  */
 import { createPrivateKey } from "node:crypto";
-import { MalformedError } from "../../base/mod.ts";
+import { DAY, MalformedError } from "../../base/mod.ts";
+import { readPem } from "../../net/identity/mod.ts";
 import type { PendingOrder } from "../acme/mod.ts";
 import { type Certificate, readCertificate } from "./certificate.ts";
 
@@ -76,6 +77,8 @@ export interface CheckedRecord<Kind extends RecordKind = RecordKind> extends Rec
 const TIME_DIGITS = 15;
 const KEY = /^(account|issued|attempt|challenge|own) ([a-z0-9_*.-]{0,253}) \S{0,512}$/;
 const VERSION = /^0\d{14}-[0-9a-f]{8}$/;
+/** How far the times of an attempt may lie after its version. The longest wait is a `Retry-After` of a week. */
+const WAIT_MS_MAX = 8 * DAY;
 
 /** Returns a version that sorts after `before`: a timestamp, and random digits that break ties. */
 export function nextVersion(before: string | undefined, nowMs: number): string {
@@ -87,29 +90,38 @@ export function nextVersion(before: string | undefined, nowMs: number): string {
 export function checkRecord({ key, version, json }: RecordText): CheckedRecord {
   const [, kind, host = ""] = KEY.exec(key) as [string, RecordKind, string] | null ?? [];
   if (kind === undefined || !VERSION.test(version)) throw new MalformedError("its key or version is unknown");
-  return { key, version, json, kind, host, value: checkValue(kind, host, JSON.parse(json)) };
+  return { key, version, json, kind, host, value: checkValue(kind, host, JSON.parse(json), parseInt(version)) };
 }
 
-function checkValue(kind: RecordKind, host: string, value: unknown): RecordValues[RecordKind] {
+function checkValue(kind: RecordKind, host: string, value: unknown, writtenAtMs: number): RecordValues[RecordKind] {
   if (kind === "own" && value === null) return null;
   if (kind === "challenge" && typeof value === "string") return value;
   if (kind === "own" || kind === "issued") return readCertificate(host, value as Certificate);
   if (kind === "account" && isAccount(value as Account)) return value as Account;
-  if (kind === "attempt" && isAttempt(value as Attempt)) return value as Attempt;
-  throw new MalformedError("a field has the wrong type");
+  if (kind === "attempt" && isAttempt(value as Attempt, writtenAtMs)) return value as Attempt;
+  throw new MalformedError("a field has the wrong type or is out of range");
 }
 
 function isAccount({ key, removedNodes }: Account): boolean {
-  return createPrivateKey(key).asymmetricKeyType === "ec" && Array.isArray(removedNodes);
+  // `importKey` reads only a P-256 key in PKCS #8.
+  const privateKey = createPrivateKey({
+    key: Buffer.from(readPem(key, "PRIVATE KEY")[0] ?? []),
+    format: "der",
+    type: "pkcs8",
+  });
+  return privateKey.asymmetricKeyDetails?.namedCurve === "prime256v1" && Array.isArray(removedNodes);
 }
 
-function isAttempt({ replaces, error, failures, retryAtMs, blockedUntilMs, failedAtMs, order }: Attempt): boolean {
+function isAttempt(
+  { replaces, error, failures, retryAtMs, blockedUntilMs, failedAtMs, order }: Attempt,
+  writtenAtMs: number,
+): boolean {
   const texts = [
     replaces,
     error,
     ...order === null ? [] : [order.url, order.key, order.accountKey, order.node],
   ];
   const numbers = [failures, retryAtMs, blockedUntilMs, ...failedAtMs, order === null ? 0 : order.createdAtMs];
-  return texts.every((text) => typeof text === "string") &&
-    numbers.every((number) => typeof number === "number" && number >= 0 && number < 10 ** TIME_DIGITS);
+  return Array.isArray(failedAtMs) && texts.every((text) => typeof text === "string") &&
+    numbers.every((number) => typeof number === "number" && number >= 0 && number <= writtenAtMs + WAIT_MS_MAX);
 }
