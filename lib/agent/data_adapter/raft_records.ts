@@ -72,13 +72,16 @@ function keyOf(service: string): string {
   return `${KEY_PREFIX}${service}/data`;
 }
 
-function parseRecord(key: string, value: unknown): OwnerRecord {
+/** Parses the value of a data record in the store. Throws DATA_LOSS if a field is missing or out of range. */
+export function parseRecord(key: string, value: unknown): OwnerRecord {
   try {
     const record = JSON.parse(String(value)) as OwnerRecord;
     const texts = [record.store, record.dataId, record.owner, ...record.inSync.flatMap(({ id, node }) => [id, node])];
-    if (texts.every((text) => typeof text === "string") && [record.epoch, record.history].every(Number.isSafeInteger)) {
-      return record;
-    }
+    const isValid = texts.every((text) => typeof text === "string") &&
+      [record.epoch, record.history].every((count) => Number.isSafeInteger(count) && count >= 0) &&
+      [record.isComplete, record.hasUnprotected].every((flag) => typeof flag === "boolean") &&
+      ["owned", "released", "detached"].includes(record.phase) && ["new", "takeover", null].includes(record.waiver);
+    if (isValid) return record;
   } catch {
     // Ignore the parse error, and throw the error below, which names the damaged key.
   }

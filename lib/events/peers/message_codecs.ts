@@ -163,7 +163,10 @@ const movedJob = object({ handler: name, key, keyRule: { kind: "string" }, attem
 const movedEvent = object({ id: name, publishedAtMs: number, payload, jobs: listOf(movedJob) });
 const NOTHING = codecOf<null>({ kind: "null" });
 
-const time: Type = { kind: "number", minimum: 0, maximum: Date.UTC(9999, 0) };
+/** The latest time in a schedule's record. */
+export const SCHEDULE_TIME_MS_MAX: number = Date.UTC(9999, 0);
+
+const time: Type = { kind: "number", minimum: 0, maximum: SCHEDULE_TIME_MS_MAX };
 const id: Type = { kind: "string", pattern: "^[A-Za-z0-9_-]+$", maxLength: 64 };
 const runResult = object({ id, atMs: time, error: orNull(message) });
 const openRun = object({ id, atMs: time, publisher: id, runner: orNull(id), attempts: number, isLost: flag });

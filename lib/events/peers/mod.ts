@@ -16,6 +16,7 @@ export {
   RECORD_COPY,
   type RecordCopy,
   SCHEDULE_FILE,
+  SCHEDULE_TIME_MS_MAX,
   type StartedAttempt,
 } from "./message_codecs.ts";
 export { PeerChannels } from "./peer_channels.ts";

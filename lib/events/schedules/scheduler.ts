@@ -4,7 +4,13 @@ import { CRON_EVENT, cronProblem, eventKey, keyRuleOf, nextOccurrenceMs, RETRIES
 import type { ScheduleStatus } from "../../service/agent_api/mod.ts";
 import { newEventId } from "../../service/mod.ts";
 import { type Delivery, handlerParts, type KnownHandler, LOCAL, type NewEvent, type Outcome } from "../core/mod.ts";
-import type { EventCluster, HandlerSyncer, Questions, RecordCopy } from "../peers/mod.ts";
+import {
+  type EventCluster,
+  type HandlerSyncer,
+  type Questions,
+  type RecordCopy,
+  SCHEDULE_TIME_MS_MAX,
+} from "../peers/mod.ts";
 import { DROPPED, type OpenRun, type Schedule, type ScheduleView } from "../schedule_core/mod.ts";
 import type { EventStore } from "../storage/mod.ts";
 import { runError, ScheduleDriver } from "./schedule_driver.ts";
@@ -232,11 +238,17 @@ export class Scheduler {
 }
 
 /** Returns a handler's schedule. Undefined if the rule needs a newer version of Cell; the newer nodes then run it. */
-function scheduleOf(
+export function scheduleOf(
   { id, sinceMs, variants, options: { cron = "", timeZone = "UTC" } }: KnownHandler,
 ): Schedule | undefined {
   if (cronProblem({ cron, timeZone }) !== undefined) return undefined;
   const timeoutMs = Math.max(...variants.map(({ options }) => options.timeoutMs ?? DEFAULT_TIMEOUT_MS));
   const next = (afterMs: number): number => nextOccurrenceMs({ cron, timeZone }, afterMs);
-  return { handler: id, rule: `${cron} ${timeZone}`, next, sinceMs, timeoutMs };
+  return {
+    handler: id,
+    rule: `${cron} ${timeZone}`,
+    next,
+    sinceMs: Math.min(sinceMs, SCHEDULE_TIME_MS_MAX),
+    timeoutMs,
+  };
 }

@@ -94,7 +94,7 @@ export class SharedRecords {
     const { client, prefix } = await (this.#connecting ??= connect());
     const key = keyOf(prefix, handler);
     const item = await client.ask("read", { key }, REQUEST_MS_MAX);
-    const stored = item === null ? await this.#newestCopy(handler) : parseCopy(key, item.value);
+    const stored = item === null ? await this.#newestCopy(handler) : parseCopy(key, handler, item.value);
     const own = this.file.confirmedCopyOf(handler);
     // Prefer this node's copy if it is newer, which happens after the Raft store was restored from a snapshot.
     const copy = own && own.version > (stored?.version ?? 0) ? own : stored;
@@ -183,9 +183,12 @@ function keyOf(prefix: string, handler: string): string {
   return prefix + handlerParts(handler).handler.replace(".", "/schedules/");
 }
 
-function parseCopy(key: string, value: unknown): RecordCopy {
+/** Parses the store's record of a handler's schedule. Throws DATA_LOSS if it is unusable. */
+export function parseCopy(key: string, handler: string, value: unknown): RecordCopy {
   try {
-    return RECORD_COPY.decode(RECORD_COPY.encode(JSON.parse(String(value))));
+    const copy = RECORD_COPY.decode(RECORD_COPY.encode(JSON.parse(String(value))));
+    if (!hasValidVersion(copy)) throw new RangeError("its version is out of range");
+    return { ...copy, handler };
   } catch (cause) {
     throw new CellError("DATA_LOSS", `the store's key ${key} was overwritten. Delete it`, { cause });
   }
