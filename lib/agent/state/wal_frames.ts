@@ -6,6 +6,7 @@ const HEADER_BYTES = 32;
 const FRAME_HEADER_BYTES = 24;
 const MAGIC = 0x377f0682;
 const PAGE_BYTES_MAX = 65_536;
+const PAGE_BYTES_MIN = 512;
 /** The offset of the header's checksum, which covers the bytes before it. */
 const HEADER_SUM_OFFSET = 24;
 const FRAME_SUMMED_BYTES = 8;
@@ -29,7 +30,7 @@ export function* framesOf(path: string): Generator<WalFrame, void, void> {
     const pageBytes = header.getUint32(8);
     const sum = new LogSum((header.getUint32(0) & 1) === 0);
     sum.add(header, 0, HEADER_SUM_OFFSET);
-    if (!sum.isAt(header, HEADER_SUM_OFFSET) || pageBytes > PAGE_BYTES_MAX) return;
+    if (!sum.isAt(header, HEADER_SUM_OFFSET) || pageBytes < PAGE_BYTES_MIN || PAGE_BYTES_MAX % pageBytes !== 0) return;
     const frame = new DataView(new ArrayBuffer(FRAME_HEADER_BYTES + pageBytes));
     for (let at = HEADER_BYTES; fill(fd, frame, at); at += frame.byteLength) {
       // A frame with different salts is left over from the previous log.

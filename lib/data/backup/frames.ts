@@ -1,4 +1,4 @@
-import { ByteReader, ByteWriter, CellError, MIB } from "../../base/mod.ts";
+import { ByteReader, ByteWriter, CellError, MalformedError, MIB } from "../../base/mod.ts";
 import type { ChangeReader } from "../capture/mod.ts";
 import { countGarbage, decodeChanges, encodeChanges, FileTable, FolderWriter } from "../changes/mod.ts";
 
@@ -42,6 +42,7 @@ export function decodeFrames(bytes: Uint8Array): Frame[] {
   for (const reader = new ByteReader(bytes); reader.left > 0;) {
     const changes = reader.block(16 * MIB, "changes");
     const mark = { timeMs: reader.uint53("a time"), checksum: reader.ascii(16, "a checksum") };
+    if (Number.isNaN(new Date(mark.timeMs).getTime())) throw new MalformedError("a time is out of range");
     frames.push({ changes, mark: mark.checksum === "" ? null : mark });
   }
   return frames;

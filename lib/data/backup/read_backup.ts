@@ -118,7 +118,8 @@ async function lostSuccessorMs(
   for await (const { name } of storage.list(`segments/${number + 1}`)) {
     const [, , rest = ""] = name.split("/");
     // Look for the generation again before calling it lost, because it may have begun after `all` was listed.
-    return await storage.get(`generations/${number + 1}-${rest}`) ? undefined : Number(rest.split("-")[1]);
+    const [, time] = /^\d+-(\d{1,15})-/.exec(rest) ?? [];
+    if (time !== undefined) return await storage.get(`generations/${number + 1}-${rest}`) ? undefined : Number(time);
   }
   return undefined;
 }

@@ -1,4 +1,4 @@
-import { CellError, compareText } from "../../base/mod.ts";
+import { CellError, compareText, MalformedError, orElse } from "../../base/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../project/package/mod.ts";
 import { BackupKey } from "./backup_key.ts";
 import { FolderStorage } from "./folder_storage.ts";
@@ -6,7 +6,8 @@ import { S3Storage, type Variables } from "./s3_storage.ts";
 import type { Storage } from "./storage.ts";
 
 const KEY_LENGTH_MIN = 16;
-const GENERATION_NAME = /^generations\/((\d+)-(\d+)-(\d+)-([0-9a-f]{32})-([0-9a-f]{8})-[0-9a-f]{8})$/;
+const CHUNK_NAME = /^chunks\/\d+\/[0-9a-f]{32}$/;
+const GENERATION_NAME = /^generations\/((\d+)-(\d+)-(\d{1,15})-([0-9a-f]{32})-([0-9a-f]{8})-[0-9a-f]{8})$/;
 
 /**
  * Identifies the writer of a backup: the id of the service's data set, and the epoch (ownership term) of the node that
@@ -103,7 +104,12 @@ export class Repository {
 
   /** Reads a generation's snapshot. Throws DATA_LOSS if it is missing or damaged. */
   async snapshot({ id }: Generation): Promise<Snapshot> {
-    return JSON.parse(new TextDecoder().decode(await this.read(`generations/${id}`))) as Snapshot;
+    const text = new TextDecoder().decode(await this.read(`generations/${id}`));
+    const { chunks, checksum }: Record<string, unknown> = Object(orElse(() => JSON.parse(text), null));
+    const hasChunks = Array.isArray(chunks) &&
+      chunks.every((name) => typeof name === "string" && CHUNK_NAME.test(name));
+    if (hasChunks && typeof checksum === "string") return { chunks, checksum };
+    throw new CellError("DATA_LOSS", `the backup's object generations/${id} is damaged`);
   }
 
   /** Returns the newest generation. Throws FAILED_PRECONDITION unless `author` may write the next generation. */
@@ -154,7 +160,8 @@ export function segmentFolder(id: string): string {
   return `segments/${id.replace("-", "/")}`;
 }
 
-/** A `catch` handler that ignores a damaged or missing object, and rethrows other errors. */
+/** A `catch` handler that ignores a damaged, malformed or missing object, and rethrows other errors. */
 export function ignoreDamage(error: unknown): undefined {
+  if (error instanceof MalformedError) return;
   if (!(error instanceof CellError) || error.code !== "DATA_LOSS") throw error;
 }
