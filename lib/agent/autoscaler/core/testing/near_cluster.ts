@@ -23,6 +23,8 @@ export class NearCluster {
   facts: Partial<Record<City, Partial<OwnFacts>>> = {};
   /** A node that lives, and may no longer run the service. */
   drained: City | undefined;
+  /** The encoded records that the nodes read in the place of a city's own. */
+  readonly oddRecords = new Map<City, Uint8Array>();
   /** The greatest number of instances that ran at one time. */
   instancesMax = 1;
   #nowMs = 0;
@@ -67,6 +69,11 @@ export class NearCluster {
     return this.instances;
   }
 
+  #heardFrom(city: City): Demand | undefined {
+    const odd = this.oddRecords.get(city);
+    return odd === undefined ? this.#demands.get(city) : decodeDemand(odd);
+  }
+
   #countOn(city: City): number {
     return Number(city === "fsn") + beyondPlacement(this.#demands.get(city) ?? { extra: 0 });
   }
@@ -78,7 +85,7 @@ export class NearCluster {
       rttMs: (from: string, to: string) => Math.abs(placeOf(from)! - placeOf(to)!),
     };
     const members = CITIES.filter((city) => city !== this.drained).map((node) => (
-      { node, base: Number(node === "fsn"), capacity: 1, demand: this.#demands.get(node) }
+      { node, base: Number(node === "fsn"), capacity: 1, demand: this.#heardFrom(node) }
     ));
     const input = {
       nearMs: 20,
