@@ -45,8 +45,8 @@ export class QuicLink extends StreamLink<RemotePeer> {
 
   override flush(): void {
     // Notify the stall detector before the flush, which may already send the packet. Otherwise it would keep polling
-    // until a further packet is sent.
-    this.sendWatch?.onSend();
+    // until a further packet is sent. An empty flush, as after each read, sends no packet and would look like a stall.
+    if (this.queuedBytes > 0) this.sendWatch?.onSend();
     super.flush();
   }
 
