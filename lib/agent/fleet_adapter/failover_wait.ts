@@ -3,6 +3,11 @@ import type { Fleet } from "../../cluster/fleet/mod.ts";
 
 /** The maximum wait for a failover: enough for a lease to expire, an election, and a start. */
 const FAILOVER_MS_MAX = 20 * SECOND;
+/**
+ * The maximum wait while a release rolls out: enough for the default `start_timeout`, and for the start of the earlier
+ * release if the new one fails. It is shorter than the minute after which a caller gives the agent up.
+ */
+const ROLL_OUT_MS_MAX = 55 * SECOND;
 const POLL_MS = 20 * MS;
 
 /** The dependencies of `FailoverWait`. */
@@ -51,11 +56,13 @@ export class FailoverWait {
 
   async #wait(service: string): Promise<void> {
     const { fleet } = this.options;
-    const untilMs = performance.now() + FAILOVER_MS_MAX;
+    const startedAtMs = performance.now();
+    let limitMs = FAILOVER_MS_MAX;
     do {
-      const { holders, problems } = fleet.session!.core.report(fleet.plan(service)!).service;
+      const { holders, problems, isRollingOut } = fleet.session!.core.report(fleet.plan(service)!).service;
+      if (isRollingOut) limitMs = ROLL_OUT_MS_MAX;
       const haveAllFailed = holders.every(({ state }) => state === "failed" || state === "skipped");
-      if (haveAllFailed || performance.now() > untilMs || fleet.ended.aborted) {
+      if (haveAllFailed || performance.now() - startedAtMs > limitMs || fleet.ended.aborted) {
         const why = problems.length === 0 ? "See cell status --all" : problems.join("; ");
         throw new CellError("FAILED_PRECONDITION", `${service} is kept as exactly-one, and no instance runs: ${why}`, {
           data: { started: false },

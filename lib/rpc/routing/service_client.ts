@@ -124,6 +124,7 @@ export class ServiceClient implements RemoteService {
           what: `calling ${this.service}.${method}`,
           method,
           isQuestion: false,
+          isStream: true,
           options,
           keyHash: () => this.#keyHash(method, args, options),
           canReplay: () => !stream.isOver && watched.areUntouched(),

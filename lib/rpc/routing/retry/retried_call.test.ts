@@ -178,7 +178,8 @@ test("a call that may have run ends at its deadline although the next instance d
 });
 
 test.each([
-  ["a call of which nothing is known", "once", {}, DISCOVERY_MS_MAX],
+  ["a call of which nothing is known", "once", {}, 30_000],
+  ["a stream of which nothing is known", "items", {}, DISCOVERY_MS_MAX],
   ["a stream", "items", { schema: FLEET_SCHEMA }, DISCOVERY_MS_MAX],
   ["a method with a deadline of its own", "brief", { schema: FLEET_SCHEMA }, 700],
 ])(

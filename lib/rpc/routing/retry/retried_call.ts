@@ -68,7 +68,7 @@ export class RetriedCall<T> {
     this.#signal = options.signal && inherited
       ? AbortSignal.any([options.signal, inherited])
       : options.signal ?? inherited;
-    this.#time = new TimeBudget({ givenMs: options.timeoutMs ?? defaultTimeoutMs });
+    this.#time = new TimeBudget({ givenMs: options.timeoutMs ?? defaultTimeoutMs, isStream: request.isStream });
     this.#learn(schema);
   }
 

@@ -10,6 +10,8 @@ export interface Request<T> extends Need {
   readonly what: string;
   /** Whether this is a query about the service, such as its schema, which is always safe to repeat. */
   readonly isQuestion: boolean;
+  /** Whether the caller expects a stream of results. */
+  readonly isStream?: boolean;
   readonly options: RemoteCallOptions;
   /** Whether the arguments can be sent once more. */
   canReplay(): boolean;

@@ -11,7 +11,7 @@ test("what nobody has said a word about looks for an instance for half a minute,
   const time = new TimeBudget({ givenMs: undefined });
   expect([time.isUnknown, time.remainingMs(10_000), time.attemptMs(10_000)]).toEqual([
     true,
-    DISCOVERY_MS_MAX - 10_000,
+    20_000,
     undefined,
   ]);
   time.learn({ ...unary, timeoutMs: 2_000 });
@@ -27,7 +27,7 @@ test("a method that says nothing has half a minute for everything, attempts incl
   const time = new TimeBudget({ givenMs: undefined });
   time.learn(unary);
   time.spend(20_000);
-  expect(time.attemptMs(25_000)).toBe(DISCOVERY_MS_MAX - 25_000);
+  expect(time.attemptMs(25_000)).toBe(5_000);
 });
 
 test.each([resultStream, streamParam])(

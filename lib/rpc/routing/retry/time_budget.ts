@@ -1,13 +1,19 @@
+import { MINUTE } from "../../../base/mod.ts";
 import { DEFAULT_TIMEOUT_MS } from "../../call_conventions/mod.ts";
 import type { Method } from "../../../schema/mod.ts";
 
-/** A call without a deadline of its own looks for an instance and connects for no longer than this, over all attempts. */
-export const DISCOVERY_MS_MAX = DEFAULT_TIMEOUT_MS;
+/**
+ * A call without a deadline, such as an HTTP request, looks for an instance and connects for no longer than this, over
+ * all attempts. It outlasts the default `start_timeout`, after which the agent starts the earlier release again.
+ */
+export const DISCOVERY_MS_MAX: number = 1 * MINUTE;
 
 /** The options of a `TimeBudget`. */
 export interface TimeBudgetOptions {
   /** The timeout from the call's or the client's options, if any. */
   readonly givenMs: number | undefined;
+  /** Whether the call is known to be a stream before its method's schema is. */
+  readonly isStream?: boolean | undefined;
 }
 
 /**
@@ -26,7 +32,7 @@ export class TimeBudget {
   #attemptsMs = 0;
 
   constructor(private readonly options: TimeBudgetOptions) {
-    this.#limitMs = options.givenMs ?? DISCOVERY_MS_MAX;
+    this.#limitMs = options.givenMs ?? (options.isStream ? DISCOVERY_MS_MAX : DEFAULT_TIMEOUT_MS);
   }
 
   /** Whether the timeout depends on the method's schema, which is not known yet. */
@@ -45,7 +51,7 @@ export class TimeBudget {
     this.#isLearned = true;
     const hasStreams = resultStream === true || params.some(({ stream }) => stream === true);
     this.#isEndless = timeoutMs === undefined && hasStreams;
-    this.#limitMs = timeoutMs ?? DISCOVERY_MS_MAX;
+    this.#limitMs = timeoutMs ?? (hasStreams ? DISCOVERY_MS_MAX : DEFAULT_TIMEOUT_MS);
   }
 
   /** Records the duration of an attempt. */
