@@ -15,8 +15,24 @@ import { connectRemoteAgent } from "./connect_to_other_node.ts";
 import { waitForStartingAgent } from "./wait_for_starting_agent.ts";
 import { remoteNode } from "../discovery/mod.ts";
 
-/** The timeout of `remove`, which waits for the instances to drain. The longest `drain_timeout` is an hour. */
-const REMOVE_MS_MAX = 61 * MINUTE;
+/** The methods that may have to fetch a package, or wait while other nodes fetch it. */
+const TRANSFERS_PACKAGES: readonly (keyof AgentMethods)[] = [
+  "keep",
+  "previewKeep",
+  "rollback",
+  "previewRollback",
+  "restoreAppMember",
+  "serviceImports",
+  "setSecrets",
+];
+
+/** The timeouts of the methods that may take longer than the default. */
+const TIMEOUTS_MS: ReadonlyMap<string, number> = new Map([
+  // The agent waits for the instances to drain. The longest `drain_timeout` is an hour.
+  ["remove", 61 * MINUTE],
+  // The agent gives each transfer ten minutes, and may need two in a row.
+  ...TRANSFERS_PACKAGES.map((method) => [method, 21 * MINUTE] as const),
+]);
 
 /** The options of `connectToAgent`. */
 export interface ConnectToAgentOptions {
@@ -96,11 +112,14 @@ function withOlderSignatures(
 }
 
 function clientOf(connection: AgentConnection, timeoutMs: number | undefined): AgentClient {
-  const options = timeoutMs === undefined ? {} : { timeoutMs };
+  const optionsOf = (method: string) => {
+    const limitMs = timeoutMs ?? TIMEOUTS_MS.get(method);
+    return limitMs === undefined ? {} : { timeoutMs: limitMs };
+  };
   const close = () => connection.close();
   const calls = agentCalls<AgentMethods>(AGENT_SCHEMA, {
     call: (method, args) =>
-      connection.call(method, args, method === "remove" ? { timeoutMs: REMOVE_MS_MAX, ...options } : options).catch(
+      connection.call(method, args, optionsOf(method)).catch(
         (error: unknown) => {
           if (remoteNode() !== undefined) throw error;
           // A killed agent accepts connections until the kernel has closed its socket, so check whether it still
