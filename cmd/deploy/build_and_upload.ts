@@ -14,6 +14,7 @@ import {
   buildPackage,
   type BuiltPackage,
   needsProgramFormat,
+  packageManifest,
   packRole,
   parseEnvironment,
   readArchive,
@@ -87,7 +88,18 @@ export async function sendPackage(agent: AgentClient, built: BuiltPackage): Prom
     );
   }
   if (events !== undefined) await assertKnowsEvents(agent, service);
-  await agent.storePackage(sha256, readArchive(sha256));
+  // A bundle is one file. If the changes alone are refused, as by an older agent, the whole package is sent.
+  const isSent = packageManifest(sha256).tree !== undefined && await sendChanges(agent, built).catch(() => false);
+  if (!isSent) await agent.storePackage(sha256, readArchive(sha256));
+}
+
+/** Sends only the files that differ from the service's current release. Returns false if the service has no release. */
+async function sendChanges(agent: AgentClient, { sha256, service }: BuiltPackage): Promise<boolean> {
+  const deployed = await agent.kept(service) ?? (await agent.status()).services.find(({ name }) => name === service);
+  const base = deployed?.releases[0]?.package;
+  if (base === undefined) return false;
+  await agent.storePackageChanges(sha256, base, readArchive(sha256, await agent.packageFiles(base)));
+  return true;
 }
 
 /**

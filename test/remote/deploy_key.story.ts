@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
-import { readFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import {
   type ClusterNode,
@@ -13,7 +13,7 @@ import {
 
 describe.skipIf(lacksSsh())("a deploy key", () => {
   const cleanup = new AsyncDisposableStack();
-  let vps: ClusterNode, laptop: CommandMachine, ssh: SshServer;
+  let nodes: readonly ClusterNode[], vps: ClusterNode, laptop: CommandMachine, ssh: SshServer;
 
   function cell(line: string, host = "ci"): Promise<Finished> {
     return laptop.cell(["--remote", host, ...line.split(" ")], { env: ssh.env, stdin: "typed" });
@@ -34,7 +34,8 @@ describe.skipIf(lacksSsh())("a deploy key", () => {
   }
 
   beforeAll(async () => {
-    vps = cleanup.use(await TestCluster.start({ vps: {}, ann: {} })).nodes[0]!;
+    nodes = cleanup.use(await TestCluster.start({ vps: {}, ann: {} })).nodes;
+    vps = nodes[0]!;
     laptop = cleanup.use(new CommandMachine());
     ssh = cleanup.use(SshServer.of(vps));
     ssh.addDeployKey("ci");
@@ -54,6 +55,20 @@ describe.skipIf(lacksSsh())("a deploy key", () => {
     expect(await vps.call<string>("web", "page")).toBe("second typed");
     await ok("rollback ./shop");
     expect(await vps.call<string>("web", "page")).toBe("first typed");
+  });
+
+  test.if(process.platform === "linux")("sends only the changed files of a release, to each node", async () => {
+    laptop.write("site/photo.jpg", "unchanged");
+    const inodes = new Set<number>();
+    for (const text of ["first", "second"]) {
+      laptop.write("site/index.html", text);
+      const { package: sha256 } = JSON.parse((await ok("deploy site --keep 2 --observe 0s --json")).stdout);
+      for (const { home } of nodes) {
+        const [photo] = new Bun.Glob("**/photo.jpg").scanSync({ cwd: join(home, "packages", sha256), absolute: true });
+        inodes.add(statSync(photo!).ino);
+      }
+    }
+    expect(inodes.size).toBe(nodes.length);
   });
 
   test("deploys and removes a stage", async () => {

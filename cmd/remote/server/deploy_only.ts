@@ -18,7 +18,7 @@ const QUERIES: readonly AgentMethod[] = [
   "fleet", "kept", "whereabouts", "keptFailure", "releases", "origins", "guards", "secrets", "scaling", "sandboxWarnings",
   "follow", "followKept", "gap", "endsForPort", "portNews", "logs", "readings", "dataStatus", "schemaChanges",
   "sites", "publicNode", "renewCertificate", "eventParties", "eventsStatus", "delayedStatus", "schedules",
-  "appMembers", "serviceImports", "lockApp",
+  "appMembers", "serviceImports", "lockApp", "packageFiles",
 ];
 
 /**
@@ -39,7 +39,7 @@ const APP_CHANGES = ["beginAppStep", "finishAppDeploy", "cancelAppDeploy", "rest
 
 /** All methods that a deploy-only ssh key may call, by service. */
 const ALLOWED: ReadonlyMap<string, readonly string[]> = new Map([
-  [NUCLEUS, [...QUERIES, ...CHANGES, ...APP_CHANGES, "storePackage", "tunnel"]],
+  [NUCLEUS, [...QUERIES, ...CHANGES, ...APP_CHANGES, "storePackage", "storePackageChanges", "tunnel"]],
   ["gateway", ["status"]],
   ["consensus", ["members"]],
 ]);
@@ -68,7 +68,7 @@ export class DeployOnly {
   }
 
   /** Returns wrappers that check the arguments of the restricted methods of `agent`. */
-  checkedMethods(agent: AgentMethods): Pick<AgentMethods, "storePackage"> {
+  checkedMethods(agent: AgentMethods): Pick<AgentMethods, "storePackage" | "storePackageChanges"> {
     const check = (method: AgentMethod, index: number) => [method, async (...args: unknown[]) => {
       for (const subject of [args.at(index)].flat()) await this.#assertNoRole(agent, subject as string | DeployRequest);
       return await Reflect.apply(agent[method], agent, args);
@@ -81,6 +81,11 @@ export class DeployOnly {
       async storePackage(sha256, archive) {
         await using own = await connectToAgent();
         await own.storePackage(sha256, archive);
+        await agent.storePackage(sha256, readArchive(sha256));
+      },
+      async storePackageChanges(sha256, base, archive) {
+        await using own = await connectToAgent();
+        await own.storePackageChanges(sha256, base, archive);
         await agent.storePackage(sha256, readArchive(sha256));
       },
     };

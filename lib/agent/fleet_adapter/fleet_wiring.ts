@@ -126,6 +126,7 @@ export class FleetWiring {
       holdLoad: (caller, service, sha256, sealed) =>
         this.artifacts.manager.hold({ service, package: sha256, settings: sealed || undefined }, caller.node),
       keptPackage: (_caller, sha256) => this.artifacts.manager.servePackage(sha256),
+      keptChanges: (_caller, sha256, base) => this.artifacts.manager.servePackage(sha256, base),
       sealedFile: (caller, id) => this.artifacts.manager.serveFile(id, caller.node),
     });
     const scope = new ClusterScope(fleet, deployed, () => cluster.network?.coordinates?.report().nodes ?? [], log);

@@ -15,6 +15,7 @@ import {
   type RemoteLogLine,
 } from "../../service/agent_api/mod.ts";
 import { NO_COORDINATES } from "../coordinates/mod.ts";
+import { packageManifest } from "../../project/package/mod.ts";
 import { receivePackage } from "./receive_package.ts";
 import { logLines } from "./serve_node_logs.ts";
 import type { Cluster } from "../lifecycle/mod.ts";
@@ -120,6 +121,14 @@ export class ClusterService implements Omit<ClusterApi, keyof MembershipApi | "l
 
   storePackage(sha256: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
     return receivePackage(sha256, archive);
+  }
+
+  async packageFiles(sha256: string): Promise<Record<string, string>> {
+    return packageManifest(sha256).files;
+  }
+
+  storePackageChanges(sha256: string, base: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
+    return receivePackage(sha256, archive, base);
   }
 
   logs(query: LogQuery): AsyncGenerator<RemoteLogLine, void, void> {

@@ -9,9 +9,9 @@ let receiving = 0;
 /**
  * Stores a package that another node has built. Throws INVALID_ARGUMENT if the content does not match the hash;
  * RESOURCE_EXHAUSTED if the package is too large, the disk is full or too many uploads are running; DEADLINE_EXCEEDED
- * if the upload stalls. A failed upload leaves no files behind.
+ * if the upload stalls. A failed upload leaves no files behind. `base` is that of `storeArchive`.
  */
-export async function receivePackage(sha256: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
+export async function receivePackage(sha256: string, archive: AsyncIterable<Uint8Array>, base?: string): Promise<void> {
   if (receiving >= RECEIVING_MAX) {
     throw new CellError(
       "RESOURCE_EXHAUSTED",
@@ -24,7 +24,7 @@ export async function receivePackage(sha256: string, archive: AsyncIterable<Uint
   }
   receiving++;
   try {
-    await storeArchive(sha256, archive);
+    await storeArchive(sha256, archive, base);
   } finally {
     receiving--;
   }

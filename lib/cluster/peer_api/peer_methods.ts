@@ -217,6 +217,13 @@ export const PEER_METHODS = {
   },
   /** The archive of a kept service's package. Throws NOT_FOUND if this node does not have it. */
   keptPackage: { from: "agent", params: [{ name: "sha256", type: name }], result: bytes(1 * MIB), resultStream: true },
+  /** Like `keptPackage`, without the files that are the same in the package `base`. This node must have both. */
+  keptChanges: {
+    from: "agent",
+    params: [{ name: "sha256", type: name }, { name: "base", type: name }],
+    result: bytes(1 * MIB),
+    resultStream: true,
+  },
   /**
    * Returns a file of a service's encrypted settings; empty if this node lacks it. If the caller may read the settings,
    * the file includes a key for it.

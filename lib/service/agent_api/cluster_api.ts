@@ -312,5 +312,9 @@ export interface ClusterApi {
   tunnel(node: string, bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array, void, void>; // @local
   /** Stores a package that was built elsewhere. Throws INVALID_ARGUMENT if the content does not match the hash. */
   storePackage(sha256: string, archive: AsyncIterable<Uint8Array>): Promise<void>; // @remote
+  /** The SHA-256 of each file of a stored package, by its name. Throws NOT_FOUND if the node lacks the package. */
+  packageFiles(sha256: string): Promise<Record<string, string>>; // @remote @idempotent
+  /** Like `storePackage`, for an archive that leaves out the files that are the same in the stored package `base`. */
+  storePackageChanges(sha256: string, base: string, archive: AsyncIterable<Uint8Array>): Promise<void>; // @remote
   logs(query: LogQuery): AsyncGenerator<RemoteLogLine, void, void>; // @remote
 }

@@ -39,6 +39,18 @@ const sourcesOf = (artifacts: ArtifactSet) =>
   cluster.nodes.filter((node) => node.state === "up" && node.has(artifacts.package));
 
 describe("packages", () => {
+  test("nodes fetch only the changes since the running release, or all if the sender lacks that release", async () => {
+    const first = await write(ann, undefined);
+    await cluster.publish(first);
+    await ann.manager.spread({ service: "hello", package: ann.build("second") });
+    expect(ann.basesSent).toEqual([undefined, undefined, first.package, first.package]);
+    ann.packages.delete(first.package);
+    const third = { service: "hello", package: ann.build("third") };
+    await ann.manager.spread(third);
+    expect(ann.basesSent.slice(4)).toEqual([undefined, undefined]);
+    expect(sourcesOf(third)).toHaveLength(3);
+  });
+
   test("three of six nodes hold a package before its record is written, and the others fetch it", async () => {
     for (const name of ["dan", "eve", "fay"]) cluster.join(name);
     const artifacts = await write(ann, undefined);

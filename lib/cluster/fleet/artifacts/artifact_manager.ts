@@ -96,7 +96,8 @@ export class ArtifactManager {
     this.#heldAtMs.delete(artifacts.package);
     this.#heldAtMs.set(artifacts.package, performance.now());
     const sources = this.#fetcher.sourcesOf(artifacts, first);
-    await Promise.all([this.#fetcher.package(artifacts.package, sources), this.#envelopesOf(artifacts, sources)]);
+    const base = this.#baseOf(artifacts);
+    await Promise.all([this.#fetcher.package(artifacts.package, sources, base), this.#envelopesOf(artifacts, sources)]);
   }
 
   /**
@@ -129,13 +130,15 @@ export class ArtifactManager {
     this.#prefetcher.stop();
   }
 
-  /** Implements `PeerApi.keptPackage`. Does not serve packages that were deployed to this node only. */
-  async *servePackage(sha256: string): AsyncGenerator<Uint8Array, void, void> {
+  /** Implements `PeerApi.keptPackage` and `keptChanges`. Does not serve packages that were deployed to this node only. */
+  async *servePackage(sha256: string, base?: string): AsyncGenerator<Uint8Array, void, void> {
     this.#forgetHeld();
-    if (!(this.#heldAtMs.has(sha256) || this.#cluster.keeps(sha256)) || !this.#packages.has(sha256)) {
-      throw new CellError("NOT_FOUND", `this node has no package ${sha256.slice(0, 12)}`);
+    for (const needed of base === undefined ? [sha256] : [sha256, base]) {
+      if (!(this.#heldAtMs.has(needed) || this.#cluster.keeps(needed)) || !this.#packages.has(needed)) {
+        throw new CellError("NOT_FOUND", `this node has no package ${needed.slice(0, 12)}`);
+      }
     }
-    yield* this.#packages.read(sha256);
+    yield* this.#packages.read(sha256, base);
   }
 
   /**
@@ -153,6 +156,14 @@ export class ArtifactManager {
     if (!this.#isNeeded(envelope.service, id) || !envelope.shareWith(reader, this.#key)) return bytes!;
     if (!isKnown) this.#store.putEnvelope(envelope);
     return envelope.encode();
+  }
+
+  /** Returns a stored package of another release of the service, if possible that of the running release. */
+  #baseOf({ service, package: sha256 }: ArtifactSet): string | undefined {
+    const others = this.#kept.filter((other) =>
+      other.service === service && other.package !== sha256 && this.#packages.has(other.package)
+    );
+    return (others.find(({ isCurrent, isFallback }) => isCurrent || isFallback) ?? others[0])?.package;
   }
 
   #forgetHeld(): void {

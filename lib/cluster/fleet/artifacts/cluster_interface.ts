@@ -40,7 +40,7 @@ export interface ClusterPort {
    * cluster record lists them.
    */
   deployedSettings(): readonly string[];
-  peer(node: string): Pick<PeerApi, "holdLoad" | "keptPackage" | "sealedFile">;
+  peer(node: string): Pick<PeerApi, "holdLoad" | "keptPackage" | "keptChanges" | "sealedFile">;
   log(line: string): void;
 }
 
@@ -50,7 +50,8 @@ export interface PackageStore {
   has(sha256: string): boolean;
   /** Reports whether the package is stored and its whole content matches the hash. */
   isWhole(sha256: string): Promise<boolean>;
-  read(sha256: string): AsyncGenerator<Uint8Array, void, void>;
+  /** Returns the archive of a package, without the files that are the same in the package `base`. */
+  read(sha256: string, base?: string): AsyncGenerator<Uint8Array, void, void>;
   /** Stores a package. Throws if the archive does not match the hash, and RESOURCE_EXHAUSTED if the disk is full. */
-  store(sha256: string, archive: AsyncIterable<Uint8Array>): Promise<unknown>;
+  store(sha256: string, archive: AsyncIterable<Uint8Array>, base?: string): Promise<unknown>;
 }

@@ -31,11 +31,14 @@ export class Fetcher {
     );
   }
 
-  /** Resolves when the package is whole on this node. Throws UNAVAILABLE, and RESOURCE_EXHAUSTED when the disk is full. */
-  async package(sha256: string, sources: readonly Reader[]): Promise<void> {
+  /**
+   * Resolves when the package is whole on this node. Files that are the same in the stored package `base` are not
+   * fetched. Throws UNAVAILABLE, and RESOURCE_EXHAUSTED when the disk is full.
+   */
+  async package(sha256: string, sources: readonly Reader[], base?: string): Promise<void> {
     let arriving = this.#arriving.get(sha256);
     if (arriving === undefined) {
-      arriving = outsideCalls(() => this.#download(sha256, sources)).finally(() => this.#arriving.delete(sha256));
+      arriving = outsideCalls(() => this.#download(sha256, sources, base)).finally(() => this.#arriving.delete(sha256));
       this.#arriving.set(sha256, arriving);
     }
     await arriving;
@@ -96,12 +99,19 @@ export class Fetcher {
     return own ?? copy;
   }
 
-  async #download(sha256: string, sources: readonly Reader[]): Promise<void> {
+  async #download(sha256: string, sources: readonly Reader[], base: string | undefined): Promise<void> {
     if (await this.packages.isWhole(sha256)) return;
     await this.#fromAny(`the package ${sha256.slice(0, 12)}`, sources, async (node) => {
-      await this.packages.store(sha256, this.cluster.peer(node).keptPackage(sha256));
+      const isStored = base !== undefined && await this.#downloadChanges(sha256, base, node).catch(unlessDiskIsFull);
+      if (!isStored) await this.packages.store(sha256, this.cluster.peer(node).keptPackage(sha256));
       return true;
     });
+  }
+
+  /** Fails if `node` is too old, or if either node lacks an intact copy of `base`. */
+  async #downloadChanges(sha256: string, base: string, node: string): Promise<true> {
+    await this.packages.store(sha256, this.cluster.peer(node).keptChanges(sha256, base), base);
+    return true;
   }
 
   #file(node: string, id: string): Promise<Uint8Array> {

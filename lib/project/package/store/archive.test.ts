@@ -1,10 +1,10 @@
 import { expect, test } from "bun:test";
-import { chmodSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { TestHome } from "../../../service/testing/mod.ts";
 import { ArchiveReader, PREFIX_BYTES } from "./archive_reader.ts";
 import { PACKAGE_BYTES_MAX } from "../format/package_limits.ts";
-import { buildPackage, openPackage, readArchive, storeArchive } from "../mod.ts";
+import { buildPackage, openPackage, packageManifest, packagePath, readArchive, storeArchive } from "../mod.ts";
 import { rejection } from "../../../base/testing/mod.ts";
 
 const HELLO = `import logo from "./logo.bin" with { type: "file" };
@@ -139,4 +139,38 @@ test("a package that is not there, or was damaged, is not sent", async () => {
   chmodSync(join(path, "service.js"), 0o600);
   writeFileSync(join(path, "service.js"), "damaged");
   expect(await rejection(readArchive(sha256).next())).toMatchObject({ code: "DATA_LOSS" });
+});
+
+/** Two releases that differ in their code, and the changes between them. Only the first is stored. */
+async function twoReleases(place: TestHome): Promise<{ base: string; next: string; changes: Uint8Array }> {
+  const { sha256: base } = await built(place);
+  const { sha256: next, path } = await buildPackage(place.write("hello.ts", HELLO.replace("name +", "'Hi' + name +")));
+  const changes = Buffer.concat(await Array.fromAsync(readArchive(next, packageManifest(base).files)));
+  rmSync(path, { recursive: true });
+  return { base, next, changes };
+}
+
+function logoOf(sha256: string): string {
+  return join(packagePath(sha256), Object.keys(packageManifest(sha256).files).find((name) => name.endsWith(".bin"))!);
+}
+
+test("a file that the receiver has in an earlier release is not sent, and outlasts that release", async () => {
+  await using place = new TestHome();
+  const { base, next, changes } = await twoReleases(place);
+  expect(changes.length).toBeLessThan(20_000);
+  await storeArchive(next, inPieces(changes, 4096), base);
+  if (process.platform === "linux") expect(statSync(logoOf(next)).ino).toBe(statSync(logoOf(base)).ino);
+  rmSync(packagePath(base), { recursive: true });
+  expect((await openPackage(next)).manifest.service).toBe("hello");
+});
+
+test("changes to a damaged or missing release are refused, and nothing is stored", async () => {
+  await using place = new TestHome();
+  const { base, next, changes } = await twoReleases(place);
+  chmodSync(logoOf(base), 0o600);
+  writeFileSync(logoOf(base), "y".repeat(200_000));
+  expect((await rejection(storeArchive(next, inPieces(changes, 4096), base))).code).toBe("DATA_LOSS");
+  rmSync(packagePath(base), { recursive: true });
+  expect((await rejection(storeArchive(next, inPieces(changes, 4096), base))).code).toBe("NOT_FOUND");
+  expect(packages(place)).toEqual([]);
 });

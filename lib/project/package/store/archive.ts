@@ -4,24 +4,30 @@ import { CellError, KIB, toCellError } from "../../../base/mod.ts";
 import { ArchiveReader, PREFIX_BYTES } from "./archive_reader.ts";
 import { sha256Of } from "../format/sha256.ts";
 import { MANIFEST_BYTES_MAX, PACKAGE_BYTES_MAX } from "../format/package_limits.ts";
-import { MANIFEST_FILE, parseManifest } from "../format/manifest.ts";
+import { MANIFEST_FILE, type PackageManifest, parseManifest } from "../format/manifest.ts";
 import { inTurns, turnTaker } from "./disk_steps.ts";
-import { packagePath, verification } from "./open_package.ts";
+import { packageManifest, packagePath, verification } from "./open_package.ts";
 import { isStoredWhole, PackageDraft, type StoredPackage } from "./package_draft.ts";
 
 /** The size of the chunks in which a package is read and sent. */
 const CHUNK_BYTES = 64 * KIB;
 
+/** The hash of each file of a package, by its name. */
+type FileHashes = PackageManifest["files"];
+
 /**
  * Streams a stored package to another machine: `manifest.json` and then the files in manifest order, each with a length
- * prefix. Throws NOT_FOUND for a missing package and DATA_LOSS for a damaged one, before the first byte.
+ * prefix. It leaves out the files that are unchanged since `baseFiles`, the files of a package that the receiver has.
+ * Throws NOT_FOUND for a missing package and DATA_LOSS for a damaged one, before the first byte.
  */
-export async function* readArchive(sha256: string): AsyncGenerator<Uint8Array, void, void> {
+export async function* readArchive(sha256: string, baseFiles: FileHashes = {}): AsyncGenerator<Uint8Array, void, void> {
   const path = packagePath(sha256);
-  const { files } = await inTurns(verification(path, sha256));
+  const { files } = packageManifest(sha256);
+  const names = Object.keys(files).filter((name) => files[name] !== baseFiles[name]);
+  await inTurns(verification(path, sha256, names));
   const step = turnTaker();
   // Read the files again in chunks, so that they need not stay in memory during the transfer.
-  for (const name of [MANIFEST_FILE, ...Object.keys(files)]) {
+  for (const name of [MANIFEST_FILE, ...names]) {
     for (const chunk of part(path, name)) {
       yield chunk;
       await step();
@@ -33,16 +39,30 @@ export async function* readArchive(sha256: string): AsyncGenerator<Uint8Array, v
  * Stores a package from the output of `readArchive` on another machine. It is written to disk as it arrives, and
  * becomes visible only when all of it matches `sha256`. Throws INVALID_ARGUMENT on a mismatch, and RESOURCE_EXHAUSTED
  * if it is too large or the disk is full. Nothing is stored after an error.
+ *
+ * `base` is the package whose files `readArchive` was given. The new package shares the unchanged files with it. Throws
+ * NOT_FOUND or DATA_LOSS if `base` is missing or damaged.
  */
-export async function storeArchive(sha256: string, archive: AsyncIterable<Uint8Array>): Promise<StoredPackage> {
+export async function storeArchive(
+  sha256: string,
+  archive: AsyncIterable<Uint8Array>,
+  base?: string,
+): Promise<StoredPackage> {
   if (await isStoredWhole(sha256)) return { sha256, path: packagePath(sha256), isNew: false };
   await using reader = new ArchiveReader(archive);
+  const baseFiles = base === undefined ? {} : (await inTurns(verification(packagePath(base), base))).files;
   await using draft = new PackageDraft();
   const manifestBytes = await reader.whole(MANIFEST_FILE, MANIFEST_BYTES_MAX);
   if (sha256Of(manifestBytes) !== sha256) throw different(MANIFEST_FILE, `its name, ${sha256.slice(0, 16)}...`);
   const step = turnTaker();
   let roomBytes = PACKAGE_BYTES_MAX;
   for (const [name, hash] of Object.entries(filesOf(manifestBytes))) {
+    await step();
+    if (base !== undefined && baseFiles[name] === hash) {
+      roomBytes -= draft.share(name, packagePath(base));
+      if (roomBytes < 0) throw tooLarge(name);
+      continue;
+    }
     const byteCount = await reader.length(name, roomBytes);
     roomBytes -= byteCount;
     const hasher = new Bun.CryptoHasher("sha256");
@@ -53,14 +73,13 @@ export async function storeArchive(sha256: string, archive: AsyncIterable<Uint8A
       await step();
     }
     if (hasher.digest("hex") !== hash) throw different(name, "what its manifest says");
-    await step();
   }
   await reader.end();
   draft.add(MANIFEST_FILE, manifestBytes);
   return await inTurns(draft.place(sha256));
 }
 
-function filesOf(manifestBytes: Uint8Array): { [name: string]: string } {
+function filesOf(manifestBytes: Uint8Array): FileHashes {
   try {
     return parseManifest(new TextDecoder().decode(manifestBytes), `the received ${MANIFEST_FILE}`).files;
   } catch (error) {
@@ -87,6 +106,13 @@ function* part(folder: string, name: string): Generator<Uint8Array, void, void> 
   } finally {
     closeSync(fd);
   }
+}
+
+function tooLarge(name: string): CellError {
+  return new CellError(
+    "RESOURCE_EXHAUSTED",
+    `storing a package that was sent: with ${name} it has more than ${PACKAGE_BYTES_MAX} bytes`,
+  );
 }
 
 function different(name: string, from: string): CellError {

@@ -47,6 +47,21 @@ export function flush(path: string, { isLast }: { readonly isLast: boolean }): D
   };
 }
 
+/**
+ * Makes all writes to the file system of `path` durable, with one flush of the drive. Linux only. It runs sync(1),
+ * because syncfs(2) would block the event loop.
+ */
+export function flushFileSystem(path: string): DiskWait {
+  const command = ["sync", "-f", path];
+  const assertSuccess = (exitCode: number): void => {
+    if (exitCode !== 0) throw new Error(`${command.join(" ")} exited with ${exitCode}`);
+  };
+  return {
+    blocking: () => assertSuccess(Bun.spawnSync(command, { stdio: ["ignore", "ignore", "ignore"] }).exitCode),
+    inBackground: async () => assertSuccess(await Bun.spawn(command, { stdio: ["ignore", "ignore", "ignore"] }).exited),
+  };
+}
+
 /** Returns the operation that removes a folder recursively, if it exists. */
 export function removal(path: string): DiskWait {
   const options = { recursive: true, force: true };

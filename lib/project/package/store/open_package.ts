@@ -95,14 +95,14 @@ export function verifiedPackage(path: string, sha256: string): PackageManifest {
 }
 
 /**
- * Verifies all files of a package against its hash, and returns its manifest. It yields between chunks, so that the
- * event loop can run.
+ * Verifies the files `names` of a package, by default all, against its hash, and returns its manifest. It yields between
+ * chunks, so that the event loop can run.
  */
-export function* verification(path: string, sha256: string): DiskSteps<PackageManifest> {
+export function* verification(path: string, sha256: string, names?: readonly string[]): DiskSteps<PackageManifest> {
   const manifest = verifiedManifest(path, sha256);
   const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
-  for (const [name, hash] of Object.entries(manifest.files)) {
-    if ((yield* hashOfPart(path, name, chunk)) !== hash) throw changed(path, name);
+  for (const name of names ?? Object.keys(manifest.files)) {
+    if ((yield* hashOfPart(path, name, chunk)) !== manifest.files[name]) throw changed(path, name);
   }
   return manifest;
 }

@@ -1,14 +1,26 @@
-import { closeSync, mkdirSync, openSync, renameSync, utimesSync, writeSync } from "node:fs";
+import {
+  closeSync,
+  copyFileSync,
+  linkSync,
+  mkdirSync,
+  openSync,
+  renameSync,
+  statSync,
+  utimesSync,
+  writeSync,
+} from "node:fs";
 import { dirname, join } from "node:path";
 import { CellError } from "../../../base/mod.ts";
 import { packagesDirectory } from "../../../host/home/mod.ts";
-import { type DiskSteps, flush, inTurns, removal } from "./disk_steps.ts";
+import { type DiskSteps, flush, flushFileSystem, inTurns, removal } from "./disk_steps.ts";
 import { packagePath, verification } from "./open_package.ts";
 import { temporaryName } from "./temporary_name.ts";
 
 /** A package's files are read-only, even for their owner. */
 const FILE_MODE = 0o400;
 const FOLDER_MODE = 0o700;
+/** Each flush of a file waits for the drive, which takes milliseconds. More files than this are flushed together. */
+const SINGLE_FLUSHES_MAX = 200;
 
 /** The hash and folder of a stored package. */
 export interface StoredPackage {
@@ -72,13 +84,26 @@ export class PackageDraft implements Disposable, AsyncDisposable {
     file.write(bytes);
   }
 
+  /** Takes over the file of this name from another package, and returns its size in bytes. */
+  share(name: string, packageFolder: string): number {
+    const [from, path] = [join(packageFolder, name), join(this.#folder, name)];
+    return this.#attempt(() => {
+      this.#makeFolder(dirname(path));
+      // A hard link takes no space and needs no sync. But macOS may report either name as the real path of such a file.
+      if (process.platform === "linux") linkSync(from, path);
+      else {
+        copyFileSync(from, path);
+        this.#files.push(path);
+      }
+      return statSync(path).size;
+    });
+  }
+
   /** Moves the draft to its final name. An existing package is replaced only if it is damaged. */
   *place(sha256: string): DiskSteps<StoredPackage> {
     const path = packagePath(sha256);
     try {
-      // Sync all files at the end, so that one commit of the file system's journal covers thousands of them.
-      const written = [...this.#files, ...this.#folders];
-      for (const one of written) yield flush(one, { isLast: one === written.at(-1) });
+      yield* this.#flush();
       if ((yield* storedState(sha256)) === "damaged") yield* moveAway(path, join(this.#packages, temporaryName()));
       return { sha256, path, isNew: yield* this.#moveIn(path, sha256) };
     } catch (error) {
@@ -92,6 +117,20 @@ export class PackageDraft implements Disposable, AsyncDisposable {
 
   [Symbol.asyncDispose](): Promise<void> {
     return removal(this.#folder).inBackground();
+  }
+
+  /** Syncs all files at the end, so that one commit of the file system's journal covers them. */
+  *#flush(): DiskSteps<void> {
+    const written = [...this.#files, ...this.#folders];
+    if (written.length > SINGLE_FLUSHES_MAX && process.platform === "linux") {
+      try {
+        yield flushFileSystem(this.#folder);
+        return;
+      } catch {
+        // The machine may lack sync(1). If the disk has failed, the flushes below say so.
+      }
+    }
+    for (const one of written) yield flush(one, { isLast: one === written.at(-1) });
   }
 
   #makeFolder(folder: string): void {

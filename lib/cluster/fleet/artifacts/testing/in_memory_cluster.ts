@@ -10,6 +10,8 @@ import type { ClusterPort, PackageStore } from "../cluster_interface.ts";
 export class InMemoryNode implements PackageStore {
   readonly packages = new Map<string, Uint8Array>();
   readonly lines: string[] = [];
+  /** The base of each archive that this node has sent; undefined for a whole package. */
+  readonly basesSent: (string | undefined)[] = [];
   readonly key = new SealKey();
   readonly reader: Reader;
   readonly folder: string;
@@ -53,7 +55,8 @@ export class InMemoryNode implements PackageStore {
     return Promise.resolve(this.has(sha256) && hashOf(this.packages.get(sha256)!) === sha256);
   }
 
-  async *read(sha256: string): AsyncGenerator<Uint8Array, void, void> {
+  async *read(sha256: string, base?: string): AsyncGenerator<Uint8Array, void, void> {
+    this.basesSent.push(base);
     yield this.packages.get(sha256)!;
   }
 
@@ -73,6 +76,7 @@ export class InMemoryNode implements PackageStore {
       holdLoad: async (service, sha256, settings) =>
         await manager().hold({ service, package: sha256, settings: settings || undefined }, caller),
       keptPackage: (sha256) => manager().servePackage(sha256),
+      keptChanges: (sha256, base) => manager().servePackage(sha256, base),
       sealedFile: async (id) => manager().serveFile(id, caller),
     };
   }
