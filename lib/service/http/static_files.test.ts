@@ -103,3 +103,42 @@ test("spa answers a missing script, style or image with 404, and a page with a d
 test("a file does not pass the health check for a program that is down", async () => {
   expect(await serve({ port: 1 }, {}, site).http.check(new AbortController().signal)).toContain("no connection");
 });
+
+test("a site of files answers /about with about.html, unless a file or a folder's index has that path", async () => {
+  for (const name of ["about.html", "docs.html", "blog.html", "blog/v1.2.html", ".private.html"]) write(name, name);
+  const web = serve(undefined, { path: "/in" }, site);
+  const answers = await Promise.all(["/about?a", "/blog", "/blog/v1.2"].map((path) => web.get(`/in${path}`)));
+  expect(answers.map(({ text }) => text)).toEqual(["about.html", "blog.html", "blog/v1.2.html"]);
+  expect(answers[0]!.headers.get("content-type")).toBe("text/html;charset=utf-8");
+  expect((await web.get("/in/docs")).status).toBe(301);
+  for (const path of ["/in/about/", "/in/.private"]) expect((await web.get(path)).status).toBe(404);
+});
+
+test("a site of files answers other paths with its 404.html and that status, whatever the conditions", async () => {
+  write("404.html", "lost");
+  const web = serve(undefined, {}, site);
+  const etag = (await web.get("/404.html")).headers.get("etag")!;
+  for (const headers of [[], ["if-none-match", etag], ["range", "bytes=1-2"]]) {
+    const answer = await web.get("/a/b", ...headers);
+    expect(answer).toMatchObject({ status: 404, text: "lost" });
+    expect([answer.headers.get("content-type"), answer.headers.get("etag")]).toEqual(["text/html;charset=utf-8", null]);
+  }
+  expect(await web.head("/a/b")).toMatchObject({ status: 404, text: "" });
+});
+
+test("about.html and 404.html take no path from a program or from spa", async () => {
+  for (const name of ["about.html", "404.html"]) write(name, name);
+  const fetch = () => new Response("program", { status: 404 });
+  expect((await serve({ exported: { fetch } }, {}, site).get("/about")).text).toBe("program");
+  expect((await serve(undefined, { spa: true }, site).get("/about")).text).toBe("index.html");
+});
+
+test.each([
+  ["notes.md", "text/markdown;charset=utf-8"],
+  ["prices.csv", "text/csv;charset=utf-8"],
+  ["logo.PNG", "image/png"],
+  [".well-known/apple-app-site-association", "application/json;charset=utf-8"],
+])("%s has the type %s", async (name, type) => {
+  write(name, "ä");
+  expect((await serve(undefined, {}, site).get(`/${name}`)).headers.get("content-type")).toBe(type);
+});

@@ -35,8 +35,7 @@ export class StaticFiles {
   answer(head: RequestHead, reply: Reply): boolean {
     const { method, target } = head;
     const path = target.split("?", 1)[0]!;
-    const isBelow = path === this.#prefix || path.startsWith(`${this.#prefix}/`);
-    const file = isBelow ? findStaticFile(this.#root, path.slice(this.#prefix.length)) : undefined;
+    const file = this.#find(path);
     if (file === "folder") {
       reply.sendText(method, 301, "Moved Permanently", ["location", `${path}/${target.slice(path.length)}`]);
     } else if (file !== undefined) {
@@ -50,9 +49,35 @@ export class StaticFiles {
     if (!this.answer({ ...head, target: `${this.#prefix}/` }, reply)) reply.sendText(head.method, 404, "Not Found");
   }
 
+  /**
+   * Answers a request that names no file, as the generators of static sites expect: /about with about.html, and any
+   * other path with 404.html. Returns false if the site has neither.
+   */
+  answerWithPage(head: RequestHead, reply: Reply): boolean {
+    const page = this.#find(`${head.target.split("?", 1)[0]}.html`);
+    const file = typeof page === "object" ? page : this.#find(`${this.#prefix}/404.html`);
+    if (typeof file !== "object") return false;
+    const sent = file === page ? this.#send(head, file, reply) : this.#sendNotFound(head, file, reply);
+    sent.catch((error: Error) => this.#fail(head, reply, error));
+    return true;
+  }
+
+  #find(path: string): ReturnType<typeof findStaticFile> {
+    const isBelow = path === this.#prefix || path.startsWith(`${this.#prefix}/`);
+    return isBelow ? findStaticFile(this.#root, path.slice(this.#prefix.length)) : undefined;
+  }
+
+  /** Sends the page for a missing file. Ranges and ETags do not apply to it. */
+  async #sendNotFound({ method }: RequestHead, file: StaticFile, reply: Reply): Promise<void> {
+    const content = await this.#cache.contentOf(file, undefined);
+    const type = contentTypeOf(file.name);
+    const headers = ["content-type", type, "content-length", `${content.length}`, "cache-control", "no-cache"];
+    reply.send(404, headers, method === "HEAD" ? undefined : content);
+  }
+
   async #send({ method, headers: asked }: RequestHead, file: StaticFile, reply: Reply): Promise<void> {
     const { name, path, stats: { size } } = file;
-    const { type } = Bun.file(name);
+    const type = contentTypeOf(name);
     const range = method === "GET" ? headerOf(asked, "range") : undefined;
     const varies = size <= COMPRESSED_BYTES_MAX && size >= COMPRESSED_BYTES_MIN && COMPRESSIBLE.test(type);
     const encoding = varies && range === undefined ? chooseEncoding(headerOf(asked, "accept-encoding")) : undefined;
@@ -84,6 +109,13 @@ export class StaticFiles {
     this.log(`error: ${message}: ${error.message}`);
     reply.end(new CellError("DATA_LOSS", message));
   }
+}
+
+/** The type of a file by its name. Text is UTF-8, or browsers would show it in a legacy encoding. */
+function contentTypeOf(name: string): string {
+  // Apple prescribes both this name, which has no extension, and the type.
+  const { type } = Bun.file(name.endsWith("/apple-app-site-association") ? `${name}.json` : name);
+  return type.startsWith("text/") && !type.includes("charset") ? `${type};charset=utf-8` : type;
 }
 
 /** The encoding with the highest weight in Accept-Encoding; undefined if it accepts none. */

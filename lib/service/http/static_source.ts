@@ -19,13 +19,14 @@ export const NO_SOURCE: Source = {
 /**
  * Serves static files, and passes other requests to `source`. With `isSpa`, index.html replaces the source's 404 for a
  * browser that asks for a page. If the service has only files, every client gets index.html, except for a missing
- * script, style, font or image.
+ * script, style, font or image. A service with only files and without `isSpa` also has `StaticFiles.answerWithPage`.
  */
 export function withStaticFiles(source: Source, files: StaticFiles, isSpa: boolean): Source {
   return {
     request(head, body, reply) {
       if (head.method !== "GET" && head.method !== "HEAD") return source.request(head, body, reply);
       if (files.answer(head, reply)) return;
+      if (!isSpa && source === NO_SOURCE && files.answerWithPage(head, reply)) return;
       if (isSpa && source === NO_SOURCE && !ASSET.test(head.target)) files.answerWithIndex(head, reply);
       else if (isSpa && headerOf(head.headers, "accept")?.includes("text/html")) answerPage(source, files, head, reply);
       else source.request(head, body, reply);
