@@ -15,6 +15,7 @@ import type { ClientSocket } from "../websocket/mod.ts";
 import { CanaryCookies, markPage } from "./canary_cookie.ts";
 import { ClientResponses, headersOf, type ResponseSource, statusResponse } from "./client_response.ts";
 import { ClientWaits } from "./client_waits.ts";
+import { afterUpload } from "./early_response.ts";
 import { type LaneKind, Lanes } from "./lanes.ts";
 import { ProxiedSocket } from "./proxied_socket.ts";
 import { isUnstarted, ProxyCall } from "./proxy_call.ts";
@@ -139,7 +140,10 @@ export class HttpProxy {
     const upload = new RequestUpload(asked.request.body ?? new Blob().stream(), IDLE_SECONDS * SECOND, this.#bodies);
     const call = this.#callOf<ResponsePart>(asked, PROXY_METHODS.upload, "stream");
     try {
-      return await this.#respond(asked, await call.beginWith(head, upload), call);
+      const response = await this.#respond(asked, await call.beginWith(head, upload), call);
+      // The runtime does not tell the version of HTTP, and speaks HTTP/2 only over TLS.
+      const isEarly = call.isFinished && !upload.isComplete && asked.request.url.startsWith("https:");
+      return isEarly ? await afterUpload(response, upload) : response;
     } catch (error) {
       if (upload.failure === undefined) throw error;
       return incompleteBody(asked);

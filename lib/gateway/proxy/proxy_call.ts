@@ -16,6 +16,8 @@ export interface ClientStream {
 
 /** One call of a proxy method. `onEnd` runs once, with the code of the error if the call has failed. */
 export class ProxyCall<Item> {
+  /** Whether `finish` was called, so that the response is complete. */
+  isFinished = false;
   #items: AsyncGenerator<unknown, void, void> | undefined;
   #isOver = false;
 
@@ -60,6 +62,7 @@ export class ProxyCall<Item> {
    * metrics.
    */
   finish(): void {
+    this.isFinished = true;
     this.next().then(() => this.cancel(), () => {
       // Ignore the error: the RPC call ends with one whenever the HTTP status is 500 or more.
     });

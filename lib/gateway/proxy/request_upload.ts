@@ -16,6 +16,8 @@ const REPLAY_BYTES_MAX = 512 * KIB;
 export class RequestUpload {
   /** Why the body is incomplete: its client has left or fallen silent. */
   failure: CellError | undefined;
+  /** Whether the body has been read to its end. */
+  isComplete = false;
   readonly #reader: ReadableStreamDefaultReader<Uint8Array>;
   /**
    * The reads of the request body so far, kept for a retry; undefined once too much has been sent. The last read may
@@ -53,9 +55,20 @@ export class RequestUpload {
     }
   }
 
+  /** Reads and drops the rest of the body, for at most `timeoutMs`. Never throws. */
+  async discard(timeoutMs: number): Promise<void> {
+    let isOver = false;
+    const read = async (): Promise<void> => {
+      while (!isOver && !this.isComplete) this.isComplete = (await this.#reader.read()).done;
+    };
+    await answerWithin(read().catch(() => undefined), timeoutMs);
+    isOver = true;
+  }
+
   async #read(heldBytes: number): Promise<Uint8Array | undefined> {
     const reading = this.waits.during(this.#reader.read(), heldBytes);
     const result = await answerWithin(reading.catch(() => undefined), this.silenceMsMax);
+    this.isComplete ||= result?.done === true;
     if (result !== undefined) return result.value;
     throw this.failure = new CellError("CANCELLED", "the client did not send the whole body");
   }

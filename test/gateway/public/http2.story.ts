@@ -56,6 +56,16 @@ test("a body without a length reaches the program before its end", async () => {
   expect(String(await once(stream, "data"))).toBe("first");
 });
 
+test("a client that is still uploading gets the program's refusal", async () => {
+  const upload = cluster.node("vps").write("upload", "x".repeat(20 * MIB));
+  const url = `https://${HOST}:${gateway.httpsPort}/refuse?text=refused`;
+  const options = ["-sk", "--noproxy", "*", "--resolve", `${HOST}:${gateway.httpsPort}:127.0.0.1`];
+  for (const rate of ["1G", "1M"]) {
+    const curl = Bun.$`curl ${options} --limit-rate ${rate} -T ${upload} -w ' %{http_code}' ${url}`;
+    expect(await curl.nothrow().text()).toBe("refused 413");
+  }
+});
+
 test("the slower end sets the pace, and a reset cancels only its own request", async () => {
   using client = gateway.connect();
   const [upload, download] = [client.open("/hold", POST), client.open("/endless")];

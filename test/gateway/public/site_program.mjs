@@ -20,6 +20,7 @@ const routes = {
     hold(response);
   },
   "/echo": (request, response) => request.pipe(response),
+  "/refuse": (_, response, query) => response.writeHead(413).end(query.get("text")),
   "/endless": (_, response) => {
     const send = (error) => error || (sentBytes += 65536, response.write(Buffer.alloc(65536), send));
     send();
