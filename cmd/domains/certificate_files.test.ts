@@ -53,3 +53,15 @@ test.each<[string, (string | Buffer)[]]>([
 ])("wrong files are refused with: %s", (message, contents) => {
   expect(() => read(...contents)).toThrow(message);
 });
+
+test("of several certificates for one key, the one for the host that lasts longest is used", async () => {
+  const others = await Promise.all([
+    issue("*.example.com", { key, issuer, fromMs: Date.now() - 91 * DAY }),
+    issue("*.example.com", { key, issuer, fromMs: Date.now() - 80 * DAY }),
+    issue("other.example.net", { key, issuer, lifeMs: 300 * DAY }),
+  ]);
+  for (const other of others) {
+    expect(read(other.chain + chain, key).chain).toBe(chain);
+    expect(read(chain + other.chain, key).chain).toBe(chain);
+  }
+});

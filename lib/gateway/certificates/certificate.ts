@@ -17,7 +17,10 @@ export interface Certificate extends Readonly<CertificatePem> {
   readonly lacksIntermediate: boolean;
 }
 
-/** Finds the key's certificate and its issuers, in any order. Throws INVALID_ARGUMENT unless TLS can use them for `host`. */
+/**
+ * Finds the key's certificate for `host` and its issuers, in any order. A renewal may keep the key, so of several such
+ * certificates the last to expire is taken. Throws INVALID_ARGUMENT unless TLS can use them for `host`.
+ */
 export function readCertificate(host: string, pem: CertificatePem): Certificate {
   const all = readPem(pem.chain, "CERTIFICATE").map((der) => orElse(() => new X509Certificate(der), undefined));
   if (all.length === 0 || !all.every((one) => one !== undefined)) {
@@ -30,18 +33,18 @@ export function readCertificate(host: string, pem: CertificatePem): Certificate 
   if (privateKey === undefined) {
     throw unusable(host, "found no whole private key in PEM. Name its file after that of the chain");
   }
-  const leaf = all.find((one) => orElse(() => one.checkPrivateKey(privateKey), false));
-  if (leaf === undefined) throw unusable(host, "the key belongs to another certificate");
-  const names = (leaf.subjectAltName ?? "").toLowerCase().split(", ").flatMap((name) =>
-    /^dns:(.*)/.exec(name)?.[1] ?? []
-  );
-  if (!names.includes(host) && !names.includes(wildcardOf(host))) {
+  const ofKey = all.filter((one) => orElse(() => one.checkPrivateKey(privateKey), false))
+    .sort((one, other) => other.validToDate.getTime() - one.validToDate.getTime());
+  if (ofKey.length === 0) throw unusable(host, "the key belongs to another certificate");
+  const leaf = ofKey.find((one) => namesOf(one).some((name) => name === host || name === wildcardOf(host)));
+  if (leaf === undefined) {
+    const names = ofKey.flatMap(namesOf);
     throw unusable(
       host,
       names.length === 0 ? "it has no DNS name in its subjectAltName" : `it is for ${shortened(names.join(", "), 200)}`,
     );
   }
-  const path = pathFrom(leaf, all);
+  const path = pathFrom(leaf, all.filter((one) => !ofKey.includes(one)));
   const chain = path.map((one) => `${one.toString().trim()}\n`).join("");
   const key = privateKey.export({ type: "pkcs8", format: "pem" }).toString();
   if (!succeeds(() => createSecureContext({ cert: chain, key }))) {
@@ -72,6 +75,10 @@ export function checkOwnCertificate(host: string, pem: CertificatePem, nowMs: nu
 /** Formats a time, as in "2027-03-26 10:42 UTC". */
 export function timeText(timeMs: number): string {
   return `${new Date(timeMs).toISOString().slice(0, 16).replace("T", " ")} UTC`;
+}
+
+function namesOf({ subjectAltName = "" }: X509Certificate): string[] {
+  return subjectAltName.toLowerCase().split(", ").flatMap((name) => /^dns:(.*)/.exec(name)?.[1] ?? []);
 }
 
 function pathFrom(leaf: X509Certificate, all: readonly X509Certificate[]): X509Certificate[] {
