@@ -6,7 +6,7 @@ test.each(["vps", "root@my-vps.example", "ssh://pi@[fe80::1%eth0]:2222"])("%s is
   expect(takeRemoteOption(["ps", `--remote=${host}`, "web"])).toEqual({ host, words: ["ps", "web"] });
 });
 
-test.each(["", "-v", "root@-v", "two words", "$HOST", "vps\n"])("%j is no host", (host) => {
+test.each(["", "-v", "root@-v", "[-v]", "two words", "$HOST", "vps\n"])("%j is no host", (host) => {
   expect(() => takeRemoteOption(["ps", "--remote", host])).toThrow("expected an ssh host");
 });
 

@@ -27,6 +27,6 @@ export function takeRemoteOption(given: readonly string[]): RemoteOption {
  * because a ProxyCommand puts the host into a shell command. Throws a UsageError that begins with `source`.
  */
 export function checkedHost(host: string, source: string): string {
-  if (/^[\p{L}\d_.:@%+/[\]-]+$/u.test(host) && !/(^|[@/])-/.test(host)) return host;
+  if (/^[\p{L}\d_.:@%+/[\]-]+$/u.test(host) && !/(^|[@/[])-/.test(host)) return host;
   throw new UsageError(`${source}: expected an ssh host such as root@vps, found ${JSON.stringify(host)}`);
 }

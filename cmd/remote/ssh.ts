@@ -61,11 +61,21 @@ export class Ssh {
   }
 }
 
+/**
+ * The last arguments of ssh, which name `host`. ssh would look up `host:2222` and `[::1]` as names, and it refuses an
+ * IPv6 address in a URL.
+ */
+export function destinationOf(host: string): string[] {
+  const [, user = "", address, port] = /^(?:ssh:\/\/)?([^:/]+@)?\[([^\]]+)\](?::(\d+))?$/.exec(host) ??
+    /^([^:/]+@)?([^:/@]+):(\d+)$/.exec(host) ?? [];
+  return [...port === undefined ? [] : ["-p", port], "--", address === undefined ? host : user + address];
+}
+
 function shellOf(host: string, options: readonly string[]): string[] {
   if (host === THIS_MACHINE) return ["/bin/sh", "-c"];
   const ssh = Bun.which("ssh");
   if (ssh === null) {
     throw new CellError("FAILED_PRECONDITION", `reaching ${host}: there is no ssh in PATH. Install OpenSSH's client`);
   }
-  return [ssh, ...options, ...OPTIONS, "--", host];
+  return [ssh, ...options, ...OPTIONS, ...destinationOf(host)];
 }
