@@ -1,5 +1,6 @@
 import { lookup } from "node:dns/promises";
 import { isPrivateAddress } from "../../lib/base/mod.ts";
+import { destinationOf } from "../remote/ssh.ts";
 import type { HostFacts } from "./host_facts.ts";
 
 /**
@@ -7,7 +8,7 @@ import type { HostFacts } from "./host_facts.ts";
  * Undefined if the lookup fails, or behind a jump host, which has its own names and addresses.
  */
 export async function reachedAddress(host: string): Promise<string | undefined> {
-  const config = Bun.spawnSync(["ssh", "-G", "--", host], { env: process.env }).stdout.toString();
+  const config = Bun.spawnSync(["ssh", "-G", ...destinationOf(host)], { env: process.env }).stdout.toString();
   const [, name] = /^hostname (.+)$/m.exec(config) ?? [];
   if (name === undefined || /^proxy(jump|command) /m.test(config)) return undefined;
   const found = await lookup(name, { all: true }).catch(() => []);
