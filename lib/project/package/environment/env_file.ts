@@ -73,6 +73,12 @@ class EnvFileParser {
     if (quote === "'" || quote === '"') return [name, this.#quoted(name, quote)];
     this.#offset = start + line.length + 1;
     const text = line.slice(equals + 1 + spaces.length);
+    // Programs disagree on whether this is a value, such as a colour, or a comment.
+    if (spaces === "" && text.startsWith("#")) {
+      this.warn(
+        `${this.#placeOf(start)}: ${name} is empty, because # begins a comment. Write ${name}='#...' to keep it`,
+      );
+    }
     const curly = inCurlyQuotes(text);
     if (curly === undefined || !NOTHING_MORE.test(curly.rest)) {
       return [name, text.replace(/(?:^|[ \t])#.*$/, "").trimEnd()];

@@ -133,3 +133,11 @@ test("curly quotes around a value are quotes, with a warning", () => {
 test("lines may end as on old Macs", () => {
   expect(parseEnvironment([], "A=1\r# c\rB=2")).toEqual({ A: "1", B: "2" });
 });
+
+test("a value that begins with # is a comment, with a warning that does not show it", () => {
+  const warnings: string[] = [];
+  const text = "A= # unset\nCOLOR=#ff0000\nB='#b'\nC=c #note\n";
+  expect(parseEnvironment([], text, "my.env", (line) => warnings.push(line)))
+    .toEqual({ A: "", COLOR: "", B: "#b", C: "c" });
+  expect(warnings).toEqual([`my.env:2: COLOR is empty, because # begins a comment. Write COLOR='#...' to keep it`]);
+});
