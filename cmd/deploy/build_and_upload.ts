@@ -12,6 +12,7 @@ import { verifyPins } from "../../lib/project/macros/mod.ts";
 import {
   type BuildOptions,
   buildPackage,
+  buildVariables,
   type BuiltPackage,
   needsProgramFormat,
   packRole,
@@ -46,8 +47,8 @@ const NODE_ADVICE = "--parallel runs the new beside the old, each for its own ca
 
 /** The options for building a release. */
 export interface BuildTerms extends Pick<ReleaseOptions, "on" | "dryRun">, Pick<BuildOptions, "guardsOf" | "stage"> {
-  /** Whether the command line sets environment variables. */
-  readonly hasVariables?: boolean;
+  /** The environment variables that the command line sets, if any. */
+  readonly variables?: Record<string, string> | undefined;
   /**
    * Whether the service is part of an application's deploy, which has already called `prepareSource` and has no
    * `--env-file`.
@@ -70,7 +71,7 @@ export async function buildRelease(
   terms: BuildTerms = {},
 ): Promise<BuiltPackage> {
   const built = typeof source === "string" ? await build(source, name, terms) : await pack(source, name);
-  warn([...built.warnings, ...(terms.hasVariables || terms.isInApp ? [] : unreadEnvFiles(built))]);
+  warn([...built.warnings, ...(terms.variables || terms.isInApp ? [] : unreadEnvFiles(built))]);
   if (typeof source === "string" && built.folder !== undefined) warn(ignoredConfigWarning(source, built.folder));
   for (const note of built.notes) say(stderrStyle().dim(note));
   return built;
@@ -217,12 +218,12 @@ async function pack(entry: RoleEntry, name = entry.name): Promise<BuiltPackage> 
 export async function prepareSource(
   path: string,
   name: string | undefined,
-  { on, dryRun, stage, isInApp }: BuildTerms,
+  { on, dryRun, stage, isInApp, variables }: BuildTerms,
 ): Promise<void> {
   warnUntrustedFiles([path]);
   // The build fetches the schemas of imported services, so it must know which services the stage shares with
   // production.
-  Object.assign(process.env, stageVariables(stage));
+  Object.assign(process.env, stageVariables(stage), buildVariables(variables));
   await runBuildCommand(path, say, stage);
   await dependenciesOfSource(path, name, { dryRun, node: on, isDeferred: isInApp });
 }

@@ -105,7 +105,7 @@ export async function buildAndDeploy(
   const guardsOf = (service: string) => guards.of(service);
   const built = await buildRelease(release, {
     ...options,
-    hasVariables: env !== undefined,
+    variables: env,
     guardsOf,
     stage: stageOfSource(release.source),
   });

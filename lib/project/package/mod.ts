@@ -118,7 +118,7 @@ export {
   showsFiles,
 } from "./store/working_directory_links.ts";
 export { type BuildInputs, listBuildInputs } from "./list_build_inputs.ts";
-export { runBuildCommand } from "./run_build_command.ts";
+export { buildVariables, runBuildCommand } from "./run_build_command.ts";
 export { runTrial, TRIAL_LAUNCHER } from "./npm_trial_start_child.ts";
 export { withPaths } from "./format/tree_manifest.ts";
 export { settingTexts, type SettingValues } from "./config/setting_texts.ts";

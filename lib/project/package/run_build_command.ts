@@ -7,6 +7,16 @@ import type { BuildStage } from "./config/stage_config.ts";
 
 const ROOT = 0;
 const STDERR = 2;
+/** Matches the variables that Vite, Next.js, Astro and similar tools write into the pages that they build. */
+const PAGE_VARIABLE = /^(?:VITE|(?:NEXT_|NUXT_|EXPO_)?PUBLIC|REACT_APP|VUE_APP|GATSBY)_/;
+
+/**
+ * The variables of a service that its build gets. The others describe the server: with NODE_ENV=production, for
+ * example, `npm ci` would leave out the tools of the build.
+ */
+export function buildVariables(env: Readonly<Record<string, string>> = {}): Record<string, string> {
+  return Object.fromEntries(Object.entries(env).filter(([name]) => PAGE_VARIABLE.test(name)));
+}
 
 /**
  * Runs the `[cell] build` command of a file or folder, if any. Its output goes to `onOutput`, or else to stderr. `tell`
@@ -19,7 +29,7 @@ export async function runBuildCommand(
   stage?: BuildStage,
   onOutput?: (line: string) => void,
 ): Promise<void> {
-  const { folder, config: { build } } = serviceIdentity(fileOrFolder, "unnamed", stage);
+  const { folder, config: { build, env: variables } } = serviceIdentity(fileOrFolder, "unnamed", stage);
   if (build === undefined) return;
   const text = build.join(" ");
   for (const path of [configFile(folder), folder]) {
@@ -29,7 +39,8 @@ export async function runBuildCommand(
   }
   tell(`running ${text}`);
   const failed = (why: string) => new CellError("FAILED_PRECONDITION", `[cell] build in ${folder}: ${why}`);
-  const env = { ...process.env, PWD: folder, PATH: `${folder}/node_modules/.bin:${process.env["PATH"] ?? ""}` };
+  const searchPath = `${folder}/node_modules/.bin:${process.env["PATH"] ?? ""}`;
+  const env = { ...buildVariables(variables), ...process.env, PWD: folder, PATH: searchPath };
   if (orElse(() => Bun.which(build[0]!, { cwd: folder, PATH: env.PATH }), null) === null) {
     throw failed(`the program ${build[0]} was not found, or may not be executed`);
   }

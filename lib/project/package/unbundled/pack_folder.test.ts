@@ -302,3 +302,16 @@ test.if(process.geteuid!() === 0)("the build of another user does not run", asyn
   await runBuildCommand(folder, (line) => lines.push(line));
   expect(lines).toEqual([expect.stringContaining("does not run")]);
 });
+
+test("the build gets the variables that bundlers put into pages, and no others of [cell.env]", async () => {
+  await using place = new TestHome();
+  const folder = write(place, {
+    "cell.toml": `[cell]\nbuild = ["sh", "-c", "echo $VITE_API,$NEXT_PUBLIC_ID,$SHOP_DATABASE > seen"]\n` +
+      '[cell.env]\nVITE_API = "api"\nNEXT_PUBLIC_ID = "7"\nSHOP_DATABASE = "production"',
+  });
+  const seen = (): string => readFileSync(join(folder, "seen"), "utf8");
+  await runBuildCommand(folder, () => {});
+  expect(seen()).toBe("api,7,\n");
+  await runBuildCommand(folder, () => {}, { name: "pr", shared: [], overrides: { env: { VITE_API: "staged" } } });
+  expect(seen()).toBe("staged,7,\n");
+});
