@@ -31,6 +31,7 @@ import type { DeploySource } from "./deploy_source.ts";
 import { assertKnowsEvents } from "../events/agent_query.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { dependenciesOfSource } from "../registry/install_dependencies.ts";
+import { replacedVariableWarnings } from "./replaced_variables.ts";
 import { callScalingRpc } from "./scaling_rpc.ts";
 import { selfCommand } from "../cli/self_exec_argv.ts";
 import { say } from "../terminal/stderr.ts";
@@ -72,6 +73,7 @@ export async function buildRelease(
 ): Promise<BuiltPackage> {
   const built = typeof source === "string" ? await build(source, name, terms) : await pack(source, name);
   warn([...built.warnings, ...(terms.variables || terms.isInApp ? [] : unreadEnvFiles(built))]);
+  warn(replacedVariableWarnings(built.service, built.config, { ...built.config.env, ...terms.variables }));
   if (typeof source === "string" && built.folder !== undefined) warn(ignoredConfigWarning(source, built.folder));
   for (const note of built.notes) say(stderrStyle().dim(note));
   return built;

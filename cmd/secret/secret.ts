@@ -8,6 +8,7 @@ import { connectFleet, findKept, meansCluster } from "../deploy/kept/fleet_queri
 import { settleRelease } from "../deploy/kept/follow_rollout.ts";
 import { upText } from "../deploy/kept/status_text.ts";
 import { requireReleases, settleOnNode, type SettleOptions, tooOldFor } from "../deploy/node_release.ts";
+import { replacedSecretWarnings } from "../deploy/replaced_variables.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
 import { nameList } from "../terminal/name_list.ts";
 import { collect } from "../options/repeatable.ts";
@@ -16,6 +17,7 @@ import { ensureAgent } from "../node/start_agent.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
+import { warn } from "../terminal/warn.ts";
 import { UsageError } from "../cli/usage_error.ts";
 import { readSecret, readSecretsFiles } from "./read_secret_value.ts";
 
@@ -88,6 +90,7 @@ function setCommand(): AnyCommand {
       const secrets = name === undefined
         ? await readSecretsFiles(options.envFile!)
         : [{ name, value: await readSecret(name) }];
+      warn(replacedSecretWarnings(secrets.map((secret) => secret.name)));
       await change(agent, service, place, secrets, options);
     });
 }
