@@ -8,6 +8,7 @@ import { assertRunnable, keyWarnings, readSourceSchema } from "../../service/mod
 import { PACKAGE_FORMAT, type PackageManifest, PROGRAM_FORMAT, SCHEMA_FILE, TREE_FORMAT } from "./format/manifest.ts";
 import type { StoredPackage } from "./store/package_draft.ts";
 import { packCode, type PackedCode } from "./pack_bundle_or_tree.ts";
+import { checkoutWarnings } from "./checkout_warnings.ts";
 import { recordImports } from "./record_imports.ts";
 import type { ServiceConfig } from "./config/service_config.ts";
 import { programEvents, programSchema, withProxyMethods } from "../../service/proxy_protocol/mod.ts";
@@ -109,6 +110,7 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
     ...problemLines(source.warnings ?? []),
     ...keyWarnings(config.routing, schema),
     ...code.warnings,
+    ...checkoutWarnings(code),
     ...recorded.warnings,
   ];
   return {
@@ -151,7 +153,7 @@ async function buildFolder({ name, config, folder }: ServiceIdentity, stage: Sta
     imports: {},
     ...events && { events },
   });
-  const warnings = [...code.warnings, ...commandWarnings(config)];
+  const warnings = [...code.warnings, ...checkoutWarnings(code), ...commandWarnings(config)];
   const { notes } = code;
   return {
     ...stored,

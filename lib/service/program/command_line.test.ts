@@ -28,3 +28,12 @@ test("a script needs its interpreter, also behind env", async () => {
   expect(() => check("#!/bin/nosuch")).toThrow("lacks /bin/nosuch");
   expect(() => check("#!/usr/bin/env nosuch")).toThrow("lacks nosuch");
 });
+
+test("a script whose Windows line end spoils its first line is refused with that reason", async () => {
+  await using home = new TestHome();
+  const find = (text: string): string => (chmodSync(home.write("job", text), 0o755), findProgram("./job", home.folder));
+  for (const line of ["#!/bin/sh", "#!/usr/bin/env python3", "#! /bin/bash -e"]) {
+    expect(() => find(`${line}\r\ntrue\r\n`)).toThrow("./job has Windows line ends");
+  }
+  for (const text of ["#!/usr/bin/perl -w\r\n", "#!/bin/sh\necho '\r\n'"]) find(text);
+});

@@ -5,6 +5,8 @@ import { assertMountExecutes } from "./noexec_mount.ts";
 
 /** Linux reads this much of the first line of a script. */
 const SHEBANG_BYTES_MAX = 256;
+/** Matches a first line whose carriage return becomes part of the interpreter's name, or of a shell's options. */
+const WINDOWS_SHEBANG = /^#![ \t]*(?:\S+|\S*\/env[ \t]+\S+|\S*\/(?:ba|da|z)?sh[ \t].*)\r\n/;
 
 /** The values of `{host}`, `{port}` and `{data}`. Each is computed only if the command has it. */
 export type Placeholders = { readonly [name in "host" | "port" | "data"]: () => string };
@@ -20,12 +22,18 @@ export function searchPath(folder: string): string {
   return [...existsSync(binaries) ? [binaries] : [], process.env["PATH"] ?? "/usr/bin:/bin"].join(delimiter);
 }
 
-/** The file that a command's first word names: in `folder`, else on the `searchPath`. Throws FAILED_PRECONDITION without one. */
+/**
+ * The file that a command's first word names: in `folder`, else on the `searchPath`. Throws FAILED_PRECONDITION without
+ * one, and for a script that its Windows line ends keep from starting.
+ */
 export function findProgram(word: string, folder: string): string {
   const own = resolve(folder, word);
   const found = Bun.which(own) ?? (word.includes("/") ? null : Bun.which(word, { PATH: searchPath(folder) }));
   assertMountExecutes(found ?? own, word);
-  if (found !== null) return found;
+  if (found !== null) {
+    if (!WINDOWS_SHEBANG.test(orElse(() => headOf(found), ""))) return found;
+    throw new CellError("FAILED_PRECONDITION", `the program ${word} has Windows line ends (CRLF). Save it with LF`);
+  }
   const where = isAbsolute(word)
     ? "on this machine, or its sandbox hides it"
     : word.includes("/")

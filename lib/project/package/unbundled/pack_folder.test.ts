@@ -315,3 +315,22 @@ test("the build gets the variables that bundlers put into pages, and no others o
   await runBuildCommand(folder, () => {}, { name: "pr", shared: [], overrides: { env: { VITE_API: "staged" } } });
   expect(seen()).toBe("staged,7,\n");
 });
+
+test("pointers of Git LFS and shell scripts with Windows line ends are warned of", async () => {
+  await using place = new TestHome();
+  const pointer = `version https://git-lfs.github.com/spec/v1\noid sha256:${"7".repeat(64)}\nsize 1182099\n`;
+  const folder = write(place, {
+    "cell.toml": PROGRAM,
+    "app.py": "#!/usr/bin/env python3\r\n",
+    "img/logo.png": pointer,
+    "model.bin": pointer.replaceAll("\n", "\r\n"),
+    "notes.md": `A pointer:\n${pointer}`,
+    "start.sh": "cd lib\r\n",
+    "bin/migrate": "#!/bin/bash -e\r\n",
+    "stop.sh": "true\n",
+  });
+  expect((await buildPackage(folder)).warnings).toEqual([
+    expect.stringMatching(/^Git LFS .* img\/logo.png, model.bin\. Run: git lfs pull$/),
+    expect.stringMatching(/Windows line ends.* bin\/migrate, start.sh\. /),
+  ]);
+});
