@@ -12,6 +12,7 @@ import { verifyPins } from "../../lib/project/macros/mod.ts";
 import {
   type BuildOptions,
   buildPackage,
+  buildVariables,
   type BuiltPackage,
   needsProgramFormat,
   packageManifest,
@@ -31,6 +32,7 @@ import type { DeploySource } from "./deploy_source.ts";
 import { assertKnowsEvents } from "../events/agent_query.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { dependenciesOfSource } from "../registry/install_dependencies.ts";
+import { replacedVariableWarnings } from "./replaced_variables.ts";
 import { callScalingRpc } from "./scaling_rpc.ts";
 import { selfCommand } from "../cli/self_exec_argv.ts";
 import { say } from "../terminal/stderr.ts";
@@ -47,8 +49,8 @@ const NODE_ADVICE = "--parallel runs the new beside the old, each for its own ca
 
 /** The options for building a release. */
 export interface BuildTerms extends Pick<ReleaseOptions, "on" | "dryRun">, Pick<BuildOptions, "guardsOf" | "stage"> {
-  /** Whether the command line sets environment variables. */
-  readonly hasVariables?: boolean;
+  /** The environment variables that the command line sets, if any. */
+  readonly variables?: Record<string, string> | undefined;
   /**
    * Whether the service is part of an application's deploy, which has already called `prepareSource` and has no
    * `--env-file`.
@@ -71,7 +73,8 @@ export async function buildRelease(
   terms: BuildTerms = {},
 ): Promise<BuiltPackage> {
   const built = typeof source === "string" ? await build(source, name, terms) : await pack(source, name);
-  warn([...built.warnings, ...(terms.hasVariables || terms.isInApp ? [] : unreadEnvFiles(built))]);
+  warn([...built.warnings, ...(terms.variables || terms.isInApp ? [] : unreadEnvFiles(built))]);
+  warn(replacedVariableWarnings(built.service, built.config, { ...built.config.env, ...terms.variables }));
   if (typeof source === "string" && built.folder !== undefined) warn(ignoredConfigWarning(source, built.folder));
   for (const note of built.notes) say(stderrStyle().dim(note));
   return built;
@@ -229,12 +232,12 @@ async function pack(entry: RoleEntry, name = entry.name): Promise<BuiltPackage> 
 export async function prepareSource(
   path: string,
   name: string | undefined,
-  { on, dryRun, stage, isInApp }: BuildTerms,
+  { on, dryRun, stage, isInApp, variables }: BuildTerms,
 ): Promise<void> {
   warnUntrustedFiles([path]);
   // The build fetches the schemas of imported services, so it must know which services the stage shares with
   // production.
-  Object.assign(process.env, stageVariables(stage));
+  Object.assign(process.env, stageVariables(stage), buildVariables(variables));
   await runBuildCommand(path, say, stage);
   await dependenciesOfSource(path, name, { dryRun, node: on, isDeferred: isInApp });
 }

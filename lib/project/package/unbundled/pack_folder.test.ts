@@ -302,3 +302,35 @@ test.if(process.geteuid!() === 0)("the build of another user does not run", asyn
   await runBuildCommand(folder, (line) => lines.push(line));
   expect(lines).toEqual([expect.stringContaining("does not run")]);
 });
+
+test("the build gets the variables that bundlers put into pages, and no others of [cell.env]", async () => {
+  await using place = new TestHome();
+  const folder = write(place, {
+    "cell.toml": `[cell]\nbuild = ["sh", "-c", "echo $VITE_API,$NEXT_PUBLIC_ID,$SHOP_DATABASE > seen"]\n` +
+      '[cell.env]\nVITE_API = "api"\nNEXT_PUBLIC_ID = "7"\nSHOP_DATABASE = "production"',
+  });
+  const seen = (): string => readFileSync(join(folder, "seen"), "utf8");
+  await runBuildCommand(folder, () => {});
+  expect(seen()).toBe("api,7,\n");
+  await runBuildCommand(folder, () => {}, { name: "pr", shared: [], overrides: { env: { VITE_API: "staged" } } });
+  expect(seen()).toBe("staged,7,\n");
+});
+
+test("pointers of Git LFS and shell scripts with Windows line ends are warned of", async () => {
+  await using place = new TestHome();
+  const pointer = `version https://git-lfs.github.com/spec/v1\noid sha256:${"7".repeat(64)}\nsize 1182099\n`;
+  const folder = write(place, {
+    "cell.toml": PROGRAM,
+    "app.py": "#!/usr/bin/env python3\r\n",
+    "img/logo.png": pointer,
+    "model.bin": pointer.replaceAll("\n", "\r\n"),
+    "notes.md": `A pointer:\n${pointer}`,
+    "start.sh": "cd lib\r\n",
+    "bin/migrate": "#!/bin/bash -e\r\n",
+    "stop.sh": "true\n",
+  });
+  expect((await buildPackage(folder)).warnings).toEqual([
+    expect.stringMatching(/^Git LFS .* img\/logo.png, model.bin\. Run: git lfs pull$/),
+    expect.stringMatching(/Windows line ends.* bin\/migrate, start.sh\. /),
+  ]);
+});
