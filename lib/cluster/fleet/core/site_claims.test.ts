@@ -57,7 +57,18 @@ test("a lost node's claim for a kept service ends when another node has the serv
   world.settle();
   lost!.crash();
   expect(hostsAt(other!)).toEqual([`hello ${SHOP}/`]);
-  world.until(() => world.running("hello").length > 0, "the replacement");
+  // Without a claim, the gateway would drop the host's certificate while the other node fetches the package.
+  world.until(() => {
+    if (world.running("hello").length > 0) return true;
+    if (
+      other!.core.records.table.group("holding", "hello").every(({ body, writer }) =>
+        writer !== other!.id || body.number === 0
+      )
+    ) {
+      expect(hostsAt(other!)).toEqual([`hello ${SHOP}/`]);
+    }
+    return false;
+  }, "the replacement");
   claim(other!, { service: "hello", host: "new.example.com", isKept: true });
   expect(hostsAt(other!)).toEqual(["hello new.example.com/"]);
 });

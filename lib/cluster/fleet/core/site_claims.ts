@@ -70,7 +70,7 @@ export function siteText({ host, path }: Pick<SiteClaim, "host" | "path">): stri
 /**
  * Returns the claims of node `self` and of its managers: a node that may deploy here may also publish a host here. An
  * absent node cannot withdraw its claims, so its claims for a kept service count only until the service is removed or a
- * live node has it.
+ * live node has installed a release of it, and so makes claims of its own.
  */
 export function recordedClaims({ records, membership }: PlanContext, self: string): SiteRecord[] {
   const isManager = (id: string): boolean =>
@@ -79,7 +79,9 @@ export function recordedClaims({ records, membership }: PlanContext, self: strin
     !body.isWithdrawn && membership.has(writer) && records.writers.get(writer)?.isVouched === true && isManager(writer)
   );
   const isServed = (service: string): boolean =>
-    records.table.group("holding", service).some(({ body, writer }) => body.isHeld && membership.get(writer)?.isLive);
+    records.table.group("holding", service).some(({ body, writer }) =>
+      body.isHeld && body.number > 0 && membership.get(writer)?.isLive
+    );
   const isOutdated = (service: string): boolean =>
     records.table.get("code", service)?.body.phase === "removed" || isServed(service);
   return all.filter(({ body, writer }) => !body.isKept || membership.get(writer)!.isLive || !isOutdated(body.service))
