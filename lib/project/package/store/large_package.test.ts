@@ -5,10 +5,12 @@ import { TestHome } from "../../../service/testing/mod.ts";
 import { rejection } from "../../../base/testing/mod.ts";
 import { CODE_FILE, SCHEMA_FILE } from "../format/manifest.ts";
 import { isStoredWhole, offerPackage, openPackage, prunePackages, readArchive, storeArchive } from "../mod.ts";
-import { STEPS_PER_TURN } from "./disk_steps.ts";
+import { TURN_MS } from "./disk_steps.ts";
 import { trimOffered } from "./packages_offered_to_peers.ts";
 import { writePackage } from "./write_package.ts";
 
+/** The clock of these tests moves whenever it is read, so that a turn has so many steps. */
+const STEPS_PER_TURN = 16;
 const FILES = 25 * STEPS_PER_TURN;
 /** A step opens or inspects a file or two; the package's own folder and its manifest come on top. */
 const CALLS_IN_A_ROW_MAX = 4 * STEPS_PER_TURN;
@@ -24,6 +26,8 @@ function largePackage(): { sha256: string; path: string } {
 async function withoutBlocking<T>(work: () => Promise<T>): Promise<T> {
   const quick = [spyOn(fs, "openSync"), spyOn(fs, "lstatSync")];
   const slow = [spyOn(fs, "fsyncSync"), spyOn(fs, "rmSync")];
+  let nowMs = 0;
+  using _clock = spyOn(performance, "now").mockImplementation(() => nowMs += TURN_MS / STEPS_PER_TURN);
   let inARowMax = 0;
   const endRow = (): void => {
     inARowMax = Math.max(inARowMax, quick.reduce((sum, { mock }) => sum + mock.calls.length, 0));
