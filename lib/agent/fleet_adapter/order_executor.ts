@@ -189,7 +189,7 @@ export class OrderExecutor implements SupervisorPort {
     }
     await artifacts.obtain({ service, package: release.package, settings: release.settings, where });
     const request = { service, package: release.package, mode: "deploy" } as const;
-    const code = await codeOf(request, order.isLeased && hasCopies(where) ? "copied" : "here");
+    const code = await codeOf(request, order.isLeased && hasCopies(where) ? "copied" : "here", { isVerified: true });
     await local.roles.assertFits(request, this.#stored(service));
     const kept = { number: release.number, id: release.id };
     const beforeRelease = beforeReleaseOf(packageManifest(code.sha256)) && beforeReleaseMark(order);

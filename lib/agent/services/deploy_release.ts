@@ -39,8 +39,9 @@ import type { StateStore, StoredRelease, StoredService } from "../state/mod.ts";
 export async function codeOf(
   { service, package: sha256 }: DeployRequest,
   use: "here" | "copied" | "kept" = "here",
+  options: Parameters<typeof openPackage>[1] = {},
 ): Promise<Code> {
-  const { schema, manifest } = await openPackage(sha256);
+  const { schema, manifest } = await openPackage(sha256, options);
   if (manifest.service !== service) {
     throw new CellError("INVALID_ARGUMENT", `deploying ${service}: the package was built as ${manifest.service}`);
   }

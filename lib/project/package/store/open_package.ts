@@ -41,11 +41,11 @@ let lastParsed: { readonly sha256: string; readonly manifest: WeakRef<PackageMan
 
 /**
  * Opens a package and verifies all its files. Throws NOT_FOUND if it is missing, and DATA_LOSS with the name of a
- * damaged file.
+ * damaged file. With `isVerified`, the caller has just verified the files, which takes seconds on a board.
  */
-export async function openPackage(sha256: string): Promise<Package> {
+export async function openPackage(sha256: string, { isVerified = false } = {}): Promise<Package> {
   const path = packagePath(sha256);
-  const manifest = await inTurns(verification(path, sha256));
+  const manifest = isVerified ? verifiedManifest(path, sha256) : await inTurns(verification(path, sha256));
   const { tree } = manifest;
   await inTurns(completion(path, manifest));
   return { sha256, path, entry: join(path, tree?.entry ?? CODE_FILE), manifest, schema: readSchema(path, manifest) };
