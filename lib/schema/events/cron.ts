@@ -1,4 +1,5 @@
 import { HOUR, jsonText, MINUTE, succeeds } from "../../base/mod.ts";
+import { FIELDS, withoutWrapping } from "./cron_fields.ts";
 import type { OptionProblem } from "./handler_options.ts";
 
 /** When a method runs. */
@@ -10,16 +11,15 @@ export interface CronRule {
 
 /** The largest clock change of any time zone. */
 const CLOCK_CHANGE_MS_MAX = 2 * HOUR;
-/** The number of possible values of each cron field: minute, hour, day of the month, month and weekday. */
-const FIELD_SIZES = [60, 24, 31, 12, 7];
 /** A cache of formatters by time zone, because creating one is slow. */
 const offsetFormats = new Map<string, Intl.DateTimeFormat>();
 
 /** The first occurrence after a time; Infinity if there is none. The rule must have no `cronProblem`. */
 export function nextOccurrenceMs({ cron, timeZone = "UTC" }: CronRule, afterMs: number): number {
+  const expression = withoutWrapping(cron);
   // Asked just after the clocks went forward, Bun omits the run that makes up for a skipped time. So the search begins earlier.
   let atMs = timeZone === "UTC" ? afterMs : afterMs - CLOCK_CHANGE_MS_MAX;
-  while (atMs <= afterMs) atMs = Bun.cron.parse(cron, atMs, { tz: timeZone })?.getTime() ?? Infinity;
+  while (atMs <= afterMs) atMs = Bun.cron.parse(expression, atMs, { tz: timeZone })?.getTime() ?? Infinity;
   return timeZone === "UTC" ? atMs : Math.min(atMs, nextSkippedMs(cron, timeZone, afterMs));
 }
 
@@ -53,8 +53,9 @@ export function cronProblem({ cron, timeZone = "UTC" }: CronRule): OptionProblem
     message: `${jsonText(cron)} ${why}`,
     example: 'cron: "0 3 * * *"',
   });
-  for (const [index, field] of cron.trim().split(/\s+/).entries()) {
-    const size = FIELD_SIZES[index] ?? Infinity;
+  const fields = cron.trim().split(/\s+/);
+  for (const [index, field] of fields.entries()) {
+    const size = FIELDS[index]?.size ?? Infinity;
     const step = field.match(/(?<=\/)\d+/g)?.find((digits) => Number(digits) > size);
     if (step !== undefined) return problem(`has a step of ${step} in a field with only ${size} values`);
   }
@@ -62,6 +63,17 @@ export function cronProblem({ cron, timeZone = "UTC" }: CronRule): OptionProblem
     return nextOccurrenceMs({ cron }, 0) === Infinity ? problem("never matches a date") : undefined;
   } catch (error) {
     const [why] = (error as Error).message.replace(/^.*?: /, "").split(". ");
-    return problem(`is no cron expression of minute, hour, day, month and weekday: ${why}`);
+    return problem(`is no cron expression of minute, hour, day, month and weekday: ${wrongPart(fields) ?? why}`);
   }
+}
+
+/** Names the first list item that is invalid by itself, because Bun's errors name neither the item nor its field. */
+function wrongPart(fields: readonly string[]): string | undefined {
+  if (fields.length !== FIELDS.length) return undefined;
+  for (const [index, field] of fields.entries()) {
+    const alone = (item: string): string => FIELDS.map((_, other) => other === index ? item : "*").join(" ");
+    const wrong = field.split(",").find((item) => !succeeds(() => nextOccurrenceMs({ cron: alone(item) }, 0)));
+    if (wrong !== undefined) return `${jsonText(wrong)} is no ${FIELDS[index]!.name}`;
+  }
+  return undefined;
 }
