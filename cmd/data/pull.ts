@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { CellError, toCellError, tolerating } from "../../lib/base/mod.ts";
 import { type Frame, type Replayed, replayFrames } from "../../lib/data/backup/mod.ts";
@@ -12,6 +12,8 @@ import { warn } from "../terminal/warn.ts";
 import { connectToOwner } from "./data_nodes.ts";
 import { stateText } from "./restore_report.ts";
 import { parsePastTime, TIME_FORMS } from "./restore_time.ts";
+
+const ENDING_SIGNALS = ["SIGHUP", "SIGINT", "SIGTERM"] as const;
 
 /** `cell data pull` */
 export function pullCommand(): AnyCommand {
@@ -41,17 +43,34 @@ export function pullCommand(): AnyCommand {
 
 /** Writes the data into an empty folder. The files are moved into place only when all are complete. */
 async function fill(folder: string, frames: () => AsyncIterable<Frame>): Promise<Replayed> {
-  if (tolerating(["ENOENT"], () => readdirSync(folder))?.length) {
-    throw new CellError("ALREADY_EXISTS", `${folder} is not empty. Name a new or empty folder`);
+  const names = tolerating(["ENOENT"], () => readdirSync(folder).sort()) ?? [];
+  if (names.length > 0) {
+    throw new CellError(
+      "ALREADY_EXISTS",
+      `${folder} is not empty: it has ${nameList(names)}. Name a new or empty folder`,
+    );
   }
   mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const draft = mkdtempSync(join(folder, "incomplete-"));
-  try {
-    const state = await replayFrames(frames(), draft);
-    for (const name of readdirSync(draft)) renameSync(join(draft, name), join(folder, name));
-    syncPath(folder);
-    return state;
-  } finally {
-    rmSync(draft, { recursive: true, force: true });
-  }
+  using draft = draftIn(folder);
+  const state = await replayFrames(frames(), draft.path);
+  for (const name of readdirSync(draft.path)) renameSync(join(draft.path, name), join(folder, name));
+  syncPath(folder);
+  return state;
+}
+
+/** Creates a temporary folder, which is deleted when it is disposed of or when a signal ends the command. */
+function draftIn(folder: string): Disposable & { readonly path: string } {
+  const path = join(folder, `incomplete-${process.pid}`);
+  const remove = (): void => {
+    rmSync(path, { recursive: true, force: true });
+    for (const name of ENDING_SIGNALS) process.off(name, onSignal);
+  };
+  const onSignal = (name: NodeJS.Signals): void => {
+    remove();
+    // Raise the signal again to end the process, unless another listener will end the command, as under `--remote`.
+    if (process.listenerCount(name) === 0) process.kill(process.pid, name);
+  };
+  for (const name of ENDING_SIGNALS) process.prependListener(name, onSignal);
+  mkdirSync(path, 0o700);
+  return { path, [Symbol.dispose]: remove };
 }

@@ -1,9 +1,10 @@
 import { readdirSync, realpathSync } from "node:fs";
 import { CellError, orElse } from "../../lib/base/mod.ts";
-import { readSourceFolder } from "../../lib/data/backup/mod.ts";
+import { outwardLinks, readSourceFolder, truncatedDatabases } from "../../lib/data/backup/mod.ts";
 import { type AnyCommand, createSubcommand } from "../cli/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { nameList } from "../terminal/name_list.ts";
+import { warn } from "../terminal/warn.ts";
 import { confirm } from "./confirm.ts";
 import { connectToOwner } from "./data_nodes.ts";
 import { reportReplacement } from "./restore_report.ts";
@@ -28,6 +29,11 @@ export function pushCommand(): AnyCommand {
         throw new CellError("NOT_FOUND", `${folder} is not a readable folder. Name the folder that has the files`);
       }
       await using agent = await connectToOwner(service);
+      const [truncated, links] = [truncatedDatabases(folder), outwardLinks(folder)];
+      if (truncated.length > 0) warn([`truncated, so SQLite will report damage: ${nameList(truncated)}. Copy again`]);
+      if (links.length > 0) {
+        warn([`links whose targets are neither copied nor backed up: ${nameList(links)}. To copy the targets: cp -rL`]);
+      }
       const content = names.length === 0 ? "which is EMPTY" : `which has ${nameList(names)}`;
       await confirm(
         `All data of ${service} will be replaced with ${folder}, ${content}.\nIts present files will be kept aside. If it runs, it will restart.`,

@@ -2,7 +2,7 @@
 import { Database } from "bun:sqlite";
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { randomBytes } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { PtyCommand } from "../../cmd/testing/pty_command.ts";
 import { MIB } from "../../lib/base/mod.ts";
@@ -50,6 +50,31 @@ story("a pulled folder is repaired and pushed back to all copies", async () => {
   using before = new Database(join(replaced, "orders.db"));
   expect(before.query("SELECT item FROM orders").values()).toEqual([["tea"]]);
   expect((await other.cell(["data", "restore", "orders"])).stderr).toContain("names no backup");
+});
+
+story("an interrupted pull leaves nothing that blocks the next one", async () => {
+  const folder = join(other.folder, "interrupted");
+  mkdirSync(folder);
+  // A large file lets the signal come before the end of the pull.
+  const owner = cluster.node((await status()).owner);
+  const large = join(owner.home, "data/orders/large");
+  writeFileSync(large, Buffer.alloc(32 * MIB));
+  const pull = other.start(["data", "pull", "orders", folder]);
+  await until(() => readdirSync(folder).length > 0, "the pull to begin");
+  pull.signal("SIGINT");
+  expect(await pull.exited()).toBeOneOf([130, 0]);
+  rmSync(large);
+  expect(readdirSync(folder).filter((name) => name.startsWith("incomplete-"))).toEqual([]);
+});
+
+story("a push warns of a truncated database, and of a link whose target it does not copy", async () => {
+  mkdirSync(join(other.folder, "import"));
+  using source = new Database(":memory:");
+  source.run("CREATE TABLE t AS SELECT zeroblob(10000)");
+  writeFileSync(join(other.folder, "import/cut.db"), source.serialize().subarray(0, 5000));
+  symlinkSync("../here/orders.db", join(other.folder, "import/orders.db"));
+  const { stderr } = await other.cell(["data", "push", "orders", "import"]);
+  expect(stderr).toMatch(/warning: .*cut\.db.*\nwarning: .*orders\.db.*nothing was changed/s);
 });
 
 story("a rollback tells of a migration, and the command that it prints undoes it", async () => {

@@ -27,3 +27,4 @@ export { finishReplacement, replaceFolder } from "./replace_folder.ts";
 export { Repository } from "./repository.ts";
 export { s3Settings, type Variables } from "./s3_storage.ts";
 export { noteReleaseStart, schemaChangesSince } from "./schema_notes.ts";
+export { outwardLinks, truncatedDatabases } from "./source_warnings.ts";

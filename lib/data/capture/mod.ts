@@ -17,5 +17,6 @@
  * `gap_control.ts` has the three countermeasures for costly gaps.
  */
 export type { Capture, CaptureOptions, ChangeReader, UnprotectedFile } from "./capture_interface.ts";
+export { HEADER } from "./database_file.ts";
 export { foldLogs } from "./fold_logs.ts";
 export { openCapture } from "./open_capture.ts";
