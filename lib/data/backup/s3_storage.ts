@@ -8,6 +8,7 @@ import {
   MS,
   SECOND,
   shortened,
+  succeeds,
   toCellError,
 } from "../../base/mod.ts";
 import type { Storage, StoredObject } from "./storage.ts";
@@ -22,6 +23,12 @@ const ANSWER_MS_MAX = 20 * SECOND;
 /** The slowest expected transfer rate. A request's timeout grows with its size at this rate. */
 const SLOWEST_BYTES_PER_MS = 16 * KIB / SECOND;
 const LASTING_ERRORS = ["AccessDenied", "InvalidAccessKeyId", "SignatureDoesNotMatch", "NoSuchBucket"];
+/** Advice for the errors that a wrong endpoint causes, whose own messages do not point to it. */
+const ADVICE: Readonly<Record<string, string>> = {
+  TLSHandshakeFailed: "If the server has no TLS, begin S3_ENDPOINT with http://",
+  // Downloads and deletions handle this code themselves, so the server has taken a listing for a download.
+  NoSuchKey: "S3_ENDPOINT must not name the bucket",
+};
 
 /** The variables and secrets of a service. */
 export type Variables = Readonly<Record<string, string | undefined>>;
@@ -52,7 +59,7 @@ export class S3Storage implements Storage {
   readonly #client: Bun.S3Client;
   readonly #prefix: string;
 
-  /** Makes no request. Throws FAILED_PRECONDITION without credentials. */
+  /** Makes no request. Throws FAILED_PRECONDITION without credentials, or for a malformed endpoint. */
   constructor(place: string, variables: Variables) {
     const [bucket, ...folders] = place.slice("s3://".length).split("/").filter(Boolean);
     const settings = s3Settings(variables);
@@ -60,6 +67,12 @@ export class S3Storage implements Storage {
       throw new CellError(
         "FAILED_PRECONDITION",
         "it has no credentials. Set S3_ACCESS_KEY_ID and S3_SECRET_ACCESS_KEY with cell secret set",
+      );
+    }
+    if (!succeeds(() => new Bun.S3Client({ endpoint: settings.endpoint }))) {
+      throw new CellError(
+        "FAILED_PRECONDITION",
+        "its endpoint is no URL. Set S3_ENDPOINT to one such as https://s3.example.com, without quotes",
       );
     }
     this.#prefix = folders.map((folder) => `${folder}/`).join("");
@@ -120,7 +133,9 @@ async function request<T>(bytes: number, send: () => Promise<T>, attemptsMax = A
       if (error instanceof CellError && attempt > 1) throw error;
       const code = errorCode(error) ?? "an error";
       if (attempt === attemptsMax || LASTING_ERRORS.includes(code)) {
-        throw new CellError("UNAVAILABLE", `S3 fails with ${code}: ${shortened(toCellError(error).message, 200)}`);
+        const why = shortened(toCellError(error).message, 200);
+        const advice = Object.hasOwn(ADVICE, code) ? ` (${ADVICE[code]})` : "";
+        throw new CellError("UNAVAILABLE", `S3 fails with ${code}: ${why}${advice}`);
       }
       await Bun.sleep(backoffMs(attempt, 100 * MS, 10 * SECOND));
     }

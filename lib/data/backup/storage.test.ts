@@ -26,6 +26,27 @@ test("a folder in the home is refused, also through a link", async () => {
   await expect(new FolderStorage(join(root, "link")).get("a/b")).rejects.toThrow("in Cell's home");
 });
 
+test("a wrong endpoint is named as the cause", async () => {
+  using server = Bun.serve({
+    hostname: "127.0.0.1",
+    port: 0,
+    fetch: () => new Response("<Error><Code>NoSuchKey</Code><Message>no key</Message></Error>", { status: 404 }),
+  });
+  const list = async (S3_ENDPOINT: string): Promise<unknown> =>
+    await Array.fromAsync(
+      new S3Storage("s3://bucket", { S3_ENDPOINT, S3_ACCESS_KEY_ID: "a", S3_SECRET_ACCESS_KEY: "b" }).list("a"),
+    );
+  const host = `127.0.0.1:${server.port}`;
+  const outcomes = await Promise.all(
+    [host, `http://${host}/bucket`, `"http://${host}"`].map((endpoint) => list(endpoint).catch(String)),
+  );
+  expect(outcomes).toEqual([
+    expect.stringContaining("begin S3_ENDPOINT with http://"),
+    expect.stringContaining("S3_ENDPOINT must not name the bucket"),
+    expect.stringContaining("its endpoint is no URL"),
+  ]);
+});
+
 test("without a whole set of credentials there is no client", () => {
   expect(() => new S3Storage("s3://bucket", { S3_ACCESS_KEY_ID: "a", AWS_SECRET_ACCESS_KEY: "b" })).toThrow(
     "no credentials",
