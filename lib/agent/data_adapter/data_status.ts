@@ -1,7 +1,7 @@
 import { lstatSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { counted, orElse } from "../../base/mod.ts";
-import type { FolderCopy } from "../../data/copy/mod.ts";
+import { type FolderCopy, isTail } from "../../data/copy/mod.ts";
 import { counterOfOwner, minCopiesOf, type Owner, type Replica } from "../../data/replication/mod.ts";
 import { PathFilter } from "../../data/watch/mod.ts";
 import type { DataSettings } from "../../project/package/mod.ts";
@@ -58,15 +58,23 @@ export async function nodeDataStatus(node: string, copy: LocalCopy): Promise<Nod
     dataId: disk.state?.dataId ?? null,
     position: wasOwner ? own : followed ?? null,
     problem: replica.problem ?? null,
-    warnings: dataWarnings(copy),
+    warnings: [
+      ...dataWarnings(copy),
+      ...disk.setAside.filter(isTail).map((folder) =>
+        `its files from before a failover are in ${folder}. The owner has all acknowledged writes, so you may delete that folder`
+      ),
+    ],
     owned: replica.owner === undefined ? null : ownedStatus(copy, replica.owner, files),
   };
 }
 
-/** Warnings about this node's copy, a sentence each. */
+/**
+ * Warnings about this node's copy, a sentence each. A former owner's tail causes none, because it has no acknowledged
+ * write that the owner lacks. After a power cut it is often only an older state.
+ */
 export function dataWarnings(copy: LocalCopy): string[] {
   const { disk, replica: { owner } } = copy;
-  const warnings = disk.setAside.map((folder) =>
+  const warnings = disk.setAside.filter((folder) => !isTail(folder)).map((folder) =>
     `files that differed from the owner's are in ${folder}. Delete that folder when you need nothing from it`
   );
   if (owner === undefined) return warnings;

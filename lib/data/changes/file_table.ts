@@ -75,6 +75,11 @@ export class FileTable {
     return this.#checksum.toString(16);
   }
 
+  /** The checksum of only some entries. `counts` gets a folder before its contents. */
+  checksumOf(counts: (entry: TableEntry) => boolean): string {
+    return this.#entries.values().filter(counts).reduce((sum, entry) => sum ^ hashEntry(entry), 0n).toString(16);
+  }
+
   /** Applies a change. Throws MalformedError if it does not fit the table. */
   apply(change: Change): void {
     const { path } = change;

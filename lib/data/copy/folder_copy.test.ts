@@ -31,17 +31,18 @@ let folder: string;
 /** The owner's view of the copy. */
 let table: FileTable;
 let counter: number;
+let exclude: string[];
 
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), "cell-test-"));
-  [folder, counter] = [join(root, "data"), 0];
+  [folder, counter, exclude] = [join(root, "data"), 0, []];
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
 /** The copy as an agent finds it at its start. */
 function opened(): FolderCopy {
   const prepareFolder = (): void => void mkdirSync(folder, { recursive: true });
-  return new FolderCopy({ folder, metaFolder: join(root, "meta"), prepareFolder, exclude: () => [], log() {} });
+  return new FolderCopy({ folder, metaFolder: join(root, "meta"), prepareFolder, exclude: () => exclude, log() {} });
 }
 
 async function following(setAsideUnless?: string): Promise<FolderCopy> {
@@ -135,6 +136,29 @@ test("files that were there before are set aside, also across a restart", async 
   expect(readdirSync(copy.setAside[0]!, { recursive: true }).sort()).toEqual(["changed", "uploads", "uploads/removed"]);
   expect([read(copy.setAside[0]!, "changed"), read(folder, "changed")]).toEqual(["old", "new"]);
 });
+
+test.skipIf(process.platform !== "linux").each([[false, 0], [true, 1]])(
+  "a crashed owner sets files aside only for an unreplicated write, not for excluded files and caches (%p)",
+  async (hasWritten, count) => {
+    exclude = ["*.log"];
+    const takeOver = async (files: Record<string, string>): Promise<string> => {
+      for (const path of [folder, join(root, "meta")]) rmSync(path, { recursive: true, force: true });
+      const copy = await following();
+      await commit(copy, [...file("a", "old"), ...file("earlier.log", Object.keys(files).join())]);
+      const { capture, checksum } = await copy.own({ ...FOLLOWER, role: "owner" }, () => {});
+      capture[Symbol.dispose]();
+      for (const [path, text] of Object.entries(files)) await Bun.write(join(folder, path), text);
+      return checksum;
+    };
+    const ofNextOwner = await takeOver({});
+    await takeOver({ "a.log": "x", ".cache/b": "x", a: hasWritten ? "unreplicated" : "old" });
+    // A node that has just started does not know the service's settings.
+    exclude = [];
+    const copy = await following(ofNextOwner);
+    await commit(copy, file("a", "new"));
+    expect(copy.setAside).toHaveLength(count);
+  },
+);
 
 test.each(["../outside", "/outside", "a/../../outside", ""])("the path %j is refused", async (path) => {
   await expect(commit(await following(), file(path, "x"))).rejects.toThrow("wrong kind or path");

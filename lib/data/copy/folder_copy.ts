@@ -5,6 +5,7 @@ import { CellError, KeyedMutex, MalformedError, SECOND } from "../../base/mod.ts
 import { type Capture, foldLogs, openCapture } from "../capture/mod.ts";
 import { decodeChanges, type FileTable, findDamage, FolderWriter, scanFolder } from "../changes/mod.ts";
 import { type CopyDisk, type CopyState, counterOfOwner, type Position } from "../replication/mod.ts";
+import { CACHE_TAG, PathFilter } from "../watch/mod.ts";
 import { Journal } from "./journal.ts";
 import { newSetAsideName, setAside, setAsideFolders } from "./set_aside.ts";
 import { ID_FILE, idIn, readCopyState, type StoredCopy, writeCopyState } from "./state_file.ts";
@@ -87,12 +88,12 @@ export class FolderCopy implements CopyDisk {
       const before = this.isIntact() ? this.#stored : undefined;
       const follower = await this.#load();
       const isSameHistory = before?.history === state.history && before.role !== "detached";
-      // Do not compare checksums if this node has only just given up ownership. Its checksum also covers files that are
-      // excluded from replication, so it may differ although the new owner has all the data.
+      // Do not compare checksums if this node has only just given up ownership. The new owner has all the data then,
+      // but may not know its own first checksum.
       const isHandedOver = isSameHistory && performance.now() < (this.#released?.untilMs ?? 0);
       const table = follower?.table ?? await this.#scanFormerOwner();
-      const isDiverged = !isHandedOver && setAsideUnless !== undefined && setAsideUnless !== table.checksum &&
-        table.entries.size > 0;
+      const isDiverged = !isHandedOver && setAsideUnless !== undefined && table.entries.size > 0 &&
+        setAsideUnless !== (isSameHistory ? this.#replicatedChecksum(table) : table.checksum);
       const kind = isSameHistory ? "tail" : "diverged";
       const setAsideIn = before?.setAsideIn ??
         (isDiverged ? newSetAsideName(this.options.metaFolder, kind) : undefined);
@@ -159,10 +160,11 @@ export class FolderCopy implements CopyDisk {
     return this.#exclusively(async () => {
       const known = await this.#endFollowing();
       if (!this.isIntact() || this.#stored!.id !== state.id) throw new CellError("DATA_LOSS", "its copy is damaged");
-      this.#write(state);
-      rmSync(join(this.options.metaFolder, "journal"), { force: true });
       const { folder, exclude, log } = this.options;
-      return { checksum: known?.checksum ?? "", capture: openCapture(folder, { exclude, known, onChange, log }) };
+      this.#write({ ...state, exclude: exclude() });
+      rmSync(join(this.options.metaFolder, "journal"), { force: true });
+      const checksum = known === undefined ? "" : this.#replicatedChecksum(known);
+      return { checksum, capture: openCapture(folder, { exclude, known, onChange, log }) };
     });
   }
 
@@ -288,6 +290,16 @@ export class FolderCopy implements CopyDisk {
     this.options.prepareFolder();
     if (known === undefined) await foldLogs(this.options.folder);
     return await scanFolder(this.options.folder, known);
+  }
+
+  /** Returns a table's checksum without excluded files and caches, of which each former owner has its own. */
+  #replicatedChecksum(table: FileTable): string {
+    const filter = new PathFilter(this.#stored?.exclude ?? []);
+    return table.checksumOf(({ kind, path }) => {
+      if (filter.ignores(path, kind === "folder")) return false;
+      if (table.entries.has(`${path}/${CACHE_TAG}`)) filter.readTag(path, join(this.options.folder, path));
+      return true;
+    });
   }
 
   async #setAsideFor(changes: Uint8Array, table: FileTable): Promise<void> {

@@ -9,3 +9,4 @@
  * receives the blocks that differ, like any copy that is behind.
  */
 export { FolderCopy } from "./folder_copy.ts";
+export { isTail } from "./set_aside.ts";

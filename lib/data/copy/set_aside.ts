@@ -1,6 +1,6 @@
 import { constants, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { copyFile, open } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { orElse } from "../../base/mod.ts";
 import { syncPath } from "../../host/sys/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
@@ -18,13 +18,18 @@ export function setAsideFolders(metaFolder: string): string[] {
   ) => join(metaFolder, name));
 }
 
+/** Whether a folder of set-aside files is of the kind "tail". */
+export function isTail(folder: string): boolean {
+  return basename(folder).startsWith("tail-");
+}
+
 /**
  * Returns the name of a new folder for saving files that replication will overwrite. For the kind "tail"
  * (unacknowledged writes) it deletes the earlier folders of that kind, since each crash may leave one.
  */
 export function newSetAsideName(metaFolder: string, kind: SetAsideKind): string {
   for (const folder of kind === "tail" ? setAsideFolders(metaFolder) : []) {
-    if (folder.startsWith(join(metaFolder, kind))) rmSync(folder, { recursive: true, force: true });
+    if (isTail(folder)) rmSync(folder, { recursive: true, force: true });
   }
   return `${kind}-${new Date().toISOString().replace(/[-:]/g, "")}`;
 }

@@ -19,6 +19,8 @@ export interface StoredCopy extends CopyState {
    */
   readonly position?: Position | undefined;
   readonly journalSalt?: number;
+  /** The `exclude` patterns when this node became the owner. After a crash it does not know the service's settings. */
+  readonly exclude?: readonly string[];
   /** The folder in which to set aside the files that the next batch changes. */
   readonly setAsideIn?: string | undefined;
 }

@@ -26,7 +26,7 @@ export interface RecordStore {
 export interface SessionHeader extends Pick<CopyState, "dataId" | "history" | "epoch" | "fence"> {
   /** A random session id. A new session drops the previous session's unfinished batch. */
   readonly session: string;
-  /** The checksum of the owner's copy when it took over; empty if it is not known. */
+  /** The checksum of the owner's copy when it took over, without excluded files; empty if it is not known. */
   readonly startChecksum: string;
 }
 
