@@ -35,6 +35,7 @@ export class OwnedBackup {
     const place = this.owned.settings().backup;
     if (place === undefined) return null;
     const { completeAtMs, verifiedAtMs, problem = this.#error } = this.#backup ?? {};
+    const keyId = this.#backup?.repository.newestKeyId;
     const behindMs = Date.now() - (completeAtMs ?? this.#opened?.atMs ?? Infinity);
     const lag = completeAtMs === undefined
       ? "is behind: a snapshot is being written"
@@ -44,6 +45,7 @@ export class OwnedBackup {
       completeAt: completeAtMs === undefined ? null : new Date(completeAtMs),
       verifiedAt: verifiedAtMs === undefined ? null : new Date(verifiedAtMs),
       problem: problem ?? (behindMs > BEHIND_MS_MAX ? lag : null),
+      ...keyId !== undefined && { keyId },
     };
   }
 

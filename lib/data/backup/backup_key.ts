@@ -1,6 +1,8 @@
 import { createCipheriv, createDecipheriv, createHmac, randomBytes, scrypt } from "node:crypto";
 import { orElse } from "../../base/mod.ts";
 
+/** The minimum length of the secret, without white space at its ends. */
+export const KEY_LENGTH_MIN = 16;
 const FORMAT = 1;
 /** The size of an object's header: a format byte and a random salt. */
 const HEADER_BYTES = 1 + 24;

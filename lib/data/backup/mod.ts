@@ -20,6 +20,7 @@
  * owner may still be writing.
  */
 export { Backup } from "./backup.ts";
+export { BackupKey, KEY_LENGTH_MIN } from "./backup_key.ts";
 export { type Frame, readFrames, type Replayed, replayFrames } from "./frames.ts";
 export { readBackup } from "./read_backup.ts";
 export { readSourceFolder } from "./read_source_folder.ts";

@@ -1,11 +1,10 @@
 import { CellError, compareText, MalformedError, orElse } from "../../base/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../project/package/mod.ts";
-import { BackupKey } from "./backup_key.ts";
+import { BackupKey, KEY_LENGTH_MIN } from "./backup_key.ts";
 import { FolderStorage } from "./folder_storage.ts";
 import { S3Storage, type Variables } from "./s3_storage.ts";
 import type { Storage } from "./storage.ts";
 
-const KEY_LENGTH_MIN = 16;
 const CHUNK_NAME = /^chunks\/\d+\/[0-9a-f]{32}$/;
 const GENERATION_NAME = /^generations\/((\d+)-(\d+)-(\d{1,15})-([0-9a-f]{32})-([0-9a-f]{8})-[0-9a-f]{8})$/;
 
@@ -39,6 +38,9 @@ export interface Snapshot {
 
 /** The encrypted objects of one backup. */
 export class Repository {
+  /** The id of the key of the newest generation that was listed or written. It differs from `key.id` if `key` is wrong. */
+  newestKeyId: string | undefined;
+
   constructor(readonly storage: Storage, readonly key: BackupKey) {}
 
   /**
@@ -88,7 +90,8 @@ export class Repository {
       }
     }
     all.sort((one, other) => one.number - other.number || one.epoch - other.epoch || compareText(one.id, other.id));
-    if (all.length === 0 || all.at(-1)!.keyId === this.key.id) return all;
+    this.newestKeyId = all.at(-1)?.keyId;
+    if (all.length === 0 || this.newestKeyId === this.key.id) return all;
     throw new CellError(
       "FAILED_PRECONDITION",
       `the backup was made with another key. Set ${BACKUP_KEY_SECRET} to that key with cell secret set, or name another place in cell.toml`,
@@ -99,6 +102,7 @@ export class Repository {
   async addGeneration(number: number, { dataId, epoch }: Author, timeMs: number, snapshot: Snapshot): Promise<string> {
     const id = [number, epoch, timeMs, this.key.hash(dataId), this.key.id, crypto.randomUUID().slice(0, 8)].join("-");
     await this.write(`generations/${id}`, Buffer.from(JSON.stringify(snapshot)));
+    this.newestKeyId = this.key.id;
     return id;
   }
 

@@ -17,6 +17,8 @@ export interface BackupStatus {
   verifiedAt: Date | null;
   /** The backup's problem, as a phrase that follows "its backup". */
   problem: string | null;
+  /** The id of the key that opens the backup's newest snapshot. Absent until this owner has seen a snapshot. */
+  keyId?: string;
 }
 
 /** The result of replacing a service's data with uploaded files or from its backup. */
