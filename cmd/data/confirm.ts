@@ -11,9 +11,15 @@ export async function confirm(consequences: string, isConfirmed: boolean | undef
   if (isConfirmed) return;
   if (!process.stdin.isTTY) throw new UsageError("nothing was changed. To go on without a terminal, add --yes");
   say("Go on? [y/N]");
-  for await (const line of console) {
-    if (/^y(?:es)?$/i.test(line.trim())) return;
-    break;
+  if (!/^y(?:es)?$/i.test((await typedLine()).trim())) throw new CellError("CANCELLED", "nothing was changed");
+}
+
+/** Reads a line at the terminal. It uses `process.stdin`, because `console` cannot read once another prompt has used that. */
+async function typedLine(): Promise<string> {
+  try {
+    for await (const line of process.stdin.iterator({ destroyOnReturn: false })) return String(line);
+    return "";
+  } finally {
+    process.stdin.pause();
   }
-  throw new CellError("CANCELLED", "nothing was changed");
 }

@@ -3,6 +3,7 @@ import { type AgentClient, unlessTooOld } from "../../lib/service/agent_client/m
 import { CellError } from "../../lib/base/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand, createSubcommand } from "../cli/command.ts";
+import { confirmKeyChange } from "../data/key_change.ts";
 import { formatDuration } from "../options/duration.ts";
 import { connectFleet, findKept, meansCluster } from "../deploy/kept/fleet_queries.ts";
 import { settleRelease } from "../deploy/kept/follow_rollout.ts";
@@ -25,6 +26,7 @@ const COLUMNS: readonly Column[] = ["NAME", "SET", "BY", "READERS", "NOTE"].map(
  */
 const NAMED_MAX = 5;
 const DETACH = "return when the release is recorded";
+const YES = "do not ask before the key of a backup is lost";
 const SERVICE = "a deployed, installed or kept service";
 
 /**
@@ -62,6 +64,7 @@ function setCommand(): AnyCommand {
     .allowExcessArguments()
     .option("--env-file <file>", "set all NAME=VALUE lines in one release; - for stdin; repeatable", collect)
     .option("--new", "also for a service that this node deploys within a week")
+    .option("--yes", YES)
     .option("--detach", DETACH)
     .option("--json", "print the outcome, as cell deploy does")
     .option("--on <node>", ON_NODE)
@@ -99,6 +102,7 @@ function rmCommand(): AnyCommand {
   })
     .argument("<service>", SERVICE, parseDeployedName)
     .argument("<name>", "as cell secret ls shows it")
+    .option("--yes", YES)
     .option("--detach", DETACH)
     .option("--json", "print the outcome, as cell deploy does")
     .option("--on <node>", ON_NODE)
@@ -154,8 +158,9 @@ async function change(
   service: string,
   place: Place,
   secrets: SecretSetting[],
-  options: SettleOptions,
+  options: SettleOptions & { readonly yes?: boolean },
 ): Promise<void> {
+  await confirmKeyChange(agent, service, secrets, options.yes);
   const { name, value } = secrets[0]!;
   const isOld = await unlessTooOld(agent.releases(service)) === undefined;
   if (isOld && (secrets.length > 1 || options.on !== undefined)) {

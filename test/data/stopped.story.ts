@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { PtyCommand } from "../../cmd/testing/pty_command.ts";
 import type { OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
 import { PATIENT, untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
@@ -46,6 +47,25 @@ story("cell data lists neither excluded files nor caches", async () => {
     return copies.some(({ state }) => state === "in sync") && Boolean(backup?.completeAt);
   }, "the second copy and the backup");
   expect((await status()).files).toEqual([{ path: "word", bytes: 5 }]);
+});
+
+story("cell secret asks before the backup's key is lost, but not for the key that opens the backup", async () => {
+  const set = (key: string, ...args: string[]) =>
+    bob.ok(["secret", "set", "hello", "CELL_BACKUP_KEY", ...args], { stdin: key });
+  ann.write("other.env", "A=1\nCELL_BACKUP_KEY=sixteen-other-characters\n");
+  await expect(said("secret", "rm", "hello", "CELL_BACKUP_KEY")).rejects.toThrow("will be deleted");
+  await expect(said("secret", "set", "hello", "--env-file", "other.env")).rejects.toThrow("will be replaced");
+  await expect(set("short", "--yes")).rejects.toThrow("at least 16 characters");
+  expect((await set("sixteen-characters")).stderr).toContain("is set already");
+  await using typed = new PtyCommand(bob, ["secret", "set", "hello", "CELL_BACKUP_KEY"]);
+  await typed.shows("not shown");
+  typed.press("sixteen-other-characters\r");
+  await typed.shows("Go on?");
+  typed.press("y\r");
+  expect(await typed.exited()).toBe(0);
+  await until(async () => (await status()).backup?.problem?.includes("another key") === true, "the backup to fail");
+  await set("sixteen-characters");
+  await until(async () => Boolean((await status()).backup?.completeAt), "the backup to go on");
 });
 
 story("the data of a stopped service is pulled, pushed to all copies and restored, from any node", async () => {

@@ -1,0 +1,46 @@
+import { CellError } from "../../lib/base/mod.ts";
+import { BACKUP_KEY_SECRET } from "../../lib/project/package/mod.ts";
+import type { SecretSetting } from "../../lib/service/agent_api/mod.ts";
+import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
+import { findKept } from "../deploy/kept/fleet_queries.ts";
+import { confirm } from "./confirm.ts";
+import { surveyData } from "./data_nodes.ts";
+
+/**
+ * Asks before a change of secrets deletes or replaces the key of a service's backup. It does not ask if the data's
+ * owner reports that the new key opens the backup. Throws INVALID_ARGUMENT for a short key, and like `confirm`.
+ */
+export async function confirmKeyChange(
+  agent: AgentClient,
+  service: string,
+  secrets: readonly SecretSetting[],
+  isConfirmed: boolean | undefined,
+): Promise<void> {
+  const value = secrets.find(({ name }) => name === BACKUP_KEY_SECRET)?.value;
+  if (value === undefined) return;
+  const { BackupKey, KEY_LENGTH_MIN } = await import("../../lib/data/backup/mod.ts");
+  if (value !== null && value.trim().length < KEY_LENGTH_MIN) {
+    throw new CellError(
+      "INVALID_ARGUMENT",
+      `${BACKUP_KEY_SECRET} needs at least ${KEY_LENGTH_MIN} characters. To make a key: openssl rand -hex 24`,
+    );
+  }
+  // Ask even if the current release names no backup, because an earlier release may have written one.
+  if (await findKept(agent, service) === null) return;
+  if (!(await agent.secrets(service)).some(({ name }) => name === BACKUP_KEY_SECRET)) return;
+  if (value !== null && (await BackupKey.derive(value)).id === await backupKeyId(service)) return;
+  await confirm(
+    `The secret ${BACKUP_KEY_SECRET} of ${service} will be ${value === null ? "deleted" : "replaced"}. ` +
+      "Without your own copy of the present key, nobody can restore the backup that was made with it.\n" +
+      (value === null
+        ? `${service} is not backed up until it has a key again.`
+        : "With another key, Cell cannot continue that backup: name a new place in cell.toml afterwards."),
+    isConfirmed,
+  );
+}
+
+/** The id of the key that opens a service's backup. Undefined if no owner can tell, as for a stopped service. */
+async function backupKeyId(service: string): Promise<string | undefined> {
+  const survey = await surveyData(service).catch(() => undefined);
+  return survey?.nodes.find(({ owned }) => owned !== null)?.owned?.backup?.keyId;
+}
