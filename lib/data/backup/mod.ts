@@ -20,6 +20,7 @@
  * owner may still be writing.
  */
 export { Backup } from "./backup.ts";
+export { BackupKey, KEY_LENGTH_MIN } from "./backup_key.ts";
 export { type Frame, readFrames, type Replayed, replayFrames } from "./frames.ts";
 export { readBackup } from "./read_backup.ts";
 export { readSourceFolder } from "./read_source_folder.ts";
@@ -27,3 +28,4 @@ export { finishReplacement, replaceFolder } from "./replace_folder.ts";
 export { Repository } from "./repository.ts";
 export { s3Settings, type Variables } from "./s3_storage.ts";
 export { noteReleaseStart, schemaChangesSince } from "./schema_notes.ts";
+export { outwardLinks, truncatedDatabases } from "./source_warnings.ts";
