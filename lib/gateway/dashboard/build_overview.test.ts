@@ -159,6 +159,15 @@ test("a node that is not managed from here is no trouble, and a full disk is one
   expect(scene.overview().nodes[1]).toMatchObject({ level: "ok", note: expect.stringContaining("not managed") });
 });
 
+test("a long migration or move is no trouble while all replicas answer", () => {
+  const scene = new Scene().run(3, { pi: WELL, vps: WELL });
+  const starting = fakeKept({ pi: "up", vps: "starting" }, ["vps is starting: before_release runs"]);
+  scene.kept = [{ ...starting, up: 2 }];
+  expect(scene.troubles()).toEqual([]);
+  scene.kept = [starting];
+  expect(scene.troubles()).toEqual(["bad: hello misses 1 of 2 replicas [] vps is starting: before_release runs"]);
+});
+
 test("a kept service misses the replicas of a failed node until they are replaced", () => {
   const scene = new Scene().run(3, { pi: WELL, vps: WELL });
   scene.vpsState = "failed";

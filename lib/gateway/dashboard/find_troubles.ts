@@ -114,6 +114,7 @@ export function keptTroubles(kept: KeptService): Trouble[] {
   // A roll-out in progress is the first entry of `problems`, and is not a trouble by itself.
   if (problems.length <= Number(isRollingOut)) return [];
   const missing = isStopped ? 0 : wanted - up;
+  if (missing <= 0 && isOnlyStarting(kept)) return [];
   return [{
     level: missing > 0 ? "bad" : "warn",
     service: name,
@@ -122,6 +123,13 @@ export function keptTroubles(kept: KeptService): Trouble[] {
     headline: missing > 0 ? `misses ${missing} of ${countText(wanted, "replica")}` : "is not as it was asked for",
     detail: problems.join("; "),
   }];
+}
+
+/** Whether a node prepares or starts the service, as in a migration or a move, and nothing else is unusual. */
+function isOnlyStarting({ holders, fileProblems = [] }: KeptService): boolean {
+  const isUsual = ({ state, reason }: KeptService["holders"][number]): boolean =>
+    ["up", "starting", "leaving"].includes(state) || (state === "waiting" && reason === null);
+  return holders.some(({ state }) => state === "starting") && holders.every(isUsual) && fileProblems.length === 0;
 }
 
 /**
