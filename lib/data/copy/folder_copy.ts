@@ -7,7 +7,7 @@ import { decodeChanges, type FileTable, findDamage, FolderWriter, scanFolder } f
 import { type CopyDisk, type CopyState, counterOfOwner, type Position } from "../replication/mod.ts";
 import { CACHE_TAG, PathFilter } from "../watch/mod.ts";
 import { Journal } from "./journal.ts";
-import { newSetAsideName, setAside, setAsideFolders } from "./set_aside.ts";
+import { isTail, newSetAsideName, setAside, setAsideFolders } from "./set_aside.ts";
 import { ID_FILE, idIn, readCopyState, type StoredCopy, writeCopyState } from "./state_file.ts";
 
 /**
@@ -318,9 +318,11 @@ export class FolderCopy implements CopyDisk {
     journal.restart(this.#stored!.journalSalt!);
     if (isFirst) log("this node has a copy of its data");
     if (setAsideIn !== undefined && existsSync(join(metaFolder, setAsideIn))) {
-      log(
-        `warn: its files on this node differed from the owner's, and were set aside in ${join(metaFolder, setAsideIn)}`,
-      );
+      const line = `its files on this node differed from the owner's, and were set aside in ${
+        join(metaFolder, setAsideIn)
+      }`;
+      // A tail has no acknowledged write that the owner lacks.
+      log(isTail(setAsideIn) ? line : `warn: ${line}`);
     }
   }
 

@@ -264,7 +264,8 @@ export class ScheduleDriver {
   #onError(error: unknown): void {
     const { message } = toCellError(error);
     const { handler } = handlerParts(this.schedule.handler);
-    if (this.problem === undefined) this.ports.log(`warn: the schedule of ${handler} has to wait: ${message}`);
+    // This is no warning, because the store is away for a moment after each boot. `cell health` reports an overdue run.
+    if (this.problem === undefined) this.ports.log(`the schedule of ${handler} has to wait: ${message}`);
     this.problem = message;
   }
 }
