@@ -1,0 +1,7 @@
+title: Guest book
+databases:
+  guestbook:
+    queries:
+      sign:
+        sql: INSERT INTO entries (message) VALUES (:message)
+        write: true
