@@ -1,4 +1,4 @@
-import { AmbiguousName, CellError, type Code } from "../../lib/base/mod.ts";
+import { AmbiguousName, CellError, certainlyNotStarted, type Code } from "../../lib/base/mod.ts";
 import { OutcomeError } from "./negative_outcome_error.ts";
 import { UsageError } from "./usage_error.ts";
 
@@ -40,12 +40,8 @@ const answered = new WeakSet<Error>();
  * missing service. Does not mark the error of a call that never started.
  */
 export function markAnswered(error: unknown): unknown {
-  if (error instanceof CellError && !hasNotStarted(error.data)) answered.add(error);
+  if (error instanceof CellError && !certainlyNotStarted(error)) answered.add(error);
   return error;
-}
-
-function hasNotStarted(data: unknown): boolean {
-  return typeof data === "object" && data !== null && "started" in data && data.started === false;
 }
 
 /** Whether the called method itself threw the error. */

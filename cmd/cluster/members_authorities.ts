@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { type KeyHolder, type Member, type Promotion, shortNodeId } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { type Code, MS, toCellError } from "../../lib/base/mod.ts";
+import { certainlyNotStarted, type Code, MS, toCellError } from "../../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { createRecoveryFile, newRecoveryKey, readRecoveryFile } from "./recovery_key_file.ts";
@@ -97,9 +97,9 @@ export async function makeRecoveryKey(file: string, { recovery, waitMs }: Author
   say("print it or move it to a safe place, and leave no copy on a node");
 }
 
-function isRefusal(error: unknown): boolean {
-  const { code, data } = toCellError(error);
-  return REFUSALS.has(code) || (data as { started?: unknown } | undefined)?.started === false;
+function isRefusal(thrown: unknown): boolean {
+  const error = toCellError(thrown);
+  return REFUSALS.has(error.code) || certainlyNotStarted(error);
 }
 
 /**

@@ -67,6 +67,11 @@ export function toCellError(thrown: unknown, code: Code = "UNKNOWN"): CellError 
   return new CellError(code, message, typeof thrown === "object" ? { cause: thrown } : {});
 }
 
+/** Whether the error of a call guarantees that the call was not executed: its data has `started: false`. */
+export function certainlyNotStarted({ data }: { readonly data?: unknown }): boolean {
+  return (data as { started?: unknown } | null | undefined)?.started === false;
+}
+
 /** Converts any thrown value to text, including values without a string form and plain objects with a `message`. */
 function printed(thrown: unknown): string {
   try {

@@ -57,7 +57,7 @@ export { CONTROLS, escapeControl } from "./control_characters.ts";
 export { decodeText, textEncodingOf, wrongByte } from "./decode_text.ts";
 export { parseDurationMs, TIMER_MS_MAX } from "./parse_duration.ts";
 export { errorCode, isDiskFull } from "./error_code.ts";
-export { assert, CellError, type Code, CODES, toCellError } from "./errors.ts";
+export { assert, CellError, certainlyNotStarted, type Code, CODES, toCellError } from "./errors.ts";
 export { ANY_HOSTS, formatAddress, ipText, isPrivateAddress, packIp, plainHost, PORT_MAX } from "./ip_text.ts";
 export { jsonText } from "./escaped_json_text.ts";
 export { ifWellFormed, MalformedError } from "./malformed_error.ts";

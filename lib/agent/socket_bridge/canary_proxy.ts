@@ -1,4 +1,4 @@
-import { COMMAND_SERVICE, toCellError } from "../../base/mod.ts";
+import { certainlyNotStarted, COMMAND_SERVICE, toCellError } from "../../base/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import { createServer, type Handler, ownRefusal, type RpcServer } from "../../rpc/mod.ts";
 import { type KeptCanary, type KeptSpecies, type RemoteService, ServiceClient } from "../../rpc/routing/mod.ts";
@@ -73,5 +73,5 @@ function forwarder(client: RemoteService, name: string, { resultStream, timeoutM
  */
 function passOn(thrown: unknown): never {
   const error = toCellError(thrown);
-  throw (error.data as { started?: unknown } | null | undefined)?.started === false ? ownRefusal(error) : error;
+  throw certainlyNotStarted(error) ? ownRefusal(error) : error;
 }

@@ -1,6 +1,6 @@
 import { AGENT_SCHEMA, agentCalls, type AgentMethods, type Member } from "../../service/agent_api/mod.ts";
 import { tunnelLink } from "../../net/mod.ts";
-import { answerWithin, CellError, type Code, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, certainlyNotStarted, type Code, SECOND, toCellError } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { createClient } from "../../rpc/mod.ts";
 import type { AuthorityNetwork } from "./dependencies.ts";
@@ -45,8 +45,8 @@ export async function forwardCall<T>(
         silent.push(authority.name);
       } catch (thrown) {
         const error = toCellError(thrown);
-        const { waitsFor, started } = (error.data ?? {}) as { waitsFor?: unknown; started?: unknown };
-        const isUnsent = error.code === "UNAVAILABLE" && started === false;
+        const { waitsFor } = (error.data ?? {}) as { waitsFor?: unknown };
+        const isUnsent = error.code === "UNAVAILABLE" && certainlyNotStarted(error);
         if (waitsFor !== undefined || !(isUnsent || NEXT_AUTHORITY.has(error.code))) throw error;
         reasons.push(reasonOf(network, authority, error));
       }

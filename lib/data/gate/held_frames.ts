@@ -1,4 +1,4 @@
-import { type CellError, GrowableBuffer } from "../../base/mod.ts";
+import { type CellError, certainlyNotStarted, GrowableBuffer } from "../../base/mod.ts";
 import { beginFrame, endFrame, type Frame, HEADER_BYTES, Kind, readHeader } from "../../net/wire/mod.ts";
 import { readError, Reflection, REFLECTION_FIRST, writeError } from "../../rpc/call_conventions/mod.ts";
 
@@ -17,7 +17,7 @@ export function revealsNoData({ kind, method, bytes, start, end }: Frame): boole
   // An `extend` request prolongs another call's deadline, so it must not overtake that call's request.
   if (kind === Kind.request && method === Reflection.extend) return false;
   if (CONTROL_KINDS.has(kind) || method >= REFLECTION_FIRST) return true;
-  return kind === Kind.error && (readError(bytes, start, end).data as { started?: unknown } | null)?.started === false;
+  return kind === Kind.error && certainlyNotStarted(readError(bytes, start, end));
 }
 
 /**

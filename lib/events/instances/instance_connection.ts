@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { type CellError, toCellError } from "../../base/mod.ts";
+import { type CellError, certainlyNotStarted, toCellError } from "../../base/mod.ts";
 import { NUCLEUS, runDirectory } from "../../host/home/mod.ts";
 import { dialUnix } from "../../net/mod.ts";
 import { createClient, type RpcClient } from "../../rpc/mod.ts";
@@ -95,9 +95,10 @@ export class InstanceConnection {
  * Maps the error of a handler call to a delivery result. `isEnding` means that the instance is draining or
  * disconnected.
  */
-export function resultOf({ code, retryable, data }: CellError, isEnding: boolean): Outcome["result"] {
+export function resultOf(error: CellError, isEnding: boolean): Outcome["result"] {
+  const { code, retryable } = error;
   if (code === "INVALID_ARGUMENT") return "rejected";
-  if ((data as { started?: unknown } | null | undefined)?.started === false) {
+  if (certainlyNotStarted(error)) {
     if (isEnding) return "returned";
     if (retryable || code === "DEADLINE_EXCEEDED") return "refused";
   }

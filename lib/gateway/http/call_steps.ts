@@ -1,4 +1,4 @@
-import { CellError, type Code, GrowableBuffer, jsonText, toCellError } from "../../base/mod.ts";
+import { CellError, certainlyNotStarted, type Code, GrowableBuffer, jsonText, toCellError } from "../../base/mod.ts";
 import { toJson } from "../../schema/json/mod.ts";
 import { compileMethod, describeMethod, type Method, type MethodCodec, type Schema } from "../../schema/mod.ts";
 import { exampleBody, HttpError } from "../http_mapping/mod.ts";
@@ -87,7 +87,7 @@ export function beginStreaming(
 /** The error of a call as its HTTP client gets it. */
 export function forClient(thrown: unknown, target: Target): CellError {
   const error = toCellError(thrown, "INTERNAL");
-  const isUnstarted = (error.data as { started?: unknown } | null | undefined)?.started === false;
+  const isUnstarted = certainlyNotStarted(error);
   if (error instanceof HttpError) return error;
   if (!isUnstarted) return nestedError(target.http === undefined ? error : withoutLinkDetails(error), target.grant);
   if (error.code === "INVALID_ARGUMENT") return withExample(error, target);

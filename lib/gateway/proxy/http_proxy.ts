@@ -1,4 +1,4 @@
-import { type CellError, LineQuota, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
+import { type CellError, certainlyNotStarted, LineQuota, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import { notStarted, type Tracer } from "../../rpc/mod.ts";
 import type { RemoteCallOptions } from "../../rpc/routing/mod.ts";
@@ -18,7 +18,7 @@ import { ClientWaits } from "./client_waits.ts";
 import { afterUpload } from "./early_response.ts";
 import { type LaneKind, Lanes } from "./lanes.ts";
 import { ProxiedSocket } from "./proxied_socket.ts";
-import { isUnstarted, ProxyCall } from "./proxy_call.ts";
+import { ProxyCall } from "./proxy_call.ts";
 import { mayHaveBody, requestHead } from "./request_head.ts";
 import { RequestUpload } from "./request_upload.ts";
 import { withProgramTags } from "./response_compression.ts";
@@ -240,5 +240,5 @@ function incompleteBody({ request, server }: SiteRequest): Response {
 function failureResponse(error: CellError): Response {
   if (error.code === "PERMISSION_DENIED") return statusResponse(403);
   if (error.code === "INVALID_ARGUMENT") return statusResponse(400);
-  return isUnstarted(error) ? statusResponse(503, RETRY_AFTER) : statusResponse(502);
+  return certainlyNotStarted(error) ? statusResponse(503, RETRY_AFTER) : statusResponse(502);
 }

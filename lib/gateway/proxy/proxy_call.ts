@@ -1,4 +1,4 @@
-import { type CellError, type Code, toCellError } from "../../base/mod.ts";
+import { certainlyNotStarted, type Code, toCellError } from "../../base/mod.ts";
 import type { RemoteCallOptions, RemoteService } from "../../rpc/routing/mod.ts";
 
 /**
@@ -47,7 +47,7 @@ export class ProxyCall<Item> {
         return this.#onResult(await this.#items.next());
       } catch (thrown) {
         const mayRepeat = wasRead && stream.canReplay && attempt < ATTEMPTS_MAX && !this.#isOver;
-        if (!mayRepeat || !isUnstarted(toCellError(thrown))) this.#onError(thrown);
+        if (!mayRepeat || !certainlyNotStarted(toCellError(thrown))) this.#onError(thrown);
       }
     }
   }
@@ -91,9 +91,4 @@ export class ProxyCall<Item> {
     this.#isOver = true;
     this.onEnd(code);
   }
-}
-
-/** Whether no instance has begun the call. */
-export function isUnstarted({ data }: CellError): boolean {
-  return (data as { started?: unknown } | null | undefined)?.started === false;
 }

@@ -1,4 +1,4 @@
-import { CellError, toCellError } from "../../base/mod.ts";
+import { CellError, certainlyNotStarted, toCellError } from "../../base/mod.ts";
 import { alertError, alertOfErrorCode, createPinnedTrust, type Identity, type Trust } from "../identity/mod.ts";
 import { type ByteStream, type RemotePeer, StreamLink } from "../link/mod.ts";
 import { AdmissionReader } from "./admission_frame.ts";
@@ -168,9 +168,9 @@ function checkExpected(found: Identity, expected: Expected, address: string): vo
 }
 
 function notStarted(error: CellError): CellError {
+  if (certainlyNotStarted(error)) return error;
   const { code, message, retryable, data } = error;
   const details = typeof data === "object" && data !== null ? data : {};
-  if ((details as { started?: unknown }).started === false) return error;
   return new CellError(code, message, { retryable, cause: error, data: { ...details, started: false } });
 }
 

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
-import { CellError, KIB, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, certainlyNotStarted, KIB, SECOND, toCellError } from "../../base/mod.ts";
 import { descriptorOf, enlargeAcceptQueue } from "../../host/sys/mod.ts";
 import { DEFAULT_LIMITS, outsideCalls } from "../../rpc/mod.ts";
 import type { RemoteService } from "../../rpc/routing/mod.ts";
@@ -103,10 +103,10 @@ async function relay(socket: Socket, client: RemoteService): Promise<void> {
       }
       return socket.destroySoon();
     } catch (thrown) {
-      const { code, data } = toCellError(thrown);
+      const error = toCellError(thrown);
       const schema = client.connectedSchema();
       if (schema !== undefined) assertSpeaksTcp(schema);
-      const isUnstarted = code === "UNAVAILABLE" && (data as { started?: boolean } | undefined)?.started === false;
+      const isUnstarted = error.code === "UNAVAILABLE" && certainlyNotStarted(error);
       // The RPC client retries a call only until it begins to read the input, so this loop retries the later failures.
       // `canReplay` is false if no input was read, because the client has then retried already.
       if (!isUnstarted || !input.canReplay || attempt === ATTEMPTS_MAX) throw thrown;

@@ -1,4 +1,12 @@
-import { answerWithin, CellError, formatExactDuration, MS, SECOND, toCellError } from "../../base/mod.ts";
+import {
+  answerWithin,
+  CellError,
+  certainlyNotStarted,
+  formatExactDuration,
+  MS,
+  SECOND,
+  toCellError,
+} from "../../base/mod.ts";
 import type * as Api from "../role_api.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { NO_MAJORITY } from "../../service/agent_api/mod.ts";
@@ -190,11 +198,11 @@ export class StoreClient implements AsyncDisposable {
 }
 
 /** Reports whether an error means that no member answered, so that another member is worth trying. */
-export function isSilence(error: unknown): boolean {
-  const { code, data } = toCellError(error);
-  if (code === "UNAVAILABLE" || code === "DEADLINE_EXCEEDED") return true;
+export function isSilence(thrown: unknown): boolean {
+  const error = toCellError(thrown);
+  if (error.code === "UNAVAILABLE" || error.code === "DEADLINE_EXCEEDED") return true;
   // A NOT_FOUND for a call that never started means that no member is reachable at the moment.
-  return code === "NOT_FOUND" && (data as { started?: boolean } | undefined)?.started === false;
+  return error.code === "NOT_FOUND" && certainlyNotStarted(error);
 }
 
 /** Whether a member has refused because its disk or its queue of calls is full. Another member may accept. */

@@ -1,4 +1,4 @@
-import { CellError, type Code, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, certainlyNotStarted, type Code, MS, SECOND, toCellError } from "../../base/mod.ts";
 import { type Answer, decodeAnswer, encodeAnswer } from "../kv/mod.ts";
 import { ownRefusal } from "../../rpc/mod.ts";
 import { CommandLimiter } from "./command_limiter.ts";
@@ -227,7 +227,7 @@ export class CommandSubmitter {
         else if (isFirst) this.#own.settle(number, undefined);
       }
     } catch (error) {
-      if (isFirst && wasNotSent(error)) this.#settleUntaken({ term, commands });
+      if (isFirst && certainlyNotStarted(toCellError(error))) this.#settleUntaken({ term, commands });
       else await this.#sendAgain({ term, commands });
     }
   }
@@ -292,8 +292,4 @@ function refusalOf(check: () => void): Answer | undefined {
 
 function ignoreOutage(error: unknown): undefined {
   if (!OUTAGES.has(toCellError(error).code)) throw error;
-}
-
-function wasNotSent(error: unknown): boolean {
-  return (toCellError(error).data as { started?: boolean } | undefined)?.started === false;
 }

@@ -1,4 +1,4 @@
-import type { CellError, Code } from "../../../base/mod.ts";
+import { type CellError, certainlyNotStarted, type Code } from "../../../base/mod.ts";
 import { type Outcome, PUSH_BACK_MS_MAX } from "../core/mod.ts";
 
 /**
@@ -35,12 +35,7 @@ export function retryAfterMs(error: CellError): number | undefined {
   return typeof delayMs === "number" && delayMs >= 0 ? Math.min(delayMs, PUSH_BACK_MS_MAX) : undefined;
 }
 
-/** Whether the error promises that nothing was executed. */
-export function certainlyNotStarted(error: CellError): boolean {
-  return fieldOf(error, "started") === false;
-}
-
 /** A field of an error's data; undefined where the data is no object. */
-export function fieldOf({ data }: CellError, name: "started" | "limit" | "reason" | "retryAfterMs"): unknown {
+export function fieldOf({ data }: CellError, name: "limit" | "reason" | "retryAfterMs"): unknown {
   return typeof data === "object" && data !== null ? (data as { [field: string]: unknown })[name] : undefined;
 }

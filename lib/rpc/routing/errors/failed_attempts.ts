@@ -1,5 +1,4 @@
-import { CellError } from "../../../base/mod.ts";
-import { certainlyNotStarted } from "./call_outcome.ts";
+import { CellError, certainlyNotStarted } from "../../../base/mod.ts";
 
 /** The maximum number of instances that an error lists. */
 const NAMED_MAX = 8;

@@ -1,7 +1,7 @@
-import { type CellError, MS, SECOND, toCellError } from "../../../base/mod.ts";
+import { type CellError, certainlyNotStarted, MS, SECOND, toCellError } from "../../../base/mod.ts";
 import type { FailedCall, RunningCall } from "../../client/mod.ts";
 import { OVERTAKEN } from "../../call_conventions/mod.ts";
-import { certainlyNotStarted, outcomeOf } from "../errors/call_outcome.ts";
+import { outcomeOf } from "../errors/call_outcome.ts";
 import { TICK_MS } from "../core/mod.ts";
 import type { Pool, PooledConnection } from "../pool/mod.ts";
 import type { RemoteCallOptions } from "../remote_service_interface.ts";

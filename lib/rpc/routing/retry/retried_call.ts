@@ -1,4 +1,4 @@
-import { CellError, formatExactDuration, MS, toCellError } from "../../../base/mod.ts";
+import { CellError, certainlyNotStarted, formatExactDuration, MS, toCellError } from "../../../base/mod.ts";
 import {
   isTransient,
   markNested,
@@ -10,7 +10,7 @@ import {
 import { openCall } from "../../server/mod.ts";
 import type { Schema } from "../../../schema/mod.ts";
 import { DiscoveryBackoff } from "./discovery_backoff.ts";
-import { certainlyNotStarted, retryAfterMs } from "../errors/call_outcome.ts";
+import { retryAfterMs } from "../errors/call_outcome.ts";
 import { TimeBudget } from "./time_budget.ts";
 import { checkDeadline } from "./unmeetable_deadline_check.ts";
 import { drawFaults } from "./fault_injection.ts";

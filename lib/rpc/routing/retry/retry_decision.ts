@@ -1,6 +1,6 @@
-import type { CellError } from "../../../base/mod.ts";
+import { type CellError, certainlyNotStarted } from "../../../base/mod.ts";
 import type { CallOptions, RpcClient } from "../../client/mod.ts";
-import { certainlyNotStarted, fieldOf, isRefusal } from "../errors/call_outcome.ts";
+import { fieldOf, isRefusal } from "../errors/call_outcome.ts";
 import type { Need } from "../pool/mod.ts";
 import type { RemoteCallOptions } from "../remote_service_interface.ts";
 
