@@ -1,7 +1,9 @@
+import { rolloutNotice } from "../../lib/base/mod.ts";
 import {
   type FleetStatus,
   type Health,
   isClusterFault,
+  type KeptService,
   type Member,
   type NodeStatus,
   shortNodeId,
@@ -47,10 +49,7 @@ function healthOf(
   ]);
   const problems = [
     ...failed.filter((member) => !isDrained(member)).map((member) => failedText(member, members)),
-    // Omit the notice that a release is a canary from the problems. A canary may run for hours, and is not a fault.
-    ...fleet.services.flatMap(({ name, problems }) =>
-      problems.filter((problem) => !/^release \d+ is a canary/.test(problem)).map((problem) => `${name}: ${problem}`)
-    ),
+    ...fleet.services.flatMap((kept) => faultsOf(kept).map((problem) => `${kept.name}: ${problem}`)),
     ...answers.flatMap(({ member: { name }, value, error }) => {
       if (error !== undefined) return isClosed(error) ? [] : [`node ${name} does not answer: ${error.message}`];
       const own = [...(value.health.healthy ? [] : value.health.problems), ...warningsOf(value).filter(isClusterFault)];
@@ -70,6 +69,11 @@ function healthOf(
     ...[tooOldText(fleet), refusedText(fleet)].filter((text) => text !== undefined),
   ];
   return { healthy: problems.length === 0, problems, warnings };
+}
+
+/** A kept service's problems, without the notice of a canary. A canary may run for hours, and is not a fault. */
+function faultsOf(kept: KeptService): string[] {
+  return kept.problems.filter((problem) => kept.canary === undefined || problem !== rolloutNotice(kept));
 }
 
 /** Describes a failed node. Adds its id if the name is ambiguous, as when a machine has rejoined without its keys. */

@@ -2,14 +2,7 @@ import { existsSync } from "node:fs";
 import type { KeepRequest } from "../../service/agent_api/mod.ts";
 import { CellError, counted, programsIn, STAGE_CONDITION, unmetText } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
-import {
-  assertCanaryRequest,
-  type DeployPort,
-  type Fleet,
-  type Release,
-  type ReleaseArtifacts,
-  type RuleCheck,
-} from "../../cluster/fleet/mod.ts";
+import type { DeployPort, Fleet, Release, ReleaseArtifacts, RuleCheck } from "../../cluster/fleet/mod.ts";
 import { assertUserServiceName } from "../../host/home/mod.ts";
 import {
   assertStaysWritable,
@@ -21,7 +14,7 @@ import {
 } from "../../project/package/mod.ts";
 import { parseSchema, type Schema } from "../../schema/mod.ts";
 import { compareServedSchemas } from "../../service/proxy_protocol/mod.ts";
-import { codeOf, type LocalServices, waitForSecretsTrial } from "../services/mod.ts";
+import { assertCanaryRequest, codeOf, type LocalServices, waitForSecretsTrial } from "../services/mod.ts";
 import { checkBounds } from "../deployed/mod.ts";
 import { UNREADABLE } from "./local_sealed_settings.ts";
 import { hasData } from "./service_files.ts";

@@ -1,7 +1,7 @@
 import { CellError, counted } from "../../base/mod.ts";
 import type { Change, Schema } from "../../schema/mod.ts";
 import { compareServedSchemas } from "../../service/proxy_protocol/mod.ts";
-import type { DeployAnswer, Origin, ScaledDeployRequest } from "../../service/agent_api/mod.ts";
+import type { DeployAnswer, KeepRequest, Origin, ScaledDeployRequest } from "../../service/agent_api/mod.ts";
 import { OBSERVE_MS_DEFAULT, type Settings, settingsAfter } from "../deployed/mod.ts";
 import { type ReleaseMarks, settingsOf, type StoredRelease, type StoredService } from "../state/mod.ts";
 import { assertSingle, hasSingleRelease, singleInstanceError } from "./single_instance.ts";
@@ -104,21 +104,25 @@ export async function planDeploy(
   else if (!force) await refuseBreaking(request.service, active, code, schemaOf);
   const { canary } = request;
   if (canary === undefined) return { ...plan, action: "swapping" };
-  refuseCanary(request, canary, code);
+  if (code.isSingle && code.swap === "after") throw singleInstanceError(`deploying a canary of ${request.service}`);
+  assertCanaryRequest(request, code.swap);
   const ofSpecies = active.filter(({ species }) => species === code.species);
   const replaces = (ofSpecies.length > 0 ? ofSpecies : active).map(({ number }) => number);
   return { ...plan, marks: { ...marks, canary: { share: canary, replaces } }, action: "swapping" };
 }
 
-/** Throws INVALID_ARGUMENT for a release that cannot be a canary. */
-function refuseCanary({ service, parallel }: ScaledDeployRequest, canary: number, { swap, isSingle }: Code): void {
-  if (isSingle && swap === "after") throw singleInstanceError(`deploying a canary of ${service}`);
+/** Throws INVALID_ARGUMENT if the request has a canary that its other options or the package's `swap` rule out. */
+export function assertCanaryRequest(
+  { service, canary, parallel }: Pick<KeepRequest, "service" | "canary" | "parallel">,
+  swap: Code["swap"],
+): void {
+  if (canary === undefined) return;
   const why = !(canary > 0 && canary <= 1)
     ? `expected a share above 0 and at most 1, found ${canary}`
     : parallel
     ? "with --parallel each species keeps its own callers"
     : swap === "after"
-    ? 'its cell.toml says swap = "after", so it never runs beside the release before'
+    ? 'it has swap = "after", so it never runs beside the release before'
     : undefined;
   if (why !== undefined) throw new CellError("INVALID_ARGUMENT", `deploying a canary of ${service}: ${why}`);
 }

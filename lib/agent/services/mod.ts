@@ -7,7 +7,7 @@
  * releases for a rollback and for a change of secrets. `service_status.ts` converts the core's views into the agent's
  * replies.
  */
-export { type Code, previousOf, type ReleaseRequest } from "./deploy_plan.ts";
+export { assertCanaryRequest, type Code, previousOf, type ReleaseRequest } from "./deploy_plan.ts";
 export { type ComparedManifest, comparedManifest, previewOf, type ServiceDescription } from "./deploy_changes.ts";
 export { codeOf, deploy, previewDeploy, refuseTaken, retryBeforeRelease, staysStopped } from "./deploy_release.ts";
 export { LocalRoles, restartWhenUp, type RolesOptions, runsOtherProgram } from "./local_roles.ts";

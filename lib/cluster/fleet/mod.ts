@@ -88,7 +88,6 @@ export { Fleet } from "./fleet.ts";
 export { DesiredStateEditor } from "./desired_state_editor.ts";
 export { FleetService } from "./fleet_service.ts";
 export { canaryOf } from "./core/mod.ts";
-export { assertCanaryRequest } from "./species_checks.ts";
 export { readRepair } from "./read_repair.ts";
 export { SecretMerger } from "./secret_merger.ts";
 export type { RuleCheck } from "./deploy_scaling_rules.ts";

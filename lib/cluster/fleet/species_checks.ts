@@ -56,22 +56,6 @@ export function assertParallel(service: string, species: string, proved: readonl
   throw refusal(what, `it has ${running.length} species, and the cluster keeps no more of one service. ${advice}`);
 }
 
-/**
- * Throws INVALID_ARGUMENT if the request's canary options are invalid for any service. `swap` is the package's `swap`
- * setting.
- */
-export function assertCanaryRequest({ service, canary, parallel }: KeepRequest, swap: string | undefined): void {
-  if (canary === undefined) return;
-  const why = !(canary > 0 && canary <= 1)
-    ? `expected a share above 0 and at most 1, found ${canary}`
-    : parallel
-    ? "with --parallel each species keeps its own callers"
-    : swap === "after"
-    ? 'it has swap = "after", so it never runs beside the release before'
-    : undefined;
-  if (why !== undefined) throw new CellError("INVALID_ARGUMENT", `deploying a canary of ${service}: ${why}`);
-}
-
 /** Throws FAILED_PRECONDITION unless the newest release can run beside a canary of `species`, to be compared with it. */
 export function assertCanary(
   service: string,

@@ -7,9 +7,9 @@ import type {
   UnfitNode,
 } from "../../../service/agent_api/mod.ts";
 import {
-  formatPercentage,
   hasCopies,
   isMachineTerm,
+  rolloutNotice,
   SECOND,
   SPECIES_CONDITION,
   STAGE_CONDITION,
@@ -290,8 +290,7 @@ function problemsOf(
     const isTold = (state === "waiting" || state === "starting") && (!isRollingOut || reason !== null);
     return isTold ? [`${node} is ${state}${because}`] : [];
   });
-  const stage = canary === undefined ? "rolls out" : `is a canary with ${formatPercentage(canary)} of the calls`;
-  return isRollingOut ? [`release ${release} ${stage}`, ...lines] : lines;
+  return isRollingOut ? [rolloutNotice({ release, canary }), ...lines] : lines;
 }
 
 function notesOf(
