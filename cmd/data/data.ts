@@ -1,7 +1,6 @@
-import { counted } from "../../lib/base/mod.ts";
+import { counted, formatSize } from "../../lib/base/mod.ts";
 import type { OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { formatSize } from "../node/backup.ts";
 import { formatDuration } from "../options/duration.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { stdoutStyle } from "../terminal/color.ts";

@@ -1,3 +1,4 @@
+import { formatSize } from "../../lib/base/mod.ts";
 import type { Bar, SocketStats, Stats } from "../../lib/dht/role_api.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../cli/command.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
@@ -19,15 +20,12 @@ export function statsCommand(program: Program): AnyCommand {
     .action(async ({ bootstrap, json }) => {
       const stats = await withDht(program, bootstrap, (dht) => dht.stats());
       if (json) return await printJson(stats);
-      // Imported lazily, because this loads all of `cell backup`, which the other subcommands do not need.
-      const { formatSize } = await import("../node/backup.ts");
-      await printLines(statsLines(stats, formatSize));
+      await printLines(statsLines(stats));
     });
 }
 
 function statsLines(
   { key, is_read_only, sockets, mapping, relays, nodes, items, peers, published, traffic, lookups }: Stats,
-  formatSize: (byteCount: number) => string,
 ): string[] {
   const { packets_in, packets_out, bytes_in, bytes_out, served, refused, malformed, limited, banned, timeouts } =
     traffic;

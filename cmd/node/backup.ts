@@ -1,7 +1,6 @@
-import { counted, KIB, MIB } from "../../lib/base/mod.ts";
+import { counted, formatSize } from "../../lib/base/mod.ts";
 import { writeBackup } from "../../lib/agent/backup/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { formatMemory } from "../observe/process_table.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { remoteSession } from "../remote/current_session.ts";
@@ -33,9 +32,4 @@ export function command(): AnyCommand {
       if (json) return await printJson(written);
       say(`${written.file}: ${counted(written.services.length, "service")}, ${formatSize(written.bytes)}`);
     });
-}
-
-/** Formats a size: `45 KiB`, `3.2 MiB`. */
-export function formatSize(bytes: number): string {
-  return bytes < MIB ? `${Math.ceil(bytes / KIB)} KiB` : formatMemory(bytes);
 }

@@ -12,3 +12,12 @@ export function shortened(text: string, lengthMax: number): string {
 export function abridged(items: readonly string[], countMax: number): string[] {
   return items.length > countMax ? [...items.slice(0, countMax), `and ${items.length - countMax} more`] : [...items];
 }
+
+/** The number of names that `abbreviatedList` shows. */
+const NAMED_MAX = 3;
+
+/** Formats names as "a, b, c and 4 more". */
+export function abbreviatedList(names: readonly string[]): string {
+  const more = names.length - NAMED_MAX;
+  return names.slice(0, NAMED_MAX).join(", ") + (more > 0 ? ` and ${more} more` : "");
+}

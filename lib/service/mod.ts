@@ -41,7 +41,6 @@ export {
   KEPT_SPECIES_SUFFIX,
   listInstances,
   readKeptSpecies,
-  remoteNode,
   useRemoteNode,
 } from "./discovery/mod.ts";
 export { errorText, ownerOfPortIn, userFrames } from "./errors/mod.ts";

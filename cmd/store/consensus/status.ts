@@ -1,8 +1,8 @@
+import { formatSize } from "../../../lib/base/mod.ts";
 import type { StoreStatus } from "../../../lib/store/client/mod.ts";
 import { stdoutStyle, type Style } from "../../terminal/color.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
 import { withStore } from "../kv/open_store.ts";
-import { formatSize } from "../../node/backup.ts";
 import { say } from "../../terminal/stderr.ts";
 import { printJson, printLines } from "../../terminal/stdout.ts";
 

@@ -1,24 +1,11 @@
 /** Distinguishes a service's own files in `data/` from caches and from the files that Cell has put there. */
-import {
-  closeSync,
-  constants,
-  type Dirent,
-  lstatSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  readSync,
-  realpathSync,
-  statSync,
-} from "node:fs";
+import { type Dirent, lstatSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { join, relative, sep } from "node:path";
+import { CACHE_TAG, isCacheTag } from "../../data/watch/mod.ts";
 import { errorCode, orElse } from "../../base/mod.ts";
 import { copiesFolder, HERE_SUFFIX, home, isDataDiskMissing, readJson } from "../../host/home/mod.ts";
 import { isLinkIntoPackage, packageManifest } from "../../project/package/mod.ts";
 
-/** The file that marks a cache folder: https://bford.info/cachedir/. */
-const CACHE_TAG = "CACHEDIR.TAG";
-const CACHE_SIGNATURE = "Signature: 8a477f597d28d172789f06886806bc55";
 const CACHE_FOLDER = ".cache";
 const PYTHON_CACHE = "__pycache__";
 /** The runtime's own cache, in a sandbox whose `HOME` is the folder. */
@@ -80,16 +67,4 @@ function isChangedThroughLink(link: string): boolean {
   const [sha256, ...names] = relative(realpathSync(join(home(), "packages")), target).split(sep);
   const packed = packageManifest(sha256!).files[names.join("/")];
   return packed === undefined || Bun.CryptoHasher.hash("sha256", readFileSync(target), "hex") !== packed;
-}
-
-function isCacheTag(path: string): boolean {
-  const head = Buffer.alloc(CACHE_SIGNATURE.length);
-  // The service may have put a pipe or a link in the place of the file since its folder was listed.
-  const fd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);
-  try {
-    readSync(fd, head);
-  } finally {
-    closeSync(fd);
-  }
-  return head.toString("latin1") === CACHE_SIGNATURE;
 }

@@ -27,9 +27,9 @@
  *   `lib/schema`, whose inputs are small, uses them.
  */
 export { Random } from "./random.ts";
-export { chooseSeeds, forEachSeed, type SeedEnvironment, type SeedOptions } from "./for_each_seed.ts";
-export { type Latency, longTailedLatency, uniformLatency } from "./latency.ts";
+export { chooseSeeds, forEachSeed, type SeedOptions } from "./for_each_seed.ts";
+export { longTailedLatency, uniformLatency } from "./latency.ts";
 export { SimulatedClock, type Skew } from "./simulated_clock.ts";
 export { INBOX_MAX, type Program, SimulatedMachine, type StallKind } from "./simulated_machine.ts";
-export { type LinkOptions, SimulatedNetwork, type Traffic } from "./simulated_network.ts";
+export { type LinkOptions, SimulatedNetwork } from "./simulated_network.ts";
 export { Timeline } from "./virtual_timeline.ts";

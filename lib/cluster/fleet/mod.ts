@@ -62,7 +62,6 @@ export {
   type CopyHint,
   deployedSettings,
   type Ending,
-  type FleetLeases,
   type ListedName,
   type LocalState,
   NO_VERSION,
@@ -91,6 +90,6 @@ export { canaryOf } from "./core/mod.ts";
 export { readRepair } from "./read_repair.ts";
 export { SecretMerger } from "./secret_merger.ts";
 export type { RuleCheck } from "./deploy_scaling_rules.ts";
-export type { ArtifactsPort, DeployPort, LeasePort, PreparedSettings, ReleaseArtifacts } from "./agent_interfaces.ts";
+export type { ArtifactsPort, DeployPort, PreparedSettings, ReleaseArtifacts } from "./agent_interfaces.ts";
 export { ownMachineLabels } from "./local_node_spec.ts";
 export { sha256OfText } from "./sha256_of_text.ts";

@@ -4,5 +4,5 @@
  * holds on it.
  */
 export { FolderWatch, FOUND, isGone, type OpenFolder } from "./folder_watch.ts";
-export { CACHE_TAG, databaseOf, PathFilter, SIDE_SUFFIXES } from "./path_filter.ts";
+export { CACHE_TAG, databaseOf, isCacheTag, PathFilter, SIDE_SUFFIXES } from "./path_filter.ts";
 export { WriteWatch } from "./write_watch.ts";

@@ -51,8 +51,10 @@ export class PathFilter {
   }
 }
 
-function isCacheTag(path: string): boolean {
+/** Whether the file at `path` begins with the signature of a cache tag. Throws if it cannot be read. */
+export function isCacheTag(path: string): boolean {
   const head = Buffer.alloc(CACHE_SIGNATURE.length);
+  // The service may have put a pipe or a link in the place of the file.
   const fd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);
   try {
     readSync(fd, head, 0, head.length, 0);

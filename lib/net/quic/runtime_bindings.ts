@@ -99,12 +99,7 @@ export interface QuicEndpointOptions {
   address?: string;
   maxConnectionsPerHost?: number;
   maxConnectionsTotal?: number;
-  sessionCreationRate?: number;
-  sessionCreationBurst?: number;
-  validateAddress?: boolean;
   disableStatelessReset?: boolean;
-  udpReceiveBufferSize?: number;
-  udpSendBufferSize?: number;
 }
 
 /** The session options common to clients and servers. */
@@ -126,8 +121,6 @@ export interface QuicSessionOptions {
     initialMaxStreamsUni: number;
     maxDatagramFrameSize: number;
   };
-
-  cc?: "reno" | "cubic" | "bbr";
 }
 
 /** The session options of a server. */

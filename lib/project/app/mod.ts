@@ -12,5 +12,4 @@ export { appFolderAround, findServiceFolders } from "./find_services.ts";
 export { isAppFolder } from "../package/mod.ts";
 export { type AppPlan, planDeploy, type ServiceLinks } from "./plan.ts";
 export { recordAppTypes } from "./sibling_types.ts";
-export { type App, type AppService, readApp, readAppName } from "./read_app.ts";
-export type { ServiceOverrides, StageTables } from "./stage_tables.ts";
+export { readApp, readAppName } from "./read_app.ts";

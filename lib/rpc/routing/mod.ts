@@ -33,13 +33,7 @@ export {
 export { isFailure } from "./errors/call_outcome.ts";
 export { strategyNamed } from "./core/mod.ts";
 export type { Canary, InstanceAdvice } from "./instance_routing_advice.ts";
-export {
-  abbreviatedList,
-  isServiceAway,
-  isServiceNotFound,
-  serviceAway,
-  serviceNotFound,
-} from "./errors/service_not_found.ts";
+export { isServiceAway, isServiceNotFound, serviceAway, serviceNotFound } from "./errors/service_not_found.ts";
 export {
   DIAL_STAGGER_MS,
   DIALS_MAX,

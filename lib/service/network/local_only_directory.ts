@@ -1,5 +1,5 @@
-import { CellError, toCellError } from "../../base/mod.ts";
-import { abbreviatedList, type Directory, type Endpoint, type KeptSpecies } from "../../rpc/routing/mod.ts";
+import { abbreviatedList, CellError, toCellError } from "../../base/mod.ts";
+import type { Directory, Endpoint, KeptSpecies } from "../../rpc/routing/mod.ts";
 import type { NodeAgent } from "./local_agent_client.ts";
 
 /** The dependencies and options of `LocalOnlyDirectory`. */

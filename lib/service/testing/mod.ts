@@ -4,5 +4,5 @@
  */
 export { type InstanceProcess, InstanceProcesses } from "./instance_process.ts";
 export { TestHome } from "./test_home.ts";
-export { CellRunLauncher, type Finished } from "./cell_run_launcher.ts";
+export { CellRunLauncher } from "./cell_run_launcher.ts";
 export { schemaOf, serveHandlers, serveInstance, type TestMethods } from "./serve_handlers.ts";

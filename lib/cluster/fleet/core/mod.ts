@@ -23,7 +23,7 @@ export { type Change, ServiceChanges } from "./service_change_commands.ts";
 export { hasWantedData, isReplaceAfterChosen, isSingle, nodesWithWantedData } from "./data_placement.ts";
 export { copyNodesOf, isCopyBeingReplaced } from "./copy_placement.ts";
 export { AppJournal, deployedSettings } from "./app_journal.ts";
-export { type Canary, canaryOf, OBSERVE_MS_DEFAULT } from "./canary.ts";
+export { canaryOf, OBSERVE_MS_DEFAULT } from "./canary.ts";
 export { OLD_SPECIES_MAX, runningSpeciesOf } from "./old_species.ts";
 export { SecretEdits } from "./secret_edits.ts";
 export type { ListedName, SecretChange } from "./secret_changes.ts";

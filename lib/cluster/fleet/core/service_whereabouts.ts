@@ -2,7 +2,7 @@
  * Looks up any service, kept or not, in the records: where it is deployed, where its files are, and why no instance
  * answers.
  */
-import { STAGE_CONDITION, stageSuffix } from "../../../base/mod.ts";
+import { abbreviatedList, STAGE_CONDITION, stageSuffix } from "../../../base/mod.ts";
 import type { Whereabouts } from "../../../service/agent_api/mod.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import { type Report, reportsOf } from "./service_plan.ts";
@@ -52,7 +52,9 @@ export function absenceOf(service: string, core: FleetCore): Absence | undefined
     const deployed = [...reportsOf(service, context).values()]
       .filter(({ node, status }) => status.isByHand && node.id !== self.id);
     const live = deployed.filter(({ node }) => node.isLive);
-    if (live.length > 0) return { message: `${service} is starting on ${listOf(namesOf(live))}`, isAway: false };
+    if (live.length > 0) {
+      return { message: `${service} is starting on ${abbreviatedList(namesOf(live))}`, isAway: false };
+    }
     if (deployed.length === 0) return undefined;
     return { message: `${service} is deployed on ${awayText(namesOf(deployed))}`, isAway: true };
   }
@@ -64,7 +66,7 @@ export function absenceOf(service: string, core: FleetCore): Absence | undefined
     const reasons = core.report(plan).service.holders.flatMap(({ node, reason }) =>
       reason === null ? [] : [`; ${node}: ${reason.split("\n")[0]}`]
     );
-    const nodes = listOf(namesOfIds(plan.live));
+    const nodes = abbreviatedList(namesOfIds(plan.live));
     return { message: `${service} is starting on ${nodes}${reasons.slice(0, NAMED_MAX).join("")}`, isAway: false };
   }
   const held = [...plan.reports.values()].filter(({ node, status }) => status.isHeld && !node.isLive);
@@ -74,14 +76,9 @@ export function absenceOf(service: string, core: FleetCore): Absence | undefined
 }
 
 function awayText(names: readonly string[]): string {
-  return `${listOf(names)}, which ${names.length === 1 ? "is" : "are"} away`;
+  return `${abbreviatedList(names)}, which ${names.length === 1 ? "is" : "are"} away`;
 }
 
 function namesOf(reports: readonly Report[]): string[] {
   return reports.map(({ node }) => node.name).sort();
-}
-
-function listOf(names: readonly string[]): string {
-  const more = names.length - NAMED_MAX;
-  return names.slice(0, NAMED_MAX).join(", ") + (more > 0 ? ` and ${more} more` : "");
 }

@@ -2,7 +2,7 @@
  * Observes how other processes use files on Linux: their changes, their locks, and whether they have a file open for
  * writing.
  */
-export { folderEntries, type FolderEntry } from "./folder_entries.ts";
+export { folderEntries } from "./folder_entries.ts";
 export { IN, Inotify } from "./inotify.ts";
 export {
   awaitRunningWrite,

@@ -3,6 +3,5 @@
  * that the golden vectors are made with.
  */
 export { admit, cluster, FOUNDED_MS, instanceOn } from "./certified_nodes.ts";
-export { CLIENT, forge, type Forgery, SERVER } from "./forge_certificate.ts";
-export { KEY_OWNERS, keyOf, VECTOR_TIME_MS, type VectorWorld, vectorWorld } from "./vector_world.ts";
+export { keyOf, VECTOR_TIME_MS, type VectorWorld, vectorWorld } from "./vector_world.ts";
 export { demote, promote } from "./promote_demote.ts";

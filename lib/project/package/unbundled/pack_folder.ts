@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename, join, relative, resolve } from "node:path";
-import { CellError, counted } from "../../../base/mod.ts";
+import { CellError, counted, formatSize } from "../../../base/mod.ts";
 import { programSettings } from "../config/program_settings.ts";
 import { CONFIG_FILE, type ServiceConfig } from "../config/service_config.ts";
 import { platformsOf } from "../format/native_platform.ts";
@@ -14,7 +14,7 @@ import { exclusionsOf, filesMatching, isInside, kindOf, matcherOf } from "./file
 import { type FolderListing, gitignoreFilter, listFolder, listStaticFolder } from "./folder_files.ts";
 import { addProductionPackages } from "./production_packages.ts";
 import { TreeContent, TreeLayout } from "./tree_layout.ts";
-import { assertSize, sizeText } from "./tree_size.ts";
+import { assertSize } from "./tree_size.ts";
 
 /**
  * Matches the part of a path that gets a link in the working directory: a whole npm package, or else the file itself.
@@ -95,7 +95,7 @@ export async function packFolder(folder: string, config: ServiceConfig): Promise
     files: new Map([...contents].map(([file, bytes]) => [nameOf(file), bytes])),
     services: [],
     warnings,
-    notes: [`packed as ${counted(contents.size, "file")}, ${sizeText(bytes)}`],
+    notes: [`packed as ${counted(contents.size, "file")}, ${formatSize(bytes)}`],
     tree,
   };
 }

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
-import { CellError, counted } from "../../../base/mod.ts";
+import { CellError, counted, formatSize } from "../../../base/mod.ts";
 import { isInstalled } from "../bundler/import_graph.ts";
 import { beforeReleaseOf } from "../config/before_release.ts";
 import { needsProgramFormat } from "../config/program_settings.ts";
@@ -13,7 +13,7 @@ import type { TrialImport } from "../npm_trial_start_child.ts";
 import { NeededFiles } from "./needed_files.ts";
 import { npmManifestOf, packageFolderOf, packageNameOf } from "./npm_packages.ts";
 import { TreeLayout } from "./tree_layout.ts";
-import { assertSize, listed, sizeText } from "./tree_size.ts";
+import { assertSize, listed } from "./tree_size.ts";
 import { TrialStarts } from "./npm_trial_start.ts";
 import { trialPaths } from "./trial_paths.ts";
 
@@ -222,5 +222,5 @@ function noteOn(
   const whole = [...wholePackages].filter(([, dependent]) => dependent === undefined);
   const names = [...[...named].map((path) => relative(root, path)), ...whole.map(([folder]) => packageNameOf(folder))];
   const count = counted(contents.size, "file");
-  return `packed as ${count}, ${sizeText(bytes)}${names.length === 0 ? "" : `, with ${listed(names.sort())}`}`;
+  return `packed as ${count}, ${formatSize(bytes)}${names.length === 0 ? "" : `, with ${listed(names.sort())}`}`;
 }

@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { CellError, KIB, MIB } from "../../../base/mod.ts";
+import { CellError, formatSize } from "../../../base/mod.ts";
 import { PACKAGE_BYTES_MAX, PACKAGE_FILES_MAX } from "../format/package_limits.ts";
 import { packageNameOf } from "./npm_packages.ts";
 import type { TreeContent } from "./tree_layout.ts";
@@ -13,17 +13,12 @@ export function assertSize({ files }: TreeContent, source: string): void {
   for (const file of files) sizes.set(packageNameOf(file), (sizes.get(packageNameOf(file)) ?? 0) + statSync(file).size);
   const bytes = sizes.values().reduce((sum, size) => sum + size, 0);
   if (bytes <= PACKAGE_BYTES_MAX && files.size < PACKAGE_FILES_MAX) return;
-  const largest = [...sizes].sort(([, a], [, b]) => b - a).map(([name, size]) => `${name} (${sizeText(size)})`);
+  const largest = [...sizes].sort(([, a], [, b]) => b - a).map(([name, size]) => `${name} (${formatSize(size)})`);
   throw new CellError(
     "RESOURCE_EXHAUSTED",
-    `packing ${source}: it needs ${files.size} files with ${sizeText(bytes)}, and a package holds at most ` +
-      `${PACKAGE_FILES_MAX} files with ${sizeText(PACKAGE_BYTES_MAX)}. The largest are ${listed(largest)}.`,
+    `packing ${source}: it needs ${files.size} files with ${formatSize(bytes)}, and a package holds at most ` +
+      `${PACKAGE_FILES_MAX} files with ${formatSize(PACKAGE_BYTES_MAX)}. The largest are ${listed(largest)}.`,
   );
-}
-
-/** A size in KiB or MiB. */
-export function sizeText(bytes: number): string {
-  return bytes < MIB ? `${Math.ceil(bytes / KIB)} KiB` : `${(bytes / MIB).toFixed(1)} MiB`;
 }
 
 /** The first few of these names. */

@@ -1,1 +1,1 @@
-export { git, GitServer, type Interference, PLAIN_GIT } from "./git_server.ts";
+export { git, GitServer, PLAIN_GIT } from "./git_server.ts";

@@ -1,7 +1,5 @@
-import { CellError, didYouMean } from "../../../base/mod.ts";
+import { abbreviatedList, CellError, didYouMean } from "../../../base/mod.ts";
 
-/** The maximum number of names that an error lists. */
-export const NAMED_MAX = 3;
 /** The `data.reason` of an error when nodes that may have the service are unreachable. */
 const REASON = "silent nodes";
 
@@ -51,10 +49,4 @@ export function isServiceNotFound(error: CellError): boolean {
 export function isServiceAway({ code, data }: CellError): boolean {
   return code === "UNAVAILABLE" && typeof data === "object" && data !== null && "reason" in data &&
     data.reason === REASON;
-}
-
-/** Formats names as "a, b, c and 4 more". */
-export function abbreviatedList(names: readonly string[]): string {
-  const more = names.length - NAMED_MAX;
-  return names.slice(0, NAMED_MAX).join(", ") + (more > 0 ? ` and ${more} more` : "");
 }
