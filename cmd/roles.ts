@@ -128,7 +128,7 @@ export const ROLES: readonly RoleEntry[] = [{
   load: async () => new (await import("../lib/gateway/mod.ts")).GatewayRole(ROLES),
 }, {
   name: "autoscaler",
-  summary: "reads and sets how services scale",
+  summary: "the scaling policies of services",
   example: "cell call autoscaler policy hello",
   idempotent: ["registerPolicy", "policy", "status"],
   schema: async () => (await import("../lib/agent/autoscaler/role/role_schema.json")).default as never,

@@ -3,7 +3,7 @@ import { CellError } from "../lib/base/mod.ts";
 import type { RemoteService } from "../lib/rpc/routing/mod.ts";
 import { isProxyMethod } from "../lib/service/proxy_protocol/mod.ts";
 
-/** What a client needs of a service, or of the mock of one. */
+/** The methods of a service, or of its mock, that a client uses. */
 export interface Callee
   extends
     Pick<RemoteService, "service" | "call" | "callSync" | "stream" | "isStream" | "transport" | "route" | "close"> {
@@ -27,7 +27,7 @@ class DynamicClient implements Client {
 
   get transport(): TransportInUse | undefined {
     const transport = this.remote.transport();
-    // What is found by its name is another process.
+    // A service that is found by its name always runs in another process.
     return transport === "memory" ? undefined : transport;
   }
 

@@ -261,8 +261,8 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "events",
     group: "Services",
-    usage: "events [dead|retry|drop]",
-    summary: "show events, their handlers and dead letters",
+    usage: "events [ACTION]",
+    summary: "show events, schedules and dead letters",
     operands: ["action"],
     remote: "server",
     load: () => import("../events/events.ts"),
@@ -337,7 +337,7 @@ export const COMMANDS: readonly CommandEntry[] = [
   {
     name: "setup",
     group: "Services",
-    usage: "setup [host]",
+    usage: "setup [HOST]",
     summary: "install Cell as a service of a machine",
     operands: [],
     remote: "local",
@@ -555,7 +555,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     name: "new",
     group: "Development",
     usage: "new NAME",
-    summary: "start a service that every editor type-checks",
+    summary: "create a service or an application",
     operands: ["new"],
     remote: "local",
     load: () => import("../project/new.ts"),

@@ -44,8 +44,8 @@ export function command(): AnyCommand {
       ["cell token ls", "those that can still be used"],
       ["cell token revoke 3f9c2a71", "invalidate a token"],
     ],
-    notes: "Whoever has a token can join: send it as you would send a password. A node\n" +
-      "that is no authority asks one for it; after cell leave it founds a new cluster.",
+    notes: "Whoever has a token can join: send it as you would send a password. A node that\n" +
+      "is not an authority asks an authority, or founds a new cluster if it has left.",
   })
     .addArgument(new Argument("<action>", "what to do").choices(ACTIONS))
     .argument("[id]", "which token to revoke, as `cell token ls` shows it")

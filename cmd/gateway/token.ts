@@ -49,7 +49,7 @@ export function tokenCommand(): AnyCommand {
     .addArgument(new Argument("<action>", "what to do").choices(ACTIONS))
     .argument("[id]", "the token to revoke")
     .option("-s, --service <name>", "may call this service; repeatable; '*' for all", addServices)
-    .option("--observe", "may read dashboard, logs, metrics and catalogue")
+    .option("--observe", "may read dashboard, logs, metrics and catalog")
     .option("--rate <count>", `requests a second (default: ${RATE_DEFAULT})`, (text) => parseCount(text, 1, RATE_MAX))
     .option("--ttl <duration>", "how long it works (default: until revoked)", durationWithin(SECOND, TTL_MS_MAX))
     .option("--name <text>", "a note for `ls`")

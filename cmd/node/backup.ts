@@ -17,9 +17,9 @@ export function command(): AnyCommand {
       ["cell restore pi.backup", "bring it back, here or on another machine"],
     ],
     notes: "With --keys, a reader of the file can take the node's place in its cluster.\n" +
-      "Databases of SQLite are copied whole while services write, unless a service\n" +
-      "keeps one locked. Such a copy that is damaged, and other files that change at\n" +
-      "that moment, are named; the exit code is 0.",
+      "SQLite databases are copied consistently while services write, unless a service\n" +
+      "keeps one locked. The command warns of damaged copies and of other files that\n" +
+      "changed meanwhile, and still exits with 0.",
   })
     .argument("<file>", "a new file, or a backup that is to be replaced")
     .option("--keys", "include the node's keys, and its authority key if it has one")

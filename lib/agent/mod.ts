@@ -31,7 +31,7 @@
  *     tasks/          runs one command as a process of a service: `cell exec`, `before_release`
  *     autoscaler/     sets the number of instances by the load
  *     supervisor/     passes events to the core, and performs its effects
- *     health/         the problems of disk, sandbox, store and gateway that `cell health` reports
+ *     health/         the problems of disk, sandbox, programs, store and gateway that `cell health` reports
  *     services/       deploys services on this node, and reports their status
  *     api/            the handlers of the agent's RPC methods
  *     data_adapter/   ties the copies of services' data to the leases

@@ -3,19 +3,21 @@
  * helper.
  *
  *     errors       `CellError` with gRPC's codes, `MalformedError`, `AmbiguousName`, `assert`, `errorCode` of a system call,
- *                  `didYouMean` for a misspelt name, `tolerating` for an expected failure
+ *                  `didYouMean` for a misspelt name, `tolerating` for an expected failure, `certainlyNotStarted` for a call
  *     units        `SECOND`, `MIB`
  *     parsing      `parseDurationMs` ("2s"), `parseSizeBytes` ("64MB"), `parsePercentage`, `parseBoolean`, `parsePublicKey`
  *     bytes        `GrowableBuffer`, the buffer of frames; `ByteWriter` and `ByteReader` for records; `SpareBuffer`
  *     text         `decodeText` for users' files; `escapeControl` and `jsonText` for terminals; `compareText`, `hashText`,
- *                  `ipText`; `counted` and `shortened` for messages
+ *                  `ipText`; `counted`, `shortened`, `abridged` and `formatSize` for messages
  *     waiting      `DeadlineTimer`, `Notifier`, `answerWithin`, `KeyedMutex`, `mapConcurrent`, `backoffMs`
  *     limits       `TokenBucket`, `KeyedBuckets`, `ConnectionQuota`, `LineQuota`, `setBounded`, `validateOptions`
  *     collections  `MinHeap`, `sum`
- *     names        the patterns of the names of services and nodes; the labels of nodes, and conditions on them; `isLocalName`
+ *     names        the patterns of the names of services, stages and nodes; the labels of nodes, and conditions on them;
+ *                  `isLocalName`
  *     randomness   `seededRandom`
  *
- * Its files lie side by side, except for one part. `testing/` has the helpers that the tests of all modules share.
+ * `testing/` has the helpers that the tests of all modules share. All other files lie side by side, except for one
+ * part:
  *
  *     sim/      the deterministic simulator: virtual time, machines and a lossy network
  */

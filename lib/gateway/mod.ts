@@ -1,7 +1,7 @@
 /**
- * The role `gateway`: services for browsers, and the cluster for tools that know HTTP, Prometheus, Consul or DNS. These
- * clients do not speak Cell's protocol and have no certificate. `docs/operating/gateway.md`, `docs/operating/monitoring.md` and
- * `docs/operating/discovery.md` are the manuals.
+ * The role `gateway` serves web applications and typed services over HTTP and HTTPS, and shows the cluster to tools
+ * that know Prometheus, Consul or DNS. These clients do not speak Cell's protocol and have no certificate.
+ * `gateway.md`, `https.md`, `monitoring.md` and `discovery.md` in `docs/operating` are the manuals.
  *
  *     acme/          a client of certificate authorities
  *     certificates/  orders, renews and shares certificates; runs in the agent, with `acme/`

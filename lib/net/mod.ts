@@ -5,7 +5,7 @@
  *     wire/            the format of frames
  *     link/            the `Link` interface, links over any byte stream, dialing several addresses at once
  *     unix/            links within one machine, over Unix sockets
- *     udp/             datagrams, for gossip and the DHT
+ *     udp/             datagrams, for gossip, the DHT and DNS
  *     root_key_rules/  the rules for which keys may admit and remove nodes
  *     identity/        the keys and certificates that identify nodes and instances
  *     tls/             links between machines over TLS, also through a relay

@@ -10,12 +10,13 @@
  *     check/         `cell check`: reads the schemas and checks the types
  *     macros/        `cell expand`: runs the macros that tags in the sources name
  *
- * `create_service.ts` is `cell new`, and `test_command.ts` is `cell test`.
+ * `create_service.ts` is `cell new`, with the files of `--app` in `app_template.ts`. `test_command.ts` is `cell test`.
  * `cell test` has the runtime's test runner preload the same module "cell" that `cell new` writes for Node.
- * `resolve_schema_argument.ts` gets the schema of whatever a user names: a file, a schema document or a running service.
+ * `resolve_schema_argument.ts` gets the schema of whatever a user names: a file, a schema document or a running
+ * service.
  *
- * This file exports only what the commands new, check and test need, and `schemaOf`. Import `package/`, `macros/` and
- * `codegen/` through their own `mod.ts`, so that a worker, which opens a package, does not load the rest.
+ * This file exports only what the commands new, check and test need, and `schemaOf`. Import `package/`, `app/`,
+ * `macros/` and `codegen/` through their own `mod.ts`, so that a worker, which opens a package, does not load the rest.
  *
  * **Invariants.** `cell new`, `cell check` and `cell test` never overwrite what a user wrote; `macros/` states its own rule.
  * A file whose content would not change is not touched, so that editors do not check again for nothing.

@@ -16,9 +16,9 @@
  * **The store has three layers.** This module orders commands and does not read them. `lib/store/kv` applies them to keys and
  * values. `lib/store` drives both, with a disk and with connections between the members.
  *
- * **Only the store uses Raft**, and `exactly-one` through it. Raft stops without a majority, so two machines would stop
- * when one dies. Membership (`lib/cluster/gossip`), kept services (`lib/cluster/fleet`) and events (`lib/events`)
- * therefore do without it.
+ * **Only the store uses Raft.** `exactly-one`, the owners of replicated data, and schedules use it through the store.
+ * Raft stops without a majority, so two machines would stop when one dies. Membership (`lib/cluster/gossip`), kept
+ * services (`lib/cluster/fleet`) and events (`lib/events`) therefore do without it.
  */
 export * from "./core/mod.ts";
 export {

@@ -1,6 +1,6 @@
 /**
- * Both ends of a service. `server/serve.ts` makes a loaded file a service that answers, and the client leads from a name to an
- * instance. `lib/host/home` says how a name is held, and how a process is known.
+ * Both ends of a service. `server/serve.ts` serves the exports of a loaded file, and the client finds an instance by
+ * the service's name. `lib/host/home` explains how a process holds a name, and which service a process belongs to.
  *
  *     scaling_rules/  scaling rules as people write them
  *     proxy_protocol/ HTTP requests, WebSockets and TCP connections as calls
@@ -22,7 +22,7 @@
  *     role/           built-in services
  *     agent_client/   connects to an agent, or starts one
  *     inspect/        the processes of this machine, for `cell ps` and `cell top`
- *     watch/          `cell run --watch`
+ *     watch/          `cell run --watch`, and the file watcher that `cell dev` shares
  */
 export {
   assertOwnSandbox,

@@ -1,6 +1,7 @@
 /**
- * The replicated store: keys and values that several machines agree on. It runs as the role `consensus` (`ConsensusRole`), whose
- * methods `role_api.ts` declares. `cell deploy consensus` founds it.
+ * The replicated store: keys and values that several machines agree on. It runs as the role `consensus`
+ * (`ConsensusRole`), whose methods `role_api.ts` declares. `cell deploy consensus` founds it, and so does the deploy of
+ * a service with `[cell.data]`.
  *
  *     kv/          the state machine: keys, transactions, leases, watches and permissions, without I/O
  *     storage/     the disk of one member: its log and its checkpoints
@@ -9,7 +10,7 @@
  *     member/      one running member: its lifecycle, and its links to the others
  *     membership/  founding a store; joining, leaving and transfers of leadership
  *     service/     answers the role's methods
- *     client/      the client for commands, which hides the failure of a member
+ *     client/      the client for commands and agents, which hides the failure of a member
  *
  * **From the call to the disk.** `service/` takes a call and gives it to the `StoreMember` of `member/`. Its replica
  * has the group agree on the command, writes it to `storage/` and applies it to `kv/`.

@@ -5,7 +5,7 @@ import { CellError } from "../../lib/base/mod.ts";
 import { continueTrace } from "../../lib/rpc/mod.ts";
 import { newEventId } from "../../lib/service/mod.ts";
 
-/** What `service` and `method` say where a test does not. */
+/** The value of `service` and `method` unless a test sets them. */
 const UNNAMED = "test";
 
 const given = new AsyncLocalStorage<CallContext>();

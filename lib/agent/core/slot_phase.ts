@@ -1,5 +1,5 @@
 /**
- * What a slot is doing.
+ * The phase of a slot.
  *
  *     waiting ──spawn──▶ spawning ──pid──▶ starting ──registers──▶ up
  *      │  ▲                │                  │ timeout            │ hangs

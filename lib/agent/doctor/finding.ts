@@ -1,7 +1,7 @@
 /** How a check ended: only `fail` keeps services from working. */
 export type FindingStatus = "ok" | "warn" | "fail";
 
-/** What a check found. */
+/** The result of a check. */
 export interface Finding {
   status: FindingStatus;
   /** The result, in one line. */

@@ -1,4 +1,4 @@
-/** What tests of all modules share: the error of a failure, waiting for promises, clocks to move, a folder for each test. */
+/** Helpers for the tests of all modules: the error of a failure, waiting for promises, clocks to move, a folder for each test. */
 export { eachAtTime, eachOnSteadyClock } from "./frozen_clock.ts";
 export { lacksTools, noteMissing, PYTHON_VENV, skipsWithout } from "./missing_tools.ts";
 export { forEachFixedSeed, mutateBytes, mutateJson, mutateText, mutateValue } from "./mutations.ts";

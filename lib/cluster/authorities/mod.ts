@@ -3,7 +3,7 @@
  * members and renew their certificates. Each authority has its own root key. `lib/net/root_key_rules` has the rules,
  * `lib/net/identity` the signatures.
  *
- * The founder can promote other nodes. If no authority is left, the nodes have to leave, and the next token founds a
+ * Any authority can promote other nodes. If no authority is left, the nodes have to leave, and the next token founds a
  * new cluster.
  *
  * **Promoting** (`promotions.ts`). The node generates a key pair and sends the public key. An authority signs a grant

@@ -14,7 +14,7 @@ const AGREEING_COPIES = K / 2 + 1;
 /** The maximum number of peers that one lookup collects. */
 export const FOUND_PEERS_MAX = 2_000;
 
-/** Which item to look for. */
+/** The item to look for. */
 export interface ItemRequest {
   readonly target: Id;
   /** The salt of the mutable item, which answers do not carry. If undefined, only an immutable item is accepted. */

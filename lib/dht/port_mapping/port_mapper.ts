@@ -25,7 +25,7 @@ export interface PortMapping extends Lease {
   readonly protocol: string;
 }
 
-/** Which port to keep forwarded. */
+/** The port to keep forwarded. */
 export interface PortMapperOptions extends Pick<LeaseRequest, "transport" | "port"> {
   /** Returns the current gateway. Called before each attempt, since the machine may have changed networks. */
   gateway(): Gateway | undefined;

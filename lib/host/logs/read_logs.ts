@@ -17,7 +17,7 @@ const CUT_NOTE = "earlier lines are left out: one listing has at most 100,000 li
  */
 const OLDER_IN_A_ROW_MAX = 10_000;
 
-/** Which lines of a log are wanted. */
+/** Selects the lines of a log. */
 export interface ReadLogsOptions {
   /** Return only this many of the newest lines, over all instances. @default LINES_MAX */
   readonly last?: number;

@@ -68,7 +68,7 @@ export function tokenIdOf(secret: Uint8Array): string {
 
 /** The result of redeeming a token. */
 export type Redemption =
-  | { readonly outcome: "ok"; /** What to keep instead: one use less. */ readonly record: TokenRecord }
+  | { readonly outcome: "ok"; /** The record with one use less. */ readonly record: TokenRecord }
   | { readonly outcome: "expired" | "used up" | "wrong" };
 
 /**

@@ -113,7 +113,7 @@ export class NodeIdentity {
   }
 }
 
-/** Which instance a certificate is for, and its raw public key. */
+/** The instance that a certificate is for, and its raw public key. */
 export interface InstanceToCertify {
   readonly publicKey: Uint8Array;
   readonly service: string;

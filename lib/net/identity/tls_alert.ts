@@ -9,7 +9,7 @@ const OWN_CERTIFICATE = "the other side did not take this instance's certificate
 const RENEW =
   "Its node's agent renews it: see whether that runs here (cell status), and whether the clocks of both machines are right.";
 
-/** What an alert is called (RFC 8446, section 6.2), what it means here, and what to do about it. */
+/** The name of each alert (RFC 8446, section 6.2), and its meaning here with advice. */
 const ALERTS: ReadonlyMap<number, readonly [name: string, meaning: string]> = new Map([
   [40, [
     "handshake_failure",

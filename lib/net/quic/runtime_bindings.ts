@@ -1,8 +1,8 @@
 import type { KeyObject, X509Certificate } from "node:crypto";
 
 /*
- * What this module uses of the runtime's node:quic. The declarations that npm has for it describe Node's, which lacks some
- * of this and has some of it otherwise.
+ * The parts of the runtime's node:quic that this module uses. The declarations on npm describe Node's version, which
+ * differs.
  */
 
 /** A socket address in the runtime's form. */

@@ -25,7 +25,7 @@ export interface ListenTlsOptions {
   readonly path?: string;
   readonly credentials: CredentialsSource;
   readonly trust: Trust;
-  /** Which other clusters are let in. @default none */
+  /** Decides which other clusters are admitted. @default none */
   readonly admitsCluster?: AdmitsCluster | undefined;
   /** Receives each connection whose client has proved which instance it is. */
   onLink(link: StreamLink<RemotePeer>): void;

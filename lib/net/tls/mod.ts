@@ -39,7 +39,7 @@
  * **Turned down.**
  * - node:tls for TCP: up to a third more CPU time per call, and 1.5 to 3 times as much per byte, measured with an echo.
  *   Only pipes use it.
- * - A new listener for each certificate: a port cannot be handed over without downtime.
+ * - A new listener for each certificate: outside Linux, a port cannot be handed over without downtime.
  * - The listener's own TLS options, which are fixed when it starts, and `setKeyCert`, which drops ALPN.
  *
  * `docs/internals/decisions/0022-tls-answers-with-a-frame.md` explains why clients are refused with a frame and not by

@@ -38,7 +38,7 @@ export interface OwnAuthor {
   readonly authority: PublicKey;
   /** The mirrors that this machine has published to. Withdrawals, key changes and `alive` lines are pushed to them. */
   readonly mirrors: readonly string[];
-  /** Which mirror gets which service. Services published by another machine or an older Cell may be missing. */
+  /** The services of each mirror. Services published by another machine or an older Cell may be missing. */
   readonly services: readonly MirroredService[];
 }
 

@@ -36,7 +36,7 @@ export interface InstallOutcome {
   readonly package: string;
   readonly species: string;
   /**
-   * What was done with the release. "beside": it was installed, and releases with other schemas (species) stay
+   * The outcome for the release. "beside": it was installed, and releases with other schemas (species) stay
    * installed too. "superseded": the node keeps a later, compatible release.
    */
   readonly action: "installed" | "beside" | "unchanged" | "superseded";

@@ -47,7 +47,7 @@ export interface DependencyOptions extends Omit<InstallTerms, "deploy"> {
   readonly deploy?: InstallTerms["deploy"];
   /** Whether to install the dependencies. "if-up" installs them only if an agent runs. */
   readonly install: "yes" | "if-up" | "no";
-  /** Which files of the project to write. A dry run that builds needs the types. @default "all" */
+  /** The files of the project to write. A dry run that builds needs the types. @default "all" */
   readonly writes?: "all" | "types" | "nothing" | undefined;
   /** Chooses the newest releases, whatever the lock file and the recorded types say. @default false */
   readonly isUpdate?: boolean | undefined;

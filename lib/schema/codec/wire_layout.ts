@@ -41,7 +41,7 @@ export function wireOrder(type: ObjectType, definitions: Definitions): string[] 
 
 /** Elements by position: a tuple, or the arguments of a method. */
 export interface ListShape {
-  /** What an element is called in messages. */
+  /** The word for an element in messages. */
   unit: "element" | "argument";
   items: readonly ListItem[];
   rest?: Type;

@@ -22,7 +22,7 @@ export interface Change {
   path: string;
   /** Whether callers of the old version can go on calling the new one. */
   compatible: boolean;
-  /** What differs and why it does or does not matter. */
+  /** The difference, and why it does or does not matter. */
   message: string;
 }
 

@@ -45,7 +45,7 @@ export class TypePrinter {
     }
   }
 
-  /** What the type with this name is called in TypeScript. */
+  /** The TypeScript identifier of the type with this name. */
   identifier = (name: string): string => this.identifiers.get(name) ?? name;
 
   /** Prints a method's signature, such as `(name: string, age?: number): Promise<void>`. */

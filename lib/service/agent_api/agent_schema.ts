@@ -4,7 +4,7 @@ import document from "./schema.json" with { type: "json" };
 /** Every method of the agent, for the agent itself and for commands. `make vectors` writes it from the interfaces. */
 export const AGENT_SCHEMA = document as unknown as Schema;
 
-/** Which signatures a client uses: those that it was compiled with, or those that it gets from the agent. */
+/** The signatures that a client uses: those that it was compiled with, or those that it gets from the agent. */
 export type Signatures = "compiled" | "the agent's";
 
 /** Returns the client option that selects `signatures`. */

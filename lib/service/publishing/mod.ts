@@ -1,6 +1,6 @@
 /**
- * The side of events that runs in a user's process: checking a value, handing it to the node agent, and telling the agent
- * the events of a file that `cell run` serves. The agent stores and delivers (`lib/events`).
+ * The side of events that runs in a user's process. It checks a value and hands it to the node agent. Under `cell run`,
+ * it also tells the agent which events the file declares. The agent stores and delivers (`lib/events`).
  *
  * **The publisher checks, the agent does not.** An event that the source declares as `event<T>("name")` is encoded by the
  * codec of T, and T was compared with every handler at deploy. A shell, Node or an untyped call has no T. Its value is checked

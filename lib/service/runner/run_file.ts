@@ -32,7 +32,7 @@ export interface RunOptions {
   sdk: object;
   /** See `passModulesToThreads`. Without it threads cannot import "cell". */
   threadPreload?: string;
-  /** Which services may call, as `[cell.access] allow` in `cell.toml` says it. @default all */
+  /** The services that may call: `[cell.access] allow` in `cell.toml`. @default all */
   allow?: readonly string[] | undefined;
   /** `[cell] public` in `cell.toml`. @default false */
   isPublic?: boolean | undefined;

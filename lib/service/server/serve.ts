@@ -65,7 +65,7 @@ export interface RunningService {
 
 /** The options of `serve`. */
 export interface ServeOptions {
-  /** Which services may call, as `[cell.access] allow` in `cell.toml` says it. @default all */
+  /** The services that may call: `[cell.access] allow` in `cell.toml`. @default all */
   allow?: readonly string[] | undefined;
   /** The methods that sandboxed workers of this machine may call. @default all */
   forSandboxes?: ReadonlySet<string> | undefined;

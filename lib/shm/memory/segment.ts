@@ -11,7 +11,7 @@ import {
 import { CONTROL_BYTES, RING_BYTES_INITIAL, RING_BYTES_MAX, RING_WORDS, segmentBytes } from "./layout.ts";
 import type { RingMemory } from "./ring_memory.ts";
 
-/** Which direction: 0 carries from the client to the server, 1 from the server to the client. */
+/** A ring's direction: 0 carries from the client to the server, 1 from the server to the client. */
 export type RingIndex = 0 | 1;
 
 /** The memory of one connection: a control page and two rings, mapped by both sides. */

@@ -49,7 +49,7 @@ export class RingFrameWriter extends GrowableBuffer {
     this.length = this.start;
   }
 
-  /** What was written since the last commit: a view, valid until the next write. */
+  /** The bytes written since the last commit: a view, valid until the next write. */
   override written(): Uint8Array<ArrayBuffer> {
     return this.bytes.subarray(this.start, this.length);
   }

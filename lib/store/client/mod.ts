@@ -1,7 +1,7 @@
 /**
- * The client of the replicated store (`lib/store`), for the commands `cell kv`, `cell lock` and `cell consensus`. The
- * store answers calls like any service. The client hides the failure of a member, because a shell sees only one exit
- * code.
+ * The client of the replicated store (`lib/store`), for the commands `cell kv`, `cell lock` and `cell consensus`, and
+ * for the agent's leases and records. The store answers calls like any service. The client hides the failure of a
+ * member, because a shell sees only one exit code.
  *
  * **A write is applied exactly once** (`StoreClient`). If the called member dies, the client cannot know whether the
  * write was forwarded. So the client opens a session before its first write, and numbers its requests. It repeats an

@@ -1,2 +1,2 @@
-/** What the tests of the role share: members of one store in this process. */
+/** Helpers for the tests of the role: members of one store in this process. */
 export { TestMembers } from "./test_members.ts";

@@ -7,7 +7,7 @@ import { type Check, fail, ok, warn } from "../finding.ts";
 /** The first kernel with everything that the runtime uses. */
 const LINUX_MIN = [5, 6] as const;
 
-/** Which kernel runs here. */
+/** Checks this machine's kernel. */
 export const KERNEL: Check = { name: "kernel", run: () => examineKernel(type(), release()) };
 
 /** The finding for a kernel of this name and release. */

@@ -30,7 +30,7 @@ export interface ArtifactManagerOptions {
   readonly key: SealKey;
 }
 
-/** Which nodes have an artifact set after `spread`. */
+/** The nodes that have an artifact set after `spread`. */
 export interface Spread {
   /** The names of the nodes that have the artifacts, this node first. */
   readonly sources: readonly string[];

@@ -4,7 +4,7 @@ import { type CatalogRecord, isAbove } from "./signed_record.ts";
 /** The two kinds of records, which have separate counts and limits. */
 export type RecordKind = "entries" | "tombstones";
 
-/** Which kind a record is. */
+/** The kind of a record. */
 export function kindOf({ entry }: CatalogRecord): RecordKind {
   return entry === undefined ? "tombstones" : "entries";
 }

@@ -8,8 +8,8 @@ const WORDS = 32;
 export const REPLAY_WINDOW = (WORDS - 1) * WORD_BITS;
 
 /**
- * Which sequence numbers of one sender have been seen (RFC 6479: a ring of words, so that moving on clears whole words and
- * shifts nothing). Numbers begin with 1.
+ * The sequence numbers that were seen from one sender (RFC 6479: a ring of words, so that moving on clears whole words
+ * and shifts nothing). Numbers begin with 1.
  */
 export class ReplayWindow {
   #newest = 0;

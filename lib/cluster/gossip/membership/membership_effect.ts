@@ -1,6 +1,6 @@
 import type { MemberView, NodeId } from "./member.ts";
 
-/** What happened to a member. `updated`: its record is a new one; `alive_again`: a suspect or failed one has refuted. */
+/** A change of a member. `updated`: it has a new record; `alive_again`: it has refuted a suspicion or a failure. */
 export type Change =
   | "joined"
   | "updated"

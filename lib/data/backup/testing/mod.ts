@@ -1,3 +1,3 @@
-/** What the tests of storages outside of this folder need. */
+/** Helpers for the tests of storages outside this folder. */
 export { S3Storage } from "../s3_storage.ts";
 export { expectStorageContract } from "./storage_contract.ts";

@@ -67,7 +67,7 @@ export interface TcpPlatform {
   resendMicrosMin: { level: number; option: number };
 }
 
-/** What differs between the platforms that a binary is built for. */
+/** The differences between the platforms that a binary is built for. */
 export interface Platform {
   /** The names of the C library, tried in order until one loads. */
   libraries: readonly string[];

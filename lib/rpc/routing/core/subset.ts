@@ -26,7 +26,7 @@ export interface Listed {
   readonly rttMs?: number | undefined;
 }
 
-/** Which instances a caller wants. */
+/** The options for choosing a caller's subset of instances. */
 export interface SubsetOptions {
   /** The caller's random seed, so that different callers get different subsets. */
   readonly seed: number;

@@ -21,7 +21,7 @@ export const CORRECTED_MS_MAX = 2 * SECOND;
 
 /** The limits on how long one call waits for an instance. */
 export interface DiscoveryBackoffBounds {
-  /** What is attempted, for errors: "calling hello.greet". */
+  /** The attempted action, for errors: "calling hello.greet". */
   readonly what: string;
   /**
    * Returns the call's timeout, which can change once its method is known. With Infinity, only the number of lookups is

@@ -47,7 +47,7 @@ const NOT_ENFORCED: { readonly [tag: string]: string } = {
   propertyNames: "write Record<Name, ...> with a constraint at the alias Name",
 };
 
-/** What to do instead of a tag that is a keyword of JSON Schema and that nothing enforces. */
+/** The advice for a tag that is a keyword of JSON Schema and that Cell does not enforce. */
 export function remedyFor(tag: string): string | undefined {
   return Object.hasOwn(NOT_ENFORCED, tag) ? NOT_ENFORCED[tag] : undefined;
 }

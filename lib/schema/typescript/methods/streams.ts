@@ -6,7 +6,7 @@ import { argument, type Written } from "../convert/source_type_nodes.ts";
 export interface Stream {
   item: ts.Type;
   written: Written;
-  /** What a generator returns after its last item, if it returns anything. */
+  /** The type that a generator returns after its last item, if any. */
   returned: ts.Type | undefined;
 }
 

@@ -15,8 +15,8 @@ export interface Strategy<T extends TrackedInstance> {
 /** The properties and the factory of a strategy that `cell.toml` can name. */
 export interface StrategyKind {
   /**
-   * Which instances a caller connects to. "nearest": a subset of the nearest ones, and of farther ones while those lack
-   * headroom. "subset": a subset of all. "owners": the instance that owns a call's key, whichever that is.
+   * The instances that a caller connects to. "nearest": a subset of the nearest ones, and of farther ones while those
+   * lack headroom. "subset": a subset of all. "owners": the instance that owns a call's key, whichever that is.
    */
   readonly scope: "nearest" | "subset" | "owners";
   /**
