@@ -1,7 +1,6 @@
-import { counted, KIB, MIB } from "../../lib/base/mod.ts";
+import { counted, formatSize } from "../../lib/base/mod.ts";
 import { writeBackup } from "../../lib/agent/backup/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { formatMemory } from "../observe/process_table.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { remoteSession } from "../remote/current_session.ts";
@@ -18,9 +17,9 @@ export function command(): AnyCommand {
       ["cell restore pi.backup", "bring it back, here or on another machine"],
     ],
     notes: "With --keys, a reader of the file can take the node's place in its cluster.\n" +
-      "Databases of SQLite are copied whole while services write, unless a service\n" +
-      "keeps one locked. Such a copy that is damaged, and other files that change at\n" +
-      "that moment, are named; the exit code is 0.",
+      "SQLite databases are copied consistently while services write, unless a service\n" +
+      "keeps one locked. The command warns of damaged copies and of other files that\n" +
+      "changed meanwhile, and still exits with 0.",
   })
     .argument("<file>", "a new file, or a backup that is to be replaced")
     .option("--keys", "include the node's keys, and its authority key if it has one")
@@ -33,9 +32,4 @@ export function command(): AnyCommand {
       if (json) return await printJson(written);
       say(`${written.file}: ${counted(written.services.length, "service")}, ${formatSize(written.bytes)}`);
     });
-}
-
-/** Formats a size: `45 KiB`, `3.2 MiB`. */
-export function formatSize(bytes: number): string {
-  return bytes < MIB ? `${Math.ceil(bytes / KIB)} KiB` : formatMemory(bytes);
 }

@@ -3,19 +3,21 @@
  * helper.
  *
  *     errors       `CellError` with gRPC's codes, `MalformedError`, `AmbiguousName`, `assert`, `errorCode` of a system call,
- *                  `didYouMean` for a misspelt name, `tolerating` for an expected failure
+ *                  `didYouMean` for a misspelt name, `tolerating` for an expected failure, `certainlyNotStarted` for a call
  *     units        `SECOND`, `MIB`
  *     parsing      `parseDurationMs` ("2s"), `parseSizeBytes` ("64MB"), `parsePercentage`, `parseBoolean`, `parsePublicKey`
  *     bytes        `GrowableBuffer`, the buffer of frames; `ByteWriter` and `ByteReader` for records; `SpareBuffer`
  *     text         `decodeText` for users' files; `escapeControl` and `jsonText` for terminals; `compareText`, `hashText`,
- *                  `ipText`; `counted` and `shortened` for messages
+ *                  `ipText`; `counted`, `shortened`, `abridged` and `formatSize` for messages
  *     waiting      `DeadlineTimer`, `Notifier`, `answerWithin`, `KeyedMutex`, `mapConcurrent`, `backoffMs`
  *     limits       `TokenBucket`, `KeyedBuckets`, `ConnectionQuota`, `LineQuota`, `setBounded`, `validateOptions`
  *     collections  `MinHeap`, `sum`
- *     names        the patterns of the names of services and nodes; the labels of nodes, and conditions on them; `isLocalName`
+ *     names        the patterns of the names of services, stages and nodes; the labels of nodes, and conditions on them;
+ *                  `isLocalName`
  *     randomness   `seededRandom`
  *
- * Its files lie side by side, except for one part. `testing/` has the helpers that the tests of all modules share.
+ * `testing/` has the helpers that the tests of all modules share. All other files lie side by side, except for one
+ * part:
  *
  *     sim/      the deterministic simulator: virtual time, machines and a lossy network
  */
@@ -57,7 +59,7 @@ export { CONTROLS, escapeControl } from "./control_characters.ts";
 export { decodeText, textEncodingOf, wrongByte } from "./decode_text.ts";
 export { parseDurationMs, TIMER_MS_MAX } from "./parse_duration.ts";
 export { errorCode, isDiskFull } from "./error_code.ts";
-export { assert, CellError, type Code, CODES, toCellError } from "./errors.ts";
+export { assert, CellError, certainlyNotStarted, type Code, CODES, toCellError } from "./errors.ts";
 export { ANY_HOSTS, formatAddress, ipText, isPrivateAddress, packIp, plainHost, PORT_MAX } from "./ip_text.ts";
 export { jsonText } from "./escaped_json_text.ts";
 export { ifWellFormed, MalformedError } from "./malformed_error.ts";
@@ -72,7 +74,8 @@ export { formatPublicKey, parsePublicKey, publicKeyIn } from "./public_key_text.
 export { setBounded } from "./bounded_map_insert.ts";
 export { formatExactDuration } from "./format_exact_duration.ts";
 export { formatPercentage, parsePercentage } from "./parse_percentage.ts";
-export { parseSizeBytes } from "./parse_size.ts";
+export { rolloutNotice } from "./rollout_notice.ts";
+export { formatSize, parseSizeBytes } from "./parse_size.ts";
 export { SpareBuffer } from "./spare_buffer.ts";
 export { sum } from "./sum.ts";
 export { hashText, mixBits } from "./text_hash.ts";
@@ -80,7 +83,7 @@ export { KeyedBuckets } from "./keyed_buckets.ts";
 export { TokenBucket } from "./token_bucket.ts";
 export { orElse, succeeds, tolerating } from "./tolerate_errors.ts";
 export { DAY, GIB, HOUR, KIB, MIB, MINUTE, MS, SECOND } from "./unit_constants.ts";
-export { abridged, counted, shortened } from "./pluralize_and_truncate.ts";
+export { abbreviatedList, abridged, counted, shortened } from "./pluralize_and_truncate.ts";
 export { GrowableBuffer } from "./growable_buffer.ts";
 export { ConnectionQuota } from "./connection_quota.ts";
 export { KeyedMutex } from "./keyed_mutex.ts";

@@ -1,8 +1,8 @@
 import type { KeyObject, X509Certificate } from "node:crypto";
 
 /*
- * What this module uses of the runtime's node:quic. The declarations that npm has for it describe Node's, which lacks some
- * of this and has some of it otherwise.
+ * The parts of the runtime's node:quic that this module uses. The declarations on npm describe Node's version, which
+ * differs.
  */
 
 /** A socket address in the runtime's form. */
@@ -99,12 +99,7 @@ export interface QuicEndpointOptions {
   address?: string;
   maxConnectionsPerHost?: number;
   maxConnectionsTotal?: number;
-  sessionCreationRate?: number;
-  sessionCreationBurst?: number;
-  validateAddress?: boolean;
   disableStatelessReset?: boolean;
-  udpReceiveBufferSize?: number;
-  udpSendBufferSize?: number;
 }
 
 /** The session options common to clients and servers. */
@@ -126,8 +121,6 @@ export interface QuicSessionOptions {
     initialMaxStreamsUni: number;
     maxDatagramFrameSize: number;
   };
-
-  cc?: "reno" | "cubic" | "bbr";
 }
 
 /** The session options of a server. */
