@@ -57,18 +57,18 @@ describe.skipIf(lacksSsh())("a deploy key", () => {
     expect(await vps.call<string>("web", "page")).toBe("first typed");
   });
 
-  test.if(process.platform === "linux")("sends only the changed files of a release, to each node", async () => {
+  test("sends only the changed files of a release, to each node", async () => {
     laptop.write("site/photo.jpg", "unchanged");
-    const inodes = new Set<number>();
+    const writtenAt = new Map(nodes.map(({ home }) => [home, new Set<number>()]));
     for (const text of ["first", "second"]) {
       laptop.write("site/index.html", text);
       const { package: sha256 } = JSON.parse((await ok("deploy site --keep 2 --observe 0s --json")).stdout);
       for (const { home } of nodes) {
         const [photo] = new Bun.Glob("**/photo.jpg").scanSync({ cwd: join(home, "packages", sha256), absolute: true });
-        inodes.add(statSync(photo!).ino);
+        writtenAt.get(home)!.add(statSync(photo!).mtime.getTime());
       }
     }
-    expect(inodes.size).toBe(nodes.length);
+    for (const times of writtenAt.values()) expect(Math.max(...times) - Math.min(...times)).toBeLessThanOrEqual(2);
   });
 
   test("deploys and removes a stage", async () => {

@@ -102,16 +102,22 @@ export class Fetcher {
   async #download(sha256: string, sources: readonly Reader[], base: string | undefined): Promise<void> {
     if (await this.packages.isWhole(sha256)) return;
     await this.#fromAny(`the package ${sha256.slice(0, 12)}`, sources, async (node) => {
-      const isStored = base !== undefined && await this.#downloadChanges(sha256, base, node).catch(unlessDiskIsFull);
+      const isStored = base !== undefined && await this.#downloadChanges(sha256, base, node);
       if (!isStored) await this.packages.store(sha256, this.cluster.peer(node).keptPackage(sha256));
       return true;
     });
   }
 
-  /** Fails if `node` is too old, or if either node lacks an intact copy of `base`. */
-  async #downloadChanges(sha256: string, base: string, node: string): Promise<true> {
-    await this.packages.store(sha256, this.cluster.peer(node).keptChanges(sha256, base), base);
-    return true;
+  /** Returns false if `node` is too old, or if either node lacks an intact copy of `base`. */
+  async #downloadChanges(sha256: string, base: string, node: string): Promise<boolean> {
+    try {
+      await this.packages.store(sha256, this.cluster.peer(node).keptChanges(sha256, base), base);
+      return true;
+    } catch (thrown) {
+      // The whole package would fail in the same way.
+      if (["UNAVAILABLE", "DEADLINE_EXCEEDED", "RESOURCE_EXHAUSTED"].includes(toCellError(thrown).code)) throw thrown;
+      return false;
+    }
   }
 
   #file(node: string, id: string): Promise<Uint8Array> {

@@ -159,7 +159,8 @@ test("a file that the receiver has in an earlier release is not sent, and outlas
   const { base, next, changes } = await twoReleases(place);
   expect(changes.length).toBeLessThan(20_000);
   await storeArchive(next, inPieces(changes, 4096), base);
-  if (process.platform === "linux") expect(statSync(logoOf(next)).ino).toBe(statSync(logoOf(base)).ino);
+  const isShared = statSync(logoOf(next)).ino === statSync(logoOf(base)).ino;
+  expect(isShared).toBe(process.platform === "linux" && process.geteuid?.() !== 0);
   rmSync(packagePath(base), { recursive: true });
   expect((await openPackage(next)).manifest.service).toBe("hello");
 });

@@ -40,7 +40,7 @@ export async function* readArchive(sha256: string, baseFiles: FileHashes = {}): 
  * becomes visible only when all of it matches `sha256`. Throws INVALID_ARGUMENT on a mismatch, and RESOURCE_EXHAUSTED
  * if it is too large or the disk is full. Nothing is stored after an error.
  *
- * `base` is the package whose files `readArchive` was given. The new package shares the unchanged files with it. Throws
+ * `base` is the package whose files `readArchive` was given. The new package takes the unchanged files from it. Throws
  * NOT_FOUND or DATA_LOSS if `base` is missing or damaged.
  */
 export async function storeArchive(
@@ -50,10 +50,10 @@ export async function storeArchive(
 ): Promise<StoredPackage> {
   if (await isStoredWhole(sha256)) return { sha256, path: packagePath(sha256), isNew: false };
   await using reader = new ArchiveReader(archive);
-  const baseFiles = base === undefined ? {} : (await inTurns(verification(packagePath(base), base))).files;
   await using draft = new PackageDraft();
   const manifestBytes = await reader.whole(MANIFEST_FILE, MANIFEST_BYTES_MAX);
   if (sha256Of(manifestBytes) !== sha256) throw different(MANIFEST_FILE, `its name, ${sha256.slice(0, 16)}...`);
+  const baseFiles = base === undefined ? {} : (await inTurns(verification(packagePath(base), base))).files;
   const step = turnTaker();
   let roomBytes = PACKAGE_BYTES_MAX;
   for (const [name, hash] of Object.entries(filesOf(manifestBytes))) {

@@ -1,5 +1,6 @@
 import {
   closeSync,
+  constants,
   copyFileSync,
   linkSync,
   mkdirSync,
@@ -89,13 +90,15 @@ export class PackageDraft implements Disposable, AsyncDisposable {
     const [from, path] = [join(packageFolder, name), join(this.#folder, name)];
     return this.#attempt(() => {
       this.#makeFolder(dirname(path));
-      // A hard link takes no space and needs no sync. But macOS may report either name as the real path of such a file.
-      if (process.platform === "linux") linkSync(from, path);
+      const { size, atime, mtime } = statSync(from);
+      if (canShareFiles()) linkSync(from, path);
       else {
-        copyFileSync(from, path);
+        copyFileSync(from, path, constants.COPYFILE_FICLONE);
+        // Python's cache of a compiled module stays valid only if the source keeps its time.
+        utimesSync(path, atime, mtime);
         this.#files.push(path);
       }
-      return statSync(path).size;
+      return size;
     });
   }
 
@@ -165,6 +168,14 @@ export class PackageDraft implements Disposable, AsyncDisposable {
 /** A file of a package that is being written. */
 export interface DraftFile extends Disposable {
   write(bytes: Uint8Array): void;
+}
+
+/**
+ * Whether releases may share a file by a hard link, which takes no space and needs no sync. A program that runs as root
+ * could overwrite the file, and so damage the release to roll back to. macOS may report either link as its real path.
+ */
+function canShareFiles(): boolean {
+  return process.platform === "linux" && process.geteuid?.() !== 0;
 }
 
 /** Removes a damaged package, unless another process has already done so. */
