@@ -4,7 +4,7 @@ import type { Fleet } from "../../cluster/fleet/mod.ts";
 /** The maximum wait for a failover: enough for a lease to expire, an election, and a start. */
 const FAILOVER_MS_MAX = 20 * SECOND;
 /**
- * The maximum wait while a release rolls out: enough for the default `start_timeout`, and for the start of the earlier
+ * The maximum wait while a release with `[cell.data]` rolls out: enough for the default `start_timeout`, and for the start of the earlier
  * release if the new one fails. It is shorter than the minute after which a caller gives the agent up.
  */
 const ROLL_OUT_MS_MAX = 55 * SECOND;
@@ -59,8 +59,8 @@ export class FailoverWait {
     const startedAtMs = performance.now();
     let limitMs = FAILOVER_MS_MAX;
     do {
-      const { holders, problems, isRollingOut } = fleet.session!.core.report(fleet.plan(service)!).service;
-      if (isRollingOut) limitMs = ROLL_OUT_MS_MAX;
+      const { holders, problems, isRollingOut, copies } = fleet.session!.core.report(fleet.plan(service)!).service;
+      if (isRollingOut && copies !== undefined) limitMs = ROLL_OUT_MS_MAX;
       const haveAllFailed = holders.every(({ state }) => state === "failed" || state === "skipped");
       if (haveAllFailed || performance.now() - startedAtMs > limitMs || fleet.ended.aborted) {
         const why = problems.length === 0 ? "See cell status --all" : problems.join("; ");
