@@ -159,6 +159,12 @@ test("a node that is not managed from here is no trouble, and a full disk is one
   expect(scene.overview().nodes[1]).toMatchObject({ level: "ok", note: expect.stringContaining("not managed") });
 });
 
+test("a roll-out for which no node fits is a trouble", () => {
+  const scene = new Scene().run(3, { pi: WELL, vps: WELL });
+  scene.kept = [{ ...fakeKept({}, ["no node fits: pi has no python3"]), isRollingOut: true }];
+  expect(scene.troubles()).toEqual(["bad: hello misses 2 of 2 replicas [] no node fits: pi has no python3"]);
+});
+
 test("a long migration or move is no trouble while all replicas answer", () => {
   const scene = new Scene().run(3, { pi: WELL, vps: WELL });
   const starting = fakeKept({ pi: "up", vps: "starting" }, ["vps is starting: before_release runs"]);

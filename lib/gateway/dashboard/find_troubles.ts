@@ -1,5 +1,5 @@
 import type { KeptService } from "../../service/agent_api/mod.ts";
-import { MINUTE } from "../../base/mod.ts";
+import { MINUTE, rolloutNotice } from "../../base/mod.ts";
 import type { NodeFacts } from "../poller/mod.ts";
 import type { Place, PlacedInstance } from "./instance_rows.ts";
 import type { Trouble } from "./overview_types.ts";
@@ -110,9 +110,8 @@ export function instanceTroubles(
  * state.
  */
 export function keptTroubles(kept: KeptService): Trouble[] {
-  const { name, up, wanted, isStopped, isRollingOut, holders, problems } = kept;
-  // A roll-out in progress is the first entry of `problems`, and is not a trouble by itself.
-  if (problems.length <= Number(isRollingOut)) return [];
+  const { name, up, wanted, isStopped, holders, problems } = kept;
+  if (problems.every((problem) => problem === rolloutNotice(kept))) return [];
   const missing = isStopped ? 0 : wanted - up;
   if (missing <= 0 && isOnlyStarting(kept)) return [];
   return [{
