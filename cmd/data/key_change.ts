@@ -28,9 +28,12 @@ export async function confirmKeyChange(
   // Ask even if the current release names no backup, because an earlier release may have written one.
   if (await findKept(agent, service) === null) return;
   if (!(await agent.secrets(service)).some(({ name }) => name === BACKUP_KEY_SECRET)) return;
-  if (value !== null && (await BackupKey.derive(value)).id === await backupKeyId(service)) return;
+  const keyId = value === null ? undefined : await backupKeyId(service);
+  if (value !== null && (await BackupKey.derive(value)).id === keyId) return;
+  const isUnsure = value !== null && keyId === undefined;
   await confirm(
-    `The secret ${BACKUP_KEY_SECRET} of ${service} will be ${value === null ? "deleted" : "replaced"}. ` +
+    (isUnsure ? "Cell cannot tell now whether this is the backup's key. If it is, nothing is lost.\n" : "") +
+      `The secret ${BACKUP_KEY_SECRET} of ${service} will be ${value === null ? "deleted" : "replaced"}. ` +
       "Without your own copy of the present key, nobody can restore the backup that was made with it.\n" +
       (value === null
         ? `${service} is not backed up until it has a key again.`

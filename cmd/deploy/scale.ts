@@ -21,7 +21,7 @@ import { sayingWhere } from "../cluster/service_elsewhere_hints.ts";
 export function command(program: Program): AnyCommand {
   return createCommand("scale", {
     description: "Change how many instances of a deployed service run. The least busy ones end " +
-      "first. Calls get up to 15 minutes to finish, streams drain_timeout (8 s).",
+      "first. Calls get 15 minutes to end, and streams get drain_timeout (8 s).",
     examples: [
       ["cell scale hello 5", "returns when five answer"],
       ["cell scale hello 0", "none; the next call starts one"],

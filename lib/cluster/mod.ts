@@ -1,6 +1,6 @@
 /**
  * Joins machines into a cluster: how a node's agent becomes a member, stays a member, and represents its node. No node
- * is a master, and only `exactly-one` needs a majority, that of the key-value store in `lib/store`.
+ * is a master, and only `exactly-one` needs a majority of the key-value store in `lib/store`.
  *
  * **Membership is by gossip** (`gossip/`). Each node probes a few others and forwards the updates that it receives. So
  * every node has the member list and the catalog of all instances, and answers local callers from that copy

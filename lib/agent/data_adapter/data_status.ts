@@ -61,7 +61,7 @@ export async function nodeDataStatus(node: string, copy: LocalCopy): Promise<Nod
     warnings: [
       ...dataWarnings(copy),
       ...disk.setAside.filter(isTail).map((folder) =>
-        `its files from before a failover are in ${folder}. The owner has all acknowledged writes, so you may delete that folder`
+        `its files from before a failover are in ${folder}. The owner has all writes that Cell protects. Delete that folder when you need nothing from it`
       ),
     ],
     owned: replica.owner === undefined ? null : ownedStatus(copy, replica.owner, files),
@@ -69,7 +69,7 @@ export async function nodeDataStatus(node: string, copy: LocalCopy): Promise<Nod
 }
 
 /**
- * Warnings about this node's copy, a sentence each. A former owner's tail causes none, because it has no acknowledged
+ * Warnings about this node's copy, a sentence each. A former owner's tail causes none, because it has no protected
  * write that the owner lacks. After a power cut it is often only an older state.
  */
 export function dataWarnings(copy: LocalCopy): string[] {

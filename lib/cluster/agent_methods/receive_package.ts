@@ -9,7 +9,8 @@ let receiving = 0;
 /**
  * Stores a package that another node has built. Throws INVALID_ARGUMENT if the content does not match the hash;
  * RESOURCE_EXHAUSTED if the package is too large, the disk is full or too many uploads are running; DEADLINE_EXCEEDED
- * if the upload stalls. A failed upload leaves no files behind. `base` is that of `storeArchive`.
+ * if the upload stalls. A failed upload leaves no files behind. With `base`, the archive omits
+ * the files that this stored package has.
  */
 export async function receivePackage(sha256: string, archive: AsyncIterable<Uint8Array>, base?: string): Promise<void> {
   if (receiving >= RECEIVING_MAX) {

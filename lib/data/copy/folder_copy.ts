@@ -321,7 +321,7 @@ export class FolderCopy implements CopyDisk {
       const line = `its files on this node differed from the owner's, and were set aside in ${
         join(metaFolder, setAsideIn)
       }`;
-      // A tail has no acknowledged write that the owner lacks.
+      // A tail has no protected write that the owner lacks.
       log(isTail(setAsideIn) ? line : `warn: ${line}`);
     }
   }

@@ -1,13 +1,12 @@
 /** Finds packed files that a checkout of git has left unusable. Such a release starts, and fails only at the file. */
 import { relative } from "node:path";
-import { KIB } from "../../base/mod.ts";
+import { abbreviatedList, KIB } from "../../base/mod.ts";
 import { isInstalled } from "./bundler/import_graph.ts";
 import { PROJECT_FOLDER } from "./format/tree_manifest.ts";
 import type { PackedCode } from "./pack_bundle_or_tree.ts";
 
 /** How much of each file is searched. A pointer of Git LFS is shorter. */
 const HEAD_BYTES = 1 * KIB;
-const NAMES_LISTED_MAX = 6;
 const LFS_POINTER = /^version https:\/\/git-lfs\.github\.com\/spec\/v1\r?\n/;
 const SHELL_SHEBANG = /^#!.*[/ ](?:ba|da|z)?sh\b/;
 
@@ -23,12 +22,9 @@ export function checkoutWarnings({ files, tree }: Pick<PackedCode, "files" | "tr
     list?.push(tree === undefined ? name : relative(tree.folder ?? PROJECT_FOLDER, name));
   }
   return [
-    pointers.length > 0 && `Git LFS has left only pointers in place of ${listed(pointers)}. Run: git lfs pull`,
-    scripts.length > 0 && `a shell cannot read the Windows line ends (CRLF) of ${listed(scripts)}. Save with LF`,
+    pointers.length > 0 &&
+    `Git LFS has left only pointers in place of ${abbreviatedList(pointers.sort())}. Run: git lfs pull`,
+    scripts.length > 0 &&
+    `a shell cannot read the Windows line ends (CRLF) of ${abbreviatedList(scripts.sort())}. Save with LF`,
   ].filter((line) => line !== false);
-}
-
-function listed(names: readonly string[]): string {
-  const hidden = names.length - NAMES_LISTED_MAX;
-  return names.toSorted().slice(0, NAMES_LISTED_MAX).join(", ") + (hidden > 0 ? ` and ${hidden} more` : "");
 }

@@ -36,7 +36,7 @@ const TIMEOUTS_MS: ReadonlyMap<string, number> = new Map([
 
 /** The options of `connectToAgent`. */
 export interface ConnectToAgentOptions {
-  /** The deadline of every call that gives no stream. @default 30_000 */
+  /** The deadline of every call that gives no stream. @default 30_000, except for the methods in `TIMEOUTS_MS` */
   timeoutMs?: number;
   /** The node whose agent to connect to: its name, its id, or the id's first 8 digits. @default this node */
   node?: string | undefined;

@@ -118,6 +118,6 @@ function assertThere({ name, state, sinceMs }: Member): void {
   const forMs = sinceMs < MINUTE ? `${Math.round(sinceMs / SECOND)} s` : `${Math.round(sinceMs / MINUTE)} min`;
   const why = state === "failed"
     ? `it has not answered the other nodes for ${forMs}. Look at that machine: cell up there brings it back`
-    : `it was shut down or left the cluster ${forMs} ago. cell up there brings it back, or cell join after cell leave`;
+    : `it was shut down or left the cluster ${forMs} ago. Run cell up there, or cell join if it has left`;
   throw new CellError("UNAVAILABLE", `reaching the nucleus of node ${name}: ${why}`, { data: { started: false } });
 }

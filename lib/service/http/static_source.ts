@@ -19,7 +19,8 @@ export const NO_SOURCE: Source = {
 /**
  * Serves static files, and passes other requests to `source`. With `isSpa`, index.html replaces the source's 404 for a
  * browser that asks for a page. If the service has only files, every client gets index.html, except for a missing
- * script, style, font or image. A service with only files and without `isSpa` also has `StaticFiles.answerWithPage`.
+ * script, style, font or image. A service with only files and without `isSpa` answers /about with about.html, and other
+ * paths with 404.html.
  */
 export function withStaticFiles(source: Source, files: StaticFiles, isSpa: boolean): Source {
   return {
