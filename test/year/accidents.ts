@@ -1,0 +1,102 @@
+/** The events of the year in which requests may fail. Each checks that service is back in time. */
+import { SECOND } from "../../lib/base/mod.ts";
+import { until } from "../harness/mod.ts";
+import type { Production } from "./production.ts";
+import type { Server } from "./server.ts";
+import { PATIENCE_MS } from "./year_stage.ts";
+
+/** The manual states 30 s after the last node returns. A failover takes 15 to 20 s, and then the program has to start. */
+const BACK_MS_MAX = 30 * SECOND;
+const REPLACING = "cluster/replacing-a-machine";
+
+/** Reboots a machine as the manual advises for a system update. */
+export async function reboot(production: Production, server: Server): Promise<void> {
+  const { stage } = production;
+  await stage.cell(`drain ${server.hostname}`);
+  await stage.type([`ssh root@${server.hostname} systemctl stop cell-nucleus`]);
+  await server.cutPower();
+  await server.boot();
+  await production.expectService(BACK_MS_MAX, `the boot of ${server.hostname}`);
+  await stage.cell("members", [`${server.hostname} ... alive ...`]);
+  await stage.cell(`drain ${server.hostname} --undo`);
+}
+
+/** A board loses its power until the operator gets a message. */
+export async function cutPowerOfBoard(production: Production, board: Server): Promise<void> {
+  await loseBoard(production, board);
+  await board.boot();
+}
+
+/** These machines lose their power together, and boot in this order. */
+export async function cutPower(production: Production, servers: readonly Server[]): Promise<void> {
+  await Promise.all(servers.map((server) => server.loseUnsyncedWrites()));
+  for (const server of servers) await server.boot();
+  await production.expectService(BACK_MS_MAX, `the boot of ${servers.map(({ hostname }) => hostname).join(", ")}`);
+}
+
+/** The provider gives the router a new public address. */
+export async function changeAddress(production: Production): Promise<void> {
+  production.stage.network.changePublicAddress();
+  await production.expectService(BACK_MS_MAX, "the new address");
+}
+
+/** A file fills a machine's disk until the operator gets a message. */
+export async function fillDisk(production: Production, { disk, hostname }: Server): Promise<void> {
+  const message = nextMessage(production);
+  await disk.fill();
+  await message();
+  disk.free();
+  await production.expectService(BACK_MS_MAX, `there was room on ${hostname}`);
+}
+
+/** A board's card dies, and a new board joins under the same name. */
+export async function replaceBoard(production: Production, board: Server): Promise<void> {
+  const { stage } = production;
+  await loseBoard(production, board);
+  await stage.install(board.hostname, "cid");
+  const names = { "attic": board.hostname, "root@vps": `root@${stage.vps.hostname}` };
+  await stage.type(stage.recipe(REPLACING, "A board or its card has died", names));
+  if (board.hostname === "attic") await stage.cell("members promote attic");
+}
+
+/** The VPS is gone for good. A new one at another address takes its place, from a backup or as a new node. */
+export async function replaceVps(production: Production, fromBackup: boolean): Promise<void> {
+  const { stage } = production;
+  const message = nextMessage(production);
+  await stage.vps.loseUnsyncedWrites();
+  await message();
+  const vps = await stage.install(fromBackup ? "vps" : "vps2", "vps2");
+  if (fromBackup) {
+    const [install, copy, ...onServer] = stage.recipe(REPLACING, "Restoring a node from its backup");
+    await stage.type([install!, copy!, `ssh root@vps '${onServer.join(" && ")}'`]);
+  }
+  await stage.type(stage.recipe(REPLACING, fromBackup ? "With a backup of the VPS" : "With another authority"));
+  await stage.pointDomainsAt(vps, production.hosts);
+  if (!fromBackup) await Promise.all(production.hosts.map((host) => stage.cell(`domains renew ${host}`)));
+  await production.expectService(BACK_MS_MAX, "the change of DNS");
+}
+
+/** Somebody drops the shop's products. The operator gets the table back, and keeps the orders of the meantime. */
+export async function dropTable(production: Production): Promise<void> {
+  const { stage } = production;
+  const remote = `--remote root@${stage.vps.hostname}`;
+  const before = new Date(Date.now() - SECOND).toISOString().replace(/\.\d+/, "");
+  await stage.type([`cell exec orders ${remote} -- sqlite3 -cmd ".timeout 5000" orders.db "DROP TABLE products"`]);
+  const names = { "10:42": `${before} ${remote}`, "items": "products", "exec orders": `exec orders ${remote}` };
+  await stage.type(stage.recipe("operating/data-backups", "Getting one table back", names));
+  await production.expectService(BACK_MS_MAX, "the table was loaded");
+}
+
+async function loseBoard(production: Production, board: Server): Promise<void> {
+  const message = nextMessage(production);
+  const lostAtMs = Date.now();
+  await board.loseUnsyncedWrites();
+  await production.expectService(BACK_MS_MAX, `the loss of ${board.hostname}`, lostAtMs + SECOND);
+  await message();
+}
+
+/** Returns a function that waits for the first notification after this call. */
+function nextMessage({ stage: { webhook: { messages } } }: Production): () => Promise<unknown> {
+  const { length } = messages;
+  return () => until(() => messages.length > length, "a notification", PATIENCE_MS);
+}

@@ -1,0 +1,41 @@
+/** Decides whether an operator could act on the warnings in the logs of Cell's own processes. */
+import { writeFileSync } from "node:fs";
+import { MINUTE } from "../../lib/base/mod.ts";
+import { type Period, periodAt } from "./report.ts";
+import type { YearStage } from "./year_stage.ts";
+
+/** A node may notice an accident so long after the cluster has recovered from it. */
+const AFTERMATH_MS = MINUTE;
+
+/** The warnings that name a cause or a remedy, by the kinds of event that explain them. */
+const EXPLAINED: readonly { readonly during: RegExp; readonly warning: RegExp }[] = [
+  { during: /broken deploy/, warning: /before_release has failed/ },
+  { during: /full disk/, warning: /ENOSPC|the disk .*is full/ },
+  { during: /new VPS/, warning: /port 80 is closed at an address of/ },
+  // The gateway says why it could not answer a visitor.
+  { during: /reboot|power cut|router|full disk|dead card|new VPS/, warning: /warn: (GET|POST) \// },
+  // The test's machine may be overloaded at any time.
+  { during: /./, warning: /event loop was blocked|are slow, so no shard moves: scale it/ },
+];
+
+/** Writes the logs of all machines into one file, in the order of time. */
+export function saveLogs({ servers }: YearStage, path: string): void {
+  const lines = servers.flatMap((server) =>
+    server.logLines().map((line) => line.replace(" s ", ` ${server.hostname} `))
+  );
+  writeFileSync(path, lines.sort().join("\n"));
+}
+
+/** The warnings and errors that no event of their time explains, each with the name of its machine. */
+export function unexplainedWarnings({ servers }: YearStage, periods: readonly Period[]): string[] {
+  const isExplained = (line: string): boolean => {
+    const atMs = Date.parse(line.split(" ")[0]!);
+    const recent = periods.filter(({ startedAtMs }) => startedAtMs <= atMs && startedAtMs > atMs - AFTERMATH_MS);
+    const kinds = [periodAt(periods, atMs - AFTERMATH_MS), ...recent].map((period) => period?.kind ?? "set-up");
+    return EXPLAINED.some(({ during, warning }) => warning.test(line) && kinds.some((kind) => during.test(kind)));
+  };
+  return servers.flatMap((server) =>
+    server.logLines().filter((line) => /\b(warn|warning|error): /.test(line) && !isExplained(line))
+      .map((line) => `${server.hostname}: ${line}`)
+  );
+}
