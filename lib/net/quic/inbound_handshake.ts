@@ -25,6 +25,8 @@ const OWN_ALERTS: { [alert: number]: string } = {
 /** The transport error that replaces an application's close code during the handshake (RFC 9000, section 10.2.3). */
 const APPLICATION_ERROR = 0x0c;
 
+const UNKNOWN_ADDRESS = "an unknown address";
+
 /** The streams that a client opens (RFC 9000, section 2.1). */
 const FRAMES_ID = 0n;
 const GRANTS_ID = 4n;
@@ -35,7 +37,7 @@ const GRANTS_ID = 4n;
  */
 export class InboundHandshake implements QuicStreamOwner {
   /** The client's address, which the runtime reports only after the handshake. */
-  private address = "an unknown address";
+  private address = UNKNOWN_ADDRESS;
   private readonly reader = new IntroductionReader([IntroductionKind.proof]);
   private readonly timer: ReturnType<typeof setTimeout>;
   private bytes: QuicByteStream | undefined;
@@ -44,7 +46,11 @@ export class InboundHandshake implements QuicStreamOwner {
 
   constructor(private readonly session: QuicSession, private readonly listener: ListenerContext) {
     const { handshakeMs } = listener.options;
-    this.timer = setTimeout(() => this.abandon(`it did not authenticate within ${handshakeMs} ms`), handshakeMs);
+    this.timer = setTimeout(() => {
+      // A node that dials several addresses may leave a handshake unfinished. An operator could do nothing about that.
+      const isAbandoned = this.address === UNKNOWN_ADDRESS;
+      this.abandon(`it did not authenticate within ${handshakeMs} ms`, isAbandoned ? { isAbandoned } : undefined);
+    }, handshakeMs);
     // The promises below report errors. Without this handler, the runtime would also report them as unhandled
     // rejections.
     session.onerror = () => {};
@@ -54,9 +60,9 @@ export class InboundHandshake implements QuicStreamOwner {
   }
 
   /** Closes the connection immediately, unless the client has been admitted. */
-  abandon(why: string): void {
+  abandon(why: string, data?: { isAbandoned: true }): void {
     if (this.isDecided) return;
-    this.decide(this.refusal(why));
+    this.decide(this.refusal(why, undefined, data));
     this.session.destroy(undefined, { code: CloseCode.refused, type: "application", reason: why });
   }
 
@@ -141,8 +147,8 @@ export class InboundHandshake implements QuicStreamOwner {
     this.listener.onDecided(this, error);
   }
 
-  private refusal(why: string, cause?: unknown): CellError {
-    return new CellError("UNAUTHENTICATED", `accepting a connection of ${this.address}: ${why}`, { cause });
+  private refusal(why: string, cause?: unknown, data?: object): CellError {
+    return new CellError("UNAUTHENTICATED", `accepting a connection of ${this.address}: ${why}`, { cause, data });
   }
 }
 
