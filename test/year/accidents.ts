@@ -74,6 +74,9 @@ export async function replaceVps(production: Production, fromBackup: boolean): P
   await stage.pointDomainsAt(vps, production.hosts);
   if (!fromBackup) await Promise.all(production.hosts.map((host) => stage.cell(`domains renew ${host}`)));
   await production.expectService(BACK_MS_MAX, "the change of DNS");
+  if (!fromBackup) return;
+  await production.untilRedundant();
+  await stage.type(["ssh root@vps 'rm -r /var/lib/cell/copies/*/diverged-*'"]);
 }
 
 /** Somebody drops the shop's products. The operator gets the table back, and keeps the orders of the meantime. */

@@ -12,6 +12,7 @@ const EXPLAINED: readonly { readonly during: RegExp; readonly warning: RegExp }[
   { during: /broken deploy/, warning: /before_release has failed/ },
   { during: /full disk/, warning: /ENOSPC|the disk .*is full/ },
   { during: /new VPS/, warning: /port 80 is closed at an address of/ },
+  { during: /from a backup/, warning: /were set aside in \S+\/diverged-/ },
   // The gateway says why it could not answer a visitor.
   { during: /reboot|power cut|router|full disk|dead card|new VPS/, warning: /warn: (GET|POST) \// },
   // The test's machine may be overloaded at any time.

@@ -86,7 +86,7 @@ test.skipIf(!IS_SOAK || lacksYearTools()).each(SEEDS)("a year with seed %d", asy
     if (failure === undefined || period?.isAccident) return [];
     return `${new Date(endedAtMs).toISOString()} ${host} during ${period?.kind}: ${failure}`;
   });
-  console.log(levels.map(({ text }) => text).join("\n"));
+  console.log(levels.map(({ text }) => text).filter((text) => /nucleus|gateway|disk/.test(text)).join("\n"));
   expect({
     faults: production.faults,
     failures,
