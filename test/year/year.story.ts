@@ -1,5 +1,5 @@
 /**
- * A year of production in half an hour. The shop, Node-RED, Datasette and PocketBase run behind HTTPS on a VPS and two boards
+ * A year of production in less than an hour. The shop, Node-RED, Datasette and PocketBase run behind HTTPS on a VPS and two boards
  * that are 30 ms away. An operator deploys, upgrades and repairs with the manual's commands, while a client of each
  * application writes and reads. CELL_SEED repeats the choices of one seed. The nodes' logs stay in
  * `dist/year-SEED.log`.
