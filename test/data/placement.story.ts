@@ -78,7 +78,9 @@ story("the table protects files where they are, and any node founds the store, w
   for (const part of ["the store is founded", "only 2 nodes fit", "two nodes cannot fail over"]) {
     expect(text).toContain(part);
   }
-  expect([await owner(), await storeNodes(), await bob.call("hello", "greet")]).toEqual(["bob", "bob", "first"]);
+  // The deploy waits only 30 s for the store to move, which a busy machine may exceed.
+  await until(async () => await storeNodes() === "bob", "the store to move to the owner");
+  expect([await owner(), await bob.call("hello", "greet")]).toEqual(["bob", "first"]);
   expect(await refusal("deploy", "bare/hello.ts")).toContain("this source has no cell.toml");
   expect(await refusal("leave")).toContain("cell drain bob");
 });

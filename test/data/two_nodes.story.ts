@@ -29,6 +29,10 @@ async function placeAndCheck(node: ClusterNode, item: string): Promise<void> {
   expect((await node.call<string>("orders", "list")).split("\n")).toEqual(expect.arrayContaining(answered));
 }
 
+function agentLog(node: ClusterNode): Promise<string> {
+  return Bun.file(join(node.home, "logs/nucleus.log")).text();
+}
+
 /** Resolves to the owner and the follower. */
 async function untilInSync(): Promise<[ClusterNode, ClusterNode]> {
   let status: OwnedDataStatus | undefined;
@@ -64,10 +68,26 @@ describe.skipIf(process.platform !== "linux")("a service with copies on two node
       (await ann.ask<{ service: string; pid: number }[]>("instances")).flatMap(({ service, pid }) =>
         service === "orders" ? [pid] : []
       );
-    const before = await pids();
-    await ann.ok(["restart", "nucleus"]);
-    await placeAndCheck(ann, "after a restart");
-    expect(await pids()).toEqual(before);
+    const restart = async () => {
+      const [before, logStart] = [await pids(), (await agentLog(ann)).length];
+      await ann.ok(["restart", "nucleus"]);
+      await placeAndCheck(ann, "after a restart");
+      return { before, after: await pids(), log: (await agentLog(ann)).slice(logStart) };
+    };
+    let outcome = await restart();
+    // A lease that is not renewed for 6 s has to end the instance, and a busy machine can stall that long.
+    if (outcome.log.includes("no lease:")) outcome = await restart();
+    expect(outcome.after, outcome.log).toEqual(outcome.before);
+  }, LIMIT_MS);
+
+  test("an agent that stalls until its lease expires logs why the instance ends", async () => {
+    const [pid, logStart] = [await ann.agentPid(), (await agentLog(ann)).length];
+    const processes = ann.pids().length;
+    process.kill(pid, "SIGSTOP");
+    await until(() => ann.pids().length < processes, "the instance to end", MINUTE);
+    process.kill(pid, "SIGCONT");
+    await placeAndCheck(ann, "after a stall");
+    expect((await agentLog(ann)).slice(logStart)).toContain("orders: no lease: it was not renewed in time");
   }, LIMIT_MS);
 
   test("without the other node a write fails, and health says why", async () => {

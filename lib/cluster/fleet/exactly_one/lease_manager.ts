@@ -96,8 +96,9 @@ export class LeaseManager {
   problem(service: string): string | undefined {
     const renewer = this.#entries.get(service)?.renewer;
     if (renewer === undefined || !renewer.isWanted || this.holds(service)) return undefined;
-    return renewer.failure ??
-      (renewer.otherOwner === undefined ? undefined : `the lease of ${renewer.otherOwner} has not ended yet`);
+    if (renewer.failure !== undefined) return renewer.failure;
+    if (renewer.hasPermit) return "it was not renewed in time. The store or this machine may be overloaded";
+    return renewer.otherOwner === undefined ? undefined : `the lease of ${renewer.otherOwner} has not ended yet`;
   }
 
   /**

@@ -95,6 +95,11 @@ export class LeaseRenewer {
     return !this.isWanted && this.#permit === undefined && this.#spent === undefined && this.#asked === undefined;
   }
 
+  /** Whether this node has had the lease, and has not learned of its end. Its permit may have expired. */
+  get hasPermit(): boolean {
+    return this.#permit !== undefined;
+  }
+
   /** When `next` has something to do, or `fenceAt` changes. */
   nextAtMs(nowMs: number): number {
     const askAtMs = this.#asked !== undefined || this.isOver ? Infinity : this.#dueAtMs;
