@@ -40,13 +40,13 @@ export async function changeAddress(production: Production): Promise<void> {
   await production.expectService(BACK_MS_MAX, "the new address");
 }
 
-/** A file fills a machine's disk until the operator gets a message. */
+/** A file fills a machine's disk until the operator gets a message. The other machines take its services over. */
 export async function fillDisk(production: Production, { disk, hostname }: Server): Promise<void> {
   const message = nextMessage(production);
   await disk.fill();
   await message();
+  await production.expectService(BACK_MS_MAX, `the message about the disk of ${hostname}`);
   disk.free();
-  await production.expectService(BACK_MS_MAX, `there was room on ${hostname}`);
 }
 
 /** A board's card dies, and a new board joins under the same name. */

@@ -10,6 +10,7 @@ import { namesIfReadable } from "../../host/sys/mod.ts";
 import { type DataSettings, dataSettings, packageManifest } from "../../project/package/mod.ts";
 import { currentCall, outsideCalls } from "../../rpc/mod.ts";
 import type { DataApi, NodeDataStatus } from "../../service/agent_api/mod.ts";
+import { hasFullDisk } from "../health/mod.ts";
 import { CopyPeers } from "./copy_peers.ts";
 import { DataHolds } from "./data_holds.ts";
 import type { DataOptions } from "./data_leases.ts";
@@ -99,7 +100,8 @@ export class DataNode implements DataApi {
       exclude: () => settings()?.exclude ?? [],
       log,
     });
-    const replica = new Replica({ ...this.#portsOf(service), disk, settings, log }, hasLeasedWorker(service));
+    const ports = { ...this.#portsOf(service), disk, isDiskFull: () => hasFullDisk(folder), settings, log };
+    const replica = new Replica(ports, hasLeasedWorker(service));
     const backup = () => this.transfers.backupStatus(service);
     const copy = { service, folder, disk, replica, settings, backup, nodeName: (id: string) => this.#nodeName(id) };
     this.#copies.set(service, copy);
@@ -178,7 +180,7 @@ export class DataNode implements DataApi {
     throw new CellError("NOT_FOUND", `the cluster keeps no service ${service} with [cell.data] in its cell.toml`);
   }
 
-  #portsOf(service: string): Omit<ReplicaPorts, "disk" | "settings" | "log"> {
+  #portsOf(service: string): Omit<ReplicaPorts, "disk" | "isDiskFull" | "settings" | "log"> {
     const { leases, options: { local: { supervisor }, fleet } } = this;
     let [nodeId, published] = ["", ""];
     return {

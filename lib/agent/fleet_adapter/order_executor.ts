@@ -35,7 +35,7 @@ const LOGGED_FAILURES_MAX = 1024;
 export interface OrderExecutorOptions {
   readonly local: LocalServices;
   readonly artifacts: Pick<FleetArtifacts, "obtain" | "withVariablesOf">;
-  /** The services that have not been passed to the supervisor since this agent started. */
+  /** The stored services that the supervisor does not run until the cluster orders it. All begin so after a reboot. */
   readonly heldBack: Set<string>;
   /**
    * Resolves when the cluster's records are on disk, so that a local change never precedes the records that caused it.
@@ -116,7 +116,12 @@ export class OrderExecutor implements SupervisorPort {
   carryOut(service: string, order: Order, done: (trouble: string | undefined) => void): void {
     if (order.beside.length > 0) this.#orders.set(service, order);
     else this.#orders.delete(service);
-    this.#report(`${service}: release ${order.release.number}`, this.#carryOut(service, order), done);
+    const work = this.#carryOut(service, order).catch((error: unknown) => {
+      // A full disk cannot store the order to stop. Stop anyway, because another node may wait for the lease.
+      if (order.isLeased && order.isStopped) this.#holdBack(service);
+      throw error;
+    });
+    this.#report(`${service}: release ${order.release.number}`, work, done);
   }
 
   remove(service: string, ending: Ending, done: (trouble: string | undefined) => void): void {
@@ -347,6 +352,14 @@ export class OrderExecutor implements SupervisorPort {
       local.assertOpen(`changing ${service}`);
       return Promise.resolve(change());
     });
+  }
+
+  /** Ends a service's instances until the next order that succeeds. */
+  #holdBack(service: string): void {
+    const { heldBack, local: { supervisor } } = this.options;
+    if (supervisor.deployed.get(service) === undefined) return;
+    heldBack.add(service);
+    supervisor.endEarly(service);
   }
 
   #reload(service: string): void {

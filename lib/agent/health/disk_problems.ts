@@ -27,6 +27,11 @@ export function diskProblems(): string[] {
   );
 }
 
+/** Whether `diskProblems` would call the disk of this path full. */
+export function hasFullDisk(path: string): boolean {
+  return lackOf(path) !== undefined;
+}
+
 function lackOf(path: string): string | undefined {
   try {
     const { bavail, bsize, blocks, files, ffree } = statfsSync(path);

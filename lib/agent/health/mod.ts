@@ -5,7 +5,7 @@
  * warnings in a role's own status (`role_warnings.ts`).
  */
 export { GatewayProblems } from "./gateway_problems.ts";
-export { diskProblems } from "./disk_problems.ts";
+export { diskProblems, hasFullDisk } from "./disk_problems.ts";
 export { storeProblems } from "./store_quorum_problems.ts";
 export { unsandboxedInstalls } from "./unsandboxed_installs.ts";
 export { programProblems } from "./program_problems.ts";

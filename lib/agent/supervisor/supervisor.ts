@@ -222,7 +222,7 @@ export class Supervisor {
     this.apply(this.core.tick(this.now()));
   }
 
-  /** Drains one service ahead of the others during a shutdown. It stays deployed. */
+  /** Drains one service until its next `reload`. It stays deployed. */
   endEarly(service: string): void {
     this.apply(this.core.removeService(service, this.now()));
   }

@@ -100,6 +100,16 @@ export function needsOwnSync({ inSync, hasUnprotected }: OwnerRecord): boolean {
   return inSync.length < 3 || hasUnprotected;
 }
 
+/** Whether enough followers for which `isAble` holds are in sync to take over and confirm writes without the owner. */
+export function canReplaceOwner(
+  record: OwnerRecord,
+  settings: Pick<DataSettings, "copies" | "minCopies">,
+  isAble: (node: string) => boolean,
+): boolean {
+  const followers = record.inSync.filter(({ id, node }) => id !== record.owner && isAble(node));
+  return !record.hasUnprotected && followers.length >= minCopiesOf(record, settings);
+}
+
 /** Whether the owner acknowledges writes that no follower has. */
 export function isIrreplaceable({ inSync, hasUnprotected }: OwnerRecord): boolean {
   return inSync.length === 1 || hasUnprotected;

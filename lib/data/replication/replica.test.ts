@@ -63,6 +63,26 @@ test("a service with unprotected files waits for its owner", async () => {
   expect([await takesWrites(world), world.owner]).toEqual([true, ann]);
 });
 
+test("an owner with a full disk hands over, and follows when it has room", async () => {
+  const { world, ann, bob } = await started(3);
+  ann.platter.isFull = true;
+  expect([await takesWrites(world), world.owner?.id]).toEqual([true, bob.id]);
+  ann.platter.isFull = false;
+  await world.run(10 * SECOND);
+  expect([world.owner?.id, world.stored.record!.inSync.length]).toEqual([bob.id, 3]);
+});
+
+test.each([[2, 1], [3, 2], [3, 3]])(
+  "of %d nodes with %d full disks the owner stays, since no other could confirm writes",
+  async (nodeCount, fullCount) => {
+    const { world, ann } = await started(nodeCount);
+    const { worker } = ann;
+    for (const { platter } of world.nodes.slice(0, fullCount)) platter.isFull = true;
+    await world.run(30 * SECOND);
+    expect(ann.worker).toBe(worker!);
+  },
+);
+
 test("a lost copy is made anew on another node, and a surplus one is deleted", async () => {
   const { world, bob } = await started(4);
   const nodesWithRows = (): string[] => world.nodes.filter(({ platter }) => platter.rows.size > 0).map(({ id }) => id);

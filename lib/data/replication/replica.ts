@@ -3,7 +3,14 @@ import { type Claim, claim, force, forcedClaim, recordDetachment, recordTakeover
 import { SLOW_MS, SYNC_MS_MAX } from "./copy_link.ts";
 import { Follower } from "./follower.ts";
 import { notOwner, Owner } from "./owner.ts";
-import { type CopyState, isIrreplaceable, type StoredRecord, whyNoOwner } from "./owner_record.ts";
+import {
+  canReplaceOwner,
+  type CopyState,
+  isIrreplaceable,
+  type OwnerRecord,
+  type StoredRecord,
+  whyNoOwner,
+} from "./owner_record.ts";
 import type { ReplicaPorts } from "./ports.ts";
 
 /**
@@ -23,6 +30,8 @@ const VERIFY_MS = 1 * DAY;
 const TRANSFER_MS_MAX = 1 * HOUR;
 /** How long a write waits after an agent restart, while the agent reaches the store and reads the folder. */
 const RESUME_MS_MAX = 5 * MINUTE;
+/** How long an owner with a full disk waits before it hands over. Meanwhile it learns of other full disks. */
+const FULL_DISK_MS = 4 * SECOND;
 
 /**
  * Whether placement has chosen this node for the service. "unused" means that no release has `[cell.data]` any more.
@@ -63,6 +72,8 @@ export class Replica {
   #supersededEpoch = -1;
   /** Pending work on the data folder, such as a restore. It runs once this node has stopped acting as the owner. */
   #task: (() => Promise<void>) | undefined;
+  /** Since when the disk has been full; Infinity if it has room. */
+  #fullSinceMs = Infinity;
   #isClosed = false;
   readonly #woken = new Notifier();
   readonly #stepped = new Notifier();
@@ -89,7 +100,9 @@ export class Replica {
     const { id, role, epoch = 0 } = this.ports.disk.state ?? {};
     if (role === undefined) return undefined;
     if (role === "detached") return { epoch, state: role };
-    if (role === "follower" && this.follower.isInSync) return { epoch, state: "ready" };
+    if (role === "follower" && this.follower.isInSync) {
+      return { epoch, state: this.#fullSinceMs === Infinity ? "ready" : "behind" };
+    }
     if (this.problem !== undefined || (role === "follower" && id !== this.#judgedId)) return { epoch, state: "behind" };
     return { epoch, state: role === "follower" ? "ready" : "owner" };
   }
@@ -189,6 +202,7 @@ export class Replica {
 
   async #step(): Promise<void> {
     const { disk, clock } = this.ports;
+    this.#checkDisk();
     if (!this.#isResuming || !this.ports.isRunning()) this.#resumedFence = undefined;
     if (this.#task !== undefined) await this.#runTask(this.#task);
     if (disk.state?.isForced && disk.isIntact()) return await this.#stepForced();
@@ -260,12 +274,29 @@ export class Replica {
     if (state !== undefined && state.role !== "detached" && !this.ports.disk.isIntact()) {
       this.problem = "its folder or the file .copy.here in it was deleted or replaced, or its disk is away";
     } else if (state?.epoch === this.#supersededEpoch) this.problem = "another node has taken the data over";
-    else {this.problem = whyNoOwner(
-        stored,
-        this.ports.disk.isIntact() ? state : undefined,
-        this.#hasCrashed && state?.role === "owner",
-      );}
+    else if (stored.record !== undefined && this.#shouldHandOver(stored.record)) this.problem = "its disk is full";
+    else {
+      const hasCrashed = this.#hasCrashed && state?.role === "owner";
+      this.problem = whyNoOwner(stored, this.ports.disk.isIntact() ? state : undefined, hasCrashed);
+    }
     return this.problem === undefined && this.#placement === "chosen";
+  }
+
+  #checkDisk(): void {
+    const { ports } = this;
+    this.#fullSinceMs = ports.isDiskFull() ? Math.min(this.#fullSinceMs, ports.clock.steadyMs()) : Infinity;
+  }
+
+  /**
+   * Whether this node is the last owner, its disk is full, and other nodes can take its place. Without such nodes it
+   * stays the owner, because it can still answer reads.
+   */
+  #shouldHandOver(record: OwnerRecord): boolean {
+    const { clock, disk, hasLiveCopy } = this.ports;
+    if (clock.steadyMs() - this.#fullSinceMs < FULL_DISK_MS) return false;
+    if (record.owner !== disk.state?.id || disk.state.isForced) return false;
+    const settings = this.ports.settings();
+    return settings !== undefined && canReplaceOwner(record, settings, hasLiveCopy);
   }
 
   /**
@@ -316,6 +347,12 @@ export class Replica {
           !this.mayRun || this.#isClosed || this.#task || owner.isSuperseded || ports.fence() !== fence ||
           !disk.isIntact()
         ) break;
+        this.#checkDisk();
+        if (this.#shouldHandOver(owner.record)) {
+          this.problem = "its disk is full";
+          ports.log("this node's disk is full, so another node takes over");
+          break;
+        }
         if (isForced && await ports.store.read().then(() => true, () => false)) break;
         await clock.wait(STEP_MS, this.#woken, seen);
       }

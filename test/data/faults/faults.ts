@@ -100,13 +100,12 @@ export async function fillDisk({ stage, clients }: Scene, machine: Machine): Pro
   const copies = async () =>
     (await Promise.all(SERVICES.map((service) => stage.status(service))))
       .flatMap((status) => status?.copies ?? []).filter(({ node }) => node === machine);
-  const isOwner = (await copies()).some(({ state }) => state === "owner");
   const known = clients.errors.length;
   await until(async () => {
     await stage.disk(machine).fill();
     return clients.errors.length > known + 10 || (await copies()).some(({ error }) => error !== null);
   }, `the disk of ${machine} to refuse writes`);
-  if (!isOwner) await clients.untilAnswered(othersThan(machine));
+  await clients.untilAnswered();
   stage.disk(machine).free();
 }
 

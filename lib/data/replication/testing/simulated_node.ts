@@ -138,6 +138,7 @@ export class SimulatedNode {
       wantedNodes: (count) =>
         [...new Set([this.id, ...world.nodes.filter(({ replica }) => replica).map(({ id }) => id)])].slice(0, count),
       hasLiveCopy: (id) => (world.node(id).replica?.hint?.state ?? "behind") !== "behind",
+      isDiskFull: () => this.platter.isFull,
       fence: () => this.#fence,
       isLeaseIdle: () => this.#permit === undefined,
       isRunning: () => this.worker !== undefined,
