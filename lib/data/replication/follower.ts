@@ -51,7 +51,7 @@ export class Follower implements CopyPeer {
       const mayDiverge = before?.role !== "follower" || before.history !== history;
       // A copy that may lack confirmed writes gets a new id, so that it no longer counts as in sync.
       const id = before?.role === "follower" || before?.role === "released" ? before.id : randomId();
-      [this.#header, this.#isInSync] = [undefined, false];
+      [this.#header, this.#isInSync, this.#heardAtMs] = [undefined, false, clock.steadyMs()];
       const table = await disk.follow(
         { id, dataId, history, epoch, fence, role: "follower", isForced: false },
         mayDiverge ? startChecksum : undefined,

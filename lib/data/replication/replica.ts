@@ -100,9 +100,9 @@ export class Replica {
     const { id, role, epoch = 0 } = this.ports.disk.state ?? {};
     if (role === undefined) return undefined;
     if (role === "detached") return { epoch, state: role };
-    if (role === "follower" && this.follower.isInSync) {
-      return { epoch, state: this.#fullSinceMs === Infinity ? "ready" : "behind" };
-    }
+    // A full disk must not attract the service from a live owner. Without an owner, even such a copy may take over.
+    if (this.#fullSinceMs !== Infinity && this.follower.hasOwner) return { epoch, state: "behind" };
+    if (role === "follower" && this.follower.isInSync) return { epoch, state: "ready" };
     if (this.problem !== undefined || (role === "follower" && id !== this.#judgedId)) return { epoch, state: "behind" };
     return { epoch, state: role === "follower" ? "ready" : "owner" };
   }
