@@ -30,9 +30,7 @@ class Machine implements PollerHost {
     this.yields++;
     this.onYield();
   }
-  hasIdleCore(): boolean {
-    return false;
-  }
+  hasIdleCore = (): boolean => false;
   leaveCore(): boolean {
     return false;
   }
@@ -255,6 +253,20 @@ test("answers that come in time again are soon waited for awake again", () => {
   askOften(setting, 2000, 10);
   askOften(setting, 2000, SPIN_MS / 4);
   expect(askOften(setting, 100, SPIN_MS / 4)[0]).toBeGreaterThan(5);
+});
+
+test.each([true, false])("quick answers end a long back-off only if a core is idle: %p", (isIdle) => {
+  const setting = setup();
+  setting.machine.hasIdleCore = () => isIdle;
+  askOften(setting, 1036, 10);
+  askOften(setting, 20, WAIT_MS / 2);
+  expect(setting.connection.spinPolicy.isTrusted).toBe(isIdle);
+});
+
+test("an idle core does not shorten the back-off for slow answers", () => {
+  const setting = setup();
+  setting.machine.hasIdleCore = () => true;
+  expect(askOften(setting, 2000, 10).filter((polls) => polls >= 5).length).toBeLessThan(30);
 });
 
 test("where one answer in two comes in time, the doorbell is left to ring", () => {

@@ -126,7 +126,7 @@ export class Poller {
 
   /** Handles a wake-up signal from the peer. It polls in a microtask, once for all signals that arrived together. */
   answer(polled: Polled): void {
-    if (!polled.isAwake) polled.spinPolicy.onDoorbell();
+    if (!polled.isAwake) polled.spinPolicy.onDoorbell(this.host);
     this.#markAwake(polled);
     if (this.#isScheduled || this.#isAnswering || this.#inTurn) return;
     this.#isAnswering = true;

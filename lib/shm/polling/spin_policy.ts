@@ -1,4 +1,5 @@
 import { KIB, MIB, MS } from "../../base/mod.ts";
+import type { CoreHost } from "./cpu_core_sharing.ts";
 
 /**
  * How long the poller checks for data in a tight loop (spins). It spins only for a connection whose data usually
@@ -43,6 +44,8 @@ const DOORBELLS_MIN = 1;
  * waits are too rare to affect the 99th percentile.
  */
 const DOORBELLS_MAX = 1024;
+/** After this many wake-ups of a back-off, and after each doubling of them, the policy checks for an idle core. */
+const DOORBELLS_BEFORE_CHECK = 8;
 
 /**
  * Decides whether busy-waiting is worthwhile for one connection, assuming that the next pause will be like the previous
@@ -63,6 +66,9 @@ export class SpinPolicy {
   #doorbellsLeft = 0;
   /** The value of `#doorbellsLeft` after the next wasted wait. */
   #doorbellsNext = DOORBELLS_MIN;
+  /** The wake-ups since the last wasted wait. */
+  #doorbells = 0;
+  #checkAtDoorbells = DOORBELLS_BEFORE_CHECK;
   #quietSinceMs = 0;
   /** The bytes that the peer may still be processing: a decaying maximum of the recent transfers. */
   #busyBytes = 0;
@@ -112,9 +118,15 @@ export class SpinPolicy {
     if (!this.#pay(nowMs - this.#quietSinceMs)) this.#distrust();
   }
 
-  /** Records that data has arrived while the connection slept. */
-  onDoorbell(): void {
-    this.#doorbellsLeft--;
+  /**
+   * Records that data has arrived while the connection slept. The back-off ends early if the data came soon and a core
+   * is idle. A virtual machine may wake a sleeping peer late, which wastes a wait. If both sides then backed off in
+   * full, they would rarely poll at the same time again.
+   */
+  onDoorbell(host: Pick<CoreHost, "now" | "hasIdleCore">): void {
+    if (--this.#doorbellsLeft <= 0 || ++this.#doorbells < this.#checkAtDoorbells) return;
+    this.#checkAtDoorbells *= 2;
+    if (host.now() - this.#quietSinceMs <= this.#usualWaitMs && host.hasIdleCore()) this.#doorbellsLeft = 0;
   }
 
   /** Subtracts a long busy-wait from the connection's saved credit. Returns whether the wait was affordable. */
@@ -129,6 +141,7 @@ export class SpinPolicy {
 
   #distrust(): void {
     this.#doorbellsLeft = this.#doorbellsNext;
+    [this.#doorbells, this.#checkAtDoorbells] = [0, DOORBELLS_BEFORE_CHECK];
     this.#doorbellsNext = Math.min(2 * this.#doorbellsNext, DOORBELLS_MAX);
   }
 }
