@@ -1,4 +1,4 @@
-import { MS } from "../../base/mod.ts";
+import { MS, orElse } from "../../base/mod.ts";
 
 /** How long a measurement is cached. */
 const KEPT_MS = 500 * MS;
@@ -21,10 +21,11 @@ export class UsageMeter {
     if (this.usage !== undefined && now - this.measuredAt < KEPT_MS) return this.usage;
     const { user, system } = process.cpuUsage();
     const cpuMs = (user + system) / 1000;
-    const usedBytes = process.memoryUsage.rss();
+    // Reading it fails at the limit of open files.
+    const usedBytes = orElse(() => process.memoryUsage.rss(), 0);
     this.usage = {
       cpu: Math.min(1, (cpuMs - this.cpuMs) / (now - this.measuredAt)),
-      memory: usedBytes / (usedBytes + process.availableMemory()),
+      memory: usedBytes && usedBytes / (usedBytes + process.availableMemory()),
     };
     this.measuredAt = now;
     this.cpuMs = cpuMs;

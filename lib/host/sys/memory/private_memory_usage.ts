@@ -1,9 +1,12 @@
-import { KIB } from "../../../base/mod.ts";
+import { KIB, orElse } from "../../../base/mod.ts";
 import { textIfReadable } from "../files/read_if_readable.ts";
 
-/** Returns this process's anonymous memory, or its resident set size if there is no /proc. */
+/**
+ * Returns this process's anonymous memory, or its resident set size if there is no /proc. Returns 0 at the limit of
+ * open files, where neither can be read.
+ */
 export function privateMemoryBytes(): number {
-  return privateMemoryBytesOf("self") ?? process.memoryUsage.rss();
+  return privateMemoryBytesOf("self") ?? orElse(() => process.memoryUsage.rss(), 0);
 }
 
 /** The anonymous memory of a process; undefined where /proc does not tell. */
