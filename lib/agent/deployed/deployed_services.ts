@@ -58,6 +58,12 @@ export class DeployedServices {
    */
   reload(name: string): StoredService | undefined {
     const service = this.store.service(name);
+    this.replace(name, service);
+    return service;
+  }
+
+  /** Like `reload`, with a service that need not be the stored one. */
+  replace(name: string, service: StoredService | undefined): void {
     this.revision++;
     this.#failures.delete(name);
     if (service !== undefined) this.#put(service);
@@ -66,7 +72,6 @@ export class DeployedServices {
       this.#served.delete(name);
     }
     this.onChange(name);
-    return service;
   }
 
   /**

@@ -35,7 +35,7 @@ const LOGGED_FAILURES_MAX = 1024;
 export interface OrderExecutorOptions {
   readonly local: LocalServices;
   readonly artifacts: Pick<FleetArtifacts, "obtain" | "withVariablesOf">;
-  /** The stored services that the supervisor does not run until the cluster orders it. All begin so after a reboot. */
+  /** The services that have not been passed to the supervisor since this agent started. */
   readonly heldBack: Set<string>;
   /**
    * Resolves when the cluster's records are on disk, so that a local change never precedes the records that caused it.
@@ -67,6 +67,8 @@ export class OrderExecutor implements SupervisorPort {
 
   /** The last failure of each action, so that a retry that fails in the same way is not logged. */
   readonly #logged = new Map<string, string>();
+  /** The services that are stopped or removed only in memory, because the disk was full. */
+  readonly #unstored = new Set<string>();
   #pruning: Timer | undefined;
   readonly #firstFiles = new FirstFileWatcher((service) => this.options.onFiles(service));
 
@@ -117,8 +119,11 @@ export class OrderExecutor implements SupervisorPort {
     if (order.beside.length > 0) this.#orders.set(service, order);
     else this.#orders.delete(service);
     const work = this.#carryOut(service, order).catch((error: unknown) => {
-      // A full disk cannot store the order to stop. Stop anyway, because another node may wait for the lease.
-      if (order.isLeased && order.isStopped) this.#holdBack(service);
+      const stored = this.options.local.supervisor.deployed.get(service);
+      // Stop even if a full disk cannot store that, because another node may wait for the lease.
+      if (isFull(error) && order.isLeased && order.isStopped && stored?.stopped === false) {
+        this.#applyUnstored(service, { ...stored, stopped: true });
+      }
       throw error;
     });
     this.#report(`${service}: release ${order.release.number}`, work, done);
@@ -126,7 +131,14 @@ export class OrderExecutor implements SupervisorPort {
 
   remove(service: string, ending: Ending, done: (trouble: string | undefined) => void): void {
     this.#orders.delete(service);
-    this.#report(`${service}: its removal`, this.#remove(service, ending), done);
+    const work = this.#remove(service, ending).catch((error: unknown) => {
+      const { supervisor } = this.options.local;
+      if (!isFull(error) || ending !== "moved" || !supervisor.deployed.get(service)?.stopped) throw error;
+      // Roll-outs wait for this removal. The stored service is removed after the agent's next start.
+      supervisor.sparedLogs.add(service);
+      this.#applyUnstored(service, undefined);
+    });
+    this.#report(`${service}: its removal`, work, done);
   }
 
   endTakeover(service: string): void {
@@ -176,6 +188,8 @@ export class OrderExecutor implements SupervisorPort {
   async #carryOut(service: string, order: Order): Promise<void> {
     const { local, artifacts } = this.options;
     const { release, where } = order;
+    // Going back to the stored service needs no write, so it works while the disk is still full.
+    if (this.#unstored.has(service) && (!order.isStopped || this.#stored(service) === undefined)) this.#reload(service);
     const stored = this.#stored(service);
     const isThere = stored !== undefined && orderedOf(stored, order) !== undefined;
     // Do not take the shortcut below for a failing release. This node may have lost its package or its encrypted
@@ -319,7 +333,7 @@ export class OrderExecutor implements SupervisorPort {
   async #remove(service: string, ending: Ending): Promise<void> {
     const { local: { store, supervisor }, log } = this.options;
     await this.#change(service, () => {
-      const stored = this.#stored(service);
+      const stored = this.#unstored.has(service) ? store.service(service) : this.#stored(service);
       const goesBack = ending === "undone" && stored?.earlier.beforeTakeover !== undefined;
       if (stored !== undefined && ending !== "moved" && (goesBack || !hasKeptActive(stored))) {
         store.atomically(() => {
@@ -354,15 +368,14 @@ export class OrderExecutor implements SupervisorPort {
     });
   }
 
-  /** Ends a service's instances until the next order that succeeds. */
-  #holdBack(service: string): void {
-    const { heldBack, local: { supervisor } } = this.options;
-    if (supervisor.deployed.get(service) === undefined) return;
-    heldBack.add(service);
-    supervisor.endEarly(service);
+  #applyUnstored(service: string, changed: StoredService | undefined): void {
+    this.#unstored.add(service);
+    this.options.local.supervisor.applyUnstored(service, changed);
+    this.options.onReloaded(service);
   }
 
   #reload(service: string): void {
+    this.#unstored.delete(service);
     this.options.heldBack.delete(service);
     this.options.local.supervisor.reload(service);
     this.options.onReloaded(service);
@@ -372,6 +385,10 @@ export class OrderExecutor implements SupervisorPort {
     const { local, heldBack } = this.options;
     return heldBack.has(service) ? local.store.service(service) : local.supervisor.deployed.get(service);
   }
+}
+
+function isFull(error: unknown): boolean {
+  return toCellError(error).code === "RESOURCE_EXHAUSTED";
 }
 
 function beforeReleaseMark({ beforeRelease }: Order): ReleaseMarks["beforeRelease"] {

@@ -134,7 +134,16 @@ export class Supervisor {
 
   /** Passes a service's stored state to the core. Call it after the service was changed or removed. */
   reload(name: string): void {
-    const service = this.deployed.reload(name);
+    this.#follow(name, this.deployed.reload(name));
+  }
+
+  /** Applies a change that could not be stored; undefined removes the service. The next `reload` undoes it. */
+  applyUnstored(name: string, service: StoredService | undefined): void {
+    this.deployed.replace(name, service);
+    this.#follow(name, service);
+  }
+
+  #follow(name: string, service: StoredService | undefined): void {
     this.scaled.review(name);
     if (service !== undefined) this.sparedLogs.delete(name);
     if (service !== undefined) return this.apply(this.core.setSpec(this.#specOf(service), this.now()));
@@ -222,7 +231,7 @@ export class Supervisor {
     this.apply(this.core.tick(this.now()));
   }
 
-  /** Drains one service until its next `reload`. It stays deployed. */
+  /** Drains one service ahead of the others during a shutdown. It stays deployed. */
   endEarly(service: string): void {
     this.apply(this.core.removeService(service, this.now()));
   }

@@ -1,6 +1,7 @@
 /** Each fault hits one machine, which may own services or follow them. It ends when the machine is back. */
 import { closeSync, fsyncSync, openSync, writeSync } from "node:fs";
 import { join } from "node:path";
+import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
 import { until } from "../../harness/mod.ts";
 import type { Clients } from "./clients.ts";
 import { type DataStage, type Machine, MACHINES } from "./data_stage.ts";
@@ -106,6 +107,12 @@ export async function fillDisk({ stage, clients }: Scene, machine: Machine): Pro
     return clients.errors.length > known + 10 || (await copies()).some(({ error }) => error !== null);
   }, `the disk of ${machine} to refuse writes`);
   await clients.untilAnswered();
+  // A roll-out would wait for a former owner that still lists the service.
+  for (const service of SERVICES) {
+    const hasLeft = async () =>
+      (await stage.node(machine).ask<KeptService>("kept", service)).holders.every(({ node }) => node !== machine);
+    await until(hasLeft, `${machine} to give ${service} up`);
+  }
   stage.disk(machine).free();
 }
 
