@@ -45,7 +45,7 @@ export function command(): AnyCommand {
       ["cell token revoke 3f9c2a71", "invalidate a token"],
     ],
     notes: "Whoever has a token can join: send it as you would send a password. A node that\n" +
-      "is no authority gets it from one. A node that has left founds a new cluster.",
+      "is not an authority asks one for it. A node that has left founds a new cluster.",
   })
     .addArgument(new Argument("<action>", "what to do").choices(ACTIONS))
     .argument("[id]", "which token to revoke, as `cell token ls` shows it")

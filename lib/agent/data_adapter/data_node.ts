@@ -198,6 +198,7 @@ export class DataNode implements DataApi {
         const report = fleet().plan(service)?.reports.get(node);
         return report?.isFresh === true && (report.status.copy?.state ?? "behind") !== "behind";
       },
+      mayRunOn: (node) => fleet().mayRunOn(service, node),
       fence: () => leases.fenceOf(service),
       isLeaseIdle: () => leases.isIdle(service),
       isRunning: () =>

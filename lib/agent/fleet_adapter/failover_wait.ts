@@ -4,8 +4,9 @@ import type { Fleet } from "../../cluster/fleet/mod.ts";
 /** The maximum wait for a failover: enough for a lease to expire, an election, and a start. */
 const FAILOVER_MS_MAX = 20 * SECOND;
 /**
- * The maximum wait while a release with `[cell.data]` rolls out: enough for the default `start_timeout`, and for the start of the earlier
- * release if the new one fails. It is shorter than the minute after which a caller gives the agent up.
+ * The maximum wait while a release with `[cell.data]` rolls out: enough for the default `start_timeout`, and for the
+ * start of the earlier release if the new one fails. It is shorter than the minute after which a caller gives the agent
+ * up.
  */
 const ROLL_OUT_MS_MAX = 55 * SECOND;
 const POLL_MS = 20 * MS;

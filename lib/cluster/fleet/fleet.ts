@@ -14,6 +14,7 @@ import {
   type Plan,
   serviceOf,
   type SupervisorPort,
+  unfitness,
 } from "./core/mod.ts";
 import { FleetSession, type SessionOptions } from "./core_io_session.ts";
 import { localNodeSpec } from "./local_node_spec.ts";
@@ -221,6 +222,13 @@ export class Fleet {
   isObeyedBy(service: string, id: string): boolean {
     const node = this.#session?.core.membership.get(id);
     return node !== undefined && this.desiredState(service)?.authors.every((author) => obeys(node, author)) === true;
+  }
+
+  /** Reports whether placement may choose node `id` for a kept service. */
+  mayRunOn(service: string, id: string): boolean {
+    const [node, desired] = [this.#session?.core.membership.get(id), this.desiredState(service)];
+    return node !== undefined && desired !== undefined &&
+      unfitness(node, desired.size.where, desired.authors) === undefined;
   }
 
   /** Returns the artifacts of a kept service's newest release, if this node accepts its records. */

@@ -100,14 +100,17 @@ export function needsOwnSync({ inSync, hasUnprotected }: OwnerRecord): boolean {
   return inSync.length < 3 || hasUnprotected;
 }
 
-/** Whether enough followers for which `isAble` holds are in sync to take over and confirm writes without the owner. */
+/**
+ * Whether enough followers for which `isAble` holds are in sync to take over and confirm writes without the owner. One
+ * is never enough, because the store of two nodes runs on the owner.
+ */
 export function canReplaceOwner(
   record: OwnerRecord,
   settings: Pick<DataSettings, "copies" | "minCopies">,
   isAble: (node: string) => boolean,
 ): boolean {
   const followers = record.inSync.filter(({ id, node }) => id !== record.owner && isAble(node));
-  return !record.hasUnprotected && followers.length >= minCopiesOf(record, settings);
+  return !record.hasUnprotected && followers.length >= Math.max(2, minCopiesOf(record, settings));
 }
 
 /** Whether the owner acknowledges writes that no follower has. */

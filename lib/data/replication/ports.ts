@@ -97,6 +97,8 @@ export interface ReplicaPorts {
   wantedNodes(count: number, current: readonly string[]): readonly string[];
   /** Whether a node is alive and reports that its copy is current. */
   hasLiveCopy(node: string): boolean;
+  /** Whether a node meets the service's conditions, and is not drained. */
+  mayRunOn(node: string): boolean;
   /** Whether the disk of the data folder has too little room for further writes. */
   isDiskFull(): boolean;
   /** Returns the lease's fencing token, or undefined if this node does not hold the lease. */

@@ -83,6 +83,26 @@ test.each([[2, 1], [3, 2], [3, 3]])(
   },
 );
 
+test("an owner with a full disk stays if its followers may not run the service, or if it has only one", async () => {
+  const [three, two] = [await started(3), await started(2)];
+  for (const node of three.world.nodes.slice(1)) node.isFit = false;
+  two.world.settings.minCopies = 1;
+  for (const { world, ann } of [three, two]) {
+    const { worker } = ann;
+    ann.platter.isFull = true;
+    await world.run(30 * SECOND);
+    expect(ann.worker).toBe(worker!);
+  }
+});
+
+test("a hand-over goes on although stopping the service has freed some room", async () => {
+  const { world, ann, bob } = await started(3);
+  ann.platter.isFull = true;
+  while (ann.worker !== undefined) await world.run(SECOND / 5);
+  ann.platter.isFull = false;
+  expect([await takesWrites(world), world.owner?.id]).toEqual([true, bob.id]);
+});
+
 test("a lost copy is made anew on another node, and a surplus one is deleted", async () => {
   const { world, bob } = await started(4);
   const nodesWithRows = (): string[] => world.nodes.filter(({ platter }) => platter.rows.size > 0).map(({ id }) => id);

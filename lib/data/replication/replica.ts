@@ -32,6 +32,8 @@ const TRANSFER_MS_MAX = 1 * HOUR;
 const RESUME_MS_MAX = 5 * MINUTE;
 /** How long an owner with a full disk waits before it hands over. Meanwhile it learns of other full disks. */
 const FULL_DISK_MS = 4 * SECOND;
+/** How long it then leaves the data to the others, even if stopping the service has freed some room. */
+const HAND_OVER_MS_MAX = 1 * MINUTE;
 
 /**
  * Whether placement has chosen this node for the service. "unused" means that no release has `[cell.data]` any more.
@@ -74,6 +76,7 @@ export class Replica {
   #task: (() => Promise<void>) | undefined;
   /** Since when the disk has been full; Infinity if it has room. */
   #fullSinceMs = Infinity;
+  #handsOverUntilMs = -Infinity;
   #isClosed = false;
   readonly #woken = new Notifier();
   readonly #stepped = new Notifier();
@@ -274,7 +277,7 @@ export class Replica {
     if (state !== undefined && state.role !== "detached" && !this.ports.disk.isIntact()) {
       this.problem = "its folder or the file .copy.here in it was deleted or replaced, or its disk is away";
     } else if (state?.epoch === this.#supersededEpoch) this.problem = "another node has taken the data over";
-    else if (stored.record !== undefined && this.#shouldHandOver(stored.record)) this.problem = "its disk is full";
+    else if (this.#isHandingOver(stored)) this.problem = "its disk is full";
     else {
       const hasCrashed = this.#hasCrashed && state?.role === "owner";
       this.problem = whyNoOwner(stored, this.ports.disk.isIntact() ? state : undefined, hasCrashed);
@@ -287,16 +290,16 @@ export class Replica {
     this.#fullSinceMs = ports.isDiskFull() ? Math.min(this.#fullSinceMs, ports.clock.steadyMs()) : Infinity;
   }
 
-  /**
-   * Whether this node is the last owner, its disk is full, and other nodes can take its place. Without such nodes it
-   * stays the owner, because it can still answer reads.
-   */
-  #shouldHandOver(record: OwnerRecord): boolean {
-    const { clock, disk, hasLiveCopy } = this.ports;
-    if (clock.steadyMs() - this.#fullSinceMs < FULL_DISK_MS) return false;
-    if (record.owner !== disk.state?.id || disk.state.isForced) return false;
+  /** Whether this node is the last owner, and other nodes can take its place. */
+  #isReplaceable(record: OwnerRecord): boolean {
+    const { disk: { state }, hasLiveCopy, mayRunOn } = this.ports;
     const settings = this.ports.settings();
-    return settings !== undefined && canReplaceOwner(record, settings, hasLiveCopy);
+    if (settings === undefined || record.owner !== state?.id || state.isForced) return false;
+    return canReplaceOwner(record, settings, (node) => hasLiveCopy(node) && mayRunOn(node));
+  }
+
+  #isHandingOver({ record }: StoredRecord): boolean {
+    return this.ports.clock.steadyMs() < this.#handsOverUntilMs && record !== undefined && this.#isReplaceable(record);
   }
 
   /**
@@ -336,7 +339,7 @@ export class Replica {
       revision ?? 0,
     );
     try {
-      this.#resumedFence = undefined;
+      [this.#resumedFence, this.#handsOverUntilMs] = [undefined, -Infinity];
       const onEnd = ports.onOwner(capture, record);
       ports.log(`this node owns its data${isForced ? ", without the store" : ""}`);
       [this.mayRun, this.#hasCrashed] = [this.#placement === "chosen", false];
@@ -348,8 +351,9 @@ export class Replica {
           !disk.isIntact()
         ) break;
         this.#checkDisk();
-        if (this.#shouldHandOver(owner.record)) {
-          this.problem = "its disk is full";
+        // An owner that nobody can replace stays, because it can still answer reads.
+        if (clock.steadyMs() - this.#fullSinceMs >= FULL_DISK_MS && this.#isReplaceable(owner.record)) {
+          [this.problem, this.#handsOverUntilMs] = ["its disk is full", clock.steadyMs() + HAND_OVER_MS_MAX];
           ports.log("this node's disk is full, so another node takes over");
           break;
         }

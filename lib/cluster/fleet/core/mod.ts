@@ -18,7 +18,7 @@ export { type Candidate, place, scoreOf } from "./placement.ts";
 export { MANAGERS_BYTES_MAX, NOTE_BYTES_MAX, REPLICAS_MAX } from "./record_body_codec.ts";
 export type { StoredEntry } from "./record_store.ts";
 export { LISTEN_MS_MAX } from "./record_spreader.ts";
-export { type FleetMember, type MemberNode, obeys } from "./fleet_membership.ts";
+export { type FleetMember, type MemberNode, obeys, unfitness } from "./fleet_membership.ts";
 export { type Change, ServiceChanges } from "./service_change_commands.ts";
 export { hasWantedData, isReplaceAfterChosen, isSingle, nodesWithWantedData } from "./data_placement.ts";
 export { copyNodesOf, isCopyBeingReplaced } from "./copy_placement.ts";

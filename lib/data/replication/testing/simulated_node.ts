@@ -12,6 +12,7 @@ const TIMEOUT_MS = 2 * SECOND;
 /** A machine with its agent, its lease and its worker. */
 export class SimulatedNode {
   platter = new Platter();
+  isFit = true;
   /** Undefined while the agent is dead. */
   replica: Replica | undefined;
   /** The nodes that its messages do not reach, and "store". */
@@ -138,6 +139,7 @@ export class SimulatedNode {
       wantedNodes: (count) =>
         [...new Set([this.id, ...world.nodes.filter(({ replica }) => replica).map(({ id }) => id)])].slice(0, count),
       hasLiveCopy: (id) => (world.node(id).replica?.hint?.state ?? "behind") !== "behind",
+      mayRunOn: (id) => world.node(id).isFit,
       isDiskFull: () => this.platter.isFull,
       fence: () => this.#fence,
       isLeaseIdle: () => this.#permit === undefined,
