@@ -27,8 +27,8 @@ const OF_NODE = /could not be started: |since memory was short|Instances wanted 
 /** The delay before unused packages are deleted. Pruning reads all services, so one run covers many new releases. */
 const PRUNE_AFTER_MS = 1 * MINUTE;
 
-/** The delay before retrying a failed download of an old species, an earlier API version that must keep running. */
-const REFETCH_AFTER_MS = 10 * SECOND;
+/** The delay before retrying a removal, or a failed download of an old species (an earlier API version). */
+const RETRY_AFTER_MS = 10 * SECOND;
 const LOGGED_FAILURES_MAX = 1024;
 
 /** The dependencies of `OrderExecutor`. */
@@ -67,8 +67,8 @@ export class OrderExecutor implements SupervisorPort {
 
   /** The last failure of each action, so that a retry that fails in the same way is not logged. */
   readonly #logged = new Map<string, string>();
-  /** The services that are stopped or removed only in memory, because the disk was full. */
-  readonly #unstored = new Set<string>();
+  /** The services that are removed only in memory, because the disk was full. */
+  readonly #unremoved = new Set<string>();
   #pruning: Timer | undefined;
   readonly #firstFiles = new FirstFileWatcher((service) => this.options.onFiles(service));
 
@@ -134,9 +134,11 @@ export class OrderExecutor implements SupervisorPort {
     const work = this.#remove(service, ending).catch((error: unknown) => {
       const { supervisor } = this.options.local;
       if (!isFull(error) || ending !== "moved" || !supervisor.deployed.get(service)?.stopped) throw error;
-      // Roll-outs wait for this removal. The stored service is removed after the agent's next start.
+      // Roll-outs wait for this removal, so it takes effect before it can be stored.
       supervisor.sparedLogs.add(service);
+      this.#unremoved.add(service);
       this.#applyUnstored(service, undefined);
+      this.#retryRemoval(service);
     });
     this.#report(`${service}: its removal`, work, done);
   }
@@ -188,8 +190,7 @@ export class OrderExecutor implements SupervisorPort {
   async #carryOut(service: string, order: Order): Promise<void> {
     const { local, artifacts } = this.options;
     const { release, where } = order;
-    // Going back to the stored service needs no write, so it works while the disk is still full.
-    if (this.#unstored.has(service) && (!order.isStopped || this.#stored(service) === undefined)) this.#reload(service);
+    if (this.#unremoved.has(service)) await this.#remove(service, "moved");
     const stored = this.#stored(service);
     const isThere = stored !== undefined && orderedOf(stored, order) !== undefined;
     // Do not take the shortcut below for a failing release. This node may have lost its package or its encrypted
@@ -235,7 +236,7 @@ export class OrderExecutor implements SupervisorPort {
     if (problems.length === 0 || order.isStopped) return olds;
     if (!isRetry) log(`warn: ${service}: ${problems.join("; ")}. This node keeps trying`);
     const refetch = () => this.#report(`${service}: an old species`, this.#refetch(service, order), () => {});
-    setTimeout(refetch, REFETCH_AFTER_MS).unref();
+    setTimeout(refetch, RETRY_AFTER_MS).unref();
     return olds;
   }
 
@@ -333,7 +334,7 @@ export class OrderExecutor implements SupervisorPort {
   async #remove(service: string, ending: Ending): Promise<void> {
     const { local: { store, supervisor }, log } = this.options;
     await this.#change(service, () => {
-      const stored = this.#unstored.has(service) ? store.service(service) : this.#stored(service);
+      const stored = this.#unremoved.has(service) ? store.service(service) : this.#stored(service);
       const goesBack = ending === "undone" && stored?.earlier.beforeTakeover !== undefined;
       if (stored !== undefined && ending !== "moved" && (goesBack || !hasKeptActive(stored))) {
         store.atomically(() => {
@@ -369,13 +370,18 @@ export class OrderExecutor implements SupervisorPort {
   }
 
   #applyUnstored(service: string, changed: StoredService | undefined): void {
-    this.#unstored.add(service);
     this.options.local.supervisor.applyUnstored(service, changed);
     this.options.onReloaded(service);
   }
 
+  #retryRemoval(service: string): void {
+    setTimeout(() => {
+      if (this.#unremoved.has(service)) this.#remove(service, "moved").catch(() => this.#retryRemoval(service));
+    }, RETRY_AFTER_MS).unref();
+  }
+
   #reload(service: string): void {
-    this.#unstored.delete(service);
+    this.#unremoved.delete(service);
     this.options.heldBack.delete(service);
     this.options.local.supervisor.reload(service);
     this.options.onReloaded(service);

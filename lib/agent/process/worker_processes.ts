@@ -101,7 +101,7 @@ export class WorkerProcesses {
 
   /**
    * Whether `pid`, as reported by the kernel, is the worker. The first call identifies the worker by its descent from
-   * the launcher.
+   * the launcher. Throws if that cannot be stored, as on a full disk.
    */
   meet(pid: number): boolean {
     if (this.#worker !== undefined) return this.#worker.pid === pid;
@@ -110,7 +110,13 @@ export class WorkerProcesses {
     if (parent === undefined || (hasInit ? processEntry(parent)?.parent : parent) !== this.launcher.pid) return false;
     this.#worker = identityOf(pid);
     if (hasInit) this.#init = identityOf(parent);
-    this.store();
+    try {
+      this.store();
+    } catch (error) {
+      // The supervisor keeps the launcher's pid then, and would ignore an exit that names the worker's.
+      this.#worker = this.#init = undefined;
+      throw error;
+    }
     return true;
   }
 
