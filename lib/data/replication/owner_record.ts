@@ -101,16 +101,18 @@ export function needsOwnSync({ inSync, hasUnprotected }: OwnerRecord): boolean {
 }
 
 /**
- * Whether enough followers for which `isAble` holds are in sync to take over and confirm writes without the owner. One
- * is never enough, because the store of two nodes runs on the owner.
+ * Whether the in-sync followers for which `isAble` holds would serve callers better than an owner with a full disk. A
+ * running owner still answers reads, so they must be enough to confirm writes. One is not enough then, because the
+ * store of two nodes runs on the owner.
  */
 export function canReplaceOwner(
   record: OwnerRecord,
   settings: Pick<DataSettings, "copies" | "minCopies">,
   isAble: (node: string) => boolean,
+  isRunning: boolean,
 ): boolean {
   const followers = record.inSync.filter(({ id, node }) => id !== record.owner && isAble(node));
-  return !record.hasUnprotected && followers.length >= Math.max(2, minCopiesOf(record, settings));
+  return !record.hasUnprotected && followers.length >= (isRunning ? Math.max(2, minCopiesOf(record, settings)) : 1);
 }
 
 /** Whether the owner acknowledges writes that no follower has. */

@@ -95,6 +95,15 @@ test("an owner with a full disk stays if its followers may not run the service, 
   }
 });
 
+test("an owner that cannot start its worker on a full disk hands over to a single follower", async () => {
+  const { world, ann, bob } = await started(3);
+  for (const { platter } of [ann, world.node("cid")]) platter.isFull = true;
+  await world.run(10 * SECOND);
+  ann.worker = undefined;
+  await world.run(10 * SECOND);
+  expect([world.owner?.id, bob.worker !== undefined]).toEqual([bob.id, true]);
+});
+
 test("a hand-over goes on although stopping the service has freed some room", async () => {
   const { world, ann, bob } = await started(3);
   ann.platter.isFull = true;

@@ -292,10 +292,10 @@ export class Replica {
 
   /** Whether this node is the last owner, and other nodes can take its place. */
   #isReplaceable(record: OwnerRecord): boolean {
-    const { disk: { state }, hasLiveCopy, mayRunOn } = this.ports;
+    const { disk: { state }, hasLiveCopy, mayRunOn, isRunning } = this.ports;
     const settings = this.ports.settings();
     if (settings === undefined || record.owner !== state?.id || state.isForced) return false;
-    return canReplaceOwner(record, settings, (node) => hasLiveCopy(node) && mayRunOn(node));
+    return canReplaceOwner(record, settings, (node) => hasLiveCopy(node) && mayRunOn(node), isRunning());
   }
 
   #isHandingOver({ record }: StoredRecord): boolean {
@@ -351,7 +351,6 @@ export class Replica {
           !disk.isIntact()
         ) break;
         this.#checkDisk();
-        // An owner that nobody can replace stays, because it can still answer reads.
         if (clock.steadyMs() - this.#fullSinceMs >= FULL_DISK_MS && this.#isReplaceable(owner.record)) {
           [this.problem, this.#handsOverUntilMs] = ["its disk is full", clock.steadyMs() + HAND_OVER_MS_MAX];
           ports.log("this node's disk is full, so another node takes over");

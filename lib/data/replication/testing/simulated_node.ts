@@ -52,7 +52,7 @@ export class SimulatedNode {
     if (this.#fence !== before) replica?.wake();
     const isDrained = replica?.mayRun === false && world.random.withProbability(0.5);
     if (this.worker?.fence !== this.#fence || isDrained) this.worker = undefined;
-    if (replica?.mayRun && this.#fence !== undefined) this.worker ??= { fence: this.#fence };
+    if (replica?.mayRun && this.#fence !== undefined && !this.platter.isFull) this.worker ??= { fence: this.#fence };
     if (this.worker !== undefined && replica !== undefined && world.random.withProbability(0.4)) {
       void this.#call(replica, this.worker);
     }
