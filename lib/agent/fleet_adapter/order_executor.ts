@@ -134,7 +134,7 @@ export class OrderExecutor implements SupervisorPort {
     const work = this.#remove(service, ending).catch((error: unknown) => {
       const { supervisor } = this.options.local;
       if (!isFull(error) || ending !== "moved" || !supervisor.deployed.get(service)?.stopped) throw error;
-      // Roll-outs wait for this removal, so it takes effect before it can be stored.
+      // Roll-outs wait for this removal, so apply it in memory now and store it later.
       supervisor.sparedLogs.add(service);
       this.#unremoved.add(service);
       this.#applyUnstored(service, undefined);
@@ -159,6 +159,7 @@ export class OrderExecutor implements SupervisorPort {
   disown(): void {
     const { local: { store, supervisor }, heldBack } = this.options;
     for (const { name, releases, earlier } of store.services()) {
+      if (this.#unremoved.has(name)) continue;
       if (earlier.beforeTakeover === undefined && releases.every(({ marks }) => marks.kept === undefined)) continue;
       store.atomically(() => {
         store.setBeforeTakeover(name, undefined);

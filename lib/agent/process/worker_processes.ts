@@ -113,7 +113,7 @@ export class WorkerProcesses {
     try {
       this.store();
     } catch (error) {
-      // The supervisor keeps the launcher's pid then, and would ignore an exit that names the worker's.
+      // Forget the worker: the supervisor still has the launcher's pid, and would ignore an exit with another.
       this.#worker = this.#init = undefined;
       throw error;
     }

@@ -101,9 +101,9 @@ export function needsOwnSync({ inSync, hasUnprotected }: OwnerRecord): boolean {
 }
 
 /**
- * Whether the in-sync followers for which `isAble` holds would serve callers better than an owner with a full disk. A
- * running owner still answers reads, so they must be enough to confirm writes. One is not enough then, because the
- * store of two nodes runs on the owner.
+ * Whether able in-sync followers should replace an owner with a full disk. If the owner runs nothing, one is enough. A
+ * running owner still answers reads, so it gives way only to followers that can confirm writes. It needs at least two,
+ * because the store of two nodes runs on the owner.
  */
 export function canReplaceOwner(
   record: OwnerRecord,

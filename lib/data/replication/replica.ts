@@ -339,7 +339,9 @@ export class Replica {
       revision ?? 0,
     );
     try {
-      [this.#resumedFence, this.#handsOverUntilMs] = [undefined, -Infinity];
+      this.#resumedFence = undefined;
+      // Count a full disk anew, so that the worker has time to start and the followers to report their disks.
+      [this.#fullSinceMs, this.#handsOverUntilMs] = [Infinity, -Infinity];
       const onEnd = ports.onOwner(capture, record);
       ports.log(`this node owns its data${isForced ? ", without the store" : ""}`);
       [this.mayRun, this.#hasCrashed] = [this.#placement === "chosen", false];
