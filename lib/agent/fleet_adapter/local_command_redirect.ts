@@ -126,11 +126,15 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
     await failover.untilRunning(service);
     const instances = await others.lookup(service).catch((error: unknown) => {
       // For a stopped service, replace the lookup's error: it advises `--on`, which is refused for kept services.
-      throw this.#isStopped(service) ? stoppedError(service) : error;
+      throw fleet.desiredState(service)?.size.isStopped ? stoppedError(service) : error;
     });
     if (instances.length > 0 || isHere(service)) return instances;
     const session = await fleet.loaded();
-    if (this.#isStopped(service)) throw stoppedError(service);
+    if (fleet.plan(service)?.size.isStopped) {
+      const error = stoppedError(service);
+      // A node that has just started may have missed a restart of the service, so its callers retry.
+      throw session?.core.spreader.isListening ? this.#errorOf({ message: error.message, isAway: false }) : error;
+    }
     const absence = session && absenceOf(service, session.core);
     if (absence !== undefined) throw this.#errorOf(absence);
     return instances;
@@ -176,11 +180,6 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
   #errorOf({ message, isAway }: Absence): CellError {
     if (isAway && !this.options.fleet.session?.core.spreader.isListening) return serviceAway(message);
     return new CellError("UNAVAILABLE", message, { retryable: true, data: { started: false } });
-  }
-
-  /** Whether the cluster keeps a service stopped. It may then be deployed on no node that answers. */
-  #isStopped(service: string): boolean {
-    return this.options.fleet.desiredState(service)?.size.isStopped === true;
   }
 
   #isKept(service: string): Promise<boolean> {
