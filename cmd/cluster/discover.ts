@@ -11,7 +11,7 @@ import { locationText } from "./members.ts";
 import { pollValues, watchValues } from "./agent_watch_loops.ts";
 import { traceHome, traceSearch } from "./discover_debug_log.ts";
 import { isListed, parseObservedName } from "../options/service_name.ts";
-import { whereaboutsOf } from "../deploy/kept/fleet_queries.ts";
+import { findKept, whereaboutsOf } from "../deploy/kept/fleet_queries.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
@@ -92,7 +92,10 @@ export function command(): AnyCommand {
       const shown = near === undefined ? withoutRtt(found) : await sortedNear(agent, found, near, "source");
       if (json) return await printJson(shown);
       if (found.length === 0) {
-        return say("no instance in the cluster can be called; `cell deploy FILE` starts a service");
+        const advice = service === undefined
+          ? "`cell deploy FILE` starts a service"
+          : `${service} sleeps or is stopped, and \`cell status --all\` says which`;
+        return say(`no instance in the cluster can be called; ${advice}`);
       }
       await printLines(lines(shown, stdoutWidth(), stdoutStyle()));
       if (shown.some(({ estimatedMs }) => estimatedMs === null)) say("-: no estimate; `cell rtt NODE NODE` says why");
@@ -152,12 +155,13 @@ function row(found: Discovered, style: Style): string[] {
 
 /**
  * Looks again for a service that had no instances. Returns the instances that have started since, or an empty list if
- * the service is deployed here but asleep or stopped. Otherwise throws NOT_FOUND, with similar names.
+ * the service is asleep here or stopped. Otherwise throws NOT_FOUND, with similar names.
  */
 async function sleepingOrNew(agent: AgentClient, service: string): Promise<CatalogInstance[]> {
   const [{ services }, all] = await Promise.all([agent.status(), agent.discover()]);
   const come = all.filter((instance) => instance.service === service);
   if (come.length > 0 || services.some(({ name }) => name === service)) return come;
+  if ((await findKept(agent, service))?.isStopped) return [];
   const { absence } = await whereaboutsOf(agent, service);
   if (absence !== null) throw new CellError("UNAVAILABLE", absence);
   const names = new Set([...services.map(({ name }) => name), ...all.map((instance) => instance.service)]);

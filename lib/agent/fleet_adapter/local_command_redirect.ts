@@ -110,15 +110,12 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
     }
     const absence = absenceOf(service, fleet.session!.core);
     if (absence?.isAway) throw this.#errorOf(absence);
-    throw new CellError("UNAVAILABLE", `the one instance of ${service} runs on another node`, {
-      retryable: true,
-      data: { started: false },
-    });
+    throw retryableError(`the one instance of ${service} runs on another node`);
   }
 
   /**
-   * Returns a service's instances, waiting for a failover if necessary. For a service that another node has, it throws
-   * instead of returning an empty list, which callers read as "does not exist".
+   * Returns a service's instances, waiting for a failover if necessary. For a service that is stopped or that another
+   * node has, it throws instead of returning an empty list, which callers read as "does not exist".
    */
   async lookup(service: string): Promise<CatalogInstance[]> {
     assertStageReaches(service);
@@ -126,15 +123,12 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
     await failover.untilRunning(service);
     const instances = await others.lookup(service).catch((error: unknown) => {
       // For a stopped service, replace the lookup's error: it advises `--on`, which is refused for kept services.
-      throw fleet.desiredState(service)?.size.isStopped ? stoppedError(service) : error;
+      throw this.#stoppedError(service) ?? error;
     });
     if (instances.length > 0 || isHere(service)) return instances;
     const session = await fleet.loaded();
-    if (fleet.plan(service)?.size.isStopped) {
-      const error = stoppedError(service);
-      // A node that has just started may have missed a restart of the service, so its callers retry.
-      throw session?.core.spreader.isListening ? this.#errorOf({ message: error.message, isAway: false }) : error;
-    }
+    const stopped = this.#stoppedError(service);
+    if (stopped !== undefined) throw stopped;
     const absence = session && absenceOf(service, session.core);
     if (absence !== undefined) throw this.#errorOf(absence);
     return instances;
@@ -179,12 +173,25 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
    */
   #errorOf({ message, isAway }: Absence): CellError {
     if (isAway && !this.options.fleet.session?.core.spreader.isListening) return serviceAway(message);
-    return new CellError("UNAVAILABLE", message, { retryable: true, data: { started: false } });
+    return retryableError(message);
+  }
+
+  /** Returns the error for a kept service if it is stopped. */
+  #stoppedError(service: string): CellError | undefined {
+    const { fleet } = this.options;
+    if (!fleet.plan(service)?.size.isStopped) return undefined;
+    const error = stoppedError(service);
+    // A node that has just started may have missed a restart of the service, so its callers retry.
+    return fleet.session?.core.spreader.isListening ? retryableError(error.message) : error;
   }
 
   #isKept(service: string): Promise<boolean> {
     return this.options.fleet.isKept(service);
   }
+}
+
+function retryableError(message: string): CellError {
+  return new CellError("UNAVAILABLE", message, { retryable: true, data: { started: false } });
 }
 
 /** Throws ABORTED if a cluster-wide deploy was rolled back or failed on a node, as `follow` does for a single node. */

@@ -299,7 +299,7 @@ export interface ClusterApi {
   /**
    * Finds instances of a service on other nodes for a caller. If none is known, it asks the other nodes once, for at
    * most 500 ms, and wakes a sleeping one. Throws UNAVAILABLE if another node has the service but no reachable
-   * instance, and while the agent starts or stops.
+   * instance, and while the agent starts or stops. Throws FAILED_PRECONDITION if the service is stopped.
    */
   lookup(service: string): Promise<CatalogInstance[]>; // @process @idempotent
   /** Returns the schema with the fingerprint `species` as JSON, from whichever node has it. Throws NOT_FOUND. */

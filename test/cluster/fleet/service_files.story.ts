@@ -54,11 +54,12 @@ test("after a power cut of the node with its files the service waits, and caller
   expect((await other.cell(["scale", "hello", "2"])).stderr).toContain(`more than one replica of hello: ${wait}`);
   expect(await other.cell(["health"])).toMatchObject({ exit: 0, stderr: expect.stringContaining(wait) });
   expect(await other.cell(["health", "--all"])).toMatchObject({ exit: 1, stdout: expect.stringContaining(wait) });
-  // No node that answers has the stopped service now. Only the cluster's records know it.
+  // The service's only node is down, so only the cluster's records say that it is stopped.
   await other.ask("stop", "hello");
   for (const command of ["call hello list", "describe hello"]) {
     expect((await other.cell(command.split(" "))).stderr, command).toContain("hello is stopped: cell restart hello");
   }
+  expect((await other.ok(["discover", "hello"])).stderr).toContain("hello sleeps or is stopped");
   await other.ask("restart", "hello");
   await comeBack(home);
   await untilKept(other, ({ up }) => up === 1, "the replica");
