@@ -49,6 +49,12 @@ test("a write whose answer is lost is sent again under the same number", async (
   ]);
 });
 
+test("a store that stays away is asked less and less often", async () => {
+  const { asked, client } = storeThat(() => Promise.reject(NOBODY));
+  expect(await rejection(client.ask("read", { key: "a" }, 3000))).toMatchObject({ code: "UNAVAILABLE" });
+  expect(asked.length).toBeLessThan(32);
+});
+
 test("a member that hangs keeps nobody waiting", async () => {
   const { client } = storeThat((_method, _request, count) => count === 1 ? new Promise(() => {}) : null);
   expect(await client.read({ key: "a" })).toBeNull();

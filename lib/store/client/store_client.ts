@@ -20,8 +20,9 @@ export const STORE_TIMEOUT_MS = 10 * SECOND;
 const HEDGE_AFTER_MS = 500 * MS;
 /** The number of refusals by overloaded or full members after which the call fails. */
 const REFUSALS_MAX = 4;
-/** The delay before a failed call is retried. */
-const PAUSE_MS = 50 * MS;
+/** The delay before a failed call is retried is a tenth of the time that the call has taken, within these bounds. */
+const PAUSE_MS_MIN = 50 * MS;
+const PAUSE_MS_MAX = 400 * MS;
 
 /** The options of a `StoreClient`. */
 export interface StoreClientOptions {
@@ -122,7 +123,8 @@ export class StoreClient implements AsyncDisposable {
     request?: Request<Method>,
     timeoutMs = this.#timeoutMs,
   ): Promise<Answer<Method>> {
-    const untilMs = performance.now() + timeoutMs;
+    const startedAtMs = performance.now();
+    const untilMs = startedAtMs + timeoutMs;
     const args = request === undefined ? [] : [request];
     const answer = Promise.withResolvers<unknown>();
     let isAnswered = false;
@@ -141,7 +143,8 @@ export class StoreClient implements AsyncDisposable {
           // Keep a member's "no majority" diagnosis, which is more useful than a failed connection to a dead member.
           if (isFull(error) || !silence.message.startsWith(NO_MAJORITY)) silence = toCellError(error);
           if (this.#first === member) this.#first = this.service;
-          return await Bun.sleep(PAUSE_MS);
+          const tookMs = performance.now() - startedAtMs;
+          return await Bun.sleep(Math.min(Math.max(tookMs / 10, PAUSE_MS_MIN), PAUSE_MS_MAX));
         }
         answer.reject(error);
         isAnswered = true;
