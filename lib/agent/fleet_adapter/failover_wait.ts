@@ -1,14 +1,14 @@
 import { CellError, MS, SECOND } from "../../base/mod.ts";
-import type { Fleet } from "../../cluster/fleet/mod.ts";
+import type { Fleet, Plan } from "../../cluster/fleet/mod.ts";
 
-/** The maximum wait for a failover: enough for a lease to expire, an election, and a start. */
+/** The maximum wait for another node to get the lease: enough for the old lease to expire, and for an election. */
 const FAILOVER_MS_MAX = 20 * SECOND;
 /**
- * The maximum wait while a release with `[cell.data]` rolls out: enough for the default `start_timeout`, and for the
- * start of the earlier release if the new one fails. It is shorter than the minute after which a caller gives the agent
- * up.
+ * The maximum wait once another node has the lease, or while a release with `[cell.data]` rolls out: enough for the
+ * default `start_timeout`, after a failover or before the start of the earlier release. It is shorter than the minute
+ * after which a caller gives the agent up.
  */
-const ROLL_OUT_MS_MAX = 55 * SECOND;
+const START_MS_MAX = 55 * SECOND;
 const POLL_MS = 20 * MS;
 
 /** The dependencies of `FailoverWait`. */
@@ -58,10 +58,13 @@ export class FailoverWait {
   async #wait(service: string): Promise<void> {
     const { fleet } = this.options;
     const startedAtMs = performance.now();
+    const firstOwner = leaseOwnerOf(fleet.plan(service)!);
     let limitMs = FAILOVER_MS_MAX;
     do {
-      const { holders, problems, isRollingOut, copies } = fleet.session!.core.report(fleet.plan(service)!).service;
-      if (isRollingOut && copies !== undefined) limitMs = ROLL_OUT_MS_MAX;
+      const plan = fleet.plan(service)!;
+      const { holders, problems, isRollingOut, copies } = fleet.session!.core.report(plan).service;
+      const isTakenOver = (leaseOwnerOf(plan) ?? firstOwner) !== firstOwner;
+      if (isTakenOver || (isRollingOut && copies !== undefined)) limitMs = START_MS_MAX;
       const haveAllFailed = holders.every(({ state }) => state === "failed" || state === "skipped");
       if (haveAllFailed || performance.now() - startedAtMs > limitMs || fleet.ended.aborted) {
         const why = problems.length === 0 ? "See cell status --all" : problems.join("; ");
@@ -72,4 +75,9 @@ export class FailoverWait {
       await Bun.sleep(POLL_MS);
     } while (this.#isFailingOver(service));
   }
+}
+
+/** Returns the id of the live node that reports having a service's lease. */
+function leaseOwnerOf({ reports }: Plan): string | undefined {
+  return reports.values().find(({ isFresh, status }) => isFresh && status.hasLease)?.node.id;
 }
