@@ -75,11 +75,6 @@ export class FileTable {
     return this.#checksum.toString(16);
   }
 
-  /** The checksum of only some entries. `counts` gets a folder before its contents. */
-  checksumOf(counts: (entry: TableEntry) => boolean): string {
-    return this.#entries.values().filter(counts).reduce((sum, entry) => sum ^ hashEntry(entry), 0n).toString(16);
-  }
-
   /** Applies a change. Throws MalformedError if it does not fit the table. */
   apply(change: Change): void {
     const { path } = change;
@@ -94,7 +89,7 @@ export class FileTable {
     else if (change.kind === "folder") this.set({ kind: "folder", path });
   }
 
-  /** Adds or replaces an entry, which must not be in use in another table. */
+  /** Adds or replaces an entry. A change to one table that shares an entry with another makes the other invalid. */
   set(entry: TableEntry): void {
     const before = this.#entries.get(entry.path);
     this.#checksum ^= (before === undefined ? 0n : hashEntry(before)) ^ hashEntry(entry);

@@ -68,6 +68,12 @@ export class FolderWriter implements Disposable {
     this.#modifiedMs.clear();
   }
 
+  /** Makes the next `sync` cover a file, folder or link that another program has written. */
+  markUnsynced({ kind, path }: Pick<Change, "kind" | "path">): void {
+    this.#unsynced.add(dirname(path));
+    if (kind === "file") this.#unsynced.add(path);
+  }
+
   /** Makes all changes so far durable. */
   async sync(): Promise<void> {
     this.#close();

@@ -160,6 +160,22 @@ test.skipIf(process.platform !== "linux").each([[false, 0], [true, 1]])(
   },
 );
 
+test.skipIf(process.platform !== "linux")(
+  "a former owner does not take a follower's excluded files for its own",
+  async () => {
+    exclude = ["*.log"];
+    const copy = await following();
+    await commit(copy, [...file("a", "1"), ...file("run.log", "there"), { kind: "folder", path: "__pycache__" }]);
+    await commit(copy, file("__pycache__/app.pyc", "there"));
+    (await copy.own({ ...FOLLOWER, role: "owner" }, () => {})).capture[Symbol.dispose]();
+    for (const path of ["run.log", "__pycache__/app.pyc"]) writeFileSync(join(folder, path), "here.");
+    await copy.release(table);
+    await copy.follow({ ...FOLLOWER, epoch: 2 }, undefined);
+    await copy.verify();
+    expect(copy.state!.id).toBe("one");
+  },
+);
+
 test.each(["../outside", "/outside", "a/../../outside", ""])("the path %j is refused", async (path) => {
   await expect(commit(await following(), file(path, "x"))).rejects.toThrow("wrong kind or path");
   expect(readdirSync(root).sort()).toEqual(["data", "meta"]);

@@ -3,7 +3,7 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { CellError, KeyedMutex, MalformedError, SECOND } from "../../base/mod.ts";
 import { type Capture, foldLogs, openCapture } from "../capture/mod.ts";
-import { decodeChanges, type FileTable, findDamage, FolderWriter, scanFolder } from "../changes/mod.ts";
+import { decodeChanges, FileTable, findDamage, FolderWriter, scanFolder } from "../changes/mod.ts";
 import { type CopyDisk, type CopyState, counterOfOwner, type Position } from "../replication/mod.ts";
 import { CACHE_TAG, PathFilter } from "../watch/mod.ts";
 import { Journal } from "./journal.ts";
@@ -99,6 +99,7 @@ export class FolderCopy implements CopyDisk {
         (isDiverged ? newSetAsideName(this.options.metaFolder, kind) : undefined);
       if (follower !== undefined) this.#write({ ...this.#stored, ...state, id: this.#stored!.id, setAsideIn });
       else {
+        await this.#syncExisting(table, before?.role === "released");
         // Existing files must stay consistent until the first batch is complete. Only an empty folder is filled without
         // the journal.
         const hasFiles = table.entries.size > 0 || before?.id === state.id;
@@ -289,17 +290,38 @@ export class FolderCopy implements CopyDisk {
     this.#released = undefined;
     this.options.prepareFolder();
     if (known === undefined) await foldLogs(this.options.folder);
-    return await scanFolder(this.options.folder, known);
+    // The known table is a follower's, so its hashes of excluded files do not describe this node's files.
+    return await scanFolder(this.options.folder, known && this.#replicatedPart(known, this.options.exclude()));
   }
 
-  /** Returns a table's checksum without excluded files and caches, of which each former owner has its own. */
+  /**
+   * Syncs the files with which a copy begins, because no journal can restore them after a power cut. An owner that has
+   * released the data has synced the replicated ones.
+   */
+  async #syncExisting(table: FileTable, isReleased: boolean): Promise<void> {
+    const synced = isReleased ? this.#replicatedPart(table, this.options.exclude()) : new FileTable();
+    using writer = new FolderWriter(this.options.folder);
+    for (const entry of table.entries.values()) if (!synced.entries.has(entry.path)) writer.markUnsynced(entry);
+    await writer.sync();
+  }
+
   #replicatedChecksum(table: FileTable): string {
-    const filter = new PathFilter(this.#stored?.exclude ?? []);
-    return table.checksumOf(({ kind, path }) => {
-      if (filter.ignores(path, kind === "folder")) return false;
+    return this.#replicatedPart(table, this.#stored?.exclude ?? []).checksum;
+  }
+
+  /**
+   * Returns a table without excluded files and caches, of which each former owner has its own. The two tables share their
+   * entries.
+   */
+  #replicatedPart(table: FileTable, exclude: readonly string[]): FileTable {
+    const [part, filter] = [new FileTable(), new PathFilter(exclude)];
+    for (const entry of table.entries.values()) {
+      const { kind, path } = entry;
+      if (filter.ignores(path, kind === "folder")) continue;
       if (table.entries.has(`${path}/${CACHE_TAG}`)) filter.readTag(path, join(this.options.folder, path));
-      return true;
-    });
+      part.set(entry);
+    }
+    return part;
   }
 
   async #setAsideFor(changes: Uint8Array, table: FileTable): Promise<void> {
