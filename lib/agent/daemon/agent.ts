@@ -35,6 +35,10 @@ import { assertAtHome, checkBinary, executeAgain, isResumed } from "./binary_upg
 const SHUTDOWN_MS_MAX = 15 * SECOND;
 /** The delay before `exec`, so that the reply to the upgrade request is sent first. */
 const EXECUTE_DELAY_MS = 50;
+/** How long an agent that is about to restart waits for the renewal of its leases. Relayed calls wait meanwhile. */
+const LAST_RENEWAL_MS_MAX = 1 * SECOND;
+/** How long a new agent waits for the renewal of the leases that it has inherited. They have expired by then. */
+const FIRST_RENEWAL_MS_MAX = 10 * SECOND;
 
 /** The node's agent: keeps what was deployed running. */
 export class Agent implements Role {
@@ -193,6 +197,8 @@ export class Agent implements Role {
     // Upgrade the built-in roles only after the network has started. A gateway's port is closed while it is replaced,
     // and a busy agent would prolong that outage.
     this.#rolesRenewed = begun.then(async () => {
+      // A lease outlasts the restart of the agent or that of the store's member, but not both in a row.
+      await this.#kept!.leases.manager.renewAll(FIRST_RENEWAL_MS_MAX);
       if (this.services.isEnding) return;
       await roles.renew(supervisor, (request) => this.#service!.deploy(request), this.options.log);
       await autodeployGateway(this.#home!.gateway, supervisor, this.#service!, this.options);
@@ -259,6 +265,7 @@ export class Agent implements Role {
     setTimeout(async () => {
       await this.#cluster!.network?.drainRelays();
       await this.services.changesDone();
+      await this.#kept!.leases.manager.renewAll(LAST_RENEWAL_MS_MAX);
       try {
         this.services.assertOpen(what);
         await this.services.supervisor.processes.inProcessRoles.pause();

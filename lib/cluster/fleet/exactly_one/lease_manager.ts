@@ -118,6 +118,20 @@ export class LeaseManager {
   }
 
   /**
+   * Renews this node's leases at once, before a step that interrupts the connection to the store. Resolves when each
+   * lease is renewed or lost, or after `timeoutMs`.
+   */
+  async renewAll(timeoutMs: number): Promise<void> {
+    const pending = [...this.#entries].filter(([, { renewer }]) => renewer.hasPermit).map(([service, entry]) => {
+      const { renewer, renewer: { permitUntilMs } } = entry;
+      renewer.renewEarly();
+      this.#schedule(service, entry, 0);
+      return () => renewer.permitUntilMs === permitUntilMs;
+    });
+    await this.#until(() => !pending.some((isPending) => isPending()), timeoutMs);
+  }
+
+  /**
    * Writes each lease's last renewal into its permit file. Call it before the agent executes another binary, because an
    * earlier version reads only the file's content.
    */
@@ -132,9 +146,13 @@ export class LeaseManager {
     this.#disconnect();
   }
 
-  async #released(): Promise<void> {
-    const untilMs = performance.now() + RELEASE_MS_MAX;
-    while (this.#entries.size > 0 && performance.now() < untilMs) {
+  #released(): Promise<void> {
+    return this.#until(() => this.#entries.size === 0, RELEASE_MS_MAX);
+  }
+
+  async #until(holds: () => boolean, timeoutMs: number): Promise<void> {
+    const untilMs = performance.now() + timeoutMs;
+    while (!holds() && performance.now() < untilMs) {
       await answerWithin(this.#stepped.after(this.#stepped.count), untilMs - performance.now());
     }
   }

@@ -100,6 +100,16 @@ export class LeaseRenewer {
     return this.#permit !== undefined;
   }
 
+  /** The time at which the worker's permit expires; undefined if this node has no permit. */
+  get permitUntilMs(): number | undefined {
+    return this.#permit?.untilMs;
+  }
+
+  /** Makes the next renewal due at once. */
+  renewEarly(): void {
+    if (this.#permit !== undefined) this.#dueAtMs = 0;
+  }
+
   /** When `next` has something to do, or `fenceAt` changes. */
   nextAtMs(nowMs: number): number {
     const askAtMs = this.#asked !== undefined || this.isOver ? Infinity : this.#dueAtMs;
