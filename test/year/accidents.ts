@@ -7,6 +7,8 @@ import { PATIENCE_MS } from "./year_stage.ts";
 
 /** The manual states 30 s after the last node returns. A failover takes 15 to 20 s, and then the program has to start. */
 const BACK_MS_MAX = 30 * SECOND;
+/** After a power cut of all machines, the programs start together and read all their files from the disks. */
+const COLD_START_MS = 15 * SECOND;
 const REPLACING = "cluster/replacing-a-machine";
 
 /** Reboots a machine as the manual advises for a system update. */
@@ -31,7 +33,8 @@ export async function cutPowerOfBoard(production: Production, board: Server): Pr
 export async function cutPower(production: Production, servers: readonly Server[]): Promise<void> {
   await Promise.all(servers.map((server) => server.loseUnsyncedWrites()));
   for (const server of servers) await server.boot();
-  await production.expectService(BACK_MS_MAX, `the boot of ${servers.map(({ hostname }) => hostname).join(", ")}`);
+  const limitMs = BACK_MS_MAX + (servers.length > 1 ? COLD_START_MS : 0);
+  await production.expectService(limitMs, `the boot of ${servers.map(({ hostname }) => hostname).join(", ")}`);
 }
 
 /** The provider gives the router a new public address. */
@@ -54,7 +57,12 @@ export async function replaceBoard(production: Production, board: Server): Promi
   const { stage } = production;
   await loseBoard(production, board);
   await stage.install(board.hostname, "cid");
-  const names = { "attic": board.hostname, "root@vps": `root@${stage.vps.hostname}` };
+  const needsRecoveryKey = board.hostname === "attic" && stage.vps.hostname !== "vps";
+  const names = {
+    ...needsRecoveryKey && { "remove attic": "remove attic --recovery ~/key.txt" },
+    "attic": board.hostname,
+    "root@vps": `root@${stage.vps.hostname}`,
+  };
   await stage.type(stage.recipe(REPLACING, "A board or its card has died", names));
   if (board.hostname === "attic") await stage.cell("members promote attic");
 }

@@ -10,7 +10,7 @@ const AFTERMATH_MS = MINUTE;
 /** The warnings that name a cause or a remedy, by the kinds of event that explain them. */
 const EXPLAINED: readonly { readonly during: RegExp; readonly warning: RegExp }[] = [
   { during: /broken deploy/, warning: /before_release has failed/ },
-  { during: /full disk/, warning: /ENOSPC|the disk .*is full/ },
+  { during: /full disk/, warning: /ENOSPC|the disk\b.*is full/ },
   { during: /new VPS/, warning: /port 80 is closed at an address of/ },
   { during: /from a backup/, warning: /were set aside in \S+\/diverged-/ },
   // The gateway says why it could not answer a visitor.
@@ -35,8 +35,11 @@ export function unexplainedWarnings({ servers }: YearStage, periods: readonly Pe
     const kinds = [periodAt(periods, atMs - AFTERMATH_MS), ...recent].map((period) => period?.kind ?? "set-up");
     return EXPLAINED.some(({ during, warning }) => warning.test(line) && kinds.some((kind) => during.test(kind)));
   };
+  // A full disk cuts a line short, and the next line says so.
+  const isWarning = (line: string, index: number, lines: readonly string[]): boolean =>
+    /\b(warn|warning|error): /.test(line) && !/lines? w\w+ lost: ENOSPC/.test(lines[index + 1] ?? "");
   return servers.flatMap((server) =>
-    server.logLines().filter((line) => /\b(warn|warning|error): /.test(line) && !isExplained(line))
+    server.logLines().filter(isWarning).filter((line) => !isExplained(line))
       .map((line) => `${server.hostname}: ${line}`)
   );
 }
