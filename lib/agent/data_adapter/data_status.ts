@@ -5,12 +5,13 @@ import { type FolderCopy, isTail } from "../../data/copy/mod.ts";
 import { counterOfOwner, minCopiesOf, type Owner, type Replica } from "../../data/replication/mod.ts";
 import { PathFilter } from "../../data/watch/mod.ts";
 import type { DataSettings } from "../../project/package/mod.ts";
-import type {
-  BackupStatus,
-  CopyStatus,
-  DataFile,
-  NodeDataStatus,
-  OwnedDataStatus,
+import {
+  type BackupStatus,
+  type CopyStatus,
+  type DataFile,
+  type NodeDataStatus,
+  type OwnedDataStatus,
+  WRITES_FAIL,
 } from "../../service/agent_api/mod.ts";
 
 const LISTED_FILES_MAX = 1000;
@@ -86,7 +87,7 @@ export function dataWarnings(copy: LocalCopy): string[] {
   if (count < minCopies) {
     const advice = `To go on with fewer: cell data takeover ${copy.service}`;
     warnings.push(
-      `writes fail, because ${count} of the ${minCopies} copies that they need ${
+      `${WRITES_FAIL} because ${count} of the ${minCopies} copies that they need ${
         count === 1 ? "is" : "are"
       } in sync: ${why}. ${advice}`,
     );

@@ -1,4 +1,4 @@
-import type { KeptService } from "../../service/agent_api/mod.ts";
+import { type KeptService, WRITES_FAIL } from "../../service/agent_api/mod.ts";
 import { MINUTE, rolloutNotice } from "../../base/mod.ts";
 import type { NodeFacts } from "../poller/mod.ts";
 import type { Place, PlacedInstance } from "./instance_rows.ts";
@@ -14,10 +14,6 @@ const DEAD_LETTERS = /^[a-z0-9-]+: \S+ has dead letters: /;
  * node can have it after the service has left.
  */
 const SET_ASIDE = /^[a-z0-9-]+: files that differed from the owner's /;
-/**
- * The start of the health warning that a service cannot write its replicated data. The dashboard shows it as an outage.
- */
-const WRITES_FAIL = "writes fail,";
 /**
  * The start of the warning that a write may be stored on only one node. The dashboard hides it, because the user chose
  * that setting and the warning would never go away.
