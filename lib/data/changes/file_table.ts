@@ -89,7 +89,7 @@ export class FileTable {
     else if (change.kind === "folder") this.set({ kind: "folder", path });
   }
 
-  /** Adds or replaces an entry. A change to one table that shares an entry with another makes the other invalid. */
+  /** Adds or replaces an entry without copying it. If two tables share an entry, a write to one corrupts the other. */
   set(entry: TableEntry): void {
     const before = this.#entries.get(entry.path);
     this.#checksum ^= (before === undefined ? 0n : hashEntry(before)) ^ hashEntry(entry);

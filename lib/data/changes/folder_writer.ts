@@ -26,6 +26,8 @@ import type { Change } from "./change.ts";
 const { O_CREAT, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY } = constants;
 /** The permissions that every file gets, so that a later change can open it. */
 const OWNER_READS_AND_WRITES = 0o600;
+/** The number of files that are synced concurrently, so that they share a flush of the drive. */
+const SYNCS_AT_ONCE = 16;
 
 /** Applies changes to a folder that no program is using. It follows no link, so no change reaches a file outside of the folder. */
 export class FolderWriter implements Disposable {
@@ -68,30 +70,37 @@ export class FolderWriter implements Disposable {
     this.#modifiedMs.clear();
   }
 
-  /** Makes the next `sync` cover a file, folder or link that another program has written. */
-  markUnsynced({ kind, path }: Pick<Change, "kind" | "path">): void {
-    this.#unsynced.add(dirname(path));
-    if (kind === "file") this.#unsynced.add(path);
+  /** Makes the next `sync` cover files, folders and links that this writer has not written. */
+  markUnsynced(entries: Iterable<Pick<Change, "kind" | "path">>): void {
+    for (const { kind, path } of entries) {
+      this.#unsynced.add(dirname(path));
+      if (kind === "file") this.#unsynced.add(path);
+    }
   }
 
   /** Makes all changes so far durable. */
   async sync(): Promise<void> {
     this.#close();
-    for (const path of this.#unsynced) {
-      await using file = await open(join(this.folder, path), O_RDONLY | O_NOFOLLOW | O_NONBLOCK).catch(
-        (error: unknown) => {
-          // Skip a path that a later change has removed or replaced.
-          if (["ENOENT", "ENOTDIR", "ELOOP"].includes(String(errorCode(error)))) return undefined;
-          throw error;
-        },
-      );
-      await file?.sync();
-      this.#unsynced.delete(path);
+    while (this.#unsynced.size > 0) {
+      await Promise.all(this.#unsynced.values().take(SYNCS_AT_ONCE).toArray().map((path) => this.#sync(path)));
     }
   }
 
   [Symbol.dispose](): void {
     this.endBatch();
+  }
+
+  async #sync(path: string): Promise<void> {
+    // The data folder may be a link, which `join` with "." would name instead of its target.
+    await using file = await open(`${this.folder}/${path}`, O_RDONLY | O_NOFOLLOW | O_NONBLOCK).catch(
+      (error: unknown) => {
+        // Skip a path that a later change has removed or replaced.
+        if (["ENOENT", "ENOTDIR", "ELOOP"].includes(String(errorCode(error)))) return undefined;
+        throw error;
+      },
+    );
+    await file?.sync();
+    this.#unsynced.delete(path);
   }
 
   #file(path: string): number {

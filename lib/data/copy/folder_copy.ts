@@ -5,7 +5,7 @@ import { CellError, KeyedMutex, MalformedError, SECOND } from "../../base/mod.ts
 import { type Capture, foldLogs, openCapture } from "../capture/mod.ts";
 import { decodeChanges, FileTable, findDamage, FolderWriter, scanFolder } from "../changes/mod.ts";
 import { type CopyDisk, type CopyState, counterOfOwner, type Position } from "../replication/mod.ts";
-import { CACHE_TAG, PathFilter } from "../watch/mod.ts";
+import { PathFilter } from "../watch/mod.ts";
 import { Journal } from "./journal.ts";
 import { isTail, newSetAsideName, setAside, setAsideFolders } from "./set_aside.ts";
 import { ID_FILE, idIn, readCopyState, type StoredCopy, writeCopyState } from "./state_file.ts";
@@ -99,7 +99,7 @@ export class FolderCopy implements CopyDisk {
         (isDiverged ? newSetAsideName(this.options.metaFolder, kind) : undefined);
       if (follower !== undefined) this.#write({ ...this.#stored, ...state, id: this.#stored!.id, setAsideIn });
       else {
-        await this.#syncExisting(table, before?.role === "released");
+        await this.#syncExisting(table, before?.role === "released" && !before.isForced);
         // Existing files must stay consistent until the first batch is complete. Only an empty folder is filled without
         // the journal.
         const hasFiles = table.entries.size > 0 || before?.id === state.id;
@@ -256,6 +256,8 @@ export class FolderCopy implements CopyDisk {
       this.#write({ ...this.#stored, id: crypto.randomUUID(), position: undefined, journalSalt: newSalt() });
       journal.restart(this.#stored.journalSalt!);
     }
+    // A copy without a position was filled without the journal, so its next checkpoint has to sync all files.
+    if (isDamaged || position === undefined) writer.markUnsynced(table.entries.values());
     files.move();
     return this.#loaded = { journal, writer, table, position: isDamaged ? undefined : position, hasSession: false };
   }
@@ -291,34 +293,36 @@ export class FolderCopy implements CopyDisk {
     this.options.prepareFolder();
     if (known === undefined) await foldLogs(this.options.folder);
     // The known table is a follower's, so its hashes of excluded files do not describe this node's files.
-    return await scanFolder(this.options.folder, known && this.#replicatedPart(known, this.options.exclude()));
+    return await scanFolder(this.options.folder, known && this.#alwaysReplicatedPart(known));
   }
 
   /**
-   * Syncs the files with which a copy begins, because no journal can restore them after a power cut. An owner that has
-   * released the data has synced the replicated ones.
+   * Syncs the files that are in the folder when this node becomes a follower, because the journal does not contain them.
+   * With `isReleased`, it skips the replicated files, which the owner has already synced.
    */
   async #syncExisting(table: FileTable, isReleased: boolean): Promise<void> {
-    const synced = isReleased ? this.#replicatedPart(table, this.options.exclude()) : new FileTable();
+    const synced = isReleased ? this.#alwaysReplicatedPart(table) : new FileTable();
     using writer = new FolderWriter(this.options.folder);
-    for (const entry of table.entries.values()) if (!synced.entries.has(entry.path)) writer.markUnsynced(entry);
+    writer.markUnsynced(table.entries.values().filter(({ path }) => !synced.entries.has(path)));
     await writer.sync();
+  }
+
+  /** Returns the part of a table that was replicated when this node became the owner, and still is. */
+  #alwaysReplicatedPart(table: FileTable): FileTable {
+    return this.#replicatedPart(this.#replicatedPart(table, this.#stored?.exclude ?? []), this.options.exclude());
   }
 
   #replicatedChecksum(table: FileTable): string {
     return this.#replicatedPart(table, this.#stored?.exclude ?? []).checksum;
   }
 
-  /**
-   * Returns a table without excluded files and caches, of which each former owner has its own. The two tables share their
-   * entries.
-   */
+  /** Returns a table without excluded files and caches, which differ from node to node. The entries are not copied. */
   #replicatedPart(table: FileTable, exclude: readonly string[]): FileTable {
     const [part, filter] = [new FileTable(), new PathFilter(exclude)];
     for (const entry of table.entries.values()) {
       const { kind, path } = entry;
       if (filter.ignores(path, kind === "folder")) continue;
-      if (table.entries.has(`${path}/${CACHE_TAG}`)) filter.readTag(path, join(this.options.folder, path));
+      if (kind === "folder") filter.readTag(path, join(this.options.folder, path));
       part.set(entry);
     }
     return part;
