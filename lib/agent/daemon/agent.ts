@@ -37,7 +37,7 @@ const SHUTDOWN_MS_MAX = 15 * SECOND;
 const EXECUTE_DELAY_MS = 50;
 /** How long an agent that is about to restart waits for the renewal of its leases. Relayed calls wait meanwhile. */
 const LAST_RENEWAL_MS_MAX = 1 * SECOND;
-/** How long a new agent waits for the renewal of the leases that it has inherited. They have expired by then. */
+/** How long a new agent waits for the renewal of inherited leases. After this time, their workers are drained anyway. */
 const FIRST_RENEWAL_MS_MAX = 10 * SECOND;
 
 /** The node's agent: keeps what was deployed running. */
@@ -197,7 +197,7 @@ export class Agent implements Role {
     // Upgrade the built-in roles only after the network has started. A gateway's port is closed while it is replaced,
     // and a busy agent would prolong that outage.
     this.#rolesRenewed = begun.then(async () => {
-      // A lease outlasts the restart of the agent or that of the store's member, but not both in a row.
+      // A lease survives a restart of the agent or of the store's member, but not both, so renew the leases in between.
       await this.#kept!.leases.manager.renewAll(FIRST_RENEWAL_MS_MAX);
       if (this.services.isEnding) return;
       await roles.renew(supervisor, (request) => this.#service!.deploy(request), this.options.log);
@@ -266,6 +266,8 @@ export class Agent implements Role {
       await this.#cluster!.network?.drainRelays();
       await this.services.changesDone();
       await this.#kept!.leases.manager.renewAll(LAST_RENEWAL_MS_MAX);
+      // A deploy may have begun during the renewal.
+      await this.services.changesDone();
       try {
         this.services.assertOpen(what);
         await this.services.supervisor.processes.inProcessRoles.pause();

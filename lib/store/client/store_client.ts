@@ -20,7 +20,7 @@ export const STORE_TIMEOUT_MS = 10 * SECOND;
 const HEDGE_AFTER_MS = 500 * MS;
 /** The number of refusals by overloaded or full members after which the call fails. */
 const REFUSALS_MAX = 4;
-/** The delay before a failed call is retried is a tenth of the time that the call has taken, within these bounds. */
+/** A failed call is retried after a tenth of the time since its first attempt, within these bounds. */
 const PAUSE_MS_MIN = 50 * MS;
 const PAUSE_MS_MAX = 400 * MS;
 

@@ -122,13 +122,11 @@ export class LeaseManager {
    * lease is renewed or lost, or after `timeoutMs`.
    */
   async renewAll(timeoutMs: number): Promise<void> {
-    const pending = [...this.#entries].filter(([, { renewer }]) => renewer.hasPermit).map(([service, entry]) => {
-      const { renewer, renewer: { permitUntilMs } } = entry;
-      renewer.renewEarly();
+    for (const [service, entry] of this.#entries) {
+      entry.renewer.renewEarly(bootMs());
       this.#schedule(service, entry, 0);
-      return () => renewer.permitUntilMs === permitUntilMs;
-    });
-    await this.#until(() => !pending.some((isPending) => isPending()), timeoutMs);
+    }
+    await this.#until(() => !this.#entries.values().some(({ renewer }) => renewer.owesRenewal), timeoutMs);
   }
 
   /**

@@ -82,6 +82,7 @@ export class LeaseRenewer {
   #isFree = false;
   #asked: { readonly request: StoreRequest; readonly atMs: number } | undefined;
   #dueAtMs = 0;
+  #renewFromMs = -Infinity;
   #vacateAtMs = 0;
 
   /** `inherited` is the permit that the previous agent left in the slot. */
@@ -100,14 +101,14 @@ export class LeaseRenewer {
     return this.#permit !== undefined;
   }
 
-  /** The time at which the worker's permit expires; undefined if this node has no permit. */
-  get permitUntilMs(): number | undefined {
-    return this.#permit?.untilMs;
+  /** Whether this node has a permit that was requested before the last call of `renewEarly`. */
+  get owesRenewal(): boolean {
+    return this.#permit !== undefined && this.#permit.untilMs < this.#renewFromMs + PERMIT_MS;
   }
 
-  /** Makes the next renewal due at once. */
-  renewEarly(): void {
-    if (this.#permit !== undefined) this.#dueAtMs = 0;
+  /** Makes a renewal due at once, or after the reply to a request that is in flight. */
+  renewEarly(nowMs: number): void {
+    this.#renewFromMs = this.#dueAtMs = nowMs;
   }
 
   /** When `next` has something to do, or `fenceAt` changes. */
@@ -163,7 +164,7 @@ export class LeaseRenewer {
     } else if (isOwn) {
       // Align the renewal times of all this node's leases, so that the Raft store can confirm them with the same round
       // of heartbeats.
-      this.#dueAtMs = atMs + alignedDelayMs(RENEW_MS, atMs);
+      this.#dueAtMs = atMs < this.#renewFromMs ? nowMs : atMs + alignedDelayMs(RENEW_MS, atMs);
       return this.#write({ lease: key.lease, fence: key.fence, untilMs: atMs + PERMIT_MS });
     } else if (this.#permit !== undefined) {
       this.#write({ ...this.#permit, untilMs: 0 });
