@@ -53,7 +53,7 @@ async function backupProblem(agent: AgentClient, service: string): Promise<strin
     const { node, owned } = await agent.dataStatus(service);
     if (owned === null) throw new CellError("ABORTED", `${node} no longer owns the data of ${service}. Try again`);
     if (owned.backup === null) {
-      throw new CellError("FAILED_PRECONDITION", `the cell.toml of ${service} names no backup in [cell.data]`);
+      throw new CellError("FAILED_PRECONDITION", `the running release of ${service} names no backup in [cell.data]`);
     }
     if (owned.backup.problem !== null || owned.backup.completeAt !== null) return owned.backup.problem;
   }

@@ -141,6 +141,10 @@ export function lossWarnings(
   const lost = role?.options?.filter(({ variable, loss }) => loss && turnsOff.includes(variable)) ?? [];
   return [
     ...warningsOf(service, withOptionNames(changes, role, turnsOff), why),
+    ...changes.filter(({ key, before }) => key === "data.backup" && before !== null).map(({ before, after }) =>
+      `${service} no longer backs up to ${before}, because the earlier release names ${after ?? "no backup"}. ` +
+      "Deploy its code with today's [cell.data] to continue that backup"
+    ),
     ...lost.map(({ flags, loss }) => `the earlier release has no ${flags}, so this rollback may ${loss}`),
   ];
 }

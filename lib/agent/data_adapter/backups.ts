@@ -53,7 +53,7 @@ export class OwnedBackup {
   async flushed(): Promise<Repository> {
     const backup = await this.#current();
     if (backup === undefined) {
-      throw new CellError("FAILED_PRECONDITION", "its cell.toml names no backup in [cell.data]");
+      throw new CellError("FAILED_PRECONDITION", "its running release names no backup in [cell.data]");
     }
     await answerWithin(backup.flush(), FLUSH_MS_MAX);
     return backup.repository;
