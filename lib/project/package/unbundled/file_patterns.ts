@@ -16,7 +16,7 @@ export function baseOf(pattern: string): string {
 
 /**
  * Returns the sorted files that match an absolute pattern; a folder matches all its contents. Wildcards skip
- * `node_modules` and dotfiles. Throws RESOURCE_EXHAUSTED if there are too many files for a package.
+ * `node_modules`, `__pycache__` and dotfiles. Throws RESOURCE_EXHAUSTED if there are too many files for a package.
  */
 export function filesMatching(pattern: string): string[] {
   const base = baseOf(pattern);
@@ -29,7 +29,7 @@ export function filesMatching(pattern: string): string[] {
   const files: string[] = [];
   const walk = (folder: string, depth: number, isMatched: boolean): void => {
     for (const name of readdirSync(folder).sort()) {
-      if (name.startsWith(".") || name === "node_modules") continue;
+      if (name.startsWith(".") || name === "node_modules" || name === "__pycache__") continue;
       const path = join(folder, name);
       const matches = isMatched || glob.match(path.slice(base.length + 1));
       const kind = kindOf(path);
