@@ -1,5 +1,8 @@
 import { expect, test } from "bun:test";
-import { errorIn, sinceLastAttempt } from "./crash_log.ts";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { TemporaryHome } from "../../host/logs/testing/temporary_home.ts";
+import { errorIn, readCrashLog, sinceLastAttempt } from "./crash_log.ts";
 
 const FAILED = "failed to start: exited with code 1; it is started again in 0.2 s";
 
@@ -21,4 +24,14 @@ test("the error that ended a process is the stated reason of its failed start, e
   expect(errorIn("web@1", [handled, ...printed])).toEqual(printed);
   expect(errorIn("web@1", [handled, ...Array<string>(30).fill("answered a request")])).toEqual([]);
   expect(errorIn("web@1", ["no cable"])).toEqual([]);
+});
+
+test("the stack frames within Node are left out", () => {
+  using home = new TemporaryHome();
+  const own = ["SyntaxError: Unexpected end of input", "    at load (/app/red.js:140:20)"];
+  const ofNode = ["    at wrapSafe (node:internal/modules/cjs/loader:1464:18)", "    at node:internal/main/run:28:49"];
+  const lines = [...own, ...ofNode].map((text) => `2026-01-02T03:04:05.678Z o ${text}\n`);
+  mkdirSync(join(home.path, "logs"), { recursive: true });
+  writeFileSync(join(home.path, "logs/flows@1.log"), lines.join(""));
+  expect(readCrashLog("flows@1", 10)).toEqual(own);
 });

@@ -17,6 +17,8 @@ const ENDS =
   /; it is started again |: it is started again, after |^ended: |^crash-looping, given up after |\. Instances wanted from now on: /;
 /** Matches the core's reason for a process that exited with a non-zero code. */
 const EXITED = /exited with code [1-9]\d*$/;
+/** Matches a stack frame within Node itself. Ten of them follow a syntax error, and would displace its message. */
+const NODE_FRAME = /^\s+at (?:.* \()?node:/;
 
 /** Whether a failure reason means that no process was started. The log then has only the lines of earlier processes. */
 export function isSpawnFailure(reason: string): boolean {
@@ -25,7 +27,7 @@ export function isSpawnFailure(reason: string): boolean {
 
 /** Returns the final log lines of an instance's last process; empty if the log cannot be read. */
 export function readCrashLog(instance: string, linesMax: number): string[] {
-  return orElse(() => sinceLastAttempt(lastLines(instance, linesMax)), []);
+  return orElse(() => sinceLastAttempt(lastLines(instance, linesMax)).filter((line) => !NODE_FRAME.test(line)), []);
 }
 
 /**
