@@ -318,7 +318,9 @@ function notesOf(
       : [`release ${undone.release} was undone: it failed on ${undone.node}`]),
     ...conflicts.map(({ node, change }) => `${change} of ${node} lost against a change made at the same time`),
     ...empty.map(({ node, status }) => `${node.name} started without the data on ${status.emptyAfter}`),
-    ...holders.filter(({ state }) => state === "leaving").map(({ node }) => `${node} ends when the others are up`),
+    ...holders.filter(({ state }) => state === "leaving").map(({ node }) =>
+      `${node} gives it up once its new instances are up`
+    ),
     ...(unused.length === 0 ? [] : [`files in data/ on ${unused.join(", ")} are not in use`]),
     ...(byHand.length === 0 ? [] : [`${byHandText} on ${byHand.join(", ")}`]),
   ];
