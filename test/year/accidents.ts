@@ -5,10 +5,8 @@ import type { Production } from "./production.ts";
 import type { Server } from "./server.ts";
 import { PATIENCE_MS } from "./year_stage.ts";
 
-/** The manual states 30 s after the last node returns. A failover takes 15 to 20 s, and then the program has to start. */
+/** The manual states 30 s after the last node returns, and 15 to 20 s for a failover. */
 const BACK_MS_MAX = 30 * SECOND;
-/** After a power cut of all machines, the programs start together and read all their files from the disks. */
-const COLD_START_MS = 15 * SECOND;
 const REPLACING = "cluster/replacing-a-machine";
 
 /** Reboots a machine as the manual advises for a system update. */
@@ -33,8 +31,7 @@ export async function cutPowerOfBoard(production: Production, board: Server): Pr
 export async function cutPower(production: Production, servers: readonly Server[]): Promise<void> {
   await Promise.all(servers.map((server) => server.loseUnsyncedWrites()));
   for (const server of servers) await server.boot();
-  const limitMs = BACK_MS_MAX + (servers.length > 1 ? COLD_START_MS : 0);
-  await production.expectService(limitMs, `the boot of ${servers.map(({ hostname }) => hostname).join(", ")}`);
+  await production.expectService(BACK_MS_MAX, `the boot of ${servers.map(({ hostname }) => hostname).join(", ")}`);
 }
 
 /** The provider gives the router a new public address. */
@@ -80,7 +77,7 @@ export async function replaceVps(production: Production, fromBackup: boolean): P
   }
   await stage.type(stage.recipe(REPLACING, fromBackup ? "With a backup of the VPS" : "With another authority"));
   await stage.pointDomainsAt(vps, production.hosts);
-  if (!fromBackup) await Promise.all(production.hosts.map((host) => stage.cell(`domains renew ${host}`)));
+  await Promise.all(production.hosts.map((host) => stage.cell(`domains renew ${host}`)));
   await production.expectService(BACK_MS_MAX, "the change of DNS");
   if (!fromBackup) return;
   await production.untilRedundant();

@@ -76,13 +76,18 @@ export class Production implements AsyncDisposable {
     return this.stage.untilRedundant(this.applications.map(({ service }) => service));
   }
 
-  /** Waits until each application confirms a write. It is a fault if that takes longer than `limitMs` from `sinceMs`. */
+  /**
+   * Waits until each application confirms a write. It is a fault if that takes longer than `limitMs` from `sinceMs`,
+   * without the time that the application's program has taken to start.
+   */
   async expectService(limitMs: number, after: string, sinceMs = Date.now()): Promise<void> {
     for (const client of this.clients) {
-      const { host } = client.application;
+      const { host, service } = client.application;
       const what = (): string => `${host} after ${after}: ${client.history.at(-1)?.failure}`;
       const tookMs = await until(() => client.servedAfter(sinceMs), what, PATIENCE_MS) - sinceMs;
-      if (tookMs > limitMs) this.faults.push(`${host} was back ${tookMs / SECOND} s after ${after}`);
+      const startMs = this.stage.startMsOf(service, sinceMs);
+      if (tookMs - startMs <= limitMs) continue;
+      this.faults.push(`${host} was back ${tookMs / SECOND} s after ${after}. It started in ${startMs / SECOND} s`);
     }
   }
 

@@ -50,9 +50,11 @@ export class ResourceWatch implements Disposable {
       const first = Math.min(...values.slice(WARM_UP_MS / SAMPLE_EVERY_MS).slice(0, LEVEL_SAMPLES));
       const last = Math.min(...values.slice(-LEVEL_SAMPLES));
       const { factor, plus, max } = MARGINS[unit];
+      // Cell cannot affect how a foreign program's heap grows.
+      const mayGrow = unit === "MiB of memory" && !/, cell\b/.test(name);
       return {
         text: `${name}: from ${first} to ${last} ${unit}`,
-        isLevel: last <= Math.min(first * factor + plus, max),
+        isLevel: last <= max && (mayGrow || last <= first * factor + plus),
       };
     });
   }

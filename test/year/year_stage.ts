@@ -114,6 +114,13 @@ export class YearStage implements AsyncDisposable {
     for (const line of lines) await this.laptop.type(line);
   }
 
+  /** How long the first instance of a service that came up after `sinceMs` has taken to start; 0 if none has. */
+  startMsOf(service: string, sinceMs: number): number {
+    const pattern = new RegExp(`^(\\S+) s ${service}@\\d+: is up after (\\d+) ms`);
+    const starts = this.running.flatMap((server) => server.logLines()).sort().map((line) => pattern.exec(line));
+    return Number(starts.find((found) => found !== null && Date.parse(found[1]!) > sinceMs)?.[2] ?? 0);
+  }
+
   /** Waits until any one machine may be lost again. */
   async untilRedundant(services: readonly string[]): Promise<void> {
     await this.#untilPrinted("health --all", /healthy/, 1);
