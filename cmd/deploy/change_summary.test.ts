@@ -8,7 +8,9 @@ function rollbackOfBackup(before: string | null, after: string | null): string[]
 }
 
 test("a rollback warns if it ends the backup or changes its place", () => {
-  expect(rollbackOfBackup("/new", null).join()).toMatch(/^orders no longer backs up to \/new, .* names no backup\./);
+  expect(rollbackOfBackup("/new", null).join()).toMatch(
+    /^orders will no longer back up to \/new, .* names no backup\./,
+  );
   expect(rollbackOfBackup("/new", "/old").join()).toContain("the earlier release names /old.");
   expect(rollbackOfBackup(null, "/old")).toEqual([]);
 });

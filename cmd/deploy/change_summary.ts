@@ -132,7 +132,7 @@ function namesOf(changes: readonly Change[], prefix: string, verb: "adds" | "cha
     .map((name) => name === "*" ? "those that this node cannot read" : name);
 }
 
-/** Returns the warnings for a rollback, which are the same as for a deploy with these changes. */
+/** Returns the warnings for a rollback: those of a deploy with these changes, and one for the loss of a backup. */
 export function lossWarnings(
   { service, changes, turnsOff = [] }: DeployPreview,
   role: RoleEntry | undefined,
@@ -141,12 +141,23 @@ export function lossWarnings(
   const lost = role?.options?.filter(({ variable, loss }) => loss && turnsOff.includes(variable)) ?? [];
   return [
     ...warningsOf(service, withOptionNames(changes, role, turnsOff), why),
-    ...changes.filter(({ key, before }) => key === "data.backup" && before !== null).map(({ before, after }) =>
-      `${service} no longer backs up to ${before}, because the earlier release names ${after ?? "no backup"}. ` +
-      "Deploy its code with today's [cell.data] to continue that backup"
-    ),
+    ...backupWarnings(service, changes),
     ...lost.map(({ flags, loss }) => `the earlier release has no ${flags}, so this rollback may ${loss}`),
   ];
+}
+
+/** Returns a warning if a rollback ends the backup or changes its place. It needs the packages of both releases. */
+function backupWarnings(service: string, changes: readonly Change[]): string[] {
+  const { before = null, after } = changes.find(({ key }) => key === "data.backup") ?? {};
+  if (before === null || hasUnknown(changes)) return [];
+  return [
+    `${service} will no longer back up to ${before}, because the earlier release names ${after ?? "no backup"}. ` +
+    "To continue that backup, deploy the earlier code with the newer [cell.data]",
+  ];
+}
+
+function hasUnknown(changes: readonly Change[]): boolean {
+  return changes.some(({ before, after }) => before === UNKNOWN_VALUE || after === UNKNOWN_VALUE);
 }
 
 /** Returns the warnings for a service's changes. `why` explains the loss of options and variables. */
@@ -155,7 +166,7 @@ function warningsOf(service: string, changes: readonly NamedChange[], why: strin
     const removed = namesOf(changes.filter(({ opens }) => opens === undefined), prefix, "removes");
     return removed.length === 0 ? [] : [`${service} loses ${kind}: ${removed.join(", ")}. ${why}`];
   });
-  const isUnknown = changes.some(({ before, after }) => before === UNKNOWN_VALUE || after === UNKNOWN_VALUE);
+  const isUnknown = hasUnknown(changes);
   return [
     ...isUnknown ? [unknownGuardsWarning(service)] : [],
     ...openingWarnings(service, {

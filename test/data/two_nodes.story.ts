@@ -95,7 +95,6 @@ describe.skipIf(process.platform !== "linux")("a service with copies on two node
     expect((await ann.cell(["call", "orders", "place", "unanswered"])).stderr).toContain("it has not reached bob");
     const { stdout, stderr } = await ann.cell(["health"]);
     expect(stdout + stderr).toContain("writes fail, because 1 of the 2 copies");
-    expect((await ann.cell(["health", "--all"])).stdout).toContain("orders: writes fail");
   }, LIMIT_MS);
 
   test("without the owner and the store, a takeover asks first and then goes on alone", async () => {

@@ -27,7 +27,8 @@ export function isSpawnFailure(reason: string): boolean {
 
 /** Returns the final log lines of an instance's last process; empty if the log cannot be read. */
 export function readCrashLog(instance: string, linesMax: number): string[] {
-  return orElse(() => sinceLastAttempt(lastLines(instance, linesMax)).filter((line) => !NODE_FRAME.test(line)), []);
+  const lines = orElse(() => lastLines(instance, LINES_SEARCHED_MAX), []);
+  return sinceLastAttempt(lines).filter((line) => !NODE_FRAME.test(line)).slice(-linesMax);
 }
 
 /**

@@ -37,7 +37,7 @@ const SHUTDOWN_MS_MAX = 15 * SECOND;
 const EXECUTE_DELAY_MS = 50;
 /** How long an agent that is about to restart waits for the renewal of its leases. Relayed calls wait meanwhile. */
 const LAST_RENEWAL_MS_MAX = 1 * SECOND;
-/** How long a new agent waits for the renewal of inherited leases. After this time, their workers are drained anyway. */
+/** How long a new agent waits to renew inherited leases. After this time, their workers are drained anyway. */
 const FIRST_RENEWAL_MS_MAX = 10 * SECOND;
 
 /** The node's agent: keeps what was deployed running. */

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { eachInFolder } from "../../base/testing/mod.ts";
 import { FolderCopy } from "../../data/copy/mod.ts";
 import type { Replica } from "../../data/replication/mod.ts";
+import { isClusterFault } from "../../service/agent_api/mod.ts";
 import { dataWarnings, type LocalCopy, nodeDataStatus } from "./data_status.ts";
 
 let root: string;
@@ -24,4 +25,28 @@ test("health warns only of files that may have acknowledged writes, and cell dat
   const [diverged, tail] = [expect.stringContaining("diverged-2"), expect.stringContaining("tail-1")];
   expect(dataWarnings(copy)).toEqual([diverged]);
   expect((await nodeDataStatus("ann", copy)).warnings).toEqual([diverged, tail]);
+});
+
+test.each([
+  ["has not answered a new owner yet", { isSilent: false }, false],
+  ["is unreachable", { id: "two", isSilent: true }, true],
+  ["has a full disk", { id: "two", isSilent: false, error: "ENOSPC" }, true],
+])("whether the cluster is unhealthy if the only follower %s", (_, link, isUnhealthy) => {
+  const owner = {
+    links: new Map([["bob", { node: "bob", lagMs: 0, ...link }]]),
+    isInSync: () => false,
+    record: { waiver: null },
+    ports: { nodeId: () => "ann" },
+    capture: { unprotected: [] },
+  };
+  const copy = {
+    service: "orders",
+    disk: { setAside: [] },
+    replica: { owner },
+    settings: () => ({ copies: 2 }),
+    backup: () => null,
+    nodeName: (id: string) => id,
+  };
+  expect(dataWarnings(copy as unknown as LocalCopy).map((line) => isClusterFault(`orders: ${line}`)))
+    .toEqual([isUnhealthy]);
 });

@@ -84,7 +84,9 @@ export function dataWarnings(copy: LocalCopy): string[] {
   const count = copies.length - lacking.length;
   const why = lacking.map(({ node, state, error }) => `${node} is ${state}${error ? ` (${error})` : ""}`).join(", ") ||
     "no other node can take one";
-  if (count < minCopies) {
+  // Writes wait for a follower that a new owner has only just begun to contact.
+  const awaited = [...owner.links.values()].filter(({ id, isSilent, error }) => !id && !isSilent && !error).length;
+  if (count + awaited < minCopies) {
     const advice = `To go on with fewer: cell data takeover ${copy.service}`;
     warnings.push(
       `${WRITES_FAIL} because ${count} of the ${minCopies} copies that they need ${

@@ -4,9 +4,9 @@ import type { Fleet, Plan } from "../../cluster/fleet/mod.ts";
 /** The maximum wait for another node to get the lease: enough for the old lease to expire, and for an election. */
 const FAILOVER_MS_MAX = 20 * SECOND;
 /**
- * The maximum wait if another node gets the lease meanwhile, or while a release with `[cell.data]` rolls out: enough for the
- * default `start_timeout`, after a failover or before the start of the earlier release. It is shorter than the minute
- * after which a caller gives the agent up.
+ * The maximum wait if another node gets the lease meanwhile, or while a release with `[cell.data]` rolls out: enough
+ * for the default `start_timeout`, after a failover or before the start of the earlier release. It is shorter than the
+ * minute after which a caller gives the agent up.
  */
 const START_MS_MAX = 55 * SECOND;
 const POLL_MS = 20 * MS;

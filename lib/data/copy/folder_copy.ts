@@ -5,7 +5,7 @@ import { CellError, KeyedMutex, MalformedError, SECOND } from "../../base/mod.ts
 import { type Capture, foldLogs, openCapture } from "../capture/mod.ts";
 import { decodeChanges, FileTable, findDamage, FolderWriter, scanFolder } from "../changes/mod.ts";
 import { type CopyDisk, type CopyState, counterOfOwner, type Position } from "../replication/mod.ts";
-import { PathFilter } from "../watch/mod.ts";
+import { CACHE_TAG, PathFilter } from "../watch/mod.ts";
 import { Journal } from "./journal.ts";
 import { isTail, newSetAsideName, setAside, setAsideFolders } from "./set_aside.ts";
 import { ID_FILE, idIn, readCopyState, type StoredCopy, writeCopyState } from "./state_file.ts";
@@ -297,8 +297,8 @@ export class FolderCopy implements CopyDisk {
   }
 
   /**
-   * Syncs the files that are in the folder when this node becomes a follower, because the journal does not contain them.
-   * With `isReleased`, it skips the replicated files, which the owner has already synced.
+   * Syncs the files that are in the folder when this node becomes a follower, because the journal does not contain
+   * them. With `isReleased`, it skips the replicated files, which this node synced when it released the data.
    */
   async #syncExisting(table: FileTable, isReleased: boolean): Promise<void> {
     const synced = isReleased ? this.#alwaysReplicatedPart(table) : new FileTable();
@@ -322,7 +322,8 @@ export class FolderCopy implements CopyDisk {
     for (const entry of table.entries.values()) {
       const { kind, path } = entry;
       if (filter.ignores(path, kind === "folder")) continue;
-      if (kind === "folder") filter.readTag(path, join(this.options.folder, path));
+      const location = join(this.options.folder, path);
+      if (kind === "folder" && existsSync(join(location, CACHE_TAG))) filter.readTag(path, location);
       part.set(entry);
     }
     return part;

@@ -319,7 +319,7 @@ function notesOf(
     ...conflicts.map(({ node, change }) => `${change} of ${node} lost against a change made at the same time`),
     ...empty.map(({ node, status }) => `${node.name} started without the data on ${status.emptyAfter}`),
     ...holders.filter(({ state }) => state === "leaving").map(({ node }) =>
-      `${node} gives it up once its new instances are up`
+      `${node} hands the service over when the new instances are up`
     ),
     ...(unused.length === 0 ? [] : [`files in data/ on ${unused.join(", ")} are not in use`]),
     ...(byHand.length === 0 ? [] : [`${byHandText} on ${byHand.join(", ")}`]),

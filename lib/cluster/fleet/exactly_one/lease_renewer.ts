@@ -101,7 +101,7 @@ export class LeaseRenewer {
     return this.#permit !== undefined;
   }
 
-  /** Whether this node has a permit that was requested before the last call of `renewEarly`. */
+  /** Whether the renewal that `renewEarly` asked for is still outstanding. */
   get owesRenewal(): boolean {
     return this.#permit !== undefined && this.#permit.untilMs < this.#renewFromMs + PERMIT_MS;
   }
