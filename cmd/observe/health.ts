@@ -13,6 +13,8 @@ import { UsageError } from "../cli/usage_error.ts";
 
 /** The time after which an agent counts as hung. */
 const ANSWER_MS_MAX = 5 * SECOND;
+/** How long to wait for the warnings about kept services. A busy agent needs longer for them than for its health. */
+const KEPT_MS_MAX = 2 * SECOND;
 const UNANSWERED: ReadonlySet<string> = new Set(["DEADLINE_EXCEEDED", "UNAVAILABLE"]);
 
 /** `cell health` */
@@ -64,7 +66,7 @@ async function askHealth(node: string | undefined): Promise<Health & { warnings:
       "connecting to the nucleus",
     );
     try {
-      const asking = Promise.all([agent.health(), agent.status(), keptAtOnce(agent)]);
+      const asking = Promise.all([agent.health(), agent.status(), keptAtOnce(agent, KEPT_MS_MAX)]);
       const [health, { network: { warning } }, kept] = await deadline.within(asking, "asking the nucleus");
       const ofFiles = kept.flatMap(({ name, fileProblems = [] }) =>
         fileProblems.map((problem) => `${name}: ${problem}`)

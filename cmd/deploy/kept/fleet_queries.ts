@@ -63,8 +63,8 @@ export async function askFleet(agent: AgentClient): Promise<FleetStatus> {
  * Returns the cluster-managed (kept) services, or none if the agent does not answer promptly. Use it where the list
  * only improves a message.
  */
-export async function keptAtOnce(agent: AgentClient): Promise<KeptService[]> {
-  return (await answerWithin(agent.fleet().catch(() => undefined), HINT_MS_MAX))?.services ?? [];
+export async function keptAtOnce(agent: AgentClient, timeoutMs: number = HINT_MS_MAX): Promise<KeptService[]> {
+  return (await answerWithin(agent.fleet().catch(() => undefined), timeoutMs))?.services ?? [];
 }
 
 /** Returns the names of the cluster-managed (kept) services, or none if the agent does not answer promptly. */
