@@ -6,7 +6,7 @@ import { EXCHANGE_BYTES_MAX, type StreamTarget } from "../gossip/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import { createServer, type Handler, type RpcServer } from "../../rpc/mod.ts";
 import { PEER_SCHEMA, type PeerApi } from "../peer_api/peer_schema.ts";
-import { PEER_CONNECTIONS_MAX, PeerPool, UNUSED_MS_MAX } from "./peer_pool.ts";
+import { PEER_CONNECTIONS_MAX, PeerPool, REDIAL_AFTER_MS, UNUSED_MS_MAX } from "./peer_pool.ts";
 
 const clock = eachOnSteadyClock();
 
@@ -239,4 +239,31 @@ test("a call that waits for a connection takes a reverse tunnel that arrives mea
   servers.get("a")!.accept(there);
   peers.takeReverseTunnel("a", here);
   expect(await answer).toBe(true);
+});
+
+test("calls that wait for a node that was starting take a second dial", async () => {
+  const { peers: other, servers } = world({ probe: () => Promise.resolve(true) });
+  await other.of(at("a")).probe();
+  const [there, here] = memoryLinks();
+  servers.get("a")!.accept(there);
+  const dials = [new Promise<Link>(() => {}), new Promise<Link>(() => {}), Promise.resolve(here)];
+  const peers = new PeerPool(() => dials.shift()!);
+  const answer = peers.of(at("a")).probe();
+  peers.redial(at("a"));
+  expect(dials, "the first dial may still succeed").toHaveLength(2);
+  for (let redials = 0; redials < 2; redials++) {
+    clock.nowMs += REDIAL_AFTER_MS;
+    peers.redial(at("a"));
+  }
+  expect(await answer).toBe(true);
+  await other.close();
+});
+
+test("a node that has a connection, or needs none, is not dialed again", async () => {
+  const { peers, dialed } = world({ probe: () => Promise.resolve(true) });
+  await peers.of(at("a")).probe();
+  clock.nowMs += REDIAL_AFTER_MS;
+  for (const node of ["a", "b"]) peers.redial(at(node));
+  expect(dialed).toEqual(["a"]);
+  await peers.close();
 });

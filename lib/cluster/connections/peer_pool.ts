@@ -1,4 +1,4 @@
-import { CellError, SECOND } from "../../base/mod.ts";
+import { CellError, MS, SECOND } from "../../base/mod.ts";
 import type { StreamTarget } from "../gossip/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
 import type { Link } from "../../net/mod.ts";
@@ -14,6 +14,8 @@ export const PEER_CONNECTIONS_MAX = 64;
 export const UNUSED_MS_MAX = 45 * SECOND;
 /** The ping timeout for a connection that is suspected to be dead. */
 const DOUBT_MS = 2 * SECOND;
+/** `redial` leaves a dial alone for this long, because it may be about to succeed. */
+export const REDIAL_AFTER_MS = 500 * MS;
 
 /** Connects to the agent of a node. Throws UNAVAILABLE, UNAUTHENTICATED, CANCELLED by `signal`. */
 export type DialAgent = (target: StreamTarget, signal: AbortSignal) => Promise<Link>;
@@ -30,6 +32,7 @@ interface Connection {
   openLink?: Link;
   /** Identifies the node's address and agent run when the dial began; undefined if they were unknown. */
   whereabouts: string | undefined;
+  readonly dialedAtMs: number;
   /** When the connection was last requested. */
   usedAtMs: number;
 }
@@ -122,6 +125,19 @@ export class PeerPool {
     connection.client.catch(() => this.#retired.delete(connection));
   }
 
+  /**
+   * Starts a second dial to a node that has just answered, if calls are waiting for an earlier one. They take whichever
+   * connects first. A dial that began before the node's agent listened needs seconds to notice it.
+   */
+  redial(target: StreamTarget): void {
+    const key = keyOf(target);
+    const waiting = this.#connections.get(key);
+    if (waiting === undefined || waiting.open !== undefined) return;
+    if (performance.now() - waiting.dialedAtMs < REDIAL_AFTER_MS) return;
+    this.renew(key);
+    this.#client(target).then(waiting.divert, () => {});
+  }
+
   #dropRetired(connection: Connection, why: CellError): void {
     this.#retired.delete(connection);
     void connection.link.then((open) => open.destroy(why), () => {});
@@ -190,7 +206,8 @@ export class PeerPool {
     const client: Promise<RpcClient> = link.then((made) => clientOver(connection.openLink = made, key));
     const whereabouts = target.node === undefined ? undefined : this.whereabouts(target.node);
     const { promise: first, resolve: divert, reject } = Promise.withResolvers<RpcClient>();
-    const connection: Connection = { link, client, first, divert, open: undefined, whereabouts, usedAtMs: 0 };
+    const times = { dialedAtMs: performance.now(), usedAtMs: 0 };
+    const connection: Connection = { link, client, first, divert, open: undefined, whereabouts, ...times };
     const forget = () => {
       if (this.#connections.get(key) === connection) this.#connections.delete(key);
     };

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { until } from "../../../test/harness/until.ts";
-import { CellError } from "../../base/mod.ts";
+import { CellError, HOUR, SECOND } from "../../base/mod.ts";
 import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
 import { agentPeer } from "../peer_api/mod.ts";
 import { ReverseTunnels } from "./reverse_tunnels.ts";
@@ -35,6 +35,8 @@ async function boardWithTunnel() {
     asked: [] as string[],
     greeted: [] as string[],
     tunnels: 0,
+    /** Ends the newest tunnel, as a relay does when its agent restarts. */
+    endTunnel: (): void => {},
     announced: [] as boolean[],
   };
   const tunnels = new ReverseTunnels({
@@ -51,7 +53,10 @@ async function boardWithTunnel() {
       },
     }),
     peerOf: (node) => agentPeer("cluster", node, node),
-    accept: () => void world.tunnels++,
+    accept(link): void {
+      world.tunnels++;
+      world.endTunnel = () => link.destroy();
+    },
     ping: () => {},
     greet: (node) => world.greeted.push(node),
     onBehindRouter: (isBehindRouter) => world.announced.push(isBehindRouter),
@@ -62,7 +67,7 @@ async function boardWithTunnel() {
     world.members = members;
     tunnels.checkSoon(0);
   };
-  return { world, change, [Symbol.dispose]: () => tunnels[Symbol.dispose]() };
+  return { world, change, tunnels, [Symbol.dispose]: () => tunnels[Symbol.dispose]() };
 }
 
 test("a board stays behind its router while the VPS is away, whatever its neighbour says", async () => {
@@ -85,6 +90,22 @@ test("a board opens its tunnel again to a restarted relay that fails at first, a
   board.change(member("ann", "192.168.1.11"), member("vps", "203.0.113.7", 2));
   await until(() => board.world.tunnels === 2, "the second tunnel");
   expect(board.world).toMatchObject({ asked: ["vps", "vps", "vps"], announced: [true] });
+});
+
+test("a board says hello to its relay until its tunnel is back", async () => {
+  using board = await boardWithTunnel();
+  board.world.answers["vps"] = Array(100).fill(new CellError("UNAVAILABLE", "it is starting"));
+  board.world.endTunnel();
+  await until(() => board.world.greeted.length > 3, "three more hellos");
+  expect(board.world.tunnels).toBe(1);
+});
+
+test("a change of the members does not wait for a later check", async () => {
+  using board = await boardWithTunnel();
+  board.tunnels.checkSoon(HOUR);
+  board.change(member("ann", "192.168.1.11"), member("vps", "203.0.113.7", 2));
+  await until(() => board.world.tunnels === 2, "the second tunnel", 10 * SECOND);
+  expect(board.world.asked).toEqual(["vps", "vps"]);
 });
 
 test("a board that gets a public address is not behind a router any more", async () => {

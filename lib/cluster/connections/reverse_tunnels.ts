@@ -14,6 +14,9 @@ const PING_MS = 4 * SECOND;
 const SETTLE_MS = 100 * MS;
 /** The pause before a reverse tunnel that has ended is made again. */
 const RETRY_MS = 1 * SECOND;
+/** The interval between hellos to a relay whose tunnel has ended, and their maximum number. */
+const HELLO_MS = 250 * MS;
+const HELLOS_MAX = 40;
 /**
  * The maximum number of quick retries to an unresponsive relay, which may be starting. After that, each periodic check
  * tries once.
@@ -69,6 +72,7 @@ export class ReverseTunnels implements Disposable {
   #ownAddresses = "";
   readonly #interval = setInterval(() => this.#check(), CHECK_MS).unref();
   #soon: ReturnType<typeof setTimeout> | undefined;
+  #soonAtMs = Infinity;
   #isBehindRouter = false;
   #isEnded = false;
 
@@ -87,7 +91,11 @@ export class ReverseTunnels implements Disposable {
 
   /** Schedules a check of the relays. Call it when the membership changes. */
   checkSoon(afterMs: number = SETTLE_MS): void {
-    if (!this.#isEnded) this.#soon ??= setTimeout(() => this.#check(), afterMs).unref();
+    const atMs = performance.now() + afterMs;
+    if (this.#isEnded || atMs >= this.#soonAtMs) return;
+    clearTimeout(this.#soon);
+    this.#soon = setTimeout(() => this.#check(), afterMs).unref();
+    this.#soonAtMs = atMs;
   }
 
   [Symbol.dispose](): void {
@@ -99,7 +107,7 @@ export class ReverseTunnels implements Disposable {
 
   #check(): void {
     clearTimeout(this.#soon);
-    this.#soon = undefined;
+    this.#soonAtMs = Infinity;
     const members = this.options.members();
     const own = members[0]!.record;
     this.#forgetOldWitnesses(own, members);
@@ -156,8 +164,22 @@ export class ReverseTunnels implements Disposable {
     void ended.then(() => {
       clearInterval(pings);
       state.link = undefined;
+      this.#greetUntilBack(node, state);
       this.checkSoon(RETRY_MS);
     });
+  }
+
+  /**
+   * A relay whose agent has restarted cannot reach this node, so it cannot report that it is back. Its answer to a hello
+   * does. The leases of its services last only seconds without the tunnel.
+   */
+  #greetUntilBack(node: string, state: RelayState): void {
+    let hellos = 0;
+    const timer = setInterval(() => {
+      const isWaiting = this.#relays.get(node) === state && state.link === undefined;
+      if (isWaiting && hellos++ < HELLOS_MAX) this.options.greet(node);
+      else clearInterval(timer);
+    }, HELLO_MS).unref();
   }
 
   #closeTunnel(node: string): void {

@@ -363,7 +363,11 @@ export class GossipNode {
 
   #actOnHello({ kind, heard }: HelloAction): void {
     const { record, from, isMulticast } = heard;
-    if (kind === "connect") return this.#calls.exchange(targetOf(record, from.host));
+    if (kind === "connect") {
+      const target = targetOf(record, from.host);
+      this.#options.events.onHello?.(target);
+      return this.#calls.exchange(target);
+    }
     // A multicast hello comes from a send-only socket, so answer to the gossip port from the record.
     this.#datagramSender.sayHello(isMulticast ? { host: from.host, port: record.gossipPort } : from, false);
   }

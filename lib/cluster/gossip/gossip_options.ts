@@ -53,6 +53,8 @@ export interface GossipEvents {
    * restarted or changed its address, and has dropped its connections.
    */
   onRemapped?(node: NodeId): void;
+  /** Called when a hello leads to an exchange, such as the hello of an agent that has just started. */
+  onHello?(sender: StreamTarget): void;
   /** Called with an unverified broadcast from `tellCoordinate`. The handler decides whether to forward it. */
   onCoordinate?(statement: Uint8Array): void;
   /** Called with an unverified broadcast from `tellRecord`. The handler decides whether to forward it. */

@@ -31,7 +31,7 @@ export interface AgentGossipOptions {
   readonly revocations: RevocationSet;
   readonly file: ClusterFile;
   readonly tokens: Tokens;
-  readonly peers: Pick<PeerPool, "of" | "dropMoved">;
+  readonly peers: Pick<PeerPool, "of" | "dropMoved" | "redial">;
   readonly changes: ChangeNotifier;
   /** Called when another node joins, leaves or changes. */
   onMember(member: ClusterMember): void;
@@ -86,6 +86,7 @@ function gossipAt(port: number, options: AgentGossipOptions): Promise<GossipNode
       onCatalog: (service) => options.changes.notify(service),
       onRevoked: (node) => options.onRevoked(node),
       onRemapped: (node) => options.onRemapped(node),
+      onHello: (target) => options.peers.redial(target),
       onRoundTrip: (node, rttMs, sample) => options.coordinates.onRoundTrip(node, rttMs, sample),
       onUnanswered: (node) => options.coordinates.onUnanswered(node),
       onCoordinate: (statement) => options.coordinates.onCoordinate(statement),
