@@ -4,7 +4,7 @@ import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { decommissionRole } from "../deploy/decommission_role.ts";
 import { onlyAuthorityWarnings, onlyDataWarnings } from "./absence_warnings.ts";
-import { keptAtOnce } from "../deploy/kept/fleet_queries.ts";
+import { keptOrWarn } from "../deploy/kept/fleet_queries.ts";
 import { handOverEvents } from "../events/departing_node.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
@@ -27,7 +27,7 @@ export function command(program: Program): AnyCommand {
       if (!network && state !== "failed") {
         return say(problem ?? `node ${node} is in no cluster with others: its network is off`);
       }
-      const kept = await keptAtOnce(agent);
+      const kept = await keptOrWarn(agent);
       const owned = kept.find(({ copies, holders }) =>
         copies && holders.some((one) => one.nodeId === nodeId && one.up > 0)
       );

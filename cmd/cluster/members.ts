@@ -6,7 +6,7 @@ import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { formatDuration, parseDuration } from "../options/duration.ts";
 import { lostFilesWarnings } from "../deploy/kept/file_warnings.ts";
-import { keptAtOnce } from "../deploy/kept/fleet_queries.ts";
+import { keptOrWarn } from "../deploy/kept/fleet_queries.ts";
 import { stayingEvents } from "../events/departing_node.ts";
 import { MEMBERS_SUBCOMMANDS } from "./members_subcommands.ts";
 import { networkNotes } from "../node/network_status_notes.ts";
@@ -143,7 +143,7 @@ async function remove(program: Program, node: string, recovery: string | undefin
     : await (await import("./recovery_key_file.ts")).readRecoveryFile(recovery);
   await using agent = await connectToAgent();
   const warningsFor = await (await import("../store/consensus/member_loss_warnings.ts")).lossWarnings(program);
-  const kept = await keptAtOnce(agent);
+  const kept = await keptOrWarn(agent);
   // Ask about the node's stored events first, because a removed node no longer answers. The node may be missing from
   // the member list: the removal also finds nodes that gossip has forgotten.
   const members = await agent.members();

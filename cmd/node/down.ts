@@ -8,7 +8,7 @@ import { isAbsent } from "./agent_status_probe.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { onlyDataWarnings } from "../cluster/absence_warnings.ts";
-import { keptAtOnce } from "../deploy/kept/fleet_queries.ts";
+import { keptOrWarn } from "../deploy/kept/fleet_queries.ts";
 import { stayingEvents } from "../events/departing_node.ts";
 
 /** The timeout of the whole shutdown, unless a service has a longer `drain_timeout` than the default. */
@@ -55,7 +55,8 @@ export function command(): AnyCommand {
 async function stayingData(agent: AgentClient): Promise<string[]> {
   const members = await answerWithin(agent.members().catch(() => []), ASK_MS_MAX) ?? [];
   const self = members.find(({ isSelf }) => isSelf);
-  return self === undefined || members.length < 2 ? [] : onlyDataWarnings(await keptAtOnce(agent), self.id);
+  if (self === undefined || members.length < 2) return [];
+  return onlyDataWarnings(await keptOrWarn(agent, ASK_MS_MAX), self.id);
 }
 
 async function connectOrAbsent(timeoutMs: number): Promise<AgentClient | undefined> {

@@ -6,7 +6,7 @@ import { type AnyCommand, createCommand, type Program } from "../cli/command.ts"
 import { Deadline } from "../options/deadline.ts";
 import { EXIT } from "../cli/exit_code.ts";
 import { isAbsent } from "../node/agent_status_probe.ts";
-import { keptAtOnce } from "../deploy/kept/fleet_queries.ts";
+import { keptOrWarn } from "../deploy/kept/fleet_queries.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { UsageError } from "../cli/usage_error.ts";
@@ -66,7 +66,7 @@ async function askHealth(node: string | undefined): Promise<Health & { warnings:
       "connecting to the nucleus",
     );
     try {
-      const asking = Promise.all([agent.health(), agent.status(), keptAtOnce(agent, KEPT_MS_MAX)]);
+      const asking = Promise.all([agent.health(), agent.status(), keptOrWarn(agent, KEPT_MS_MAX)]);
       const [health, { network: { warning } }, kept] = await deadline.within(asking, "asking the nucleus");
       const ofFiles = kept.flatMap(({ name, fileProblems = [] }) =>
         fileProblems.map((problem) => `${name}: ${problem}`)

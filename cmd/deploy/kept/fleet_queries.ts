@@ -1,13 +1,17 @@
 import type { FleetStatus, KeptService, Whereabouts } from "../../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, isTooOld, unlessTooOld } from "../../../lib/service/agent_client/mod.ts";
-import { answerWithin, CellError, didYouMean, MS } from "../../../lib/base/mod.ts";
+import { answerWithin, CellError, didYouMean, MS, SECOND, toCellError } from "../../../lib/base/mod.ts";
 import { UsageError } from "../../cli/usage_error.ts";
+import { Deadline } from "../../options/deadline.ts";
+import { warn } from "../../terminal/warn.ts";
 
 /**
  * The timeout for listing the cluster-managed services when the list only improves a message. It is short, because a
  * newly started agent listens to gossip for seconds before it answers.
  */
 const HINT_MS_MAX = 300 * MS;
+/** The timeout for listing them when a command checks their data. It allows for those seconds. */
+const CHECK_MS_MAX = 10 * SECOND;
 
 /**
  * Returns the cluster-managed (kept) service of this name. Null if there is none, or if the agent is too old for kept
@@ -63,8 +67,22 @@ export async function askFleet(agent: AgentClient): Promise<FleetStatus> {
  * Returns the cluster-managed (kept) services, or none if the agent does not answer promptly. Use it where the list
  * only improves a message.
  */
-export async function keptAtOnce(agent: AgentClient, timeoutMs: number = HINT_MS_MAX): Promise<KeptService[]> {
-  return (await answerWithin(agent.fleet().catch(() => undefined), timeoutMs))?.services ?? [];
+export async function keptAtOnce(agent: AgentClient): Promise<KeptService[]> {
+  return (await answerWithin(agent.fleet().catch(() => undefined), HINT_MS_MAX))?.services ?? [];
+}
+
+/**
+ * Returns the kept services for a command that checks their data. If the agent does not list them in time, prints a
+ * warning and returns none, so that the command still works on a broken node.
+ */
+export async function keptOrWarn(agent: AgentClient, timeoutMs: number = CHECK_MS_MAX): Promise<KeptService[]> {
+  try {
+    const fleet = await new Deadline(timeoutMs).within(unlessTooOld(agent.fleet()), "listing them");
+    return fleet?.services ?? [];
+  } catch (error) {
+    warn([`the data of kept services was not checked: ${toCellError(error).message}`]);
+    return [];
+  }
 }
 
 /** Returns the names of the cluster-managed (kept) services, or none if the agent does not answer promptly. */

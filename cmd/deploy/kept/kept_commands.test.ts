@@ -1,5 +1,6 @@
 /** The requests that commands make of an agent, and their words for its answers. The stories in test/cluster/fleet have real agents. */
 import { afterAll, beforeAll, beforeEach, expect, test } from "bun:test";
+import { CellError, SECOND } from "../../../lib/base/mod.ts";
 import type { FleetNode, FleetStatus, KeptHolder, KeptService } from "../../../lib/service/agent_api/mod.ts";
 import { SPECIES } from "../../testing/fake_agent.ts";
 import { FakeCluster } from "../../testing/fake_cluster.ts";
@@ -38,6 +39,7 @@ afterAll(() => cluster[Symbol.asyncDispose]());
 
 beforeEach(() => {
   cluster.asked.length = 0;
+  cluster.agent("ann").answers.fleet = fleet;
   hello = {
     name: "hello",
     keep: 3,
@@ -187,4 +189,17 @@ test("completion offers kept services, modes and labels", async () => {
   expect(await offered("move", "hello", "b")).toBe("words\nbob\talive\n");
   expect(await offered("deploy", "hello.ts", "--keep", "ev")).toBe("words\nevery-node\tone on each node\n");
   expect(await offered("deploy", "hello.ts", "--where", "")).toBe("words\ndisk=ssd\n");
+});
+
+test("leave waits for a busy agent to list the data that the node owns", async () => {
+  hello.copies = [];
+  cluster.agent("ann").answers.fleet = () => Bun.sleep(SECOND).then(fleet);
+  const refusal = expect.stringContaining("ann owns the data of hello");
+  expect(await cluster.cell(["leave"])).toMatchObject({ exit: 1, stderr: refusal });
+});
+
+test.each(["health", "leave"])("%s says so if the agent does not list the kept services", async (command) => {
+  cluster.agent("ann").answers.fleet = () => Promise.reject(new CellError("INTERNAL", "broken"));
+  const warning = expect.stringContaining("warning: the data of kept services was not checked: broken");
+  expect(await cluster.cell([command])).toMatchObject({ exit: 0, stderr: warning });
 });
