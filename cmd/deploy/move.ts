@@ -1,10 +1,11 @@
 import { CellError } from "../../lib/base/mod.ts";
-import { findMember, isIdOf } from "../../lib/service/agent_api/mod.ts";
-import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { findMember, isIdOf, type KeptService } from "../../lib/service/agent_api/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { UsageError } from "../cli/usage_error.ts";
+import { untilCopyFails } from "./kept/copy_failure.ts";
 import { requireKept } from "./kept/fleet_queries.ts";
 import { settleKept } from "./kept/follow_rollout.ts";
 import { upText } from "./kept/status_text.ts";
@@ -44,7 +45,7 @@ export function command(): AnyCommand {
       // The move has just queried the source node, so that node's report of its files is up to date.
       const nodeStatuses = (await agent.kept(service))?.holders ?? [];
       if (detach) return say(`${service}: moving from ${from.name} to ${to.name}`);
-      const moved = await settleKept(agent, service);
+      const moved = await (copies === undefined ? settleKept(agent, service) : settleCopied(agent, service, to.name));
       if (copies !== undefined && !moved.holders.some(({ nodeId, wanted }) => nodeId === to.id && wanted > 0)) {
         throw new CellError(
           "UNAVAILABLE",
@@ -57,4 +58,17 @@ export function command(): AnyCommand {
         say(`its files stay on ${from.name}, in data/${service}`);
       }
     });
+}
+
+/** Follows the move of a service with `[cell.data]`. Throws UNAVAILABLE if the target cannot take the data. */
+async function settleCopied(agent: AgentClient, service: string, target: string): Promise<KeptService> {
+  const settled = new AbortController();
+  const failure = untilCopyFails(service, target, settled.signal).then((reason): never => {
+    throw new CellError(
+      "UNAVAILABLE",
+      `moving ${service}: its data cannot be copied to ${target}: ${reason}\n` +
+        `It keeps running where it is, and moves once the copy succeeds. See cell data ${service}`,
+    );
+  });
+  return await Promise.race([settleKept(agent, service), failure]).finally(() => settled.abort());
 }

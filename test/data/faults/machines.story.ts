@@ -1,5 +1,7 @@
 /** After each fault the histories are linearizable, no answered upload is lost, and all copies are whole and equal. */
+import { expect } from "bun:test";
 import { IS_SOAK } from "../../../lib/base/testing/mod.ts";
+import { until } from "../../harness/mod.ts";
 import * as faults from "./faults.ts";
 import { testsOnOneStage } from "./shared_scene.ts";
 
@@ -18,6 +20,20 @@ test("the disk of a follower is full, and then that of the owner", async (scene)
   await faults.fillDisk(scene, "bob");
   await scene.stage.untilInSync();
   await faults.fillDisk(scene, "ann");
+});
+
+test("a move to a full disk says why it waits, and completes when there is room", async ({ stage }) => {
+  await stage.moveTo("ann");
+  const copies = async () => (await stage.status("plain"))?.copies ?? [];
+  const fillUntil = (holds: () => Promise<boolean> | boolean, what: string) =>
+    until(() => stage.disk("bob").fill().then(holds), what);
+  await fillUntil(async () => (await copies()).some(({ error }) => error !== null), "the disk to refuse writes");
+  let hasEnded = false;
+  const moving = stage.node("vps").cell(["move", "plain", "ann", "bob"]).finally(() => hasEnded = true);
+  await fillUntil(() => hasEnded, "cell move to end");
+  expect((await moving).stderr).toMatch(/cannot be copied to bob: .*(ENOSPC|full)/);
+  stage.disk("bob").free();
+  await until(async () => (await copies())[0]?.node === "bob", "bob to own the data");
 });
 
 test("all machines lose their power, and the owner comes back last", async (scene) => {
