@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { mkdirSync, mkdtempSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CellError } from "../../base/mod.ts";
-import type { Random } from "../../base/sim/mod.ts";
+import { Random } from "../../base/sim/mod.ts";
 import {
   eachInFolder,
   forEachFixedSeed,
@@ -33,6 +33,12 @@ function oddArchive(random: Random): Buffer {
   const bytes = Buffer.concat([Buffer.from(FIRST_LINE), oddPart === "text" ? mutateBytes(content, random) : content]);
   return Buffer.concat([bytes, new Bun.CryptoHasher("sha256").update(bytes).digest()]);
 }
+
+test("a path that cannot be converted to text is refused", async () => {
+  const path = join(root, "backup");
+  writeFileSync(path, oddArchive(new Random(367)));
+  await expect(unpackBackup(path, root)).rejects.toThrow("a path that does not belong in a home");
+});
 
 test("a mutated archive is unpacked within its folder, or is refused with a reason", async () => {
   await forEachFixedSeed(soakSize(20, 3000), async (random) => {

@@ -90,8 +90,8 @@ function entryOf(bytes: Uint8Array): EntryHead {
   const { path: place, encoding, kind, mode, modifiedAt } = head;
   const isKnown = (kind === "file" || kind === "folder") && typeof mode === "number" && isTime(modifiedAt);
   // A character above 0xff would be truncated to one byte, which could be a slash.
-  const isEncoded = encoding === undefined || (encoding === "latin1" && /^[\0-\xff]*$/.test(String(place)));
-  if (typeof place === "string" && isPlace(place) && isEncoded && isKnown) {
+  const isEncoded = (text: string) => encoding === undefined || (encoding === "latin1" && /^[\0-\xff]*$/.test(text));
+  if (typeof place === "string" && isPlace(place) && isEncoded(place) && isKnown) {
     return { path: place, ...(encoding && { encoding }), kind, mode: mode & OWNER_BITS, modifiedAt };
   }
   throw unusableBackup(`it has a path that does not belong in a home: ${JSON.stringify(head).slice(0, 200)}`);
