@@ -47,6 +47,8 @@ export class FakeProcess {
   isRunning = false;
   /** It was told to end, or is being killed. */
   isEnding = false;
+  /** Whether it is up, and has not opened what it needs yet. */
+  opensLate = false;
   #calls = 0;
   #errors = 0;
   readonly #ignoresDrain: boolean;
@@ -148,6 +150,7 @@ export class FakeProcess {
     if (this.state !== "loading") return;
     const isLate = this.world.chance.withProbability(0.3);
     if (!isLate && !this.#open()) return;
+    this.opensLate = isLate;
     if (isLate) this.world.time.after(this.world.chance.integer(1, LATE_MS_MAX), () => this.isAlive && this.#open());
     this.state = "serving";
     this.listener.onServing(this);
@@ -160,6 +163,7 @@ export class FakeProcess {
 
   /** Opens what it needs, or ends. */
   #open(): boolean {
+    this.opensLate = false;
     const owner = this.world.take(this);
     if (owner === undefined) return true;
     this.end({ code: 1, signal: null, conflict: { owner: owner.id.number, reason: "another one has it" } });

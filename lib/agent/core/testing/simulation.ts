@@ -77,7 +77,8 @@ export class Simulation implements World, Listener {
     let hasOpened = false;
     // A suspension lasts to its end, because the messages for the agent wait until then.
     this.time.after(Math.max(0, this.#suspendedUntil - this.time.now) + LATE_MS_MAX, () => (hasOpened = true));
-    while (!hasOpened) this.#step();
+    // An instance that is restarted before it has opened its resource would prove that two can run together.
+    while (!hasOpened || this.#processes.values().some(({ opensLate }) => opensLate)) this.#step();
     for (const name of this.#store.keys()) this.#apply(this.#core.restart(name, this.time.now));
     const faultsEndAt = this.time.now;
     while (this.#unsettled() !== undefined) {
