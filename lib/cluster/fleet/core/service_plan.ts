@@ -1,5 +1,15 @@
 import { isOnePerNode, programsIn } from "../../../base/mod.ts";
-import type { Author, CodeRecord, Move, NodeStatus, Release, Signed, SizeRecord, VersionId } from "./record_types.ts";
+import type {
+  Author,
+  CodeRecord,
+  Move,
+  NodeStatus,
+  Release,
+  Signed,
+  SizeRecord,
+  SizeTrial,
+  VersionId,
+} from "./record_types.ts";
 import {
   dataNodeOf,
   dataReportsOf,
@@ -118,7 +128,7 @@ export function planOf(recorded: DesiredState, context: PlanContext): Plan {
   const trial = failure === undefined ? newest : undefined;
   const releases = failure === undefined ? code.releases : code.releases.slice(1);
   const undone = recorded.size.trial !== undefined
-    ? undoneSize(recorded.size, newcomersOf(service, code.releases.slice(1), context.records))
+    ? undoneSize(recorded.size, newcomersOf(service, recorded.size.trial, code.releases.slice(1), context.records))
     : recorded.size.id === newest?.id
     ? { ...recorded.size, isStopped: true }
     : recorded.size;
@@ -248,7 +258,7 @@ function sizeWith({ subject, body: size }: Signed<SizeRecord>, code: CodeRecord,
   const { releases, phase } = code;
   if (size.trial !== undefined) {
     const index = releases.findIndex(({ id }) => id === size.trial!.release);
-    if (index < 0) return undoneSize(size, newcomersOf(subject, releases, records));
+    if (index < 0) return undoneSize(size, newcomersOf(subject, size.trial, releases, records));
     if (index > 0 || phase !== "rolling") return passedSize(size);
   }
   return size.isStopped && releases.some(({ id }) => id === size.id) ? { ...size, isStopped: false } : size;
@@ -256,10 +266,13 @@ function sizeWith({ subject, body: size }: Signed<SizeRecord>, code: CodeRecord,
 
 /**
  * Returns the nodes that got a service only with a failed release: they have it, but run none of the `older` releases.
+ * A node with files that has had the service longer than `home` is not new. It was away when the release began.
  */
-function newcomersOf(service: string, older: readonly Release[], records: RecordStore): string[] {
-  return records.table.group("holding", service)
-    .filter(({ body }) => body.isHeld && !older.some(({ id }) => id === body.release)).map(({ writer }) => writer);
+function newcomersOf(service: string, { home }: SizeTrial, older: readonly Release[], records: RecordStore): string[] {
+  const held = records.table.group("holding", service).filter(({ body }) => body.isHeld);
+  const homeSinceMs = held.find(({ writer }) => writer === home)?.body.sinceMs ?? -Infinity;
+  return held.filter(({ body }) => !older.some(({ id }) => id === body.release))
+    .filter(({ body }) => !(body.hasData && body.sinceMs < homeSinceMs)).map(({ writer }) => writer);
 }
 
 /** Returns the nodes that hold the service and have data files for it. */

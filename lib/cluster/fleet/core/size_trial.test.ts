@@ -199,6 +199,8 @@ function storm(seed: number): void {
 
 test("files that only a node knows of which is away keep their claim", () => storm(905782106));
 
+test("a node that returns with its files during a failing release keeps their claim", () => storm(29));
+
 test("in any storm of failing deploys, the old release runs under its own settings only", () => {
   forEachSeed({ file: import.meta.path, test: "in any storm", count: IS_SOAK ? 400 : 4 }, storm);
 }, 3_600_000);
