@@ -153,8 +153,8 @@ export class FleetArtifacts implements ArtifactsPort {
     }
   }
 
-  obtain(release: ReleaseArtifacts): Promise<void> {
-    return this.manager.obtain(release);
+  obtain(release: ReleaseArtifacts, options?: Parameters<ArtifactManager["obtain"]>[1]): Promise<void> {
+    return this.manager.obtain(release, options);
   }
 
   retain(releases: readonly ReleaseArtifacts[]): void {

@@ -189,8 +189,8 @@ export class OrderExecutor implements SupervisorPort {
   }
 
   async #carryOut(service: string, order: Order): Promise<void> {
-    const { local, artifacts } = this.options;
-    const { release, where } = order;
+    const { local } = this.options;
+    const { release } = order;
     if (this.#unremoved.has(service)) await this.#remove(service, "moved");
     const stored = this.#stored(service);
     const isThere = stored !== undefined && orderedOf(stored, order) !== undefined;
@@ -208,9 +208,8 @@ export class OrderExecutor implements SupervisorPort {
       }, and waits for one that has it`;
       throw new CellError("FAILED_PRECONDITION", why);
     }
-    await artifacts.obtain({ service, package: release.package, settings: release.settings, where });
     const request = { service, package: release.package, mode: "deploy" } as const;
-    const code = await codeOf(request, order.isLeased && hasCopies(where) ? "copied" : "here", { isVerified: true });
+    const code = await this.#obtainCode(request, order, stored === undefined && order.isFailover === true);
     await local.roles.assertFits(request, this.#stored(service));
     const kept = { number: release.number, id: release.id };
     const beforeRelease = beforeReleaseOf(packageManifest(code.sha256)) && beforeReleaseMark(order);
@@ -226,6 +225,23 @@ export class OrderExecutor implements SupervisorPort {
       this.#pruning = undefined;
       if (!local.isEnding) local.prune();
     }, PRUNE_AFTER_MS).unref();
+  }
+
+  /**
+   * Fetches or repairs a release's package and settings. A failover skips the verification of a stored package, which
+   * takes seconds while callers wait. The worker verifies it too, and if that fails, the next order repairs it.
+   */
+  async #obtainCode(request: Parameters<typeof codeOf>[0], order: Order, isFailover: boolean): Promise<Code> {
+    const { release: { settings }, where, isLeased } = order;
+    const obtain = async (trustsStored: boolean): Promise<Code> => {
+      const artifacts = { service: request.service, package: request.package, settings, where };
+      await this.options.artifacts.obtain(artifacts, { trustsStored });
+      return await codeOf(request, isLeased && hasCopies(where) ? "copied" : "here", { isVerified: true });
+    };
+    return await obtain(isFailover).catch((error: unknown) => {
+      if (isFailover && toCellError(error).code === "DATA_LOSS") return obtain(false);
+      throw error;
+    });
   }
 
   /**

@@ -104,6 +104,16 @@ describe("packages", () => {
     expect(await ann.isWhole(artifacts.package)).toBe(true);
   });
 
+  test("a stored package that is trusted is not read, and a missing one is fetched", async () => {
+    const artifacts = await write(ann, undefined);
+    bob.packages.set(artifacts.package, new Uint8Array(3));
+    await bob.manager.obtain(artifacts, { trustsStored: true });
+    expect(await bob.isWhole(artifacts.package)).toBe(false);
+    bob.packages.delete(artifacts.package);
+    await bob.manager.obtain(artifacts, { trustsStored: true });
+    expect(await bob.isWhole(artifacts.package)).toBe(true);
+  });
+
   test("a package that nobody has is an error that names the silent nodes", async () => {
     bob.state = "silent";
     await expect(ann.manager.obtain({ service: "hello", package: "ab".repeat(32) })).rejects

@@ -102,10 +102,10 @@ export class ArtifactManager {
 
   /**
    * Fetches everything that a release needs to start here. Throws like `hold`, or FAILED_PRECONDITION if this node
-   * cannot decrypt the settings.
+   * cannot decrypt the settings. With `trustsStored`, a package that is already here is not verified.
    */
-  async obtain(artifacts: ArtifactSet): Promise<void> {
-    await this.hold(artifacts);
+  async obtain(artifacts: ArtifactSet, { trustsStored = false } = {}): Promise<void> {
+    await (trustsStored ? this.#prefetch(artifacts) : this.hold(artifacts));
     await this.#assertReadable(artifacts, SHARE_PAUSES_MS);
   }
 

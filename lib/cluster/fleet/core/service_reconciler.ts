@@ -260,6 +260,7 @@ export class ServiceReconciler {
       idleMs,
       isStopped,
       isLeased,
+      isFailover: isLeased && !plan.reports.values().some(({ isFresh, status }) => isFresh && status.hasLease),
       isRestart: owesRestart && !isStopped && this.tracker.restart.hasBegun(self.id),
       beforeRelease: beforeReleaseTurn(plan, release, { self: self.id, local, silent: this.tracker.release.silent }),
     };
@@ -273,7 +274,7 @@ export class ServiceReconciler {
     // release waits for that hook. Repeating the order later would reinstall a failed release.
     const turn = isPending && order.beforeRelease !== this.#orderedTurn ? ++this.#turns : this.#turns;
     const key = JSON.stringify([
-      { ...order, observeMs: 0, canary: undefined, beforeRelease: turn },
+      { ...order, observeMs: 0, canary: undefined, isFailover: undefined, beforeRelease: turn },
       local?.active,
       order.isRestart && size.restarts,
     ]);

@@ -56,6 +56,8 @@ export interface Order {
   readonly isStopped: boolean;
   /** Whether the instance may run only while this node holds the service's `exactly-one` lease. */
   readonly isLeased: boolean;
+  /** Whether no node has the lease of an `exactly-one` service, so that its callers are waiting. */
+  readonly isFailover?: boolean;
   /** Whether all instances are replaced by fresh ones. */
   readonly isRestart: boolean;
   /** The state of the release's `before_release` hook: "due" on this node, "awaited" from another node, or "done". */
