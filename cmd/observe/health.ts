@@ -66,11 +66,11 @@ async function askHealth(node: string | undefined): Promise<Health & { warnings:
       "connecting to the nucleus",
     );
     try {
-      const asking = Promise.all([agent.health(), agent.status(), keptOrWarn(agent, KEPT_MS_MAX)]);
+      const ofFiles: string[] = [];
+      const listing = keptOrWarn(agent, KEPT_MS_MAX, (line) => ofFiles.push(line));
+      const asking = Promise.all([agent.health(), agent.status(), listing]);
       const [health, { network: { warning } }, kept] = await deadline.within(asking, "asking the nucleus");
-      const ofFiles = kept.flatMap(({ name, fileProblems = [] }) =>
-        fileProblems.map((problem) => `${name}: ${problem}`)
-      );
+      for (const { name, fileProblems = [] } of kept) ofFiles.push(...fileProblems.map((line) => `${name}: ${line}`));
       return {
         ...health,
         warnings: [...(health.healthy ? health.problems : []), ...(warning === null ? [] : [warning]), ...ofFiles],

@@ -3,16 +3,18 @@ import { SECOND } from "../../../lib/base/mod.ts";
 import { surveyData } from "../../data/data_nodes.ts";
 
 const POLL_MS = 2 * SECOND;
-/** The number of polls in a row that must find an error. A lost connection causes one too, but only briefly. */
-const FAILED_POLLS_MIN = 5;
+/** The number of polls that must find a new failed attempt. A lost connection causes a few failures, too. */
+const FAILED_POLLS_MIN = 4;
 
 /** Resolves with the reason once the owner of a service's data keeps failing to copy it to `node`. Rejects if `signal` aborts. */
 export async function untilCopyFails(service: string, node: string, signal: AbortSignal): Promise<string> {
-  for (let failedPolls = 0;;) {
+  const failureCounts = new Set<number | undefined>();
+  for (;;) {
     await sleep(POLL_MS, undefined, { signal });
     const survey = await surveyData(service).catch(() => undefined);
-    const error = survey?.nodes.find(({ owned }) => owned)?.owned?.copies.find((copy) => copy.node === node)?.error;
-    failedPolls = error ? failedPolls + 1 : 0;
-    if (error && failedPolls >= FAILED_POLLS_MIN) return error;
+    const copy = survey?.nodes.find(({ owned }) => owned)?.owned?.copies.find((one) => one.node === node);
+    // The error stays while a long copy makes progress, so only a growing count shows that the copy still fails.
+    if (!copy?.error) failureCounts.clear();
+    else if (failureCounts.add(copy.failures).size >= FAILED_POLLS_MIN) return copy.error;
   }
 }

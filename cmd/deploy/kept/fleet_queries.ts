@@ -10,7 +10,7 @@ import { warn } from "../../terminal/warn.ts";
  * newly started agent listens to gossip for seconds before it answers.
  */
 const HINT_MS_MAX = 300 * MS;
-/** The timeout for listing them when a command checks their data. It allows for those seconds. */
+/** The timeout for listing them when a command checks their data. A newly started agent needs seconds to answer. */
 const CHECK_MS_MAX = 10 * SECOND;
 
 /**
@@ -72,15 +72,19 @@ export async function keptAtOnce(agent: AgentClient): Promise<KeptService[]> {
 }
 
 /**
- * Returns the kept services for a command that checks their data. If the agent does not list them in time, prints a
- * warning and returns none, so that the command still works on a broken node.
+ * Returns the kept services for a command that checks their data. If the agent does not list them in time, it warns and
+ * returns none, so that the command still works on a broken node.
  */
-export async function keptOrWarn(agent: AgentClient, timeoutMs: number = CHECK_MS_MAX): Promise<KeptService[]> {
+export async function keptOrWarn(
+  agent: AgentClient,
+  timeoutMs: number = CHECK_MS_MAX,
+  onWarning: (line: string) => void = (line) => warn([line]),
+): Promise<KeptService[]> {
   try {
     const fleet = await new Deadline(timeoutMs).within(unlessTooOld(agent.fleet()), "listing them");
     return fleet?.services ?? [];
   } catch (error) {
-    warn([`the data of kept services was not checked: ${toCellError(error).message}`]);
+    onWarning(`the data of kept services was not checked: ${toCellError(error).message}`);
     return [];
   }
 }

@@ -200,6 +200,6 @@ test("leave waits for a busy agent to list the data that the node owns", async (
 
 test.each(["health", "leave"])("%s says so if the agent does not list the kept services", async (command) => {
   cluster.agent("ann").answers.fleet = () => Promise.reject(new CellError("INTERNAL", "broken"));
-  const warning = expect.stringContaining("warning: the data of kept services was not checked: broken");
+  const warning = expect.stringContaining(": the data of kept services was not checked: broken");
   expect(await cluster.cell([command])).toMatchObject({ exit: 0, stderr: warning });
 });

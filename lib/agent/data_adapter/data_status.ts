@@ -117,9 +117,10 @@ function ownedStatus(
   owner: Owner,
   files: readonly DataFile[],
 ): OwnedDataStatus {
-  const others = [...owner.links.values()].map(({ node, id = "", lagMs, isSilent, error = null }): CopyStatus => {
+  const others = [...owner.links.values()].map((link): CopyStatus => {
+    const { node, id = "", lagMs, isSilent, error = null, failures } = link;
     const state = isSilent ? "unreachable" : owner.isInSync(id) ? "in sync" : "catching up";
-    return { node: nodeName(node), state, lagMs: Math.round(lagMs), error };
+    return { node: nodeName(node), state, lagMs: Math.round(lagMs), error, ...error !== null && { failures } };
   });
   return {
     wantedCopies: settings()!.copies,

@@ -7,6 +7,7 @@ import {
   NO_VERSION,
   type Order,
   type Release,
+  type ReleaseArtifacts,
   type SupervisorPort,
 } from "../../cluster/fleet/mod.ts";
 import { home } from "../../host/home/mod.ts";
@@ -69,6 +70,8 @@ export class OrderExecutor implements SupervisorPort {
   readonly #logged = new Map<string, string>();
   /** The services that are removed only in memory, because the disk was full. */
   readonly #unremoved = new Set<string>();
+  /** The packages that a failover has started without verifying them, by service. */
+  readonly #unverified = new Map<string, ReleaseArtifacts>();
   #pruning: Timer | undefined;
   readonly #firstFiles = new FirstFileWatcher((service) => this.options.onFiles(service));
 
@@ -91,6 +94,7 @@ export class OrderExecutor implements SupervisorPort {
     const view = supervisor.core.service(service);
     const failure = view && supervisor.failureOf(service, true)?.message.replace(`${service}: `, "");
     const reason = failure === undefined ? undefined : this.failures.add(service, failure);
+    if (failure !== undefined) this.#repairUnverified(service);
     const hasArrived = view?.phase === "settled" || view?.phase === "draining";
     return {
       active: active?.id ?? NO_VERSION,
@@ -229,19 +233,26 @@ export class OrderExecutor implements SupervisorPort {
 
   /**
    * Fetches or repairs a release's package and settings. A failover skips the verification of a stored package, which
-   * takes seconds while callers wait. The worker verifies it too, and if that fails, the next order repairs it.
+   * takes seconds while callers wait. The worker verifies it too, and `#repairUnverified` follows if the worker fails.
    */
   async #obtainCode(request: Parameters<typeof codeOf>[0], order: Order, isFailover: boolean): Promise<Code> {
     const { release: { settings }, where, isLeased } = order;
+    const artifacts = { service: request.service, package: request.package, settings, where };
     const obtain = async (trustsStored: boolean): Promise<Code> => {
-      const artifacts = { service: request.service, package: request.package, settings, where };
       await this.options.artifacts.obtain(artifacts, { trustsStored });
+      if (trustsStored) this.#unverified.set(request.service, artifacts);
+      else this.#unverified.delete(request.service);
       return await codeOf(request, isLeased && hasCopies(where) ? "copied" : "here", { isVerified: true });
     };
-    return await obtain(isFailover).catch((error: unknown) => {
-      if (isFailover && toCellError(error).code === "DATA_LOSS") return obtain(false);
-      throw error;
-    });
+    return await (isFailover ? obtain(true).catch(() => obtain(false)) : obtain(false));
+  }
+
+  /** Verifies and repairs the package of a failing service, if a failover has started it without that. */
+  #repairUnverified(service: string): void {
+    const artifacts = this.#unverified.get(service);
+    if (artifacts === undefined) return;
+    this.#unverified.delete(service);
+    this.#report(`${service}: the repair of its package`, this.options.artifacts.obtain(artifacts), () => {});
   }
 
   /**

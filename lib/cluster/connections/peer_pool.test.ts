@@ -241,21 +241,22 @@ test("a call that waits for a connection takes a reverse tunnel that arrives mea
   expect(await answer).toBe(true);
 });
 
-test("calls that wait for a node that was starting take a second dial", async () => {
+test.each([0, 1])("calls that wait for a node that was starting take dial %d if it connects first", async (winner) => {
   const { peers: other, servers } = world({ probe: () => Promise.resolve(true) });
   await other.of(at("a")).probe();
   const [there, here] = memoryLinks();
   servers.get("a")!.accept(there);
-  const dials = [new Promise<Link>(() => {}), new Promise<Link>(() => {}), Promise.resolve(here)];
-  const peers = new PeerPool(() => dials.shift()!);
+  const connect: ((link: Link) => void)[] = [];
+  const peers = new PeerPool(() => new Promise((resolve) => connect.push(resolve)));
   const answer = peers.of(at("a")).probe();
-  peers.redial(at("a"));
-  expect(dials, "the first dial may still succeed").toHaveLength(2);
-  for (let redials = 0; redials < 2; redials++) {
-    clock.nowMs += REDIAL_AFTER_MS;
+  const dials = [0, 1, 2].map(() => {
     peers.redial(at("a"));
-  }
-  expect(await answer).toBe(true);
+    clock.nowMs += REDIAL_AFTER_MS;
+    return connect.length;
+  });
+  expect(dials).toEqual([1, 2, 2]);
+  connect[winner]!(here);
+  expect([await answer, await peers.of(at("a")).probe(), connect.length]).toEqual([true, true, 2]);
   await other.close();
 });
 

@@ -32,7 +32,8 @@ interface Connection {
   openLink?: Link;
   /** Identifies the node's address and agent run when the dial began; undefined if they were unknown. */
   whereabouts: string | undefined;
-  readonly dialedAtMs: number;
+  /** The time from which `redial` may start a second dial; Infinity once it has. */
+  redialFromMs: number;
   /** When the connection was last requested. */
   usedAtMs: number;
 }
@@ -132,10 +133,15 @@ export class PeerPool {
   redial(target: StreamTarget): void {
     const key = keyOf(target);
     const waiting = this.#connections.get(key);
-    if (waiting === undefined || waiting.open !== undefined) return;
-    if (performance.now() - waiting.dialedAtMs < REDIAL_AFTER_MS) return;
-    this.renew(key);
-    this.#client(target).then(waiting.divert, () => {});
+    if (waiting === undefined || waiting.open !== undefined || performance.now() < waiting.redialFromMs) return;
+    waiting.redialFromMs = Infinity;
+    const second = this.#connect(key, target);
+    second.first.then((client) => {
+      waiting.divert(client);
+      if (this.#connections.get(key) !== waiting || waiting.open !== undefined) return this.#retired.set(second, key);
+      this.#dropAt(key);
+      this.#connections.set(key, Object.assign(second, { usedAtMs: performance.now() }));
+    }, () => {});
   }
 
   #dropRetired(connection: Connection, why: CellError): void {
@@ -206,7 +212,7 @@ export class PeerPool {
     const client: Promise<RpcClient> = link.then((made) => clientOver(connection.openLink = made, key));
     const whereabouts = target.node === undefined ? undefined : this.whereabouts(target.node);
     const { promise: first, resolve: divert, reject } = Promise.withResolvers<RpcClient>();
-    const times = { dialedAtMs: performance.now(), usedAtMs: 0 };
+    const times = { redialFromMs: performance.now() + REDIAL_AFTER_MS, usedAtMs: 0 };
     const connection: Connection = { link, client, first, divert, open: undefined, whereabouts, ...times };
     const forget = () => {
       if (this.#connections.get(key) === connection) this.#connections.delete(key);

@@ -58,6 +58,8 @@ interface RelayState {
   /** The number of consecutive queries that the relay has not answered. */
   failures: number;
   link?: Link | undefined;
+  /** The timer that says hello after the tunnel has ended. */
+  hellos?: Timer;
 }
 
 /** Finds out whether this node is behind a router. If it is, keeps connections open over which its relays reach it. */
@@ -170,15 +172,16 @@ export class ReverseTunnels implements Disposable {
   }
 
   /**
-   * A relay whose agent has restarted cannot reach this node, so it cannot report that it is back. Its answer to a hello
-   * does. The leases of its services last only seconds without the tunnel.
+   * A relay whose agent has restarted cannot reach this node. This node learns of the restart from the relay's answer to
+   * a hello. The leases of the relay's services last only seconds without the tunnel.
    */
   #greetUntilBack(node: string, state: RelayState): void {
     let hellos = 0;
-    const timer = setInterval(() => {
+    clearInterval(state.hellos);
+    state.hellos = setInterval(() => {
       const isWaiting = this.#relays.get(node) === state && state.link === undefined;
       if (isWaiting && hellos++ < HELLOS_MAX) this.options.greet(node);
-      else clearInterval(timer);
+      else clearInterval(state.hellos);
     }, HELLO_MS).unref();
   }
 

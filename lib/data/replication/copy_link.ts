@@ -39,6 +39,8 @@ export class CopyLink {
   id: string | undefined;
   /** The error that ended the last session. It is cleared after a successful batch. */
   error: string | undefined;
+  /** The number of sessions that have failed since the last successful batch. */
+  failures = 0;
   answeredAtMs = -Infinity;
   /**
    * The number of the last sync request (ticket) that the follower has confirmed in this session, or 0 before its first
@@ -49,7 +51,6 @@ export class CopyLink {
   #owesSinceMs: number | undefined;
   #lastBatchMs = Infinity;
   #progressUntilMs = -Infinity;
-  #failures = 0;
   #toldInSync = false;
   #reader: ChangeReader | undefined;
   #isClosed = false;
@@ -108,7 +109,7 @@ export class CopyLink {
         await this.#runSession();
       } catch (error) {
         [this.error, this.#synced] = [toCellError(error).message, 0];
-        await this.owner.ports.clock.wait(backoffMs(++this.#failures, RETRY_MS_MIN, RETRY_MS_MAX), this.#closed, 0);
+        await this.owner.ports.clock.wait(backoffMs(++this.failures, RETRY_MS_MIN, RETRY_MS_MAX), this.#closed, 0);
       }
     }
     this.#reader?.[Symbol.dispose]();
@@ -176,7 +177,7 @@ export class CopyLink {
       // Do not count an error in reading the owner's folder as the follower's lag.
       if (!isSending) this.#owesSinceMs = undefined;
     }
-    [this.#synced, this.#lastBatchMs, this.#failures, this.error] = [counter, this.#nowMs() - beganAtMs, 0, undefined];
+    [this.#synced, this.#lastBatchMs, this.failures, this.error] = [counter, this.#nowMs() - beganAtMs, 0, undefined];
     this.#progressUntilMs = Math.min(this.#progressUntilMs, this.#nowMs() + SYNC_MS_MAX);
     owner.onSynced(this.id!, counter);
   }

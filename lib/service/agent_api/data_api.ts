@@ -14,6 +14,8 @@ export interface CopyStatus {
   /** How long the data's owner has been waiting for this replica to acknowledge the current batch of writes. */
   lagMs: number;
   error: string | null;
+  /** The number of attempts in a row that have failed. Absent without an `error`. */
+  failures?: number;
 }
 
 /** The part of the data status that only the owning node knows. */

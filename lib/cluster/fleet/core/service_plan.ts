@@ -266,11 +266,18 @@ function sizeWith({ subject, body: size }: Signed<SizeRecord>, code: CodeRecord,
 
 /**
  * Returns the nodes that got a service only with a failed release: they have it, but run none of the `older` releases.
- * A node with files that has had the service longer than `home` is not new. It was away when the release began.
+ * A node with files that has had the service longer than `home` is not new, unless a user has moved the service to
+ * `home`. It was away when the release began.
  */
-function newcomersOf(service: string, { home }: SizeTrial, older: readonly Release[], records: RecordStore): string[] {
+function newcomersOf(
+  service: string,
+  { home, before }: SizeTrial,
+  older: readonly Release[],
+  records: RecordStore,
+): string[] {
   const held = records.table.group("holding", service).filter(({ body }) => body.isHeld);
-  const homeSinceMs = held.find(({ writer }) => writer === home)?.body.sinceMs ?? -Infinity;
+  const isMovedHome = before.moves.some(({ node, replicas }) => node === home && replicas > 0);
+  const homeSinceMs = held.find(({ writer }) => writer === home && !isMovedHome)?.body.sinceMs ?? -Infinity;
   return held.filter(({ body }) => !older.some(({ id }) => id === body.release))
     .filter(({ body }) => !(body.hasData && body.sinceMs < homeSinceMs)).map(({ writer }) => writer);
 }

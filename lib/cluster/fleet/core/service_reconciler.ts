@@ -260,7 +260,8 @@ export class ServiceReconciler {
       idleMs,
       isStopped,
       isLeased,
-      isFailover: isLeased && !plan.reports.values().some(({ isFresh, status }) => isFresh && status.hasLease),
+      isFailover: isLeased && release !== plan.trial &&
+        !plan.reports.values().some(({ isFresh, status }) => isFresh && status.hasLease),
       isRestart: owesRestart && !isStopped && this.tracker.restart.hasBegun(self.id),
       beforeRelease: beforeReleaseTurn(plan, release, { self: self.id, local, silent: this.tracker.release.silent }),
     };

@@ -56,7 +56,7 @@ export interface Order {
   readonly isStopped: boolean;
   /** Whether the instance may run only while this node holds the service's `exactly-one` lease. */
   readonly isLeased: boolean;
-  /** Whether no node has the lease of an `exactly-one` service, so that its callers are waiting. */
+  /** Whether callers wait for an `exactly-one` service whose lease no node has. False for a release on trial. */
   readonly isFailover?: boolean;
   /** Whether all instances are replaced by fresh ones. */
   readonly isRestart: boolean;
