@@ -92,7 +92,7 @@ function entryOf(bytes: Uint8Array): EntryHead {
   // A character above 0xff would be truncated to one byte, which could be a slash.
   const isEncoded = (text: string) => encoding === undefined || (encoding === "latin1" && /^[\0-\xff]*$/.test(text));
   if (typeof place === "string" && isPlace(place) && isEncoded(place) && isKnown) {
-    return { path: place, ...(encoding && { encoding }), kind, mode: mode & OWNER_BITS, modifiedAt };
+    return { path: place, ...(encoding === "latin1" && { encoding }), kind, mode: mode & OWNER_BITS, modifiedAt };
   }
   throw unusableBackup(`it has a path that does not belong in a home: ${JSON.stringify(head).slice(0, 200)}`);
 }

@@ -138,7 +138,8 @@ export class PeerPool {
     const second = this.#connect(key, target);
     second.first.then((client) => {
       waiting.divert(client);
-      if (this.#connections.get(key) !== waiting || waiting.open !== undefined) return this.#retired.set(second, key);
+      const isFirst = this.#connections.get(key) === waiting && waiting.open === undefined;
+      if (!isFirst) return void this.#retired.set(second, key);
       this.#dropAt(key);
       this.#connections.set(key, Object.assign(second, { usedAtMs: performance.now() }));
     }, () => {});
