@@ -1,6 +1,6 @@
 import { accessSync, closeSync, constants, lstatSync, openSync, readdirSync, readlinkSync, readSync } from "node:fs";
 import { basename, join } from "node:path";
-import { orElse, succeeds } from "../../base/mod.ts";
+import { orElse, succeeds, turnTaker } from "../../base/mod.ts";
 import { HERE_SUFFIX } from "../../host/home/mod.ts";
 import { isLinkIntoPackage } from "../../project/package/mod.ts";
 import { isInnerPath, WRITE_BYTES_MAX } from "./change.ts";
@@ -20,6 +20,7 @@ export function isCellFile(absolutePath: string, isLink: boolean): boolean {
 export async function scanFolder(folder: string, known?: FileTable): Promise<FileTable> {
   const table = new FileTable();
   const buffer = new Uint8Array(WRITE_BYTES_MAX);
+  const step = turnTaker();
   for (const paths = readdirSync(folder); paths.length > 0;) {
     const path = paths.pop()!;
     const absolute = join(folder, path);
@@ -40,7 +41,7 @@ export async function scanFolder(folder: string, known?: FileTable): Promise<Fil
       table.apply({ kind: "file", path, size, mode: mode & 0o777, blockBytes, modifiedMs: mtimeMs });
       for (let offset = 0; offset < size; offset += buffer.length) {
         table.apply({ kind: "write", path, offset, bytes: readAt(absolute, offset, buffer) });
-        await new Promise(setImmediate);
+        await step();
       }
     }
   }
@@ -57,6 +58,7 @@ export async function findDamage(
   betweenBatches: <T>(work: () => T) => Promise<T>,
 ): Promise<string | undefined> {
   const buffer = new Uint8Array(WRITE_BYTES_MAX);
+  const step = turnTaker();
   for (const path of [...table.entries.keys()]) {
     for (let offset = 0;; offset += buffer.length) {
       const isIntact = await betweenBatches(() => {
@@ -66,7 +68,7 @@ export async function findDamage(
       });
       if (isIntact === undefined) break;
       if (!isIntact) return path;
-      await new Promise(setImmediate);
+      await step();
     }
   }
   return undefined;

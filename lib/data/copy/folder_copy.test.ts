@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, expect, test } from "bun:test";
+import { afterEach, beforeEach, expect, spyOn, test } from "bun:test";
 import {
   chmodSync,
   cpSync,
@@ -210,4 +210,15 @@ test("a change of one hard link leaves the other as it is", async () => {
   linkSync(join(folder, "a"), join(folder, "b"));
   await commit(await following(), file("a", "new"));
   expect([read(folder, "a"), read(folder, "b")]).toEqual(["new", "old"]);
+});
+
+test("a verification does not wait for a turn of the event loop after each batch or file", async () => {
+  const copy = await following();
+  for (let batch = 0; batch < 20; batch++) await commit(copy, file(`note-${batch}`, "text"));
+  using _clock = spyOn(performance, "now").mockReturnValue(0);
+  using turns = spyOn(globalThis, "setImmediate");
+  const restarted = opened();
+  expect(await restarted.position()).toMatchObject({ counter: 20 });
+  await restarted.verify();
+  expect(turns).toHaveBeenCalledTimes(0);
 });

@@ -1,11 +1,11 @@
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, KIB, toCellError } from "../../../base/mod.ts";
+import { CellError, KIB, toCellError, turnTaker } from "../../../base/mod.ts";
 import { ArchiveReader, PREFIX_BYTES } from "./archive_reader.ts";
 import { sha256Of } from "../format/sha256.ts";
 import { MANIFEST_BYTES_MAX, PACKAGE_BYTES_MAX } from "../format/package_limits.ts";
 import { MANIFEST_FILE, type PackageManifest, parseManifest } from "../format/manifest.ts";
-import { inTurns, turnTaker } from "./disk_steps.ts";
+import { inTurns } from "./disk_steps.ts";
 import { packageManifest, packagePath, verification } from "./open_package.ts";
 import { isStoredWhole, PackageDraft, type StoredPackage } from "./package_draft.ts";
 

@@ -1,12 +1,6 @@
 import { closeSync, fsync, fsyncSync, openSync, rm, rmSync } from "node:fs";
-import { MS } from "../../../base/mod.ts";
+import { turnTaker } from "../../../base/mod.ts";
 import { flushDriveCache } from "../../../host/sys/mod.ts";
-
-/**
- * How long steps may run between two yields to the event loop. With a fixed number of steps, a package of many small
- * files would need a thousand turns of a busy event loop.
- */
-export const TURN_MS: number = 10 * MS;
 
 /** A disk operation that may take seconds, in a blocking and a non-blocking form. */
 interface DiskWait {
@@ -99,16 +93,6 @@ export async function inTurns<T>(steps: DiskSteps<T>): Promise<T> {
     }
     next = steps.next();
   }
-}
-
-/** A function to await after each step of a loop. After every `TURN_MS` it gives the event loop a turn. */
-export function turnTaker(): () => Promise<void> | undefined {
-  let sinceMs = performance.now();
-  const yieldToLoop = async (): Promise<void> => {
-    await new Promise<void>((resolve) => setImmediate(resolve));
-    sinceMs = performance.now();
-  };
-  return () => performance.now() - sinceMs < TURN_MS ? undefined : yieldToLoop();
 }
 
 /** Promisifies a callback. It avoids importing node:fs/promises, which every worker would then keep in memory. */

@@ -1,11 +1,11 @@
 import { expect, spyOn, test } from "bun:test";
 import * as fs from "node:fs";
 import { join } from "node:path";
+import { TURN_MS } from "../../../base/mod.ts";
 import { TestHome } from "../../../service/testing/mod.ts";
 import { rejection } from "../../../base/testing/mod.ts";
 import { CODE_FILE, SCHEMA_FILE } from "../format/manifest.ts";
 import { isStoredWhole, offerPackage, openPackage, prunePackages, readArchive, storeArchive } from "../mod.ts";
-import { TURN_MS } from "./disk_steps.ts";
 import { trimOffered } from "./packages_offered_to_peers.ts";
 import { writePackage } from "./write_package.ts";
 
