@@ -11,6 +11,7 @@ export async function untilCopyFails(service: string, node: string, signal: Abor
   const failureCounts = new Set<number | undefined>();
   for (;;) {
     await sleep(POLL_MS, undefined, { signal });
+    // A failed survey says nothing about the copy, and must not end a move that is going well.
     const survey = await surveyData(service).catch(() => undefined);
     const copy = survey?.nodes.find(({ owned }) => owned)?.owned?.copies.find((one) => one.node === node);
     // The error stays while a long copy makes progress, so only a growing count shows that the copy still fails.

@@ -1,6 +1,6 @@
 import { accessSync, closeSync, constants, lstatSync, openSync, readdirSync, readlinkSync, readSync } from "node:fs";
 import { basename, join } from "node:path";
-import { orElse, succeeds, turnTaker } from "../../base/mod.ts";
+import { orElse, periodicYield, succeeds } from "../../base/mod.ts";
 import { HERE_SUFFIX } from "../../host/home/mod.ts";
 import { isLinkIntoPackage } from "../../project/package/mod.ts";
 import { isInnerPath, WRITE_BYTES_MAX } from "./change.ts";
@@ -20,7 +20,7 @@ export function isCellFile(absolutePath: string, isLink: boolean): boolean {
 export async function scanFolder(folder: string, known?: FileTable): Promise<FileTable> {
   const table = new FileTable();
   const buffer = new Uint8Array(WRITE_BYTES_MAX);
-  const step = turnTaker();
+  const step = periodicYield();
   for (const paths = readdirSync(folder); paths.length > 0;) {
     const path = paths.pop()!;
     const absolute = join(folder, path);
@@ -58,7 +58,7 @@ export async function findDamage(
   betweenBatches: <T>(work: () => T) => Promise<T>,
 ): Promise<string | undefined> {
   const buffer = new Uint8Array(WRITE_BYTES_MAX);
-  const step = turnTaker();
+  const step = periodicYield();
   for (const path of [...table.entries.keys()]) {
     for (let offset = 0;; offset += buffer.length) {
       const isIntact = await betweenBatches(() => {

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, rmSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { CellError, KeyedMutex, MalformedError, SECOND, turnTaker } from "../../base/mod.ts";
+import { CellError, KeyedMutex, MalformedError, periodicYield, SECOND } from "../../base/mod.ts";
 import { type Capture, foldLogs, openCapture } from "../capture/mod.ts";
 import { decodeChanges, FileTable, findDamage, FolderWriter, scanFolder } from "../changes/mod.ts";
 import { type CopyDisk, type CopyState, counterOfOwner, type Position } from "../replication/mod.ts";
@@ -368,7 +368,7 @@ async function replay(
   position: Position | undefined,
 ): Promise<Position | undefined> {
   await journal.recover();
-  const step = turnTaker();
+  const step = periodicYield();
   try {
     for (const frame of journal.take()) {
       for (const change of decodeChanges(frame.changes)) writer.apply(change);

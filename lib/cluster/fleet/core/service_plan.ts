@@ -266,8 +266,8 @@ function sizeWith({ subject, body: size }: Signed<SizeRecord>, code: CodeRecord,
 
 /**
  * Returns the nodes that got a service only with a failed release: they have it, but run none of the `older` releases.
- * A node with files that has had the service longer than `home` is not new, unless a user has moved the service to
- * `home`. It was away when the release began.
+ * A node with files that has had the service longer than `home` was only away when the release began, so it is not new.
+ * That exception does not apply if a user has moved the service to `home`.
  */
 function newcomersOf(
   service: string,

@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, KIB, toCellError, turnTaker } from "../../../base/mod.ts";
+import { CellError, KIB, periodicYield, toCellError } from "../../../base/mod.ts";
 import { ArchiveReader, PREFIX_BYTES } from "./archive_reader.ts";
 import { sha256Of } from "../format/sha256.ts";
 import { MANIFEST_BYTES_MAX, PACKAGE_BYTES_MAX } from "../format/package_limits.ts";
@@ -25,7 +25,7 @@ export async function* readArchive(sha256: string, baseFiles: FileHashes = {}): 
   const { files } = packageManifest(sha256);
   const names = Object.keys(files).filter((name) => files[name] !== baseFiles[name]);
   await inTurns(verification(path, sha256, names));
-  const step = turnTaker();
+  const step = periodicYield();
   // Read the files again in chunks, so that they need not stay in memory during the transfer.
   for (const name of [MANIFEST_FILE, ...names]) {
     for (const chunk of part(path, name)) {
@@ -54,7 +54,7 @@ export async function storeArchive(
   const manifestBytes = await reader.whole(MANIFEST_FILE, MANIFEST_BYTES_MAX);
   if (sha256Of(manifestBytes) !== sha256) throw different(MANIFEST_FILE, `its name, ${sha256.slice(0, 16)}...`);
   const baseFiles = base === undefined ? {} : (await inTurns(verification(packagePath(base), base))).files;
-  const step = turnTaker();
+  const step = periodicYield();
   let roomBytes = PACKAGE_BYTES_MAX;
   for (const [name, hash] of Object.entries(filesOf(manifestBytes))) {
     await step();

@@ -1,5 +1,5 @@
 import { closeSync, fsync, fsyncSync, openSync, rm, rmSync } from "node:fs";
-import { turnTaker } from "../../../base/mod.ts";
+import { periodicYield } from "../../../base/mod.ts";
 import { flushDriveCache } from "../../../host/sys/mod.ts";
 
 /** A disk operation that may take seconds, in a blocking and a non-blocking form. */
@@ -82,7 +82,7 @@ export function atOnce<T>(steps: DiskSteps<T>): T {
 
 /** Runs the steps, and lets the event loop do its other work between them. */
 export async function inTurns<T>(steps: DiskSteps<T>): Promise<T> {
-  const step = turnTaker();
+  const step = periodicYield();
   for (let next = steps.next();;) {
     if (next.done) return next.value;
     try {

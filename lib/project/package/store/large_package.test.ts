@@ -1,7 +1,7 @@
 import { expect, spyOn, test } from "bun:test";
 import * as fs from "node:fs";
 import { join } from "node:path";
-import { TURN_MS } from "../../../base/mod.ts";
+import { YIELD_INTERVAL_MS } from "../../../base/mod.ts";
 import { TestHome } from "../../../service/testing/mod.ts";
 import { rejection } from "../../../base/testing/mod.ts";
 import { CODE_FILE, SCHEMA_FILE } from "../format/manifest.ts";
@@ -27,7 +27,7 @@ async function withoutBlocking<T>(work: () => Promise<T>): Promise<T> {
   const quick = [spyOn(fs, "openSync"), spyOn(fs, "lstatSync")];
   const slow = [spyOn(fs, "fsyncSync"), spyOn(fs, "rmSync")];
   let nowMs = 0;
-  using _clock = spyOn(performance, "now").mockImplementation(() => nowMs += TURN_MS / STEPS_PER_TURN);
+  using _clock = spyOn(performance, "now").mockImplementation(() => nowMs += YIELD_INTERVAL_MS / STEPS_PER_TURN);
   let inARowMax = 0;
   const endRow = (): void => {
     inARowMax = Math.max(inARowMax, quick.reduce((sum, { mock }) => sum + mock.calls.length, 0));
