@@ -12,11 +12,12 @@
  */
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { MISSING_FILE_VARIABLE } from "../lib/base/testing/missing_tools.ts";
 import { runTests } from "./test_runner/run_tests.ts";
 import { CHECKS, runCheck } from "./test_runner/static_checks.ts";
-import { installersOf, selectTests, TARGETS } from "./test_runner/find_tests.ts";
+import { installersOf, isExclusive, selectTests, TARGETS } from "./test_runner/find_tests.ts";
+import { type Job, runJobs } from "./test_runner/job_queue.ts";
 import { type Outcome, total } from "./test_runner/pass_fail_counts.ts";
 import { adviceOnMissing, installSystemPackages } from "./test_runner/system_packages.ts";
 
@@ -45,12 +46,10 @@ try {
   }
   const isWhole = paths.length === 0 && !process.env["ONLY"];
   if (isWhole && (target === "short" || target === "all")) outcomes.push(...CHECKS.map(runCheck));
-  if (tests.length > 0) outcomes.push(runTests(tests, reports));
-  if (simulations.length > 0) outcomes.push(runTests(simulations, reports, { CELL_LONG: "1" }));
-  // One folder at a time, so that compilers and emulators do not starve the stories that depend on timing.
-  for (const files of Map.groupBy(stories, (story) => dirname(story)).values()) {
-    outcomes.push(runTests(files, reports));
-  }
+  // Short tests share a few processes. A long one gets its own.
+  const [short, long] = target === "soak" ? [[], tests] : [tests, simulations];
+  if (short.length > 0) outcomes.push(await runTests(short, { reports }));
+  outcomes.push(...await runJobs([...long, ...stories].map((file, _, files) => jobOf(file, files.length === 1))));
   for (const line of adviceOnMissing(missingFile)) console.log(line);
 } finally {
   rmSync(reports, { recursive: true, force: true });
@@ -61,6 +60,12 @@ for (const failure of failures) console.log(`FAILED ${failure}`);
 console.log(`${skipped} skipped, ${((performance.now() - startedAtMs) / 1000).toFixed(0)} s`);
 console.log(`${passed} passed, ${failed} failed`);
 process.exit(failed === 0 && passed > 0 ? 0 : 1);
+
+function jobOf(file: string, isOnly: boolean): Job<Outcome> {
+  const runsAlone = isOnly || isExclusive(file);
+  const environment: Record<string, string> = simulations.includes(file) ? { CELL_LONG: "1" } : {};
+  return { isExclusive: runsAlone, run: () => runTests([file], { reports, environment, holdsOutput: !runsAlone }) };
+}
 
 function fail(message: string): never {
   console.error(message);

@@ -42,6 +42,11 @@ export function installersOf(stories: readonly string[]): string[] {
   return [...folders].map((folder) => join(folder, INSTALLER)).filter((path) => existsSync(path));
 }
 
+/** Whether a story has the tag `@exclusive`. It checks a time that Cell promises, so no other test may run beside it. */
+export function isExclusive(file: string): boolean {
+  return /^ \* @exclusive$/m.test(readFileSync(file, "utf8"));
+}
+
 function filesIn(path: string): string[] {
   if (!statSync(path).isDirectory()) return [path];
   if (path === ".") return FOLDERS.flatMap(filesIn);

@@ -1,6 +1,8 @@
 /**
  * Storms of reboots, power cuts and changes of the router on the home stage. After each round, and with no command typed, the whole
  * product has to be back within 30 s. CELL_SEED repeats the choices of one seed.
+ *
+ * @exclusive
  */
 import { afterAll, expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../lib/base/mod.ts";

@@ -5,6 +5,8 @@
  * `dist/year-SEED.log`.
  *
  * `calendar.ts` orders the events, which are in `changes.ts` and `accidents.ts`.
+ *
+ * @exclusive
  */
 import { expect, test } from "bun:test";
 import { join } from "node:path";
