@@ -17,6 +17,7 @@ const PROCESSES = 4;
 const CLIENTS = 256;
 /** More than the budget has the smallest rings for. */
 const CLIENTS_TOO_MANY = 600;
+const CLIENTS_MORE = 50;
 /** Enough for a connection to move. */
 const CALLS = MOVE_AFTER_FRAMES + 4;
 const LARGE_BYTES = 600 * 1024;
@@ -81,16 +82,18 @@ test.skipIf(!TRANSPORTS.includes("shm"))(
       expect(sharedMappingsOf(target.pid)).toBeLessThan(CLIENTS_TOO_MANY);
       expect(sharedBytesOf(target.pid)).toBeLessThanOrEqual(SHARED_BYTES_MAX);
     }
-    // Who insists is told why not.
-    const refused = await machine.cell(["call", "target", "pid"], { env: { CELL_TRANSPORT: "shm" } });
-    expect(refused.exit).not.toBe(0);
+    // A client that requires shared memory is told why it gets none. If reservations have expired on a busy machine,
+    // some memory is left, and further clients take it.
+    const insist = () => machine.cell(["call", "target", "pid"], { env: { CELL_TRANSPORT: "shm" } });
+    const refused = await until(async () => {
+      const result = await insist();
+      if (result.exit !== 0) return result;
+      await control.call("open", ["target", CLIENTS_MORE]);
+      await control.call("callEach", [CALLS]);
+    }, "the memory to be given out");
     expect(refused.stderr).toContain("given out all the memory");
     // What they leave is there for others.
     await control.call("closeAll", []);
-    const insisting = { env: { CELL_TRANSPORT: "shm" } };
-    await until(
-      async () => (await machine.cell(["call", "target", "pid"], insisting)).exit === 0,
-      "memory to be there again",
-    );
+    await until(async () => (await insist()).exit === 0, "memory to be there again");
   },
 );

@@ -41,16 +41,23 @@ const framesOfKind = {
 const opening = [Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"), frame(SETTINGS, 0, 0, Buffer.of())];
 const bytes = Buffer.concat([...opening, ...framesOfKind[kind]?.() ?? [], frame(PING, 0, 0, Buffer.from("the end."))]);
 
+/** Connects again if the gateway resets the connection: on a busy machine, a handshake may time out behind the crowd. */
+async function connectSecurely() {
+  const options = { servername: host, secureContext, rejectUnauthorized: false, ALPNProtocols: ["h2"] };
+  for (;;) {
+    const socket = connectTls({ ...address, ...options });
+    try {
+      await once(socket, "secureConnect");
+      return socket;
+    } catch (error) {
+      if (error.code !== "ECONNRESET") throw error;
+    }
+  }
+}
+
 /** Resolves when the gateway has answered the final ping, or has closed the connection. */
 async function speak() {
-  const socket = connectTls({
-    ...address,
-    servername: host,
-    secureContext,
-    rejectUnauthorized: false,
-    ALPNProtocols: ["h2"],
-  });
-  await once(socket, "secureConnect");
+  const socket = await connectSecurely();
   socket.on("error", () => {}).write(bytes);
   // On a busy machine, the first connection would time out before the last one is open.
   setInterval(() => socket.write(frame(PING, 0, 0, Buffer.alloc(8))), 30_000).unref();
