@@ -2,14 +2,12 @@ import type { Gateway } from "../context/mod.ts";
 import type { SiteServing } from "../http/mod.ts";
 import { PublicPort } from "../port/mod.ts";
 import { CertificateFeed } from "./certificate_feed.ts";
-import { limitConnections } from "./connection_limit.ts";
 import { PublicRequests } from "./public_requests.ts";
 
 /** Opens the two public listeners. */
 export async function servePublic(gateway: Gateway, serving: SiteServing): Promise<void> {
   const feed = new CertificateFeed(gateway);
   await feed.load();
-  limitConnections(gateway);
   const requests = new PublicRequests(gateway, serving, feed);
   await gateway.listeners.open("public_https", async (address) => {
     const first = feed.certificates;

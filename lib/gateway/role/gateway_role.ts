@@ -15,6 +15,7 @@ import {
   type RouteEnv,
   type StartedPart,
 } from "../context/mod.ts";
+import { limitConnections } from "./connection_limit.ts";
 import { GATEWAY_PARTS } from "./part_start_order.ts";
 import { gatewaySettings } from "./gateway_settings.ts";
 import type { Status } from "../role_api.ts";
@@ -95,6 +96,7 @@ export class GatewayRole implements Role {
         }),
       log,
     };
+    limitConnections(gateway);
     for (const start of GATEWAY_PARTS) this.#started.push(await start(gateway) ?? {});
     await listeners.takeOver();
     listeners.assertAny();

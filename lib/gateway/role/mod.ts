@@ -1,5 +1,6 @@
 /**
  * The role itself. `GatewayRole` reads its settings (`gateway_settings.ts`), follows the agent (`ClusterView`) and starts the
  * serving parts in the order of `part_start_order.ts`. `serveMonitoring` starts `/metrics` and the dashboard with one poller.
+ * `connection_limit.ts` keeps the gateway below its limit of open files.
  */
 export { GatewayRole } from "./gateway_role.ts";

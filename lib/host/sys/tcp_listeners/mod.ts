@@ -1,6 +1,6 @@
 /**
  * Lets the runtime's HTTP servers accept from a listening socket that outlives them. Linux only. It has a `mod.ts` of its own
- * because only a public gateway loads it.
+ * because only the gateway loads it.
  */
 export { canShareListeningSockets, ListeningSocket, PLACEHOLDER_ADDRESS } from "./listening_socket.ts";
 export { connectionsAt, isStillOpen, type OwnSocket } from "./own_sockets.ts";

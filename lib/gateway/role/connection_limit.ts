@@ -10,12 +10,12 @@ import type { Gateway } from "../context/mod.ts";
 const CHECK_MS = 250 * MS;
 /**
  * The fraction of the open-file limit that the gateway keeps free. When less is free, it closes this fraction of its
- * public connections.
+ * clients' connections.
  */
 const RESERVE = 1 / 8;
 
 /**
- * Closes public connections when the gateway nears its limit of open files. At that limit the runtime would try to accept
+ * Closes clients' connections when the gateway nears its limit of open files. At that limit the runtime would try to accept
  * without a pause, and the gateway could reach neither its agent nor a service. Linux only.
  */
 export function limitConnections({ listeners, stopping, log }: Gateway): void {
@@ -24,11 +24,10 @@ export function limitConnections({ listeners, stopping, log }: Gateway): void {
   const timer = setInterval(() => {
     const limit = descriptorLimit();
     if (isDescriptorFreeBelow(limit * (1 - RESERVE))) return;
-    const ports = (["public_http", "public_https"] as const).flatMap((name) => listeners.addressOf(name)?.port ?? []);
-    const connections = inClosingOrder(peerConnections(ports));
+    const connections = inClosingOrder(peerConnections(listeners.ports));
     for (const connection of connections.slice(0, connections.length * RESERVE)) connection.shutDown();
     if (logQuota.take(performance.now()) === undefined) return;
-    log(`warn: closing public connections near the limit of ${limit} open files. LimitNOFILE or ulimit -n raises it`);
+    log(`warn: closing connections near the limit of ${limit} open files. LimitNOFILE or ulimit -n raises it`);
   }, CHECK_MS).unref();
   stopping.addEventListener("abort", () => clearInterval(timer));
 }
