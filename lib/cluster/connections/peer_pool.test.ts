@@ -241,6 +241,32 @@ test("a call that waits for a connection takes a reverse tunnel that arrives mea
   expect(await answer).toBe(true);
 });
 
+test("calls that wait for two dials fail only if both fail", async () => {
+  const { peers: other, servers } = world({ probe: () => Promise.resolve(true) });
+  await other.of(at("a")).probe();
+  const dials = [0, 1, 2, 3].map(() => Promise.withResolvers<Link>());
+  const unused = dials.values();
+  const peers = new PeerPool(() => unused.next().value!.promise);
+  const callTwiceDialed = (): Promise<boolean> => {
+    const answer = peers.of(at("a")).probe();
+    clock.nowMs += REDIAL_AFTER_MS;
+    peers.redial(at("a"));
+    return answer;
+  };
+  const failed = callTwiceDialed();
+  for (const { reject } of dials.slice(0, 2)) reject(new CellError("UNAVAILABLE", "unreachable"));
+  await expect(failed).rejects.toThrow("unreachable");
+
+  const answer = callTwiceDialed();
+  dials[2]!.reject(new CellError("UNAVAILABLE", "unreachable"));
+  const [there, here] = memoryLinks();
+  servers.get("a")!.accept(there);
+  await other.of(at("a")).probe();
+  dials[3]!.resolve(here);
+  expect([await answer, await peers.of(at("a")).probe()]).toEqual([true, true]);
+  await Promise.all([peers.close(), other.close()]);
+});
+
 test.each([0, 1])("calls that wait for a node that was starting take dial %d if it connects first", async (winner) => {
   const { peers: other, servers } = world({ probe: () => Promise.resolve(true) });
   await other.of(at("a")).probe();

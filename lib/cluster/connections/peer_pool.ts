@@ -4,6 +4,7 @@ import { shortId } from "../../net/identity/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import { createClient, type RpcClient } from "../../rpc/mod.ts";
 import { PEER_SCHEMA, type PeerApi, peerClient, type PeerMethod } from "../peer_api/mod.ts";
+import { DialRace } from "./dial_race.ts";
 
 /**
  * The maximum number of pooled connections to other agents. Beyond it, the least recently used idle connection is
@@ -22,7 +23,7 @@ export type DialAgent = (target: StreamTarget, signal: AbortSignal) => Promise<L
 
 /** A connection that exists, or is being made. */
 interface Connection {
-  readonly link: Promise<Link>;
+  readonly dials: DialRace;
   readonly client: Promise<RpcClient>;
   /** Redirects the calls that are waiting for the dial to `client`. */
   divert(client: RpcClient): void;
@@ -30,7 +31,7 @@ interface Connection {
   readonly first: Promise<RpcClient>;
   open: RpcClient | undefined;
   openLink?: Link;
-  /** Identifies the node's address and agent run when the dial began; undefined if they were unknown. */
+  /** Identifies the node's address and agent run when the last dial began; undefined if they were unknown. */
   whereabouts: string | undefined;
   /** The time from which `redial` may start a second dial; Infinity once it has. */
   redialFromMs: number;
@@ -94,7 +95,7 @@ export class PeerPool {
   drop(node: string, why: CellError): void {
     const connection = this.#connections.get(node);
     this.#connections.delete(node);
-    void connection?.link.then((open) => open.destroy(why), () => {});
+    void connection?.dials.winner.then((open) => open.destroy(why), () => {});
     this.#reverseTunnels.get(node)?.link.destroy(why);
     for (const [retired, to] of this.#retired) if (to === node) this.#dropRetired(retired, why);
   }
@@ -131,23 +132,16 @@ export class PeerPool {
    * connects first. A dial that began before the node's agent listened needs seconds to notice it.
    */
   redial(target: StreamTarget): void {
-    const key = keyOf(target);
-    const waiting = this.#connections.get(key);
+    const waiting = this.#connections.get(keyOf(target));
     if (waiting === undefined || waiting.open !== undefined || performance.now() < waiting.redialFromMs) return;
     waiting.redialFromMs = Infinity;
-    const second = this.#connect(key, target);
-    second.first.then((client) => {
-      waiting.divert(client);
-      const isFirst = this.#connections.get(key) === waiting && waiting.open === undefined;
-      if (!isFirst) return void this.#retired.set(second, key);
-      this.#dropAt(key);
-      this.#connections.set(key, Object.assign(second, { usedAtMs: performance.now() }));
-    }, () => {});
+    waiting.whereabouts = this.#whereaboutsOf(target);
+    waiting.dials.add(this.dial(target, this.#ending.signal));
   }
 
   #dropRetired(connection: Connection, why: CellError): void {
     this.#retired.delete(connection);
-    void connection.link.then((open) => open.destroy(why), () => {});
+    void connection.dials.winner.then((open) => open.destroy(why), () => {});
   }
 
   #closeFinished(): void {
@@ -209,12 +203,13 @@ export class PeerPool {
   }
 
   #connect(key: string, target: StreamTarget): Connection {
-    const link = this.dial(target, this.#ending.signal);
-    const client: Promise<RpcClient> = link.then((made) => clientOver(connection.openLink = made, key));
-    const whereabouts = target.node === undefined ? undefined : this.whereabouts(target.node);
+    const dials = new DialRace((spare) => void clientOver(spare, key).close());
+    dials.add(this.dial(target, this.#ending.signal));
+    const client: Promise<RpcClient> = dials.winner.then((made) => clientOver(connection.openLink = made, key));
+    const whereabouts = this.#whereaboutsOf(target);
     const { promise: first, resolve: divert, reject } = Promise.withResolvers<RpcClient>();
     const times = { redialFromMs: performance.now() + REDIAL_AFTER_MS, usedAtMs: 0 };
-    const connection: Connection = { link, client, first, divert, open: undefined, whereabouts, ...times };
+    const connection: Connection = { dials, client, first, divert, open: undefined, whereabouts, ...times };
     const forget = () => {
       if (this.#connections.get(key) === connection) this.#connections.delete(key);
     };
@@ -224,6 +219,10 @@ export class PeerPool {
     }, forget);
     client.then(divert, reject);
     return connection;
+  }
+
+  #whereaboutsOf({ node }: StreamTarget): string | undefined {
+    return node === undefined ? undefined : this.whereabouts(node);
   }
 
   /** Closes the least recently used idle connection. Busy connections stay open, even if the pool exceeds its limit. */
