@@ -42,9 +42,9 @@ export function installersOf(stories: readonly string[]): string[] {
   return [...folders].map((folder) => join(folder, INSTALLER)).filter((path) => existsSync(path));
 }
 
-/** Whether a story has the tag `@exclusive`. It checks a time that Cell promises, so no other test may run beside it. */
+/** Whether a story has the tag `@exclusive`. It checks a promised time limit, so no other test may run beside it. */
 export function isExclusive(file: string): boolean {
-  return /^ \* @exclusive$/m.test(readFileSync(file, "utf8"));
+  return /@exclusive\b/.test(readFileSync(file, "utf8"));
 }
 
 function filesIn(path: string): string[] {

@@ -19,7 +19,7 @@ export interface Job<T> {
 
 /** How many jobs run at a time. */
 export interface Limits {
-  /** So many run whatever the load is. */
+  /** The number of jobs that run regardless of the load. */
   readonly jobsMin: number;
   readonly jobsMax: number;
   /** Watches the cores for a while, and says whether they had spare time. */

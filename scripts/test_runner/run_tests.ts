@@ -33,6 +33,7 @@ export async function runTests(files: readonly string[], options: RunOptions): P
   ];
   // A file instead of a pipe, which an agent that a failed test has left running would keep open.
   const output = options.holdsOutput ? openSync(log, "a") : "inherit";
+  if (options.holdsOutput) console.error(`started ${files.join(" ")} > ${log}`);
   const exit = await Bun.spawn(command, {
     // The runtime's cache may hold a source whose macro it did not run.
     env: { ...process.env, ...options.environment, BUN_RUNTIME_TRANSPILER_CACHE_PATH: "0" },

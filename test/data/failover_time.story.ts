@@ -1,4 +1,8 @@
-/** Failovers on the home stage with the preset "wan". The story measures times, so it runs only in a soak. */
+/**
+ * Failovers on the home stage with the preset "wan". The story measures times, so it runs only in a soak.
+ *
+ * @exclusive
+ */
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../lib/base/mod.ts";
 import { IS_SOAK, SOAK_LIMIT_MS } from "../../lib/base/testing/mod.ts";

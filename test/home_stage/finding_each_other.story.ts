@@ -1,4 +1,9 @@
-/** The boards and the VPS find each other again, with the slow timings of a WAN. Each test goes on where the one before has ended. */
+/**
+ * The boards and the VPS find each other again, with the slow timings of a WAN. Each test goes on where the one before
+ * has ended.
+ *
+ * @exclusive
+ */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { SECOND } from "../../lib/base/mod.ts";
 import { type ClusterNode, HomeStage, until, whyNoHomeStage } from "../harness/mod.ts";

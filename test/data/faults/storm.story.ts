@@ -1,7 +1,7 @@
 /** Seeded storms of all faults, with the owners spread over the machines. CELL_SEED repeats the choices of one seed. */
 import { describe } from "bun:test";
 import { Random } from "../../../lib/base/sim/mod.ts";
-import { soakSize } from "../../../lib/base/testing/mod.ts";
+import { IS_SOAK, soakSize } from "../../../lib/base/testing/mod.ts";
 import { MACHINES } from "./data_stage.ts";
 import * as faults from "./faults.ts";
 import { SERVICES } from "./services.ts";
@@ -9,7 +9,7 @@ import { testsOnOneStage } from "./shared_scene.ts";
 
 const { CELL_SEED } = process.env;
 const SEEDS = CELL_SEED === undefined
-  ? Array.from({ length: soakSize(0, 1) }, (_, index) => index + 1)
+  ? Array.from({ length: soakSize(1, 1) }, (_, index) => index + 1)
   : [Number(CELL_SEED)];
 /** The VPS keeps its home, because it admits the new nodes. */
 const OF_BOARDS = [faults.deleteHome, faults.destroy];
@@ -29,7 +29,7 @@ const FAULTS = [
 ];
 
 for (const seed of SEEDS) {
-  describe(`no answered write is lost in a storm (seed ${seed})`, () => {
+  describe.skipIf(!IS_SOAK && CELL_SEED === undefined)(`no answered write is lost in a storm (seed ${seed})`, () => {
     const [random, test] = [new Random(seed), testsOnOneStage()];
     for (const left = [...FAULTS]; left.length > 0;) {
       const fault = left.splice(random.integer(0, left.length - 1), 1)[0]!;
