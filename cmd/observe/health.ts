@@ -66,14 +66,16 @@ async function askHealth(node: string | undefined): Promise<Health & { warnings:
       "connecting to the nucleus",
     );
     try {
-      const ofFiles: string[] = [];
-      const listing = keptOrWarn(agent, KEPT_MS_MAX, (line) => ofFiles.push(line));
+      const keptWarnings: string[] = [];
+      const listing = keptOrWarn(agent, KEPT_MS_MAX, (line) => keptWarnings.push(line));
       const asking = Promise.all([agent.health(), agent.status(), listing]);
       const [health, { network: { warning } }, kept] = await deadline.within(asking, "asking the nucleus");
-      for (const { name, fileProblems = [] } of kept) ofFiles.push(...fileProblems.map((line) => `${name}: ${line}`));
+      for (const { name, fileProblems = [] } of kept) {
+        keptWarnings.push(...fileProblems.map((line) => `${name}: ${line}`));
+      }
       return {
         ...health,
-        warnings: [...(health.healthy ? health.problems : []), ...(warning === null ? [] : [warning]), ...ofFiles],
+        warnings: [...(health.healthy ? health.problems : []), ...(warning === null ? [] : [warning]), ...keptWarnings],
       };
     } finally {
       void agent.close();

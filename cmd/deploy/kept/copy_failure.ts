@@ -14,8 +14,9 @@ export async function untilCopyFails(service: string, node: string, signal: Abor
     // A failed survey says nothing about the copy, and must not end a move that is going well.
     const survey = await surveyData(service).catch(() => undefined);
     const copy = survey?.nodes.find(({ owned }) => owned)?.owned?.copies.find((one) => one.node === node);
+    if (copy === undefined) continue;
     // The error stays while a long copy makes progress, so only a growing count shows that the copy still fails.
-    if (!copy?.error) failureCounts.clear();
+    if (!copy.error) failureCounts.clear();
     else if (failureCounts.add(copy.failures).size >= FAILED_POLLS_MIN) return copy.error;
   }
 }

@@ -135,6 +135,7 @@ export class OrderExecutor implements SupervisorPort {
 
   remove(service: string, ending: Ending, done: (trouble: string | undefined) => void): void {
     this.#orders.delete(service);
+    this.#unverified.delete(service);
     const work = this.#remove(service, ending).catch((error: unknown) => {
       const { supervisor } = this.options.local;
       if (!isFull(error) || ending !== "moved" || !supervisor.deployed.get(service)?.stopped) throw error;
@@ -247,7 +248,7 @@ export class OrderExecutor implements SupervisorPort {
     return await (isFailover ? obtain(true).catch(() => obtain(false)) : obtain(false));
   }
 
-  /** Verifies and repairs the package of a failing service, if a failover has started it without that. */
+  /** Verifies and repairs a failing service's package if a failover skipped its verification. */
   #repairUnverified(service: string): void {
     const artifacts = this.#unverified.get(service);
     if (artifacts === undefined) return;

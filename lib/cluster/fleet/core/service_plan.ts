@@ -267,7 +267,7 @@ function sizeWith({ subject, body: size }: Signed<SizeRecord>, code: CodeRecord,
 /**
  * Returns the nodes that got a service only with a failed release: they have it, but run none of the `older` releases.
  * A node with files that has had the service longer than `home` was only away when the release began, so it is not new.
- * That exception does not apply if a user has moved the service to `home`.
+ * That exception does not apply if the service is pinned to `home`.
  */
 function newcomersOf(
   service: string,

@@ -41,7 +41,8 @@ let lastParsed: { readonly sha256: string; readonly manifest: WeakRef<PackageMan
 
 /**
  * Opens a package and verifies all its files. Throws NOT_FOUND if it is missing, and DATA_LOSS with the name of a
- * damaged file. With `isVerified`, it verifies only the manifest and the schema, since all files take seconds on a board.
+ * damaged file. With `isVerified`, it verifies only the manifest and the schema, because verifying all files takes
+ * seconds on a board.
  */
 export async function openPackage(sha256: string, { isVerified = false } = {}): Promise<Package> {
   const path = packagePath(sha256);
