@@ -2,6 +2,7 @@ import { expect, test } from "bun:test";
 import { CellError, MINUTE, SECOND } from "../../../base/mod.ts";
 import { IS_SOAK } from "../../../base/testing/mod.ts";
 import { forEachSeed, Random } from "../../../base/sim/mod.ts";
+import { isWaitingForFiles } from "./data_placement.ts";
 import { SimulatedFleet } from "./testing/simulated_fleet.ts";
 import { CURRENT } from "./testing/hello_service_fixture.ts";
 import { type SimulatedAgent, wordOf } from "./testing/simulated_agent.ts";
@@ -36,7 +37,9 @@ function expectAsPlanned(world: SimulatedFleet): void {
 /** No order ends the last instance of a service that is to run, unless a crash has taken others that were counted on. */
 function keepOneUp(world: SimulatedFleet): void {
   world.onEnd = (node, { service, isUp }) => {
-    const { releases, size } = node.core.plan(service)!;
+    const { releases, size, dataNode } = node.core.plan(service)!;
+    // A service must not run without its files while their node is away.
+    if (isWaitingForFiles({ size, dataNode })) return;
     if (!isUp || releases.length === 0 || size.isStopped || world.nowMs - world.crashedAtMs < UNNOTICED_MS) return;
     expect(world.running(service).length, `${node.name} ends the last ${service} at ${world.nowMs}`).toBeGreaterThan(1);
   };
@@ -118,7 +121,10 @@ function storm(seed: number): void {
   for (const { core } of world.nodes) expect(Object.values(core.records.refused)).toEqual([0, 0, 0, 0, 0, 0]);
 }
 
-test.each([1, 2, 3, 4, 859237221])("after storm %d of commands and faults, all nodes run exactly the plan", storm);
+test.each([1, 2, 3, 4, 859237221, 1217964917])(
+  "after storm %d of commands and faults, all nodes run exactly the plan",
+  storm,
+);
 
 // A failure names the seed that replays it, also outside of `make soak`.
 test.if(IS_SOAK || process.env["CELL_SEED"] !== undefined)(

@@ -1,4 +1,4 @@
-import { isOnePerNode, programsIn } from "../../../base/mod.ts";
+import { isOnePerNode, programsIn, SECOND } from "../../../base/mod.ts";
 import type {
   Author,
   CodeRecord,
@@ -26,6 +26,9 @@ import { formerLeaseOwnerOf, isStranded, substitutesOf } from "./substitute_node
 import type { RecordStore } from "./record_store.ts";
 import { passedSize, undoneSize } from "./size_trial.ts";
 import { knowsSpecies, type MemberNode, unfitness } from "./fleet_membership.ts";
+
+/** The margin for comparing times from the clocks of two nodes. */
+const USUAL_SKEW_MS = 5 * SECOND;
 
 /** The inputs from which placement plans are computed. */
 export interface PlanContext {
@@ -267,7 +270,8 @@ function sizeWith({ subject, body: size }: Signed<SizeRecord>, code: CodeRecord,
 /**
  * Returns the nodes that got a service only with a failed release: they have it, but run none of the `older` releases.
  * A node with files that has had the service longer than `home` was only away when the release began, so it is not new.
- * That exception does not apply if the service is pinned to `home`.
+ * If `home` has dropped the service, the time of the deploy counts instead. Neither applies if the service is pinned to
+ * `home`.
  */
 function newcomersOf(
   service: string,
@@ -277,7 +281,10 @@ function newcomersOf(
 ): string[] {
   const held = records.table.group("holding", service).filter(({ body }) => body.isHeld);
   const isMovedHome = before.moves.some(({ node, replicas }) => node === home && replicas > 0);
-  const homeSinceMs = held.find(({ writer }) => writer === home && !isMovedHome)?.body.sinceMs ?? -Infinity;
+  const deployedAtMs = records.table.get("size", service)!.clock - USUAL_SKEW_MS;
+  const homeSinceMs = isMovedHome
+    ? -Infinity
+    : held.find(({ writer }) => writer === home)?.body.sinceMs ?? deployedAtMs;
   return held.filter(({ body }) => !older.some(({ id }) => id === body.release))
     .filter(({ body }) => !(body.hasData && body.sinceMs < homeSinceMs)).map(({ writer }) => writer);
 }

@@ -201,6 +201,8 @@ test("files that only a node knows of which is away keep their claim", () => sto
 
 test("a node that returns with its files during a failing release keeps their claim", () => storm(29));
 
+test("those files keep their claim after the stand-in has dropped the service", () => storm(1216277610));
+
 test("in any storm of failing deploys, the old release runs under its own settings only", () => {
   forEachSeed({ file: import.meta.path, test: "in any storm", count: IS_SOAK ? 400 : 4 }, storm);
 }, 3_600_000);
