@@ -90,6 +90,7 @@ test.skipIf(!TRANSPORTS.includes("shm"))(
       if (result.exit !== 0) return result;
       await control.call("open", ["target", CLIENTS_MORE]);
       await control.call("callEach", [CALLS]);
+      return undefined;
     }, "the memory to be given out");
     expect(refused.stderr).toContain("given out all the memory");
     // What they leave is there for others.
