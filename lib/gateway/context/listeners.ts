@@ -48,11 +48,6 @@ export class Listeners {
     return [...this.#warnings.values()];
   }
 
-  /** The ports of the listeners that are open. */
-  get ports(): number[] {
-    return [...this.#open.values()].map(({ address }) => address.port);
-  }
-
   /**
    * Calls `listen` unless the listener is off. A failure becomes a warning, and is retried until it succeeds, because
    * an address may appear late after a boot and a port may become free.

@@ -5,7 +5,7 @@ import {
   type PeerConnection,
   peerConnections,
 } from "../../host/sys/tcp_listeners/mod.ts";
-import type { Gateway } from "../context/mod.ts";
+import type { Gateway, ListenerName } from "../context/mod.ts";
 
 const CHECK_MS = 250 * MS;
 /**
@@ -13,6 +13,8 @@ const CHECK_MS = 250 * MS;
  * clients' connections.
  */
 const RESERVE = 1 / 8;
+/** Only the group with more connections loses some, so that a crowd from outside cannot displace local clients. */
+const GROUPS: readonly (readonly ListenerName[])[] = [["public_http", "public_https"], ["http", "consul", "dns"]];
 
 /**
  * Closes clients' connections when the gateway nears its limit of open files. At that limit the runtime would try to accept
@@ -24,7 +26,10 @@ export function limitConnections({ listeners, stopping, log }: Gateway): void {
   const timer = setInterval(() => {
     const limit = descriptorLimit();
     if (isDescriptorFreeBelow(limit * (1 - RESERVE))) return;
-    const connections = inClosingOrder(peerConnections(listeners.ports));
+    const groups = GROUPS.map((names) =>
+      peerConnections(names.flatMap((name) => listeners.addressOf(name)?.port ?? []))
+    );
+    const connections = inClosingOrder(groups.reduce((most, group) => group.length > most.length ? group : most));
     for (const connection of connections.slice(0, connections.length * RESERVE)) connection.shutDown();
     if (logQuota.take(performance.now()) === undefined) return;
     log(`warn: closing connections near the limit of ${limit} open files. LimitNOFILE or ulimit -n raises it`);
