@@ -273,7 +273,8 @@ test.each([0, 1])("calls that wait for a node that was starting take dial %d if 
   const [there, here] = memoryLinks();
   servers.get("a")!.accept(there);
   const connect: ((link: Link) => void)[] = [];
-  const peers = new PeerPool(() => new Promise((resolve) => connect.push(resolve)));
+  let run = 1;
+  const peers = new PeerPool(() => new Promise((resolve) => connect.push(resolve)), () => `run ${run}`);
   const answer = peers.of(at("a")).probe();
   const dials = [0, 1, 2].map(() => {
     peers.redial(at("a"));
@@ -281,6 +282,8 @@ test.each([0, 1])("calls that wait for a node that was starting take dial %d if 
     return connect.length;
   });
   expect(dials).toEqual([1, 2, 2]);
+  run++;
+  peers.dropMoved("a");
   connect[winner]!(here);
   expect([await answer, await peers.of(at("a")).probe(), connect.length]).toEqual([true, true, 2]);
   await other.close();

@@ -31,7 +31,7 @@ interface Connection {
   readonly first: Promise<RpcClient>;
   open: RpcClient | undefined;
   openLink?: Link;
-  /** Identifies the node's address and agent run when the last dial began; undefined if they were unknown. */
+  /** Identifies the node's address and agent run when the dial began; undefined if they were unknown. */
   whereabouts: string | undefined;
   /** The time from which `redial` may start a second dial; Infinity once it has. */
   redialFromMs: number;
@@ -108,8 +108,11 @@ export class PeerPool {
     }
     const connection = this.#connections.get(node);
     if (connection === undefined) return;
-    if (connection.whereabouts !== undefined && connection.whereabouts !== now) this.drop(node, moved(node));
-    else connection.whereabouts = now;
+    // A second dial began when the node answered, so it already leads to the node's present agent.
+    const isRedialing = connection.open === undefined && connection.redialFromMs === Infinity;
+    if (!isRedialing && connection.whereabouts !== undefined && connection.whereabouts !== now) {
+      this.drop(node, moved(node));
+    } else connection.whereabouts = now;
   }
 
   /** Pings the connections to a node, and closes the ones that do not answer. */
@@ -135,7 +138,6 @@ export class PeerPool {
     const waiting = this.#connections.get(keyOf(target));
     if (waiting === undefined || waiting.open !== undefined || performance.now() < waiting.redialFromMs) return;
     waiting.redialFromMs = Infinity;
-    waiting.whereabouts = this.#whereaboutsOf(target);
     waiting.dials.add(this.dial(target, this.#ending.signal));
   }
 
@@ -206,7 +208,7 @@ export class PeerPool {
     const dials = new DialRace((spare) => void clientOver(spare, key).close());
     dials.add(this.dial(target, this.#ending.signal));
     const client: Promise<RpcClient> = dials.winner.then((made) => clientOver(connection.openLink = made, key));
-    const whereabouts = this.#whereaboutsOf(target);
+    const whereabouts = target.node === undefined ? undefined : this.whereabouts(target.node);
     const { promise: first, resolve: divert, reject } = Promise.withResolvers<RpcClient>();
     const times = { redialFromMs: performance.now() + REDIAL_AFTER_MS, usedAtMs: 0 };
     const connection: Connection = { dials, client, first, divert, open: undefined, whereabouts, ...times };
@@ -219,10 +221,6 @@ export class PeerPool {
     }, forget);
     client.then(divert, reject);
     return connection;
-  }
-
-  #whereaboutsOf({ node }: StreamTarget): string | undefined {
-    return node === undefined ? undefined : this.whereabouts(node);
   }
 
   /** Closes the least recently used idle connection. Busy connections stay open, even if the pool exceeds its limit. */
