@@ -180,7 +180,8 @@ describe.skipIf(process.platform !== "linux")("the output gate", () => {
   test("the next owner delivers the waiting events in order", async () => {
     await owner.ok(["stop", "witness"]);
     const events = Array.from({ length: 20 }, (_, index) => `event-${index}`);
-    for (const what of events) await vault.call("publish", [what], OPTIONS);
+    // Call the service, not the first worker, which has ended if the agent's restart outlasted its lease.
+    for (const what of events) await owner.call("vault", "publish", what);
     await owner.kill();
     await deployWitness(follower);
     await follower.ok(["data", "takeover", "vault", "--yes"]);
