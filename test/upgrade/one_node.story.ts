@@ -3,6 +3,7 @@ import { existsSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
 import { inSoak } from "../../lib/base/testing/mod.ts";
+import type { InstanceStatus } from "../../lib/service/agent_api/mod.ts";
 import { BINARY, ClusterNode, until } from "../harness/mod.ts";
 import { install } from "../release/previous/upgrade_methods.ts";
 import { failingUnder, otherBuild, runs } from "./binaries.ts";
@@ -38,6 +39,34 @@ export function crash(): void { writeFileSync("broken", ""); process.exit(1); }`
   expect(stderr).toContain("vps: preview was failing before");
   expect(stderr).toContain(`vps: replaced the file ${file}`);
   expect(await runs(node, good)).toBe(true);
+}, 3 * MINUTE);
+
+inSoak("a request waits for a service whose lease lapses while the agent restarts", async () => {
+  await using node = new ClusterNode("vps");
+  install(node, BINARY);
+  await node.up();
+  await node.ok(["deploy", "consensus"]);
+  // The second start takes longer than an old gateway drains.
+  const source = `import { existsSync, writeFileSync } from "node:fs";
+if (existsSync("started")) await Bun.sleep(12_000);
+writeFileSync("started", "");
+export const ping = (): string => "pong";`;
+  await node.deploy("slow", source, ["--keep", "exactly-one"]);
+  await node.ok(["deploy", "gateway", "--http", "0", "--consul", "false", "--dns", "false"]);
+  const { http } = await node.call<{ http: string }>("gateway", "status");
+  const instanceOf = async (name: string): Promise<InstanceStatus | undefined> =>
+    (await node.ask<InstanceStatus[]>("instances")).find(({ service, state }) => service === name && state === "up");
+  const storePid = (await instanceOf("consensus"))!.pid!;
+  const gatewayPid = (await instanceOf("gateway"))!.pid!;
+  install(node, otherBuild(node.folder, 1));
+
+  process.kill(storePid, "SIGSTOP");
+  await node.ok(["restart", "nucleus"]);
+  await until(async () => await instanceOf("slow") === undefined, "the lease to lapse");
+  const answer = fetch(`http://${http}/slow/ping`, { method: "POST" }).then((response) => response.json(), String);
+  process.kill(storePid, "SIGCONT");
+  expect(await answer).toBe("pong");
+  await until(async () => ((await instanceOf("gateway"))?.pid ?? gatewayPid) !== gatewayPid, "a new gateway");
 }, 3 * MINUTE);
 
 inSoak("the guard does not start an agent outside of its systemd unit", async () => {

@@ -1,5 +1,5 @@
 import { METHOD_LISTS, type NodeStatus } from "../../service/agent_api/mod.ts";
-import { answerWithin, CellError, counted, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, counted, holdsWithin, SECOND, toCellError } from "../../base/mod.ts";
 import { AuthorityService, Cluster, ClusterService } from "../../cluster/mod.ts";
 import { home, initHome, type InitResult, keysDirectory, restrictSecretFiles, stateFile } from "../../host/home/mod.ts";
 import { BridgeProcesses, ReachRpcHandler } from "../socket_bridge/mod.ts";
@@ -39,6 +39,8 @@ const EXECUTE_DELAY_MS = 50;
 const LAST_RENEWAL_MS_MAX = 1 * SECOND;
 /** How long a new agent waits to renew inherited leases. After this time, their workers are drained anyway. */
 const FIRST_RENEWAL_MS_MAX = 10 * SECOND;
+/** How long a new agent waits for the restart of a service whose lease has lapsed. Its callers wait no longer. */
+const LAPSED_RESTART_MS_MAX = 30 * SECOND;
 
 /** The node's agent: keeps what was deployed running. */
 export class Agent implements Role {
@@ -183,6 +185,7 @@ export class Agent implements Role {
     this.#isServing = true;
     const { supervisor, roles } = this.services;
     this.#kept!.leases.begin();
+    const leased = this.#kept!.leases.manager.services();
     supervisor.begin();
     this.#events!.begin();
     this.services.prune();
@@ -197,12 +200,22 @@ export class Agent implements Role {
     // Upgrade the built-in roles only after the network has started. A gateway's port is closed while it is replaced,
     // and a busy agent would prolong that outage.
     this.#rolesRenewed = begun.then(async () => {
-      // A lease survives a restart of the agent or of the store's member, but not both, so renew the leases in between.
-      await this.#kept!.leases.manager.renewAll(FIRST_RENEWAL_MS_MAX);
+      await this.#resumeLeased(leased);
       if (this.services.isEnding) return;
       await roles.renew(supervisor, (request) => this.#service!.deploy(request), this.options.log);
       await autodeployGateway(this.#home!.gateway, supervisor, this.#service!, this.options);
     });
+  }
+
+  /** Resolves when the services that had a lease under the previous agent can bear a restart of the roles. */
+  async #resumeLeased(services: readonly string[]): Promise<void> {
+    const { leases } = this.#kept!;
+    // A lease survives a restart of the agent or of the store's member, but not both, so renew the leases in between.
+    await leases.manager.renewAll(FIRST_RENEWAL_MS_MAX);
+    // After a late renewal, the service restarts. Its requests wait in the gateway, whose replacement would fail them.
+    const isRestarting = (service: string): boolean =>
+      leases.manager.holds(service) && !(leases.holds(service) && this.services.supervisor.core.isUp(service));
+    await holdsWithin(LAPSED_RESTART_MS_MAX, () => this.services.isEnding || !services.some(isRestarting));
   }
 
   async stop(lost?: CellError): Promise<void> {

@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import type { DeployRequest } from "../../service/agent_api/mod.ts";
-import { CellError, MIB, MS, orElse, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, holdsWithin, MIB, orElse, SECOND, toCellError } from "../../base/mod.ts";
 import { packageManifest, packRole, roleOf } from "../../project/package/mod.ts";
 import { findRole, type RoleEntry, roleSchema } from "../../service/role/mod.ts";
 import type { StoredService } from "../state/mod.ts";
@@ -10,7 +10,6 @@ import type { Supervisor } from "../supervisor/mod.ts";
 export const APART_BYTES_MIN = 1024 * MIB;
 /** How long `restartWhenUp` waits for an adopted process to answer its first ping. Only a hung process takes longer. */
 const ADOPTION_MS_MAX = 5 * SECOND;
-const POLL_MS = 10 * MS;
 
 /** The agent's options for built-in roles. */
 export interface RolesOptions {
@@ -106,8 +105,7 @@ export class LocalRoles {
  * earlier restart would stop those processes before their replacements have started.
  */
 export async function restartWhenUp(service: string, supervisor: Supervisor): Promise<void> {
-  const deadlineMs = performance.now() + ADOPTION_MS_MAX;
-  while (!supervisor.core.isUp(service) && performance.now() < deadlineMs) await Bun.sleep(POLL_MS);
+  await holdsWithin(ADOPTION_MS_MAX, () => supervisor.core.isUp(service));
   if (supervisor.core.service(service) !== undefined) supervisor.restart(service);
 }
 

@@ -1,10 +1,9 @@
 import { chmodSync, readFileSync, readlinkSync, renameSync, rmSync, statSync } from "node:fs";
 import { dirname } from "node:path";
-import { CellError, MINUTE, orElse, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, holdsWithin, MINUTE, orElse, SECOND, toCellError } from "../../base/mod.ts";
 import { NUCLEUS, writeJson } from "../../host/home/mod.ts";
 import { commandOf, jsonIfReadable, syncPath } from "../../host/sys/mod.ts";
 import { connectToAgent, startDetached, unlessTooOld, waitForAgent } from "../../service/agent_client/mod.ts";
-import { holdsWithin } from "./holds_within.ts";
 import { agentPid, ANSWER_MS_MAX, type Condition, readCondition, untilHealthy } from "./node_health.ts";
 import { backUpState, isStateMigrated, restoreState } from "./state_backup.ts";
 import { unitStartCommand } from "./systemd_unit.ts";

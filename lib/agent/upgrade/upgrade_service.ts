@@ -1,7 +1,7 @@
 import { existsSync, rmSync } from "node:fs";
 import { open } from "node:fs/promises";
 import { zstdDecompressSync } from "node:zlib";
-import { CellError, MIB, MINUTE, toCellError } from "../../base/mod.ts";
+import { CellError, holdsWithin, MIB, MINUTE, toCellError } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import { ownPlatform, roleOf } from "../../project/package/mod.ts";
 import type { AgentApi, Progress, UpgradeApi, UpgradeRequest, UpgradeStatus } from "../../service/agent_api/mod.ts";
@@ -9,7 +9,6 @@ import { restartWhenUp, runsOtherProgram } from "../services/mod.ts";
 import type { Supervisor } from "../supervisor/mod.ts";
 import { checkBuild } from "./builds.ts";
 import { failingBefore } from "./guard.ts";
-import { holdsWithin } from "./holds_within.ts";
 import { readCondition } from "./node_health.ts";
 import {
   assertSpace,
