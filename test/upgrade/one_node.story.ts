@@ -41,7 +41,7 @@ export function crash(): void { writeFileSync("broken", ""); process.exit(1); }`
   expect(await runs(node, good)).toBe(true);
 }, 3 * MINUTE);
 
-inSoak("a request waits for a service whose lease lapses while the agent restarts", async () => {
+inSoak.each([false, true])("a request outlasts a lapsed lease in an upgrade; its key is gone: %p", async (isGone) => {
   await using node = new ClusterNode("vps");
   install(node, BINARY);
   await node.up();
@@ -64,7 +64,11 @@ export const ping = (): string => "pong";`;
   await node.ok(["restart", "nucleus"]);
   await until(async () => await instanceOf("slow") === undefined, "the lease to lapse");
   const answer = fetch(`http://${http}/slow/ping`, { method: "POST" }).then((response) => response.json(), String);
+  const agentPid = await node.agentPid();
+  process.kill(agentPid, "SIGSTOP");
   process.kill(storePid, "SIGCONT");
+  if (isGone) await node.call("consensus", "delete", "key=cell/exactly-one/slow");
+  process.kill(agentPid, "SIGCONT");
   expect(await answer).toBe("pong");
   await until(async () => ((await instanceOf("gateway"))?.pid ?? gatewayPid) !== gatewayPid, "a new gateway");
 }, 3 * MINUTE);

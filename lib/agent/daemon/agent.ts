@@ -39,7 +39,7 @@ const EXECUTE_DELAY_MS = 50;
 const LAST_RENEWAL_MS_MAX = 1 * SECOND;
 /** How long a new agent waits to renew inherited leases. After this time, their workers are drained anyway. */
 const FIRST_RENEWAL_MS_MAX = 10 * SECOND;
-/** How long a new agent waits for the restart of a service whose lease has lapsed. Its callers wait no longer. */
+/** How long a new agent waits for a service whose lease has lapsed. Callers give up after the same time. */
 const LAPSED_RESTART_MS_MAX = 30 * SECOND;
 
 /** The node's agent: keeps what was deployed running. */
@@ -207,15 +207,17 @@ export class Agent implements Role {
     });
   }
 
-  /** Resolves when the services that had a lease under the previous agent can bear a restart of the roles. */
+  /** Resolves when the services that had a lease under the previous agent run again, or have moved away. */
   async #resumeLeased(services: readonly string[]): Promise<void> {
-    const { leases } = this.#kept!;
+    if (services.length === 0) return;
+    const { leases, fleet } = this.#kept!;
     // A lease survives a restart of the agent or of the store's member, but not both, so renew the leases in between.
     await leases.manager.renewAll(FIRST_RENEWAL_MS_MAX);
     // After a late renewal, the service restarts. Its requests wait in the gateway, whose replacement would fail them.
-    const isRestarting = (service: string): boolean =>
-      leases.manager.holds(service) && !(leases.holds(service) && this.services.supervisor.core.isUp(service));
-    await holdsWithin(LAPSED_RESTART_MS_MAX, () => this.services.isEnding || !services.some(isRestarting));
+    const isSettled = (service: string): boolean =>
+      leases.manager.isIdle(service) || (leases.holds(service) && this.services.supervisor.core.isUp(service));
+    await fleet.informed();
+    await holdsWithin(LAPSED_RESTART_MS_MAX, () => this.services.isEnding || services.every(isSettled));
   }
 
   async stop(lost?: CellError): Promise<void> {
