@@ -270,8 +270,8 @@ function sizeWith({ subject, body: size }: Signed<SizeRecord>, code: CodeRecord,
 /**
  * Returns the nodes that got a service only with a failed release: they have it, but run none of the `older` releases.
  * A node with files that has had the service longer than `home` was only away when the release began, so it is not new.
- * If `home` has dropped the service, the time of the deploy counts instead. There is no such exception if the
- * service is pinned to `home`.
+ * If `home` has dropped the service, the time of the deploy counts instead. If the service is pinned to `home`,
+ * files make no difference.
  */
 function newcomersOf(
   service: string,
@@ -281,7 +281,7 @@ function newcomersOf(
 ): string[] {
   const held = records.table.group("holding", service).filter(({ body }) => body.isHeld);
   const isMovedHome = before.moves.some(({ node, replicas }) => node === home && replicas > 0);
-  // A command during the trial dates the size record later than the deploy.
+  // A scale or move during the trial rewrites the size record, so use the earlier clock.
   const clocks = (["code", "size"] as const).map((kind) => records.table.get(kind, service)!.clock);
   const deployedAtMs = Math.min(...clocks) - USUAL_SKEW_MS;
   const homeSinceMs = isMovedHome
