@@ -42,7 +42,7 @@ export function installersOf(stories: readonly string[]): string[] {
   return [...folders].map((folder) => join(folder, INSTALLER)).filter((path) => existsSync(path));
 }
 
-/** Whether a story has the tag `@exclusive`. It checks a promised time limit, so no other test may run beside it. */
+/** Whether a story has the tag `@exclusive`. It needs the whole machine, as to check a promised time limit. */
 export function isExclusive(file: string): boolean {
   return /@exclusive\b/.test(readFileSync(file, "utf8"));
 }

@@ -1,4 +1,9 @@
-/** What programs do to their databases, and what disks do to them, with the checks of `Clients.during`. */
+/**
+ * What programs do to their databases, and what disks do to them, with the checks of `Clients.during`. The writers never
+ * pause, so a copy catches up only if the machine has spare time.
+ *
+ * @exclusive
+ */
 import { expect } from "bun:test";
 import { IS_SOAK } from "../../../lib/base/testing/mod.ts";
 import * as faults from "./faults.ts";
