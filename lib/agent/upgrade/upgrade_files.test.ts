@@ -1,9 +1,9 @@
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { GIB } from "../../base/mod.ts";
+import { GIB, MIB, YIELD_INTERVAL_MS } from "../../base/mod.ts";
 import { eachInFolder } from "../../base/testing/mod.ts";
-import { assertSpace, explainedIfFull, keepPrevious, previousPath } from "./upgrade_files.ts";
+import { assertSpace, explainedIfFull, hashOf, keepPrevious, previousPath } from "./upgrade_files.ts";
 
 let binary: string;
 eachInFolder((folder) => writeFileSync(binary = join(folder, "cell"), "installed"));
@@ -13,6 +13,17 @@ test("the previous binary is the one that runs, also if another one was installe
   keepPrevious(binary, binary);
   keepPrevious(binary, `${binary}-running`);
   expect([binary, previousPath(binary)].map((path) => readFileSync(path, "utf8"))).toEqual(["installed", "running"]);
+});
+
+test("the event loop keeps turning while a binary is hashed", async () => {
+  const bytes = new Uint8Array(16 * MIB);
+  writeFileSync(binary, bytes);
+  let [nowMs, turns] = [0, 0];
+  using _slowMachine = spyOn(performance, "now").mockImplementation(() => nowMs += YIELD_INTERVAL_MS);
+  const hashed = hashOf(binary);
+  for (; Bun.peek.status(hashed) === "pending"; turns++) await new Promise(setImmediate);
+  expect(await hashed).toBe(Bun.SHA256.hash(bytes, "hex"));
+  expect(turns).toBeGreaterThanOrEqual(8);
 });
 
 test("a full disk is named with the folder and the size", () => {

@@ -11,7 +11,7 @@ import {
   statSync,
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { CellError, isDiskFull, MIB, orElse } from "../../base/mod.ts";
+import { CellError, isDiskFull, MIB, orElse, periodicYield } from "../../base/mod.ts";
 import { home, writeJson } from "../../host/home/mod.ts";
 import { jsonIfReadable, tryLockExclusive } from "../../host/sys/mod.ts";
 import type { UpgradeStatus } from "../../service/agent_api/mod.ts";
@@ -80,10 +80,14 @@ export function isReplaceable(binary: string): boolean {
   }, false);
 }
 
-/** The SHA-256 of a file, which is read in pieces. */
+/** The SHA-256 of a file. It yields to the event loop, because a board needs seconds for a binary. */
 export async function hashOf(path: string): Promise<string> {
   const hasher = new Bun.CryptoHasher("sha256");
-  for await (const piece of Bun.file(path).stream()) hasher.update(piece);
+  const yieldIfDue = periodicYield();
+  for await (const piece of Bun.file(path).stream()) {
+    hasher.update(piece);
+    await yieldIfDue();
+  }
   return hasher.digest("hex");
 }
 

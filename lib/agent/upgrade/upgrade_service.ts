@@ -41,7 +41,7 @@ export interface UpgradeDependencies extends Pick<AgentApi, "follow"> {
 
 /** The agent's side of `cell upgrade`. */
 export class UpgradeService implements UpgradeApi {
-  #sha256: string | undefined;
+  #sha256: Promise<string> | undefined;
 
   /** `binary` is the file that the agent was started from. */
   constructor(private readonly binary: string, private readonly agent: UpgradeDependencies) {}
@@ -49,7 +49,7 @@ export class UpgradeService implements UpgradeApi {
   async upgradeStatus(): Promise<UpgradeStatus> {
     return {
       platform: ownPlatform(),
-      sha256: this.#sha256 ??= await hashOf(this.#running),
+      sha256: await this.#ownHash(),
       isReplaceable: isReplaceable(this.binary),
       isUpgrading: isUpgrading(),
       failure: lastFailure(),
@@ -112,6 +112,14 @@ export class UpgradeService implements UpgradeApi {
     // would close its ports.
     if (roleOf(release.package) === undefined) await restartWhenUp(service, supervisor);
     yield* follow(service);
+  }
+
+  /** Hashes the running binary once, however many calls arrive meanwhile. */
+  #ownHash(): Promise<string> {
+    return this.#sha256 ??= hashOf(this.#running).catch((error: unknown) => {
+      this.#sha256 = undefined;
+      throw error;
+    });
   }
 
   get #running(): string {
