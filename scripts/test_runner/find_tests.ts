@@ -42,7 +42,7 @@ export function installersOf(stories: readonly string[]): string[] {
   return [...folders].map((folder) => join(folder, INSTALLER)).filter((path) => existsSync(path));
 }
 
-/** Whether a story has the tag `@exclusive`. It needs the whole machine, as to check a promised time limit. */
+/** Whether a story has the tag `@exclusive`. It needs the whole machine, for example to check a promised time limit. */
 export function isExclusive(file: string): boolean {
   return /@exclusive\b/.test(readFileSync(file, "utf8"));
 }

@@ -57,12 +57,13 @@ export const ping = (): string => "pong";`;
   const instanceOf = async (name: string): Promise<InstanceStatus | undefined> =>
     (await node.ask<InstanceStatus[]>("instances")).find(({ service, state }) => service === name && state === "up");
   const storePid = (await instanceOf("consensus"))!.pid!;
+  const slowPid = (await instanceOf("slow"))!.pid!;
   const gatewayPid = (await instanceOf("gateway"))!.pid!;
   install(node, otherBuild(node.folder, 1));
 
   process.kill(storePid, "SIGSTOP");
   await node.ok(["restart", "nucleus"]);
-  await until(async () => await instanceOf("slow") === undefined, "the lease to lapse");
+  await until(() => !node.pids().includes(slowPid), "the lease to lapse");
   const answer = fetch(`http://${http}/slow/ping`, { method: "POST" }).then((response) => response.json(), String);
   const agentPid = await node.agentPid();
   process.kill(agentPid, "SIGSTOP");

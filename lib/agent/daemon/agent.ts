@@ -185,7 +185,6 @@ export class Agent implements Role {
     this.#isServing = true;
     const { supervisor, roles } = this.services;
     this.#kept!.leases.begin();
-    const leased = this.#kept!.leases.manager.services();
     supervisor.begin();
     this.#events!.begin();
     this.services.prune();
@@ -200,24 +199,28 @@ export class Agent implements Role {
     // Upgrade the built-in roles only after the network has started. A gateway's port is closed while it is replaced,
     // and a busy agent would prolong that outage.
     this.#rolesRenewed = begun.then(async () => {
-      await this.#resumeLeased(leased);
+      // A lease survives a restart of the agent or of the store's member, but not both, so renew the leases in between.
+      await this.#kept!.leases.manager.renewAll(FIRST_RENEWAL_MS_MAX);
+      await this.#untilLeasedServicesRun();
       if (this.services.isEnding) return;
       await roles.renew(supervisor, (request) => this.#service!.deploy(request), this.options.log);
       await autodeployGateway(this.#home!.gateway, supervisor, this.#service!, this.options);
     });
   }
 
-  /** Resolves when the services that had a lease under the previous agent run again, or have moved away. */
-  async #resumeLeased(services: readonly string[]): Promise<void> {
-    if (services.length === 0) return;
+  /**
+   * Before an upgrade replaces the gateway, waits for services that restart because their lease has lapsed. Their requests
+   * wait in the old gateway, which would cut them.
+   */
+  async #untilLeasedServicesRun(): Promise<void> {
+    const { supervisor, roles } = this.services;
     const { leases, fleet } = this.#kept!;
-    // A lease survives a restart of the agent or of the store's member, but not both, so renew the leases in between.
-    await leases.manager.renewAll(FIRST_RENEWAL_MS_MAX);
-    // After a late renewal, the service restarts. Its requests wait in the gateway, whose replacement would fail them.
-    const isSettled = (service: string): boolean =>
-      leases.manager.isIdle(service) || (leases.holds(service) && this.services.supervisor.core.isUp(service));
+    const leased = supervisor.deployed.all().filter(({ releases }) => releases.at(-1)!.marks.isLeased);
+    if (leased.length === 0 || !roles.areOutdated(supervisor)) return;
+    const isSettled = ({ name }: { name: string }): boolean =>
+      leases.manager.isIdle(name) || (leases.holds(name) && supervisor.core.isUp(name));
     await fleet.informed();
-    await holdsWithin(LAPSED_RESTART_MS_MAX, () => this.services.isEnding || services.every(isSettled));
+    await holdsWithin(LAPSED_RESTART_MS_MAX, () => this.services.isEnding || leased.every(isSettled));
   }
 
   async stop(lost?: CellError): Promise<void> {

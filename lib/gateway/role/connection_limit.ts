@@ -13,7 +13,7 @@ const CHECK_MS = 250 * MS;
  * clients' connections.
  */
 const RESERVE = 1 / 8;
-/** Only the group with more connections loses some, so local clients can keep half of them against any crowd. */
+/** Only the group with more connections loses some, so a crowd leaves local clients half of all connections. */
 const GROUPS: readonly (readonly ListenerName[])[] = [["public_http", "public_https"], ["http", "consul", "dns"]];
 
 /**

@@ -79,11 +79,6 @@ export class LeaseManager {
     return this.fenceOf(service) !== undefined;
   }
 
-  /** The services whose lease this node wants, has or is giving back. */
-  services(): string[] {
-    return [...this.#entries.keys()];
-  }
-
   /** Whether this node neither wants the lease, nor has it, nor is giving it back. */
   isIdle(service: string): boolean {
     return !this.#entries.has(service);
@@ -112,7 +107,7 @@ export class LeaseManager {
    * store member.
    */
   async end(drain: (service: string) => void, drainAll: () => Promise<void>): Promise<void> {
-    const services = this.services();
+    const services = [...this.#entries.keys()];
     for (const service of services) this.want(service, false);
     this.#isEnding = true;
     services.forEach(drain);
