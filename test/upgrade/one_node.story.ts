@@ -65,6 +65,7 @@ export const ping = (): string => "pong";`;
   await node.ok(["restart", "nucleus"]);
   await until(() => !node.pids().includes(slowPid), "the lease to lapse");
   const answer = fetch(`http://${http}/slow/ping`, { method: "POST" }).then((response) => response.json(), String);
+  // Pause the agent, so that it cannot renew the lease before the key is deleted, as by an expiry.
   const agentPid = await node.agentPid();
   process.kill(agentPid, "SIGSTOP");
   process.kill(storePid, "SIGCONT");

@@ -76,7 +76,7 @@ test("a restore that began beside a leader does not replace the store when the m
   const client = await members.connectTo("consensus@1");
   await client.call("write", [{ key: "color", value: "blue" }]);
   const snapshot = emptySnapshot(async () => {
-    // The restore's check of rights needs the majority. It is confirmed no later than this read.
+    // The member needs the majority to check the restore's rights. This read waits for that check.
     await client.call("read", [{ key: "color" }]);
     await members.stop(2);
     await until(async () => (await client.call("status", []) as Api.StoreStatus).leader === undefined, "no leader");

@@ -1,6 +1,6 @@
 /**
- * What programs do to their databases, and what disks do to them, with the checks of `Clients.during`. The writers never
- * pause, so a copy catches up only if the machine has spare time.
+ * Programs migrate and fill their databases, and disks damage them, while `Clients.during` checks the answers. The
+ * writers never pause, so a copy catches up only if the machine has spare time.
  *
  * @exclusive
  */
