@@ -5,6 +5,7 @@
  * @exclusive
  */
 import { afterAll, expect, test } from "bun:test";
+import { availableParallelism } from "node:os";
 import { MINUTE, SECOND } from "../../lib/base/mod.ts";
 import { Random } from "../../lib/base/sim/mod.ts";
 import { IS_SOAK, soakSize } from "../../lib/base/testing/mod.ts";
@@ -22,8 +23,8 @@ const ROUNDS = 3;
 const OUTAGES_MS = IS_SOAK
   ? [5 * SECOND, 5 * SECOND, 5 * SECOND, 5 * SECOND, 15 * SECOND, 15 * SECOND, 45 * SECOND, 2 * MINUTE]
   : [5 * SECOND];
-/** A stage mostly waits, so several share the machine. */
-const STAGES_AT_ONCE = 3;
+/** Stages mostly wait, so several run at once. Each needs a core to meet the time limit. */
+const STAGES_AT_ONCE = Math.min(3, availableParallelism());
 
 const returnsMs: number[] = [];
 afterAll(() => {
