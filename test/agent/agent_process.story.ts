@@ -1,9 +1,10 @@
 import { expect, test } from "bun:test";
 import { readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { lacksTools } from "../../lib/base/testing/mod.ts";
+import { MINUTE } from "../../lib/base/mod.ts";
+import { lacksTools, rejection } from "../../lib/base/testing/mod.ts";
 import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
-import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { connectToAgent, waitForAgent } from "../../lib/service/agent_client/mod.ts";
 import { processesOf, until } from "../harness/mod.ts";
 import { isAlive, NodeMachine } from "./harness/mod.ts";
 
@@ -49,6 +50,17 @@ test("up returns when the agent answers, and finds the one that runs, however ma
   expect(processesOf(machine.home)).toEqual([pid]);
   await machine.ok(["up"]);
   expect((await machine.status()).pid).toBe(pid);
+});
+
+test("a wait for a stalled agent outlasts the timeout of a single connection", async () => {
+  await using machine = await NodeMachine.up();
+  const { pid } = await machine.status();
+  process.kill(pid, "SIGSTOP");
+  const waiting = waitForAgent(MINUTE).catch(String);
+  const single = await rejection(machine.status());
+  process.kill(pid, "SIGCONT");
+  expect(single).toMatchObject({ code: "DEADLINE_EXCEEDED" });
+  expect(await waiting).toMatchObject({ pid });
 });
 
 test("down ends the services, then the agent, and is content when nothing runs", async () => {

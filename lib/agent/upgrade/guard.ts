@@ -114,7 +114,8 @@ async function restartAgent(): Promise<number> {
 }
 
 async function untilRestarted(replacedStartMs: number): Promise<void> {
-  const isNew = async () => (await waitForAgent(ANSWER_MS_MAX)).startedAt.getTime() !== replacedStartMs;
+  const endMs = performance.now() + RESTART_MS_MAX;
+  const isNew = async () => (await waitForAgent(endMs - performance.now())).startedAt.getTime() !== replacedStartMs;
   if (!await holdsWithin(RESTART_MS_MAX, isNew)) throw new CellError("ABORTED", "the agent has not restarted");
 }
 

@@ -12,6 +12,8 @@ const LOG_MODE = 0o600;
 const POLL_MS = 10 * MS;
 /** The maximum amount of a failed agent's output that is shown. */
 const COMPLAINT_BYTES_MAX = 4 * KIB;
+/** The errors of an agent that is not there yet, or is too busy to answer within a connection's own timeout. */
+const NO_ANSWER: readonly string[] = ["UNAVAILABLE", "DEADLINE_EXCEEDED"];
 
 const KILLED = "It was killed, perhaps by the kernel because memory is short";
 
@@ -59,16 +61,17 @@ export function startDetached(command: readonly string[]): StartedAgent {
  * other agent answers, and DEADLINE_EXCEEDED on timeout.
  */
 export async function waitForAgent(timeoutMs: number, started?: StartedAgent): Promise<NodeStatus> {
-  const startedAt = performance.now();
+  const endMs = performance.now() + timeoutMs;
   for (;;) {
     const hasEnded = started?.hasEnded() === true;
-    const remainingMs = timeoutMs - (performance.now() - startedAt);
     try {
-      return await askStatus(Math.max(1, remainingMs));
+      return await askStatus(Math.max(1, endMs - performance.now()));
     } catch (error) {
-      if (!(error instanceof CellError) || error.code !== "UNAVAILABLE") throw error;
-      if (hasEnded) throw new CellError("FAILED_PRECONDITION", `starting the nucleus: it ended. ${started!.output()}`);
-      if (remainingMs <= 0) {
+      if (!(error instanceof CellError) || !NO_ANSWER.includes(error.code)) throw error;
+      if (hasEnded && error.code === "UNAVAILABLE") {
+        throw new CellError("FAILED_PRECONDITION", `starting the nucleus: it ended. ${started!.output()}`);
+      }
+      if (performance.now() >= endMs) {
         throw new CellError("DEADLINE_EXCEEDED", `the nucleus did not answer within ${timeoutMs} ms`, { cause: error });
       }
       await Bun.sleep(POLL_MS);
