@@ -1,4 +1,4 @@
-import { alignedDelayMs, CellError, MINUTE, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { alignedDelayMs, CellError, holdsWithin, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
 import { membersOf } from "../../raft/mod.ts";
 import type { DeployRequest } from "../../service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
@@ -12,7 +12,6 @@ import type { GroupMembership } from "./group_membership.ts";
 const CHECK_MS = 2 * SECOND;
 const ASK_MS_MAX = 10 * SECOND;
 const JOIN_MS_MAX = 30 * SECOND;
-const POLL_MS = 100 * MS;
 /**
  * How long automatic membership skips a node that refused to run a store member. It also pauses this long after finding
  * a member that a user deployed.
@@ -119,8 +118,7 @@ export class AutomaticMembers {
       this.log(`${(await agent.cluster()).node} gets a member`);
       const hasVote = () =>
         this.member.replica.status().configuration.voters.some((id) => node.startsWith(nodeOfMember(id)));
-      const untilMs = performance.now() + JOIN_MS_MAX;
-      while (this.#isLeading && !hasVote() && performance.now() < untilMs) await Bun.sleep(POLL_MS);
+      await holdsWithin(JOIN_MS_MAX, () => !this.#isLeading || hasVote());
     });
   }
 
