@@ -52,6 +52,11 @@ export class ClusterView {
     return this.#agent;
   }
 
+  /** Whether this node had an agent, and none runs now. The view then lacks services that exist. */
+  get hasLostAgent(): boolean {
+    return this.#state.self.id !== NO_ID && ownerOf({ service: NUCLEUS, number: undefined }) === undefined;
+  }
+
   /** Resolves after the first poll, and goes on polling until the gateway stops. */
   async follow(): Promise<void> {
     let seen = this.#wake.count;

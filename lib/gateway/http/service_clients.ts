@@ -44,14 +44,14 @@ export class ServiceClients {
   constructor(
     private readonly gateway: {
       name: string;
-      view: Pick<ClusterView, "agent" | "state">;
+      view: Pick<ClusterView, "agent" | "hasLostAgent" | "state">;
       services: Pick<UserServices, "names">;
     },
   ) {}
 
   /**
    * Returns the schema of a user's service, and starts the service if it is scaled to zero. Throws PERMISSION_DENIED
-   * for a built-in role, and NOT_FOUND.
+   * for a built-in role, and NOT_FOUND for an unknown name. While the agent is down, an unknown name gives UNAVAILABLE.
    */
   async schemaOf(service: string, grant: Grant): Promise<Schema> {
     if (service === NUCLEUS) throw notForHttp(service);
@@ -139,6 +139,9 @@ export class ServiceClients {
   }
 
   #noService(service: string, grant: Grant): CellError {
+    if (this.gateway.view.hasLostAgent) {
+      return refusal("UNAVAILABLE", `${quoted(service)} cannot be reached while this node's agent is down`);
+    }
     const near = didYouMean(service, [...this.gateway.services.names].filter((name) => grant.mayCall(name)));
     return refusal("NOT_FOUND", `there is no service ${quoted(service)}.${near}`);
   }
