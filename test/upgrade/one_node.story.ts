@@ -41,8 +41,21 @@ export function crash(): void { writeFileSync("broken", ""); process.exit(1); }`
   expect(await runs(node, good)).toBe(true);
 }, 3 * MINUTE);
 
-inSoak.each([false, true])("a request outlasts a lapsed lease in an upgrade; its key is gone: %p", async (isGone) => {
-  await using node = new ClusterNode("vps");
+async function pidOf(node: ClusterNode, name: string): Promise<number | undefined> {
+  const instances = await node.ask<InstanceStatus[]>("instances");
+  return instances.find(({ service, state }) => service === name && state === "up")?.pid ?? undefined;
+}
+
+/** A node with a gateway and the service `slow`, which needs a lease. Its next agent runs another binary. */
+interface PreparedUpgrade {
+  readonly storePid: number;
+  /** Calls `slow` through the old gateway, and resolves to the answer or the error. */
+  ping(): Promise<unknown>;
+  untilLapsed(): Promise<unknown>;
+  untilNewGateway(): Promise<unknown>;
+}
+
+async function prepareUpgrade(node: ClusterNode): Promise<PreparedUpgrade> {
   install(node, BINARY);
   await node.up();
   await node.ok(["deploy", "consensus"]);
@@ -54,17 +67,24 @@ export const ping = (): string => "pong";`;
   await node.deploy("slow", source, ["--keep", "exactly-one"]);
   await node.ok(["deploy", "gateway", "--http", "0", "--consul", "false", "--dns", "false"]);
   const { http } = await node.call<{ http: string }>("gateway", "status");
-  const instanceOf = async (name: string): Promise<InstanceStatus | undefined> =>
-    (await node.ask<InstanceStatus[]>("instances")).find(({ service, state }) => service === name && state === "up");
-  const storePid = (await instanceOf("consensus"))!.pid!;
-  const slowPid = (await instanceOf("slow"))!.pid!;
-  const gatewayPid = (await instanceOf("gateway"))!.pid!;
+  const [slowPid, gatewayPid] = [await pidOf(node, "slow"), await pidOf(node, "gateway")];
   install(node, otherBuild(node.folder, 1));
+  return {
+    storePid: (await pidOf(node, "consensus"))!,
+    ping: () => fetch(`http://${http}/slow/ping`, { method: "POST" }).then((response) => response.json(), String),
+    untilLapsed: () => until(() => !node.pids().includes(slowPid!), "the lease to lapse"),
+    untilNewGateway: () =>
+      until(async () => (await pidOf(node, "gateway") ?? gatewayPid) !== gatewayPid, "a new gateway"),
+  };
+}
 
+inSoak.each([false, true])("a request outlasts a lapsed lease in an upgrade; its key is gone: %p", async (isGone) => {
+  await using node = new ClusterNode("vps");
+  const { storePid, ping, untilLapsed, untilNewGateway } = await prepareUpgrade(node);
   process.kill(storePid, "SIGSTOP");
   await node.ok(["restart", "nucleus"]);
-  await until(() => !node.pids().includes(slowPid), "the lease to lapse");
-  const answer = fetch(`http://${http}/slow/ping`, { method: "POST" }).then((response) => response.json(), String);
+  await untilLapsed();
+  const answer = ping();
   // Pause the agent, so that it cannot renew the lease before the key is deleted, as by an expiry.
   const agentPid = await node.agentPid();
   process.kill(agentPid, "SIGSTOP");
@@ -72,7 +92,18 @@ export const ping = (): string => "pong";`;
   if (isGone) await node.call("consensus", "delete", "key=cell/exactly-one/slow");
   process.kill(agentPid, "SIGCONT");
   expect(await answer).toBe("pong");
-  await until(async () => ((await instanceOf("gateway"))?.pid ?? gatewayPid) !== gatewayPid, "a new gateway");
+  await untilNewGateway();
+}, 3 * MINUTE);
+
+inSoak("a lease lapses without an agent: a request gets 503, and the next outlasts the upgrade", async () => {
+  await using node = new ClusterNode("vps");
+  const { ping, untilLapsed, untilNewGateway } = await prepareUpgrade(node);
+  process.kill(await node.agentPid(), "SIGKILL");
+  await untilLapsed();
+  expect(await ping()).toMatchObject({ code: "UNAVAILABLE" });
+  await node.up();
+  expect(await ping()).toBe("pong");
+  await untilNewGateway();
 }, 3 * MINUTE);
 
 inSoak("the guard does not start an agent outside of its systemd unit", async () => {

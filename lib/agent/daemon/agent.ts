@@ -209,17 +209,20 @@ export class Agent implements Role {
   }
 
   /**
-   * Before an upgrade replaces the gateway, waits for services that restart because their lease has lapsed. Their requests
-   * wait in the old gateway, which would cut them.
+   * Before an upgrade replaces the roles, waits until the services whose lease has lapsed run again. Replacing the gateway
+   * would fail the requests that wait for them.
    */
   async #untilLeasedServicesRun(): Promise<void> {
-    const { supervisor, roles } = this.services;
+    const { supervisor, roles, store } = this.services;
     const { leases, fleet } = this.#kept!;
-    const leased = supervisor.deployed.all().filter(({ releases }) => releases.at(-1)!.marks.isLeased);
+    // The supervisor lacks a kept service without a worker until the fleet has confirmed it, so ask the stored state.
+    const leased = store.services().filter(({ releases }) => releases.at(-1)?.marks.isLeased);
     if (leased.length === 0 || !roles.areOutdated(supervisor)) return;
     const isSettled = ({ name }: { name: string }): boolean =>
       leases.manager.isIdle(name) || (leases.holds(name) && supervisor.core.isUp(name));
-    await fleet.informed();
+    const session = await fleet.informed();
+    // Until its first plan, a service wants no lease and would count as settled.
+    for (const { name } of leased) session?.core.reconcileNow(name);
     await holdsWithin(LAPSED_RESTART_MS_MAX, () => this.services.isEnding || leased.every(isSettled));
   }
 
