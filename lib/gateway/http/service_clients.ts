@@ -139,7 +139,7 @@ export class ServiceClients {
   }
 
   #noService(service: string, grant: Grant): CellError {
-    if (this.gateway.view.hasLostAgent) {
+    if (isServiceName(service) && this.gateway.view.hasLostAgent) {
       return refusal("UNAVAILABLE", `${quoted(service)} cannot be reached while this node's agent is down`);
     }
     const near = didYouMean(service, [...this.gateway.services.names].filter((name) => grant.mayCall(name)));
