@@ -46,7 +46,6 @@ async function pidOf(node: ClusterNode, name: string): Promise<number | undefine
   return instances.find(({ service, state }) => service === name && state === "up")?.pid ?? undefined;
 }
 
-/** A node with a gateway and the service `slow`, which needs a lease. Its next agent runs another binary. */
 interface PreparedUpgrade {
   readonly storePid: number;
   /** Calls `slow` through the old gateway, and resolves to the answer or the error. */
@@ -55,6 +54,7 @@ interface PreparedUpgrade {
   untilNewGateway(): Promise<unknown>;
 }
 
+/** Starts a node with a gateway and the service `slow`, which needs a lease. Then installs another binary. */
 async function prepareUpgrade(node: ClusterNode): Promise<PreparedUpgrade> {
   install(node, BINARY);
   await node.up();
@@ -95,8 +95,9 @@ inSoak.each([false, true])("a request outlasts a lapsed lease in an upgrade; its
   await untilNewGateway();
 }, 3 * MINUTE);
 
-inSoak("a lease lapses without an agent: a request gets 503, and the next outlasts the upgrade", async () => {
+inSoak.each([false, true])("after a 503, a request outlasts a late upgrade; data: %p", async (hasData) => {
   await using node = new ClusterNode("vps");
+  if (hasData) node.write("cell.toml", "[cell.data]\ncopies = 1\n");
   const { ping, untilLapsed, untilNewGateway } = await prepareUpgrade(node);
   process.kill(await node.agentPid(), "SIGKILL");
   await untilLapsed();

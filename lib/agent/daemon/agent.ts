@@ -215,14 +215,12 @@ export class Agent implements Role {
   async #untilLeasedServicesRun(): Promise<void> {
     const { supervisor, roles, store } = this.services;
     const { leases, fleet } = this.#kept!;
-    // The supervisor lacks a kept service without a worker until the fleet has confirmed it, so ask the stored state.
+    // Read the stored state, because the supervisor omits the services that `heldBackOf` names.
     const leased = store.services().filter(({ releases }) => releases.at(-1)?.marks.isLeased);
     if (leased.length === 0 || !roles.areOutdated(supervisor)) return;
     const isSettled = ({ name }: { name: string }): boolean =>
-      leases.manager.isIdle(name) || (leases.holds(name) && supervisor.core.isUp(name));
-    const session = await fleet.informed();
-    // Until its first plan, a service wants no lease and would count as settled.
-    for (const { name } of leased) session?.core.reconcileNow(name);
+      leases.isElsewhere(name) || (leases.holds(name) && supervisor.core.isUp(name));
+    await fleet.informed();
     await holdsWithin(LAPSED_RESTART_MS_MAX, () => this.services.isEnding || leased.every(isSettled));
   }
 

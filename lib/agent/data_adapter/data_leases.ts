@@ -86,6 +86,11 @@ export class DataLeases {
     return this.fenceOf(service) !== undefined;
   }
 
+  /** Whether the placement has passed this node over, and the node has no lease. False before the first plan. */
+  isElsewhere(service: string): boolean {
+    return this.#chosen.get(service) === false && this.manager.isIdle(service);
+  }
+
   /** Returns the fencing token for a worker that starts now; undefined if no worker may start on this node. */
   fenceOf(service: string): number | undefined {
     const replica = this.#replica(service);
