@@ -1,11 +1,11 @@
-import { CellError, KIB, MINUTE, MS, SECOND } from "../../lib/base/mod.ts";
+import { CellError, KIB, MINUTE, MS } from "../../lib/base/mod.ts";
 import type { Member, UpgradeStatus } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { askNodes } from "../observe/ask_nodes.ts";
 import type { Binary } from "../setup/find_binary.ts";
 
-/** The timeout for an agent's upgrade status. The agent hashes its binary before its first answer. */
-export const STATUS_MS_MAX: number = 30 * SECOND;
+/** The timeout for an agent's upgrade status. Before its first answer, the agent hashes its binary, perhaps from a busy SD card. */
+export const STATUS_MS_MAX: number = 2 * MINUTE;
 /**
  * The maximum time that a node may be unreachable during its upgrade. It allows for starting the new agent and, if that
  * fails, the old one again.

@@ -113,7 +113,7 @@ async function lackingCopies(members: readonly Member[]): Promise<string[]> {
  * use the same order, and so contend for the same node's lock.
  */
 async function membersInOrder(program: Program): Promise<Member[]> {
-  await using agent = await connectToAgent();
+  await using agent = await connectToAgent({ timeoutMs: STATUS_MS_MAX });
   // Ask for the status only to fail early if the user's ssh key permits nothing but deploys.
   await unlessTooOld(agent.upgradeStatus());
   const hasStore = (await agent.discover("consensus")).length > 0;
