@@ -1,4 +1,9 @@
-/** A node that was installed by the manual of fdf4ef19. Each test goes on from the state that the one before has left. */
+/**
+ * A node that was installed by the manual of fdf4ef19. Each test goes on from the state that the one before has left.
+ * Beside other tests, the emulated machine is too slow for the time limits of an upgrade.
+ *
+ * @exclusive
+ */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { UNIT_FILE } from "../../cmd/setup/layout.ts";
 import { IS_SOAK, SOAK_LIMIT_MS } from "../../lib/base/testing/mod.ts";

@@ -6,6 +6,9 @@ import { StoreMemberCheck } from "./store_member_check.ts";
 
 /** How long a node may take to become healthy after an upgrade. It allows for a board with a busy SD card. */
 const HEALTHY_MS_MAX = 1 * MINUTE;
+/** The limit while an instance is still starting. The agent, the store's member and the gateway start one after the other. */
+const STARTING_MS_MAX = 3 * MINUTE;
+const STILL_STARTING = "is still starting";
 /** How long to wait before an upgrade for services to start and network problems to clear. */
 const SETTLE_MS_MAX = 15 * SECOND;
 /** The timeout for the agent's answers during an upgrade. */
@@ -61,13 +64,14 @@ export async function readCondition(): Promise<Condition> {
  * FAILED_PRECONDITION with the last problem on timeout, or at once if the agent has exited.
  */
 export async function untilHealthy(before: Condition, replacedStartMs?: number): Promise<void> {
-  const deadlineMs = performance.now() + HEALTHY_MS_MAX;
+  const beganMs = performance.now();
   const store = new StoreMemberCheck();
   for (let passes = 0; passes < PASSES_MIN; await Bun.sleep(POLL_MS)) {
     if (agentPid() === undefined) throw new CellError("FAILED_PRECONDITION", "the agent has ended");
     const problem = await findProblem(before, store, replacedStartMs).catch((error) => toCellError(error).message);
     passes = problem === undefined ? passes + 1 : 0;
-    if (problem !== undefined && performance.now() > deadlineMs) {
+    const limitMs = problem?.endsWith(STILL_STARTING) ? STARTING_MS_MAX : HEALTHY_MS_MAX;
+    if (problem !== undefined && performance.now() - beganMs > limitMs) {
       throw new CellError("FAILED_PRECONDITION", `the node is not healthy: ${problem}`);
     }
   }
@@ -85,7 +89,7 @@ async function findProblem(
   if (problems.length > 0) return problems.join("; ");
   const instances = await agent.instances();
   const starting = instances.find(({ service, state }) => state === "starting" && !before.failing.includes(service));
-  if (starting !== undefined) return `${starting.instance} is still starting`;
+  if (starting !== undefined) return `${starting.instance} ${STILL_STARTING}`;
   return await networkProblem(agent) ?? (before.isInStore ? await store.problem(instances) : undefined);
 }
 
