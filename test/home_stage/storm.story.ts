@@ -25,8 +25,8 @@ const OUTAGES_MS = IS_SOAK
   : [5 * SECOND];
 /** Stages mostly wait, so several run at once. Each needs a core to meet the time limit. */
 const STAGES_AT_ONCE = Math.min(3, availableParallelism());
-/** A test's timeout also has to cover the earlier seeds of its lane. */
-const SEED_MS_MAX = (IS_SOAK ? 9 : 4) * MINUTE;
+/** A test's timeout includes its wait for the earlier seeds of its lane. */
+const TEST_MS_MAX = Math.ceil(SEEDS.length / STAGES_AT_ONCE) * (IS_SOAK ? 9 : 4) * MINUTE;
 
 const returnsMs: number[] = [];
 afterAll(() => {
@@ -98,5 +98,5 @@ for (const [index, seed] of SEEDS.entries()) {
     // The failure belongs to this test. The next seed of the lane runs all the same.
     lanes[lane] = played.catch(() => {});
     return played;
-  }, Math.ceil(SEEDS.length / STAGES_AT_ONCE) * SEED_MS_MAX);
+  }, TEST_MS_MAX);
 }
