@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
-import { HOUR } from "../../base/mod.ts";
-import { failingServices, newProblems } from "./health_rules.ts";
+import { HOUR, MINUTE, SECOND } from "../../base/mod.ts";
+import { failingServices, HealthDeadline, newProblems } from "./health_rules.ts";
 
 const WELL = { failing: [], problems: [] };
 
@@ -23,6 +23,16 @@ test("another listener that is off is a new problem, and a dead letter is none",
 test("a service that was failing before does not count, and another one does", () => {
   const lines = ["preview is down, 0 of 1 up", "preview@7 is crash-looping", "shop@1 fails its health check: 500"];
   expect(newProblems(lines, { failing: ["preview"], problems: [] })).toEqual([lines[2]!]);
+});
+
+test("a slow start moves the deadline to three minutes at most, and a crash loop does not move it", () => {
+  const deadline = new HealthDeadline(0);
+  deadline.observe([{ state: "up", restarts: 0 }, { state: "starting", restarts: 1 }], 50 * SECOND);
+  expect(deadline.atMs).toBe(MINUTE);
+  deadline.observe([{ state: "starting", restarts: 0 }], 55 * SECOND);
+  expect(deadline.atMs).toBe(115 * SECOND);
+  deadline.observe([{ state: "starting", restarts: 0 }], 170 * SECOND);
+  expect(deadline.atMs).toBe(3 * MINUTE);
 });
 
 test("a service fails if it is down or between two crashes, and not if it starts or has crashed long ago", () => {

@@ -2,6 +2,10 @@
 import { MINUTE } from "../../base/mod.ts";
 import { type InstanceStatus, isClusterFault, type ServiceStatus } from "../../service/agent_api/mod.ts";
 
+/** How long a node may take to become healthy after an upgrade. It allows for a board with a busy SD card. */
+const HEALTHY_MS_MAX = 1 * MINUTE;
+/** The limit for a node whose instances start slowly, one after the other. */
+const SLOW_START_MS_MAX = 3 * MINUTE;
 /** An instance with this many restarts that is younger than `STABLE_MS` counts as failing. */
 const CRASHES_MIN = 3;
 const STABLE_MS = 1 * MINUTE;
@@ -21,6 +25,20 @@ export interface Baseline {
   readonly failing: readonly string[];
   /** The lines of `cell health`. */
   readonly problems: readonly string[];
+}
+
+/** The time by which an upgraded node has to be healthy. A slow start moves it, and a crash loop does not. */
+export class HealthDeadline {
+  atMs: number;
+
+  constructor(private readonly beganMs: number) {
+    this.atMs = beganMs + HEALTHY_MS_MAX;
+  }
+
+  observe(instances: readonly Pick<InstanceStatus, "state" | "restarts">[], nowMs: number): void {
+    if (!instances.some(({ state, restarts }) => state === "starting" && restarts === 0)) return;
+    this.atMs = Math.min(nowMs + HEALTHY_MS_MAX, this.beganMs + SLOW_START_MS_MAX);
+  }
 }
 
 /** The services that do not work. `problems` are the lines of `cell health`. */

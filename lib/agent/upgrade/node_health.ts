@@ -1,14 +1,9 @@
-import { CellError, MINUTE, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
 import { NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
-import { type Baseline, failingServices, newProblems } from "./health_rules.ts";
+import { type Baseline, failingServices, HealthDeadline, newProblems } from "./health_rules.ts";
 import { StoreMemberCheck } from "./store_member_check.ts";
 
-/** How long a node may take to become healthy after an upgrade. It allows for a board with a busy SD card. */
-const HEALTHY_MS_MAX = 1 * MINUTE;
-/** The limit while an instance is still starting. The agent, the store's member and the gateway start one after the other. */
-const STARTING_MS_MAX = 3 * MINUTE;
-const STILL_STARTING = "is still starting";
 /** How long to wait before an upgrade for services to start and network problems to clear. */
 const SETTLE_MS_MAX = 15 * SECOND;
 /** The timeout for the agent's answers during an upgrade. */
@@ -64,14 +59,15 @@ export async function readCondition(): Promise<Condition> {
  * FAILED_PRECONDITION with the last problem on timeout, or at once if the agent has exited.
  */
 export async function untilHealthy(before: Condition, replacedStartMs?: number): Promise<void> {
-  const beganMs = performance.now();
+  const deadline = new HealthDeadline(performance.now());
   const store = new StoreMemberCheck();
   for (let passes = 0; passes < PASSES_MIN; await Bun.sleep(POLL_MS)) {
     if (agentPid() === undefined) throw new CellError("FAILED_PRECONDITION", "the agent has ended");
-    const problem = await findProblem(before, store, replacedStartMs).catch((error) => toCellError(error).message);
+    const problem = await findProblem(before, store, deadline, replacedStartMs).catch((error) =>
+      toCellError(error).message
+    );
     passes = problem === undefined ? passes + 1 : 0;
-    const limitMs = problem?.endsWith(STILL_STARTING) ? STARTING_MS_MAX : HEALTHY_MS_MAX;
-    if (problem !== undefined && performance.now() - beganMs > limitMs) {
+    if (problem !== undefined && performance.now() > deadline.atMs) {
       throw new CellError("FAILED_PRECONDITION", `the node is not healthy: ${problem}`);
     }
   }
@@ -80,16 +76,18 @@ export async function untilHealthy(before: Condition, replacedStartMs?: number):
 async function findProblem(
   before: Condition,
   store: StoreMemberCheck,
+  deadline: HealthDeadline,
   replacedStartMs: number | undefined,
 ): Promise<string | undefined> {
   await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
   if ((await agent.status()).startedAt.getTime() === replacedStartMs) return "the agent has not restarted";
+  const instances = await agent.instances();
+  deadline.observe(instances, performance.now());
   if (before.hasPeers && !await seesPeers(agent)) return "it sees no other node";
   const problems = newProblems((await agent.health()).problems, before);
   if (problems.length > 0) return problems.join("; ");
-  const instances = await agent.instances();
   const starting = instances.find(({ service, state }) => state === "starting" && !before.failing.includes(service));
-  if (starting !== undefined) return `${starting.instance} ${STILL_STARTING}`;
+  if (starting !== undefined) return `${starting.instance} is still starting`;
   return await networkProblem(agent) ?? (before.isInStore ? await store.problem(instances) : undefined);
 }
 
