@@ -28,15 +28,18 @@ export class ReplicaGroup implements AsyncDisposable {
   static async of(count: number, folder: string): Promise<ReplicaGroup> {
     const group = new ReplicaGroup(folder);
     const founder = await group.start("m1", true);
-    await group.until(() => founder.replica.isLeader);
+    // A leader accepts a change only when it has committed an entry of its term, and the previous change is complete.
+    const isSettledWith = (voter: string): boolean => {
+      const { role, configuration, lastIndex, commitIndex } = founder.replica.status();
+      return role === "leader" && commitIndex === lastIndex && configuration.outgoing.length === 0 &&
+        configuration.voters.includes(voter);
+    };
+    await group.until(() => isSettledWith("m1"));
     for (let number = 2; number <= count; number++) {
       const id = `m${number}`;
       await group.start(id);
       founder.replica.changeMembers([{ kind: "join", id }]);
-      await group.until(() => {
-        const { configuration, configurationIndex, commitIndex } = founder.replica.status();
-        return configuration.voters.includes(id) && configurationIndex <= commitIndex;
-      });
+      await group.until(() => isSettledWith(id));
     }
     return group;
   }
