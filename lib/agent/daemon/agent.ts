@@ -219,7 +219,7 @@ export class Agent implements Role {
     const leased = store.services().filter(({ releases }) => releases.at(-1)?.marks.isLeased);
     if (leased.length === 0 || !roles.areOutdated(supervisor)) return;
     const isSettled = ({ name }: { name: string }): boolean =>
-      leases.isElsewhere(name) || (leases.holds(name) && supervisor.core.isUp(name));
+      leases.isUnwanted(name) || (leases.holds(name) && supervisor.core.isUp(name));
     await fleet.informed();
     await holdsWithin(LAPSED_RESTART_MS_MAX, () => this.services.isEnding || leased.every(isSettled));
   }

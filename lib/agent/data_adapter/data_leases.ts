@@ -86,8 +86,8 @@ export class DataLeases {
     return this.fenceOf(service) !== undefined;
   }
 
-  /** Whether the placement has passed this node over, and the node has no lease. False before the first plan. */
-  isElsewhere(service: string): boolean {
+  /** Whether the placement wants no instance here, and this node has no lease. False before the first plan. */
+  isUnwanted(service: string): boolean {
     return this.#chosen.get(service) === false && this.manager.isIdle(service);
   }
 
