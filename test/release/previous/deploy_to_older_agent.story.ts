@@ -3,11 +3,11 @@ import { expect, setDefaultTimeout, test } from "bun:test";
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { BINARY, TestCluster } from "../../harness/mod.ts";
-import { BUILD_MS_MAX, RELEASED_COMMITS, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
+import { BUILD_MS_MAX, FIRST_RELEASES, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
 
 setDefaultTimeout(BUILD_MS_MAX);
 
-for (const commit of RELEASED_COMMITS) {
+for (const commit of FIRST_RELEASES) {
   const title = `a source without a cell.toml keeps its access list under an agent of ${commit}`;
   test.skipIf(whyNoReleasedBinary(commit) !== undefined)(title, async () => {
     await using cluster = TestCluster.ofHomes({ pi: { command: [await releasedBinary(commit)] } });

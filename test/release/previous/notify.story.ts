@@ -2,11 +2,11 @@
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { BINARY, type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { Receiver } from "../../notify/receiver.ts";
-import { BUILD_MS_MAX, RELEASED_COMMITS, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
+import { BUILD_MS_MAX, FIRST_RELEASES, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
 
 setDefaultTimeout(BUILD_MS_MAX);
 
-for (const commit of RELEASED_COMMITS) {
+for (const commit of FIRST_RELEASES) {
   test.skipIf(whyNoReleasedBinary(commit) !== undefined)(
     `a node of ${commit} cannot send, and is no problem`,
     async () => {

@@ -2,11 +2,11 @@ import { expect, setDefaultTimeout, test } from "bun:test";
 import { dirname } from "node:path";
 import type { HttpSite, KeptService } from "../../../lib/service/agent_api/mod.ts";
 import { TestCluster, until } from "../../harness/mod.ts";
-import { BUILD_MS_MAX, RELEASED_COMMITS, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
+import { BUILD_MS_MAX, FIRST_RELEASES, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
 
 setDefaultTimeout(BUILD_MS_MAX);
 
-for (const commit of RELEASED_COMMITS) {
+for (const commit of FIRST_RELEASES) {
   test.skipIf(whyNoReleasedBinary(commit) !== undefined)(`a node of ${commit} gets no site, and is named`, async () => {
     await using cluster = await TestCluster.start({ older: { command: [await releasedBinary(commit)] }, newer: {} });
     const [older, newer] = [cluster.node("older"), cluster.node("newer")];

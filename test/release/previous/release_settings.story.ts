@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
-import { BUILD_MS_MAX, RELEASED_COMMITS, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
+import { BUILD_MS_MAX, FIRST_RELEASES, releasedBinary, whyNoReleasedBinary } from "./released_binary.ts";
 
 const SOURCE = `import { existsSync, writeFileSync } from "node:fs";
 export function greet(): string { return "hello"; }
@@ -16,7 +16,7 @@ function deploy(node: ClusterNode, drain: string, ...options: string[]) {
   return node.ok(["deploy", node.write("hello.ts", SOURCE), ...options]);
 }
 
-for (const commit of RELEASED_COMMITS) {
+for (const commit of FIRST_RELEASES) {
   test.skipIf(whyNoReleasedBinary(commit) !== undefined)(
     `a node of ${commit} runs a package with settings, and is too old for exec`,
     async () => {

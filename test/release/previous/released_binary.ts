@@ -22,13 +22,20 @@ import { until } from "../../harness/until.ts";
 const HASHES = {
   "5e40779": "5e40779099d21d3751f14c77ee59a155f24e7738",
   "fdf4ef19": "fdf4ef19a2e8debe11fce8292fd93bdbca853ee2",
+  "cfcee229": "cfcee229243e15ac7b3354cde477212615bc48e7",
 } as const;
 
-/** A commit that was released. Both call themselves 0.1.0, so a version does not tell them apart. */
+/** A commit that was released. The first two both call themselves 0.1.0, and cfcee229 is 0.2.0. */
 export type ReleasedCommit = keyof typeof HASHES;
 
 /** All released commits, the oldest first. */
-export const RELEASED_COMMITS: readonly ReleasedCommit[] = ["5e40779", "fdf4ef19"];
+export const RELEASED_COMMITS: readonly ReleasedCommit[] = ["5e40779", "fdf4ef19", "cfcee229"];
+
+/** The release that the stories in `../newest` run with. */
+export const NEWEST_RELEASE: ReleasedCommit = RELEASED_COMMITS.at(-1)!;
+
+/** The releases that call themselves 0.1.0. They lack programs, sites, stages, copies of data and notifications. */
+export const FIRST_RELEASES: readonly ReleasedCommit[] = ["5e40779", "fdf4ef19"];
 
 /** The time limit of a test that may have to build a released binary first, perhaps on a slow and busy machine. */
 export const BUILD_MS_MAX: number = 10 * 60_000;
@@ -57,6 +64,11 @@ export async function releasedBinary(commit: ReleasedCommit = "5e40779"): Promis
   } finally {
     closeSync(lock);
   }
+}
+
+/** Builds the binaries that this clone has the history for. A build may need npm, which a story cannot always reach. */
+export async function buildReleasedBinaries(...commits: readonly ReleasedCommit[]): Promise<void> {
+  for (const commit of commits) if (whyNoReleasedBinary(commit) === undefined) await releasedBinary(commit);
 }
 
 function binaryOf(commit: ReleasedCommit): string {

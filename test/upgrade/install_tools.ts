@@ -1,0 +1,4 @@
+/** Builds the released binary that stories in this folder run. */
+import { buildReleasedBinaries } from "../release/previous/released_binary.ts";
+
+await buildReleasedBinaries("fdf4ef19");
