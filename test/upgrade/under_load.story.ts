@@ -17,11 +17,13 @@ db.run("PRAGMA busy_timeout = 5000; CREATE TABLE IF NOT EXISTS orders (id)");
 export function ping(): void { db.run("INSERT INTO orders VALUES (1)"); }
 export const count = (): number => db.query("SELECT id FROM orders").all().length;`;
 
-/** Posts to the gateway until the file `stop` exists, and prints the result. Four clients write without a pause. */
+const [WRITE_PAUSE_MS, CALL_PAUSE_MS] = IS_SOAK ? [0, 50] : [200, 200];
+/** Posts to the gateway until the file `stop` exists, and prints the result. Four clients write. */
 const LOAD = `const answered = {}, failures = [], host = "shop.example.com";
 const tls = { serverName: host, rejectUnauthorized: false };
 await Promise.all(["picky", "slow", "thumbs", "billing", ...Array(4).fill("orders")].map(async (name) => {
-  for (answered[name] = 0; !await Bun.file("stop").exists(); name === "orders" || await Bun.sleep(50)) {
+  const pauseMs = name === "orders" ? ${WRITE_PAUSE_MS} : ${CALL_PAUSE_MS};
+  for (answered[name] = 0; !await Bun.file("stop").exists(); await Bun.sleep(pauseMs)) {
     const failure = await fetch("https://127.0.0.1/" + name, { method: "POST", headers: { host }, tls, keepalive: false })
       .then(async (response) => response.ok ? undefined : await response.text(), String);
     if (failure === undefined) answered[name]++;
@@ -37,8 +39,8 @@ const calls: Record<string, () => Promise<unknown>> =
 export default { fetch: (request: Request) => calls[new URL(request.url).pathname.slice(1)]!()
   .then(() => new Response("ok"), (error) => new Response(String(error), { status: 500 })) };`;
 
-test.skipIf(!IS_SOAK || whyNoHomeStage() !== undefined)(
-  "three nodes under load lose no request to a broken binary, nor to an upgrade",
+test.skipIf(whyNoHomeStage() !== undefined)(
+  `three nodes under load lose no request to an upgrade${IS_SOAK ? ", nor to a broken binary" : ""}`,
   async () => {
     await using stage = await HomeStage.start();
     const { nodes } = stage.cluster;
@@ -77,15 +79,17 @@ test.skipIf(!IS_SOAK || whyNoHomeStage() !== undefined)(
       env: { PATH: process.env["PATH"] },
     });
     await until(async () => await vps.call<number>("orders", "count") > 0, "the first order");
-    expect((await vps.cell(["upgrade", "--from", bad])).stderr).toContain("was put back");
-    for (const node of nodes) expect(await runs(node, BINARY), node.name).toBe(true);
+    if (IS_SOAK) {
+      expect((await vps.cell(["upgrade", "--from", bad])).stderr).toContain("was put back");
+      for (const node of nodes) expect(await runs(node, BINARY), node.name).toBe(true);
+    }
     await vps.ok(["upgrade", "--from", good]);
     vps.write("stop", "");
     const { answered, failures } = await new Response(load.stdout).json() as {
       answered: { orders: number };
       failures: string[];
     };
-    console.log("answered requests:", answered);
+    if (IS_SOAK) console.log("answered requests:", answered);
     expect(failures).toEqual([]);
     expect(await vps.call<number>("orders", "count")).toBe(answered.orders);
     for (const node of nodes) {

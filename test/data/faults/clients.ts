@@ -1,18 +1,19 @@
 import { expect } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { MINUTE, SECOND } from "../../../lib/base/mod.ts";
+import { SECOND } from "../../../lib/base/mod.ts";
+import { IS_SOAK } from "../../../lib/base/testing/mod.ts";
 import { until } from "../../harness/mod.ts";
 import { BankHistory, type Call } from "./bank_history.ts";
-import { type DataStage, type Machine, MACHINES } from "./data_stage.ts";
+import { type DataStage, type Machine, MACHINES, RECOVERY_MS_MAX } from "./data_stage.ts";
 import { expectEqualCopies } from "./equal_copies.ts";
 import { type Service, SERVICES } from "./services.ts";
 
 const CALL_MS_MAX = 30 * SECOND;
 /** Readers do not wait for their answers, so a former owner that holds writes back still gets reads. */
-const READ_PAUSE_MS = 400;
+const READ_PAUSE_MS = IS_SOAK ? 400 : 800;
 /** A writer's turn takes at least so long. Three machines that share two cores would otherwise lose their leases. */
-const TURN_MS_MIN = 250;
+const TURN_MS_MIN = IS_SOAK ? 250 : 500;
 /** The check of a longer history takes too long. */
 const TRANSFERS_PER_BANK = 500;
 const CHORES = ["VACUUM", ...["PASSIVE", "RESTART", "TRUNCATE"].map((mode) => `PRAGMA wal_checkpoint(${mode})`)];
@@ -58,7 +59,7 @@ export class Clients {
       SERVICES.flatMap((service) => machines.map((machine) => `${service} at ${machine}`))
         .filter((client) => (this.#turns.get(client) ?? 0) < (before.get(client) ?? 0) + 3);
     const describe = (): string => `answers of ${waiting()}:\n${[...new Set(this.errors.slice(-100))].join("\n")}`;
-    await until(() => waiting().length === 0, describe, 1.5 * MINUTE);
+    await until(() => waiting().length === 0, describe, RECOVERY_MS_MAX);
   }
 
   async #write(machine: Machine, service: Service): Promise<void> {

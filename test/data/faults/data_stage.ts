@@ -15,6 +15,9 @@ import { deployService, DRIZZLE_FOLDER, type Service, SERVICES } from "./service
 export const MACHINES = ["vps", "ann", "bob"] as const;
 export type Machine = (typeof MACHINES)[number];
 
+/** The longest wait for the services to recover from a fault. It allows for a busy machine. */
+export const RECOVERY_MS_MAX: number = 3 * MINUTE;
+
 /** Whether tests with a `DataStage` are skipped. */
 export function lacksDataStage(): boolean {
   return whyNoHomeStage() !== undefined || lacksTools("mkfs.ext4", "python3", "setpriv") ||
@@ -75,7 +78,7 @@ export class DataStage implements AsyncDisposable {
   }
 
   /** Waits until any one machine may be lost. */
-  async untilInSync(copyMsMax = 1.5 * MINUTE): Promise<void> {
+  async untilInSync(copyMsMax = RECOVERY_MS_MAX): Promise<void> {
     for (const service of SERVICES) {
       const states = async () => (await this.status(service))?.copies.map(({ state }) => state).join();
       await until(async () => await states() === "owner,in sync,in sync", `three copies of ${service}`, copyMsMax);
@@ -85,16 +88,16 @@ export class DataStage implements AsyncDisposable {
       members = await this.node("vps").json<MemberStatus[]>(["consensus", "members", "--json"]).catch(() => []);
       return members.length === 3 && members.every(({ role, is_reachable }) => role !== "learner" && is_reachable);
     };
-    await until(hasThreeVoters, () => `three voters: ${JSON.stringify(members)}`, 1.5 * MINUTE);
+    await until(hasThreeVoters, () => `three voters: ${JSON.stringify(members)}`, RECOVERY_MS_MAX);
   }
 
   /** Makes a machine the owner of these services. */
   async moveTo(machine: Machine, services: readonly Service[] = SERVICES): Promise<void> {
     await Promise.all(services.map(async (service) => {
       const owner = async () => (await this.status(service))?.copies[0]?.node;
-      const from = await until(owner, `an owner of ${service}`);
+      const from = await until(owner, `an owner of ${service}`, RECOVERY_MS_MAX);
       if (from !== machine) await this.node("vps").ok(["move", service, from, machine]);
-      await until(async () => await owner() === machine, `${machine} to own ${service}`);
+      await until(async () => await owner() === machine, `${machine} to own ${service}`, RECOVERY_MS_MAX);
     }));
     await this.untilInSync();
   }

@@ -3,9 +3,10 @@ import { expect } from "bun:test";
 import { IS_SOAK } from "../../../lib/base/testing/mod.ts";
 import { until } from "../../harness/mod.ts";
 import * as faults from "./faults.ts";
-import { testsOnOneStage } from "./shared_scene.ts";
+import { type Round, testsOnOneStage } from "./shared_scene.ts";
 
-const test = testsOnOneStage(IS_SOAK);
+const test = testsOnOneStage();
+const inSoak = (title: string, round: Round): void => test(title, round, IS_SOAK);
 
 test("the owner's agent restarts, and then it and the workers are killed", async (scene) => {
   await scene.stage.moveTo("ann");
@@ -15,14 +16,14 @@ test("the owner's agent restarts, and then it and the workers are killed", async
   }
 });
 
-test("the disk of a follower is full, and then that of the owner", async (scene) => {
+inSoak("the disk of a follower is full, and then that of the owner", async (scene) => {
   await scene.stage.moveTo("ann");
   await faults.fillDisk(scene, "bob");
   await scene.stage.untilInSync();
   await faults.fillDisk(scene, "ann");
 });
 
-test("a move to a full disk says why it waits, and completes when there is room", async ({ stage }) => {
+inSoak("a move to a full disk says why it waits, and completes when there is room", async ({ stage }) => {
   await stage.moveTo("ann");
   const copies = async () => (await stage.status("plain"))?.copies ?? [];
   const fillUntil = (holds: () => Promise<boolean> | boolean, what: string) =>
@@ -46,12 +47,12 @@ test("the owner is cut off with its clients", async (scene) => {
   await faults.partition(scene, "vps");
 });
 
-test("the owner freezes", async (scene) => {
+inSoak("the owner freezes", async (scene) => {
   await scene.stage.moveTo("bob");
   await faults.freeze(scene, "bob");
 });
 
-test("the owner's home is deleted while its processes run", async (scene) => {
+inSoak("the owner's home is deleted while its processes run", async (scene) => {
   await scene.stage.moveTo("bob");
   await faults.deleteHome(scene, "bob");
 });

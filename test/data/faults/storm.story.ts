@@ -1,4 +1,7 @@
-/** Seeded storms of all faults, with the owners spread over the machines. CELL_SEED repeats the choices of one seed. */
+/**
+ * Seeded storms of faults, with the owners spread over the machines. A soak plays all faults, and CELL_SEED repeats the
+ * choices of one of its seeds.
+ */
 import { describe } from "bun:test";
 import { Random } from "../../../lib/base/sim/mod.ts";
 import { IS_SOAK, soakSize } from "../../../lib/base/testing/mod.ts";
@@ -13,7 +16,7 @@ const SEEDS = CELL_SEED === undefined
   : [Number(CELL_SEED)];
 /** The VPS keeps its home, because it admits the new nodes. */
 const OF_BOARDS = [faults.deleteHome, faults.destroy];
-const FAULTS = [
+const ALL_FAULTS = [
   ...OF_BOARDS,
   faults.kill,
   faults.killAgent,
@@ -27,9 +30,12 @@ const FAULTS = [
   faults.fillDisk,
   faults.damageWhileOff,
 ];
+/** The short form of `machines.story.ts` has none of these. */
+const SHORT_FAULTS = [faults.kill, faults.freeze, faults.cutPower];
+const FAULTS = IS_SOAK || CELL_SEED !== undefined ? ALL_FAULTS : SHORT_FAULTS;
 
 for (const seed of SEEDS) {
-  describe.skipIf(!IS_SOAK && CELL_SEED === undefined)(`no answered write is lost in a storm (seed ${seed})`, () => {
+  describe(`no answered write is lost in a storm (seed ${seed})`, () => {
     const [random, test] = [new Random(seed), testsOnOneStage()];
     for (const left = [...FAULTS]; left.length > 0;) {
       const fault = left.splice(random.integer(0, left.length - 1), 1)[0]!;
