@@ -2,13 +2,14 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import { rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { dirname } from "node:path";
+import { IS_SOAK } from "../../lib/base/testing/mod.ts";
 import type { DeployRequest } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { until } from "../harness/mod.ts";
 import { Load, NodeMachine } from "./harness/mod.ts";
 
-/** What the one instance of a service may leave its callers without. */
-const GAP_MS_MAX = 300;
+/** The longest time for which a service with one instance may be away. Only a soak checks it. */
+const GAP_MS_MAX = IS_SOAK ? 300 : Infinity;
 
 let machine: NodeMachine;
 let port: number;

@@ -1,13 +1,14 @@
 /**
  * The boards and the VPS find each other again, with the slow timings of a WAN. Each test goes on where the one before
- * has ended.
+ * has ended. Only a soak checks the promised time.
  *
  * @exclusive
  */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { SECOND } from "../../lib/base/mod.ts";
+import { IS_SOAK } from "../../lib/base/testing/mod.ts";
 import { type ClusterNode, HomeStage, until, whyNoHomeStage } from "../harness/mod.ts";
-import { RETURN_MS_MAX } from "./small_product.ts";
+import { BUSY_RETURN_MS_MAX, RETURN_MS_MAX } from "./small_product.ts";
 
 let stage: HomeStage;
 let vps: ClusterNode, ann: ClusterNode, bob: ClusterNode;
@@ -19,7 +20,7 @@ async function untilConnected(): Promise<void> {
   await until(
     async () => await answers(vps, "links") && await answers(ann, "search"),
     "calls both ways",
-    RETURN_MS_MAX,
+    IS_SOAK ? RETURN_MS_MAX : BUSY_RETURN_MS_MAX,
   );
 }
 

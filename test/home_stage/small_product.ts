@@ -1,10 +1,13 @@
 /** A small product that uses every way to run a service, and the check that all of it is back. */
-import { SECOND } from "../../lib/base/mod.ts";
+import { MINUTE, SECOND } from "../../lib/base/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, type HomeStage, until } from "../harness/mod.ts";
 
 /** The promise: everything is back within this time after the last machine has returned. */
 export const RETURN_MS_MAX: number = 30 * SECOND;
+
+/** The wait for the same condition where the promise is not checked, because other stories share the machine. */
+export const BUSY_RETURN_MS_MAX: number = 3 * MINUTE;
 
 const PING = `export function ping(): string { return "pong"; }\n`;
 
@@ -54,7 +57,7 @@ export interface Return {
 }
 
 /** Waits until `cell health --all` exits with 0 on every node, and every service answers every node. */
-export async function untilBack(stage: HomeStage, waitMs?: number): Promise<Return> {
+export async function untilBack(stage: HomeStage, waitMs = BUSY_RETURN_MS_MAX): Promise<Return> {
   const startedAtMs = performance.now();
   const history: string[] = [];
   const passes = async (commands: readonly string[][]): Promise<boolean> => {
