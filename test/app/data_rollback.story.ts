@@ -1,10 +1,9 @@
 import { expect, test } from "bun:test";
-import { CALM } from "../cluster/fleet/hello_fixture.ts";
 import { ClusterNode } from "../harness/mod.ts";
 import { DEPLOY, wordSource, writeService } from "./app_fixture.ts";
 
 test.skipIf(process.platform !== "linux")("a rollback takes [cell.data] back, and exactly-one after it", async () => {
-  await using node = new ClusterNode("ann", { node: [CALM] });
+  await using node = new ClusterNode("ann");
   await node.up();
   writeService(node, "orders", wordSource("one"));
   await node.ok(DEPLOY);

@@ -2,11 +2,10 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { CALM } from "../cluster/fleet/hello_fixture.ts";
 import { ClusterNode } from "../harness/mod.ts";
 import { callerSource, DEPLOY, releasesOf, wordSource, writeService } from "./app_fixture.ts";
 
-const node = new ClusterNode("ann", { node: [CALM] });
+const node = new ClusterNode("ann");
 const NEEDS_KEY = '[cell]\nsecrets = ["KEY"]\n';
 const WRITES_FILE = `await Bun.write("saved.txt", "x");\nexport const key = (): string => process.env.KEY!;\n`;
 

@@ -4,11 +4,10 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { BACKUP_KEY_SECRET } from "../../lib/project/package/mod.ts";
 import type { HttpSite } from "../../lib/service/agent_api/mod.ts";
-import { CALM } from "../cluster/fleet/hello_fixture.ts";
 import { ClusterNode, until } from "../harness/mod.ts";
 import { DEPLOY, wordSource, writeService } from "./app_fixture.ts";
 
-const node = new ClusterNode("ann", { node: [CALM] });
+const node = new ClusterNode("ann");
 const BUILD = 'build = ["sh", "-c", "rm -rf dist; mkdir dist; echo page >dist/index.html"]';
 
 beforeAll(() => node.up());

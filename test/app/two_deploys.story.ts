@@ -1,11 +1,10 @@
 import { expect, test } from "bun:test";
-import { CALM, PATIENT, untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
+import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, TestCluster } from "../harness/mod.ts";
 import { callerSource, DEPLOY, wordSource, writeService } from "./app_fixture.ts";
 
 test("a deploy waits for one through another node, continues it after Ctrl-C, and both roll back as one", async () => {
-  const options = { node: [CALM], network: PATIENT };
-  await using cluster = await TestCluster.start({ ann: options, bob: options });
+  await using cluster = await TestCluster.start({ ann: {}, bob: {} });
   const [ann, bob] = cluster.nodes as [ClusterNode, ClusterNode];
   await untilNodeSpecsKnown(cluster.nodes);
   const write = (node: ClusterNode, word: string): void => {

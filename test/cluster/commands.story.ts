@@ -168,7 +168,7 @@ test("joining fails with what is wrong and what to do, and leaves the machine as
   machine.write(
     "home/node.toml",
     '[node]\nid = "late"\n[network]\nhost = "127.0.0.1"\naddresses = ["127.0.0.1"]\nport = 0\ngossip_port = 0\n' +
-      'multicast = false\npreset = "local"\n',
+      "multicast = false\n",
   );
   await machine.bash('chmod 700 "$CELL_HOME"');
   const token = (await pi.ok(["token", "create"])).stdout.trim();

@@ -48,9 +48,7 @@ test.concurrent(
 );
 
 test.concurrent("who follows a service hears that a node which has it answers nobody, and that it is back", async () => {
-  // A suspect of this preset fails after many seconds: what is told of it cannot be missed.
-  const options = { network: ['preset = "lan"'] };
-  await using cluster = await TestCluster.start({ one: options, two: options });
+  await using cluster = await TestCluster.start({ one: {}, two: {} });
   const [one, two] = cluster.nodes;
   await two!.deploy("hello", "export function greet(name: string): string {\n  return name;\n}\n");
   await until(async () => (await one!.discover("hello")).length === 1, "the instance to be known");

@@ -3,12 +3,12 @@ import { expect, test } from "bun:test";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { PtyCommand } from "../../cmd/testing/pty_command.ts";
-import { chosenNodes, PATIENT, untilKept, untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
+import { chosenNodes, untilKept, untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { TestCluster } from "../harness/mod.ts";
 import { SQL_SERVICE } from "./fixtures/sql_service.ts";
 
 test.skipIf(process.platform !== "linux")("a crashing service stays with its owner until a push is over", async () => {
-  await using cluster = await TestCluster.start({ ann: { network: PATIENT }, bob: { network: PATIENT } });
+  await using cluster = await TestCluster.start({ ann: {}, bob: {} });
   const ann = cluster.nodes[0]!;
   await untilNodeSpecsKnown(cluster.nodes);
   ann.write("hello/hello.ts", SQL_SERVICE);

@@ -8,7 +8,7 @@ import { MINUTE, SECOND } from "../../lib/base/mod.ts";
 import { IS_SOAK, SOAK_LIMIT_MS } from "../../lib/base/testing/mod.ts";
 import type { OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
 import type { MemberStatus } from "../../lib/store/client/mod.ts";
-import { CALM, untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
+import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, type HomeMachine, HomeStage, until, whyNoHomeStage } from "../harness/mod.ts";
 import { SQL_SERVICE } from "./fixtures/sql_service.ts";
 
@@ -31,7 +31,7 @@ async function settledOwner(node: ClusterNode): Promise<HomeMachine> {
 test.skipIf(!IS_SOAK || whyNoHomeStage() !== undefined)(
   "the owner keeps its service through a restart and a stall, and loses it with its lease after a power cut",
   async () => {
-    const options = { node: [CALM], network: ['preset = "wan"'] };
+    const options = { network: ['preset = "wan"'] };
     await using stage = await HomeStage.start({ rttMs: 30, nodes: { vps: options, ann: options, bob: options } });
     const vps = stage.node("vps");
     await untilNodeSpecsKnown(stage.cluster.nodes);

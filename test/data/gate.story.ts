@@ -136,9 +136,7 @@ const heard = (node: ClusterNode): Promise<string[]> => node.call("witness", "li
 
 describe.skipIf(process.platform !== "linux")("the output gate", () => {
   beforeAll(async () => {
-    // The default heartbeat, since `callSync` blocks the worker.
-    const options = { node: ['heartbeat = "5s"'] };
-    cluster = await TestCluster.start({ ann: options, bob: options });
+    cluster = await TestCluster.start({ ann: {}, bob: {} });
     const config = '[cell]\nentry = "vault.ts"\nuses = ["witness"]\n[cell.http]\n[cell.data]\ncopies = 2';
     await deploy(cluster.nodes[0]!, "vault", { "vault.ts": VAULT, "thread.ts": THREAD, "cell.toml": config });
     await untilInSync();

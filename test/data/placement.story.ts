@@ -2,13 +2,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import type { KeptService } from "../../lib/service/agent_api/mod.ts";
 import type { MemberStatus } from "../../lib/store/client/mod.ts";
-import {
-  chosenNodes,
-  failuresDuring,
-  PATIENT,
-  untilKept,
-  untilNodeSpecsKnown,
-} from "../cluster/fleet/hello_fixture.ts";
+import { chosenNodes, failuresDuring, untilKept, untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 
 const SOURCE = `import { readFileSync, writeFileSync } from "node:fs";
@@ -25,8 +19,7 @@ let cluster: TestCluster;
 let ann: ClusterNode, bob: ClusterNode, cid: ClusterNode, dan: ClusterNode;
 
 beforeAll(async () => {
-  const node = { network: PATIENT };
-  cluster = TestCluster.ofHomes({ ann: node, bob: node, cid: node, dan: node });
+  cluster = TestCluster.ofHomes({ ann: {}, bob: {}, cid: {}, dan: {} });
   [ann, bob, cid, dan] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode, ClusterNode];
   await ann.up();
   await admit(bob, ann);

@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { PtyCommand } from "../../cmd/testing/pty_command.ts";
 import type { OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
-import { PATIENT, untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
+import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 
 const SOURCE = `const word = await Bun.file("word").text();
@@ -17,7 +17,7 @@ const story = test.skipIf(process.platform !== "linux");
 let cluster: TestCluster, ann: ClusterNode, bob: ClusterNode;
 
 beforeAll(async () => {
-  cluster = await TestCluster.start({ ann: { network: PATIENT }, bob: { network: PATIENT } });
+  cluster = await TestCluster.start({ ann: {}, bob: {} });
   [ann, bob] = cluster.nodes as [ClusterNode, ClusterNode];
   await untilNodeSpecsKnown([ann, bob]);
   mkdirSync(join(ann.folder, "usb"));

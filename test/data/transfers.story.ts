@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, 
 import { join } from "node:path";
 import { PtyCommand } from "../../cmd/testing/pty_command.ts";
 import { MIB } from "../../lib/base/mod.ts";
-import { PATIENT, untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
+import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 import { SQL_SERVICE } from "./fixtures/sql_service.ts";
 
@@ -16,7 +16,7 @@ const DEPLOY = ["deploy", "orders/orders.ts", "--observe", "0"];
 let cluster: TestCluster, ann: ClusterNode, other: ClusterNode;
 
 beforeAll(async () => {
-  cluster = TestCluster.ofHomes({ ann: { network: PATIENT }, bob: { network: PATIENT } });
+  cluster = TestCluster.ofHomes({ ann: {}, bob: {} });
   [ann, other] = cluster.nodes as [ClusterNode, ClusterNode];
   await Promise.all([ann.up(), other.up()]);
   await other.join(await ann.token());

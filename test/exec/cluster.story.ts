@@ -3,14 +3,14 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import { join } from "node:path";
 import { textIfReadable } from "../../lib/host/sys/mod.ts";
 import type { OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
-import { PATIENT, untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
+import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 
 const story = test.skipIf(process.platform !== "linux");
 let cluster: TestCluster, ann: ClusterNode, bob: ClusterNode;
 
 beforeAll(async () => {
-  cluster = await TestCluster.start({ ann: { network: PATIENT }, bob: { network: PATIENT } });
+  cluster = await TestCluster.start({ ann: {}, bob: {} });
   [ann, bob] = cluster.nodes as [ClusterNode, ClusterNode];
   await untilNodeSpecsKnown([ann, bob]);
 });

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, setDefaultTimeout, test } from "bun:test";
 import grafana from "../../grafana/cell.json";
 import type { LiveLine, Overview } from "../../lib/gateway/dashboard/overview_types.ts";
-import { TestCluster, until } from "../harness/mod.ts";
+import { QUICK_HEARTBEAT, TestCluster, until } from "../harness/mod.ts";
 import { releasedBinary, whyNoReleasedBinary } from "../release/previous/released_binary.ts";
 import { runTool, startTool, testWith } from "./clients/third_party_tools.ts";
 import { TestGateway } from "./test_gateway.ts";
@@ -128,7 +128,8 @@ const whyNot = whyNoReleasedBinary();
 test.skipIf(whyNot !== undefined)(
   `an agent of 5e40779 and its workers have figures, too (${whyNot ?? "built"})`,
   async () => {
-    await using mixed = await TestCluster.start({ old: { command: [await releasedBinary()] }, pi: {} });
+    const released = { node: [QUICK_HEARTBEAT], command: [await releasedBinary()] };
+    await using mixed = await TestCluster.start({ old: released, pi: {} });
     const old = mixed.node("old");
     await old.deploy("hello", HELLO);
     const far = await TestGateway.start(mixed.node("pi"));

@@ -35,6 +35,12 @@ export interface ClusterNodeOptions {
   command?: string[];
 }
 
+/**
+ * A line for [node], for stories that wait for a worker to report its load or to notice a canary. With it, the instances
+ * of a busy machine may count as degraded.
+ */
+export const QUICK_HEARTBEAT = 'heartbeat = "500ms"';
+
 /** The ports are the kernel's choice, and nobody is looked for beyond the addresses in a token. */
 const NETWORK = {
   host: '"127.0.0.1"',
@@ -42,7 +48,6 @@ const NETWORK = {
   port: "0",
   gossip_port: "0",
   multicast: "false",
-  preset: '"local"',
 };
 
 /** An agent answers what it is asked within a fraction of this. */
@@ -79,12 +84,11 @@ export class ClusterNode extends CommandMachine {
   configure({ region, zone, node = [], network = [] }: ClusterNodeOptions = this.options): void {
     const place = Object.entries({ region, zone }).filter(([, value]) => value !== undefined);
     const given = new Set(network.map((line) => line.split("=")[0]!.trim()));
-    const loopback = this.options.host === undefined ? NETWORK : { preset: NETWORK.preset };
+    const loopback = this.options.host === undefined ? NETWORK : {};
     const defaults = Object.entries(loopback).filter(([key]) => !given.has(key));
     const lines = [
       "[node]",
       `id = "${this.name}"`,
-      ...(node.some((line) => line.startsWith("heartbeat")) ? [] : ['heartbeat = "500ms"']),
       ...place.map(([key, value]) => `${key} = "${value}"`),
       ...node,
       "[network]",

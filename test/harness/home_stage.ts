@@ -20,7 +20,7 @@ export interface HomeStageOptions {
   readonly rttMs?: number;
   /** The limits of the line between the VPS and the home, if it has a round trip. @default none */
   readonly quality?: LineQuality;
-  /** The first runs on the VPS, and up to three more on boards. @default vps, ann and bob, with the timings of a LAN */
+  /** The first runs on the VPS, and up to three more on boards. @default vps, ann and bob */
   readonly nodes?: ClusterNodes;
   /** Whether the last of `nodes` runs on a second VPS, "vps2", instead of a board. @default false */
   readonly hasSecondVps?: boolean;
@@ -66,7 +66,7 @@ export class HomeStage implements AsyncDisposable {
       const machine = machines[index]!;
       const enter = ["nsenter", `--net=${network.namespacePath(machine)}`, `--setuid=${NOBODY}`, `--setgid=${NOBODY}`];
       const host = { address: ADDRESSES[machine], command: [...enter, binary], user: NOBODY };
-      return [name, { network: ['preset = "lan"'], ...given, host }];
+      return [name, { ...given, host }];
     });
     const stage = new HomeStage(network, TestCluster.ofHomes(Object.fromEntries(placed), building.move()), machines);
     try {

@@ -3,7 +3,7 @@
  * time to pass.
  */
 export { TestCluster } from "./cluster.ts";
-export { ClusterNode, type ClusterNodeOptions } from "./cluster_node.ts";
+export { ClusterNode, type ClusterNodeOptions, QUICK_HEARTBEAT } from "./cluster_node.ts";
 export { COMMAND, CommandMachine } from "./cli_test_machine.ts";
 export { killHomeProcesses, processesOf } from "./kill_home_processes.ts";
 export { BINARY, type CommandOptions, Machine } from "./isolated_machine.ts";

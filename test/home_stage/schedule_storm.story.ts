@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { MINUTE, SECOND } from "../../lib/base/mod.ts";
 import { Random } from "../../lib/base/sim/mod.ts";
 import { IS_SOAK, soakSize } from "../../lib/base/testing/mod.ts";
-import { CALM, untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
+import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { loggedRuns, tickSource } from "../events/schedule_fixture.ts";
 import { HomeStage, until, whyNoHomeStage } from "../harness/mod.ts";
 import { chooseRound, describeRound, play } from "./storm_moves.ts";
@@ -13,8 +13,7 @@ const ROUNDS = soakSize(0, 4);
 
 async function playStorm(hasStore: boolean): Promise<void> {
   const random = new Random(Number(process.env["CELL_SEED"] ?? 1));
-  const node = { node: [CALM], network: ['preset = "lan"'] };
-  await using stage = await HomeStage.start({ rttMs: 30, nodes: { vps: node, ann: node, bob: node } });
+  await using stage = await HomeStage.start({ rttMs: 30 });
   const vps = stage.node("vps");
   const log = join(vps.folder, "runs");
   await untilNodeSpecsKnown(stage.cluster.nodes);

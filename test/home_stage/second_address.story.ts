@@ -39,7 +39,7 @@ onStage("gossip and QUIC work with a VPS that names its second address", async (
 onStage("DNS and the DHT answer at both addresses of a VPS that gets its second one while they run", async () => {
   await using stage = await HomeStage.start({ nodes: { vps: {}, ann: {} } });
   const [vps, ann] = stage.cluster.nodes as [ClusterNode, ClusterNode];
-  vps.configure({ network: ['preset = "lan"', "[gateway]", 'dns = "0.0.0.0:8600"'] });
+  vps.configure({ network: ["[gateway]", 'dns = "0.0.0.0:8600"'] });
   await Promise.all([vps.ok(["deploy", "gateway"]), vps.ok(["deploy", "dht"]), ann.deploy("asker", ASKER)]);
   stage.network.giveVpsSecondAddress();
   for (const [port, question] of [[8600, DNS_QUESTION], [9045, DHT_PING]] as const) {

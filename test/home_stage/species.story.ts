@@ -3,7 +3,7 @@ import { expect, test } from "bun:test";
 import type { KeptService, SpeciesUse } from "../../lib/service/agent_api/mod.ts";
 import { MINUTE } from "../../lib/base/mod.ts";
 import { chosenNodes, untilKept, untilNodeSpecsKnown, untilRunning } from "../cluster/fleet/hello_fixture.ts";
-import { type ClusterNode, type HomeMachine, HomeStage, until } from "../harness/mod.ts";
+import { type ClusterNode, type HomeMachine, HomeStage, QUICK_HEARTBEAT, until } from "../harness/mod.ts";
 import { callFromPython, generatePython, lacksPythonStage } from "./python_clients.ts";
 
 const MACHINES: readonly HomeMachine[] = ["vps", "ann", "bob"];
@@ -34,7 +34,7 @@ function untilAsleep(node: ClusterNode): Promise<boolean> {
 test.skipIf(lacksPythonStage())(
   "clients of the old and of the new types both get answers from a kept service, through the loss of a node",
   async () => {
-    const quick = { node: ['heartbeat = "500ms"'] };
+    const quick = { node: [QUICK_HEARTBEAT] };
     await using stage = await HomeStage.start({ nodes: { vps: quick, ann: quick, bob: quick } });
     const [vps, ann, bob] = stage.cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
     await untilNodeSpecsKnown(stage.cluster.nodes);

@@ -9,7 +9,6 @@ import { availableParallelism } from "node:os";
 import { MINUTE, SECOND } from "../../lib/base/mod.ts";
 import { Random } from "../../lib/base/sim/mod.ts";
 import { IS_SOAK, soakSize } from "../../lib/base/testing/mod.ts";
-import { CALM } from "../cluster/fleet/hello_fixture.ts";
 import { HomeStage, SECOND_VPS_ADDRESS, whyNoHomeStage } from "../harness/mod.ts";
 import { BUSY_RETURN_MS_MAX, deployProduct, RETURN_MS_MAX, untilBack } from "./small_product.ts";
 import { chooseRound, describeRound, play } from "./storm_moves.ts";
@@ -37,7 +36,7 @@ afterAll(() => {
 });
 
 function startStage(random: Random): Promise<HomeStage> {
-  const node = { node: [CALM], network: [`preset = "${random.pick(["lan", "wan"])}"`] };
+  const node = { network: [`preset = "${random.pick(["lan", "wan"])}"`] };
   const isFloating = random.withProbability(0.3);
   const vps = isFloating ? { ...node, network: [...node.network, `addresses = ["${SECOND_VPS_ADDRESS}"]`] } : node;
   return HomeStage.start({

@@ -93,9 +93,7 @@ describe.skipIf(lacksPublicStage() || lacksTools("faketime", "ss"))("renewals on
   }
 
   beforeAll(async () => {
-    // With the harness's short heartbeat, a busy machine could make an agent restart its workers.
-    const patient = { node: ['heartbeat = "5s"'] };
-    const nodes = { vps: patient, ann: patient, vps2: patient };
+    const nodes = { vps: {}, ann: {}, vps2: {} };
     stage = await PublicStage.start({ nodes, hasSecondVps: true, lifeMs: LIFE_MS, badNoncePercent: 15 });
     front = stage.pebble.front;
     const members = (await stage.home.node("ann").members()).filter(({ isSelf }) => !isSelf);

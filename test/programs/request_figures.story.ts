@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { TestGateway } from "../gateway/test_gateway.ts";
-import { TestCluster } from "../harness/mod.ts";
+import { QUICK_HEARTBEAT, TestCluster } from "../harness/mod.ts";
 
 const APP = `export default {
   fetch: ({ url }: Request) => new Response("page", { status: url.endsWith("/up") ? 200 : Number(process.env.STATUS) }),
@@ -10,7 +10,7 @@ const HANGING_APP = `export default {
 };`;
 
 test("a release that passes its health check and answers 500 is rolled back", async () => {
-  await using machines = TestCluster.ofHomes({ node: {} });
+  await using machines = TestCluster.ofHomes({ node: { node: [QUICK_HEARTBEAT] } });
   const node = machines.node("node");
   await node.up();
   node.write("web/index.ts", APP);
@@ -36,7 +36,7 @@ test("a release that passes its health check and answers 500 is rolled back", as
 });
 
 test("a release whose visitors give up waiting is rolled back", async () => {
-  await using machines = TestCluster.ofHomes({ node: {} });
+  await using machines = TestCluster.ofHomes({ node: { node: [QUICK_HEARTBEAT] } });
   const node = machines.node("node");
   await node.up();
   node.write("web/index.ts", HANGING_APP);

@@ -11,9 +11,6 @@ import { chosenNodes, untilNodeSpecsKnown } from "./hello_fixture.ts";
 // The binary of 5e40779 may have to be built first.
 setDefaultTimeout(600_000);
 
-/** A node that is slow on a busy machine is not taken for failed. */
-const PATIENT = { network: ['preset = "lan"'] };
-
 const HELLO = "export function greet(name: string): string {\n  return `Hello, ${name}!`;\n}\n";
 
 const DIARY = `import { appendFileSync, readFileSync } from "node:fs";
@@ -67,8 +64,8 @@ async function expectRefusal(node: ClusterNode, args: string[], exit: number, wo
 }
 
 test.concurrent("a promoted node goes on for a lost founder, and outvotes a stolen one with a recovery key", async () => {
-  await using cluster = await TestCluster.start({ ann: PATIENT, bob: PATIENT, cid: PATIENT });
-  await using later = TestCluster.ofHomes({ dan: PATIENT });
+  await using cluster = await TestCluster.start({ ann: {}, bob: {}, cid: {} });
+  await using later = TestCluster.ofHomes({ dan: {} });
   const [ann, bob, cid, dan] = [...cluster.nodes, ...later.nodes] as [
     ClusterNode,
     ClusterNode,
@@ -129,7 +126,7 @@ test.concurrent("a promoted node goes on for a lost founder, and outvotes a stol
 });
 
 test.concurrent("survivors without a holder found a new cluster, and their services go on", async () => {
-  await using cluster = await TestCluster.start({ ann: PATIENT, bob: PATIENT, cid: PATIENT });
+  await using cluster = await TestCluster.start({ ann: {}, bob: {}, cid: {} });
   const [ann, bob, cid] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
   await bob.deploy("hello", HELLO);
   await expectAnswers(cid, "hello");
@@ -158,7 +155,7 @@ test.concurrent("survivors without a holder found a new cluster, and their servi
 });
 
 test.concurrent("a lost recovery key, a dead holder and a dead founder are shut out", async () => {
-  await using cluster = await TestCluster.start({ pi: PATIENT, vps: PATIENT, board: PATIENT });
+  await using cluster = await TestCluster.start({ pi: {}, vps: {}, board: {} });
   const [pi, vps, board] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
   const untilHolders = (names: string) =>
     until(async () => (await holdersAt(board)).sort().join() === names, `the holders to be ${names}`);
@@ -184,7 +181,7 @@ test.concurrent.skipIf(why !== undefined)(
   `a promotion waits for agents and workers of 5e40779 (${why ?? "built"})`,
   async () => {
     const released = await releasedBinary();
-    await using cluster = TestCluster.ofHomes({ ann: PATIENT, old: PATIENT, late: { command: [released] } });
+    await using cluster = TestCluster.ofHomes({ ann: {}, old: {}, late: { command: [released] } });
     const [ann, old, late] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
     const installed = join(old.folder, "cell");
     const install = (binary: string) => {

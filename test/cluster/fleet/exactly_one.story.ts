@@ -12,7 +12,6 @@ import {
   CRASHING_SOURCE,
   failuresDuring,
   helloSource,
-  PATIENT,
   untilKept,
   untilNodeSpecsKnown,
   untilRunning,
@@ -49,8 +48,7 @@ let ann: ClusterNode;
 let startsFile: string;
 
 beforeAll(async () => {
-  const node = { network: PATIENT };
-  cluster = await TestCluster.start({ ann: node, bob: node, cid: node });
+  cluster = await TestCluster.start({ ann: {}, bob: {}, cid: {} });
   ann = cluster.node("ann");
   ann.write("hello.ts", sourceOf(1));
   ann.write("v2.ts", sourceOf(2));
@@ -212,7 +210,7 @@ test("without a majority the instance ends, nothing takes over, and health --all
 });
 
 test("a node without a member of the store gets a lease, too", async () => {
-  await using pair = await TestCluster.start({ dan: { network: PATIENT }, eve: { network: PATIENT } });
+  await using pair = await TestCluster.start({ dan: {}, eve: {} });
   const dan = pair.node("dan");
   await untilNodeSpecsKnown(pair.nodes);
   await dan.ok(["deploy", "consensus"]);
@@ -222,7 +220,7 @@ test("a node without a member of the store gets a lease, too", async () => {
 });
 
 test("a failed release that came with exactly-one leaves two replicas, which swap as they did", async () => {
-  await using pair = await TestCluster.start({ fay: { network: PATIENT }, gus: { network: PATIENT } });
+  await using pair = await TestCluster.start({ fay: {}, gus: {} });
   const fay = pair.node("fay");
   await untilNodeSpecsKnown(pair.nodes);
   await fay.ok(["deploy", "consensus"]);

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type ClusterNode, TestCluster } from "../../harness/mod.ts";
-import { CALM, chosenNodes, helloSource, PATIENT, untilKept, untilNodeSpecsKnown } from "./hello_fixture.ts";
+import { chosenNodes, helloSource, untilKept, untilNodeSpecsKnown } from "./hello_fixture.ts";
 
 /** Warnings that are correct on a test machine that is overloaded, or has no sandbox. */
 const ABOUT_THE_MACHINE =
@@ -13,8 +13,7 @@ let cluster: TestCluster;
 let ann: ClusterNode;
 
 beforeAll(async () => {
-  const node = { node: [CALM], network: PATIENT };
-  cluster = await TestCluster.start({ ann: node, bob: node, cid: node });
+  cluster = await TestCluster.start({ ann: {}, bob: {}, cid: {} });
   ann = cluster.node("ann");
   await untilNodeSpecsKnown(cluster.nodes);
 });

@@ -7,7 +7,7 @@ import { readRecordFile, RecordFile } from "../../../lib/cluster/fleet/record_fi
 import { loadIdentity } from "../../../lib/net/identity/mod.ts";
 import type { FleetStatus } from "../../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
-import { CALM, helloSource, PATIENT, untilNodeSpecsKnown, untilRunning } from "./hello_fixture.ts";
+import { helloSource, untilNodeSpecsKnown, untilRunning } from "./hello_fixture.ts";
 
 const SERVICES = soakSize(20, 100);
 
@@ -28,8 +28,7 @@ async function storeOddRecords({ home, name }: ClusterNode, nodes: readonly stri
 }
 
 test("agents that have received and stored odd records restart, deploy and report", async () => {
-  const options = { node: [CALM], network: PATIENT };
-  await using cluster = await TestCluster.start({ ann: options, bob: options });
+  await using cluster = await TestCluster.start({ ann: {}, bob: {} });
   const [ann, bob] = cluster.nodes as [ClusterNode, ClusterNode];
   await untilNodeSpecsKnown(cluster.nodes);
   const ids = (await ann.members()).map(({ id }) => id);

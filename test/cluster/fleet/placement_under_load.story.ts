@@ -6,11 +6,9 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import { ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { releasedBinary, whyNoReleasedBinary } from "../../release/previous/released_binary.ts";
 import {
-  CALM,
   chosenNodes,
   failuresDuring,
   helloSource,
-  PATIENT,
   untilKept,
   untilNodeSpecsKnown,
   untilRunning,
@@ -20,7 +18,7 @@ const whySkipped = whyNoReleasedBinary();
 if (whySkipped !== undefined) console.warn(`skipped: ${whySkipped}`);
 const story = test.skipIf(whySkipped !== undefined);
 
-const SSD = ['labels = { disk = "ssd" }', "capacity = 1", CALM];
+const SSD = ['labels = { disk = "ssd" }', "capacity = 1"];
 const BUILD_MS_MAX = 10 * 60_000;
 
 let cluster: TestCluster;
@@ -29,10 +27,10 @@ let ann: ClusterNode, bob: ClusterNode, cid: ClusterNode, old: ClusterNode;
 beforeAll(async () => {
   if (whySkipped !== undefined) return;
   cluster = await TestCluster.start({
-    ann: { region: "eu", node: SSD, network: PATIENT },
-    bob: { region: "us", node: SSD, network: PATIENT },
-    cid: { region: "us", node: ['labels = { disk = "hdd" }', CALM], network: ['preset = "wan"'] },
-    old: { network: PATIENT, command: [await releasedBinary()] },
+    ann: { region: "eu", node: SSD },
+    bob: { region: "us", node: SSD },
+    cid: { region: "us", node: ['labels = { disk = "hdd" }'], network: ['preset = "wan"'] },
+    old: { command: [await releasedBinary()] },
   });
   [ann, bob, cid, old] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode, ClusterNode];
   await untilNodeSpecsKnown([ann, bob, cid]);
@@ -80,7 +78,7 @@ story(
 );
 
 story("no call is lost by a roll-out, a join, a move and a drain", async () => {
-  const dee = new ClusterNode("dee", { region: "us", node: SSD, network: PATIENT });
+  const dee = new ClusterNode("dee", { region: "us", node: SSD });
   cluster.nodes.push(dee);
   const failures = await failuresDuring(cid, async () => {
     await bob.ok(["swap", "hello", bob.write("v2.ts", helloSource("two")), "--observe", "200ms"]);

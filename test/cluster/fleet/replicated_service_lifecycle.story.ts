@@ -3,11 +3,9 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import { onBothStages } from "../../harness/both_stages.ts";
 import { type ClusterNode, type TestCluster, until } from "../../harness/mod.ts";
 import {
-  CALM,
   chosenNodes,
   CRASHING_SOURCE,
   helloSource,
-  PATIENT,
   untilKept,
   untilNodeSpecsKnown,
   untilRunning,
@@ -22,8 +20,7 @@ const everywhere = (release: number): string[] => cluster.nodes.map(({ name }) =
 
 onBothStages((startCluster) => {
   beforeAll(async () => {
-    const node = { node: [CALM], network: PATIENT };
-    cluster = await startCluster({ ann: node, bob: node, cid: node });
+    cluster = await startCluster({ ann: {}, bob: {}, cid: {} });
     [ann, bob, cid] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
     for (const each of cluster.nodes) {
       each.write("hello.ts", helloSource("one"));

@@ -6,7 +6,7 @@ import type { SecretStatus } from "../../../lib/service/agent_api/mod.ts";
 import { inSoak } from "../../../lib/base/testing/mod.ts";
 import { ClusterNode, TestCluster, until } from "../../harness/mod.ts";
 import { recipe, type } from "../../recipes/manual.ts";
-import { chosenNodes, PATIENT, untilKept, untilNodeSpecsKnown, untilRunning } from "./hello_fixture.ts";
+import { chosenNodes, untilKept, untilNodeSpecsKnown, untilRunning } from "./hello_fixture.ts";
 
 const SOURCE = `if (process.env.PASSWORD === undefined) throw new Error("no password");
 export function greet(): string {
@@ -14,13 +14,13 @@ export function greet(): string {
 }
 `;
 const [FIRST, SECOND, MODE] = ["first-Hunter2-päss", "second-Hunter2", "mode-of-Hunter2"];
-const SSD = { network: PATIENT, node: ['labels = { disk = "ssd" }'] };
+const SSD = { node: ['labels = { disk = "ssd" }'] };
 
 let cluster: TestCluster;
 let ann: ClusterNode, bob: ClusterNode, cid: ClusterNode, dan: ClusterNode;
 
 beforeAll(async () => {
-  cluster = await TestCluster.start({ ann: { network: PATIENT }, bob: SSD, cid: { network: PATIENT } });
+  cluster = await TestCluster.start({ ann: {}, bob: SSD, cid: {} });
   [ann, bob, cid] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
   ann.write("hello.ts", SOURCE);
   await untilNodeSpecsKnown(cluster.nodes);

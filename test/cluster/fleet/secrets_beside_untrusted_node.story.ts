@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { FleetStatus, SecretStatus } from "../../../lib/service/agent_api/mod.ts";
 import { inSoak } from "../../../lib/base/testing/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
-import { helloSource, PATIENT, untilKept, untilNodeSpecsKnown } from "./hello_fixture.ts";
+import { helloSource, untilKept, untilNodeSpecsKnown } from "./hello_fixture.ts";
 
 const FAILING = `${helloSource("bad")}throw new Error("cannot connect to " + process.env.MARK);\n`;
 const QUICKLY = ["--name", "hello", "--observe", "100ms"];
@@ -15,8 +15,8 @@ let ann: ClusterNode, bob: ClusterNode;
 
 beforeAll(async () => {
   cluster = await TestCluster.start({
-    ann: { network: [...PATIENT, 'managers = ["ann"]'] },
-    bob: { network: PATIENT },
+    ann: { network: ['managers = ["ann"]'] },
+    bob: {},
   });
   [ann, bob] = cluster.nodes as [ClusterNode, ClusterNode];
   for (const node of cluster.nodes) node.write("good.ts", helloSource("is "));

@@ -4,7 +4,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Status } from "../../../lib/gateway/role_api.ts";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
-import { CALM, chosenNodes, helloSource, untilKept, untilNodeSpecsKnown } from "./hello_fixture.ts";
+import { chosenNodes, helloSource, untilKept, untilNodeSpecsKnown } from "./hello_fixture.ts";
 
 /** Writes no file before its first note. */
 const NOTES = `import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
@@ -21,7 +21,7 @@ let cluster: TestCluster;
 let home: ClusterNode, other: ClusterNode;
 
 beforeAll(async () => {
-  cluster = await TestCluster.start({ ann: { node: [CALM] }, bob: { node: [CALM] } });
+  cluster = await TestCluster.start({ ann: {}, bob: {} });
   for (const node of cluster.nodes) node.write("hello.ts", NOTES);
   await untilNodeSpecsKnown(cluster.nodes);
   await cluster.nodes[0]!.ok([...DEPLOY, "--keep", "1"]);

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import type { DeployChange } from "../../../lib/service/agent_api/mod.ts";
 import { ClusterNode, TestCluster, until } from "../../harness/mod.ts";
-import { PATIENT, untilNodeSpecsKnown } from "./hello_fixture.ts";
+import { untilNodeSpecsKnown } from "./hello_fixture.ts";
 
 const SOURCE = `export const seen = (): string => [process.env.MODE, process.env.A, process.env.B].join();\n`;
 
@@ -10,7 +10,7 @@ let cluster: TestCluster;
 let ann: ClusterNode, bob: ClusterNode, cid: ClusterNode;
 
 beforeAll(async () => {
-  cluster = await TestCluster.start({ ann: { network: PATIENT }, bob: { network: PATIENT } });
+  cluster = await TestCluster.start({ ann: {}, bob: {} });
   [ann, bob] = cluster.nodes as [ClusterNode, ClusterNode];
   ann.write("app.ts", SOURCE);
   await untilNodeSpecsKnown(cluster.nodes);
@@ -21,7 +21,7 @@ afterAll(() => cluster?.[Symbol.asyncDispose]());
 const deploy = (name: string, ...args: string[]) => ["deploy", "app.ts", "--name", name, "--observe", "0", ...args];
 
 test("secrets survive a join, and change and roll back with --on", async () => {
-  cluster.nodes.push(cid = new ClusterNode("cid", { network: PATIENT }));
+  cluster.nodes.push(cid = new ClusterNode("cid"));
   await cid.up();
   await cid.ok(["secret", "set", "shop", "A", "--new"], { stdin: "a" });
   await cid.deploy("shop", SOURCE, ["--env", "MODE=one"]);

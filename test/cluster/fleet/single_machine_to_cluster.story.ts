@@ -4,19 +4,12 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { FleetStatus, InstanceStatus } from "../../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../../harness/mod.ts";
-import {
-  CRASHING_SOURCE,
-  helloSource,
-  PATIENT,
-  untilKept,
-  untilNodeSpecsKnown,
-  untilRunning,
-} from "./hello_fixture.ts";
+import { CRASHING_SOURCE, helloSource, untilKept, untilNodeSpecsKnown, untilRunning } from "./hello_fixture.ts";
 
 // Placement prefers bob for nearly every name.
 const cluster = TestCluster.ofHomes({
-  ann: { network: PATIENT, node: ["capacity = 0.001"] },
-  bob: { network: [...PATIENT, 'managers = ["ann"]'], node: ["capacity = 1000"] },
+  ann: { node: ["capacity = 0.001"] },
+  bob: { network: ['managers = ["ann"]'], node: ["capacity = 1000"] },
 });
 const [ann, bob] = cluster.nodes as [ClusterNode, ClusterNode];
 
@@ -129,7 +122,7 @@ test("on a node that has left, the service goes on and belongs to that node", as
 });
 
 test("a renamed node says who it was, and the removal of that node ends the wait for it", async () => {
-  await using pair = await TestCluster.start({ dan: { network: PATIENT }, eve: { network: PATIENT } });
+  await using pair = await TestCluster.start({ dan: {}, eve: {} });
   const [dan, eve] = [pair.node("dan"), pair.node("eve")];
   await untilNodeSpecsKnown(pair.nodes);
   // With fewer replicas, the random ids of the three nodes would decide whether the earlier one is chosen.

@@ -1,4 +1,4 @@
-import { type ClusterNode, TestCluster, until, Wan } from "../../harness/mod.ts";
+import { type ClusterNode, QUICK_HEARTBEAT, TestCluster, until, Wan } from "../../harness/mod.ts";
 import { untilNodeSpecsKnown } from "../fleet/hello_fixture.ts";
 
 /** The round trip between the two sites. */
@@ -30,7 +30,7 @@ export class FarCaller implements AsyncDisposable {
     await using resources = new AsyncDisposableStack();
     const wan = resources.use(await Wan.start([[0, FAR_MS], [FAR_MS, 0]]));
     const [fsn, tokyo] = wan.hosts.map((host) => (
-      { host, network: [`addresses = ["${host.address}"]`, "multicast = false", 'preset = "lan"'] }
+      { host, node: [QUICK_HEARTBEAT], network: [`addresses = ["${host.address}"]`, "multicast = false"] }
     ));
     const { nodes } = resources.use(TestCluster.ofHomes({ fsn: fsn!, tokyo: tokyo! }));
     const [first, second] = [nodes[0]!, nodes[1]!];

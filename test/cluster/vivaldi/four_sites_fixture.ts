@@ -23,7 +23,7 @@ export class FourSites implements AsyncDisposable {
   static async start(): Promise<FourSites> {
     const wan = await Wan.start(RTTS_MS);
     const nodes = wan.hosts.map((host, site) => {
-      const network = [`addresses = ["${host.address}"]`, "multicast = false", 'preset = "lan"'];
+      const network = [`addresses = ["${host.address}"]`, "multicast = false"];
       return [SITES[site], { host, network }];
     });
     const sites = new FourSites(TestCluster.ofHomes(Object.fromEntries(nodes)), wan);

@@ -4,7 +4,7 @@ import { MINUTE } from "../../../lib/base/mod.ts";
 import { lacksTools, skipsWithout } from "../../../lib/base/testing/mod.ts";
 import type { NodeDataStatus, OwnedDataStatus } from "../../../lib/service/agent_api/mod.ts";
 import type { MemberStatus } from "../../../lib/store/client/mod.ts";
-import { CALM, untilNodeSpecsKnown } from "../../cluster/fleet/hello_fixture.ts";
+import { untilNodeSpecsKnown } from "../../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, HomeStage, until, whyNoHomeStage } from "../../harness/mod.ts";
 import { startNamespaceRelay } from "../../harness/namespace_relay.ts";
 import { nft } from "../../harness/network_namespaces.ts";
@@ -34,9 +34,8 @@ export class DataStage implements AsyncDisposable {
 
   /** Resolves when all copies are in sync. */
   static async start(): Promise<DataStage> {
-    const nodes = Object.fromEntries(MACHINES.map((machine) => [machine, { node: [CALM] }]));
     await using building = new AsyncDisposableStack();
-    const stage = building.use(new DataStage(await HomeStage.start({ rttMs: 30, nodes })));
+    const stage = building.use(new DataStage(await HomeStage.start({ rttMs: 30 })));
     await stage.explaining(() => stage.#setUp());
     building.move();
     return stage;

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseSchema, type Schema } from "../../../../lib/schema/mod.ts";
-import { killHomeProcesses, Machine, TestCluster, until } from "../../../harness/mod.ts";
+import { killHomeProcesses, Machine, QUICK_HEARTBEAT, TestCluster, until } from "../../../harness/mod.ts";
 import { NAMES_SCHEMA } from "../services/awkward_names_schema.ts";
 import { VECTORS_SCHEMA } from "../services/golden_vectors_schema.ts";
 import type { ClientName } from "./driver_interface.ts";
@@ -74,7 +74,7 @@ export class Services implements AsyncDisposable {
 
   async #startPair(): Promise<string> {
     // With the patient timings of "wan", no node is taken for dead while compilers keep the machine busy.
-    const options = { network: ['preset = "wan"'] };
+    const options = { node: [QUICK_HEARTBEAT], network: ['preset = "wan"'] };
     const pair = await (this.#pair = TestCluster.start({ here: options, there: options }));
     await pair.node("there").deploy("suite", readFileSync(FILES.suite, "utf8"));
     const here = pair.node("here");
