@@ -1,5 +1,5 @@
 /** Events between real nodes: who knows a handler when, and which instance gets an event. One cluster plays all tests in turn. */
-import { afterAll, beforeAll, expect, test } from "bun:test";
+import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { existsSync, readFileSync } from "node:fs";
 import {
   AGENT_SCHEMA,
@@ -13,7 +13,7 @@ import { dialUnix } from "../../lib/net/mod.ts";
 import { createClient } from "../../lib/rpc/mod.ts";
 import { unknownCodec } from "../../lib/schema/mod.ts";
 import { EventOutbox } from "../../lib/service/publishing/event_outbox.ts";
-import { onBothStages } from "../harness/both_stages.ts";
+import { startRealisticCluster } from "../harness/realistic_cluster.ts";
 import { type ClusterNode, type TestCluster, until } from "../harness/mod.ts";
 
 const TEST_MS = 240_000;
@@ -65,9 +65,9 @@ function untilHandled(prefix: string, count = 1): Promise<Map<string, string>> {
   }, `${count} events ${prefix} to be handled`);
 }
 
-onBothStages((startCluster) => {
+describe("on the home stage, or else on loopback", () => {
   beforeAll(async () => {
-    cluster = await startCluster({ home: {}, far: {} });
+    cluster = await startRealisticCluster({ home: {}, far: {} });
     [home, far] = cluster.nodes as [ClusterNode, ClusterNode];
     handled = far.write("handled.txt", "");
   }, TEST_MS);

@@ -1,14 +1,14 @@
-import { expect, test } from "bun:test";
+import { describe, expect, test } from "bun:test";
 import { renameSync } from "node:fs";
 import { join } from "node:path";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
-import { onBothStages } from "../harness/both_stages.ts";
+import { startRealisticCluster } from "../harness/realistic_cluster.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
 import { untilVoters } from "./wait_for_voters.ts";
 
-onBothStages((startCluster) => {
+describe("on the home stage, or else on loopback", () => {
   test("a cluster has one store, with a member on each of three nodes; another node takes the place of one", async () => {
-    await using cluster = await startCluster(4);
+    await using cluster = await startRealisticCluster(4);
     const [one, two, three, four] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode, ClusterNode];
     const refused = await two.cell(["deploy", "consensus", "--instances", "3"]);
     expect(refused).toMatchObject({ exit: 1, stdout: "" });

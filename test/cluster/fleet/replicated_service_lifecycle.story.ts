@@ -1,6 +1,6 @@
 /** The life of a kept service on three real agents. Each test goes on where the one before has ended. */
-import { afterAll, beforeAll, expect, test } from "bun:test";
-import { onBothStages } from "../../harness/both_stages.ts";
+import { afterAll, beforeAll, describe, expect, test } from "bun:test";
+import { startRealisticCluster } from "../../harness/realistic_cluster.ts";
 import { type ClusterNode, type TestCluster, until } from "../../harness/mod.ts";
 import {
   chosenNodes,
@@ -18,9 +18,9 @@ let lost: ClusterNode, survivors: ClusterNode[];
 
 const everywhere = (release: number): string[] => cluster.nodes.map(({ name }) => `${name}:${release}`);
 
-onBothStages((startCluster) => {
+describe("on the home stage, or else on loopback", () => {
   beforeAll(async () => {
-    cluster = await startCluster({ ann: {}, bob: {}, cid: {} });
+    cluster = await startRealisticCluster({ ann: {}, bob: {}, cid: {} });
     [ann, bob, cid] = cluster.nodes as [ClusterNode, ClusterNode, ClusterNode];
     for (const each of cluster.nodes) {
       each.write("hello.ts", helloSource("one"));
