@@ -1,4 +1,8 @@
-/** The npm package, installed from a tarball. */
+/**
+ * The npm package, installed from a tarball.
+ *
+ * @network npm downloads the package's dependencies.
+ */
 import { expect, test } from "bun:test";
 import { join } from "node:path";
 import { version } from "../../package.json" with { type: "json" };

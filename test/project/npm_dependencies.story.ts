@@ -1,4 +1,8 @@
-/** Services on packages from npm. */
+/**
+ * Services on packages from npm.
+ *
+ * @network npm downloads the packages.
+ */
 import { describe, expect, setDefaultTimeout, test } from "bun:test";
 import { copyFileSync, readFileSync, renameSync, symlinkSync } from "node:fs";
 import { join } from "node:path";

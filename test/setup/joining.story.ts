@@ -1,3 +1,4 @@
+/** @network debootstrap downloads the guest's packages. */
 import { expect, test } from "bun:test";
 import { IS_SOAK, SOAK_LIMIT_MS } from "../../lib/base/testing/mod.ts";
 import { BINARY } from "../harness/mod.ts";

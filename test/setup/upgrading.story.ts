@@ -3,6 +3,7 @@
  * Beside other tests, the emulated machine is too slow for the time limits of an upgrade.
  *
  * @exclusive
+ * @network debootstrap downloads the guest's packages.
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { UNIT_FILE } from "../../cmd/setup/layout.ts";

@@ -1,3 +1,4 @@
+/** @network npm downloads the packages. */
 import { expect, setDefaultTimeout, test } from "bun:test";
 import { readFileSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
