@@ -4,7 +4,7 @@ import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
 import { untilKept, untilNodeSpecsKnown, untilRunning } from "../cluster/fleet/hello_fixture.ts";
-import { type ClusterNode, HomeStage, until } from "../harness/mod.ts";
+import { type ClusterNode, HomeStage, QUICK_HEARTBEAT, until } from "../harness/mod.ts";
 import { generatePython, lacksPythonStage, runPython } from "./python_clients.ts";
 
 /** With the variable FAILS, every tenth request fails. */
@@ -84,8 +84,9 @@ function countOf(word: string, words: readonly unknown[]): number {
 test.skipIf(lacksPythonStage())(
   "a canary gets its share of all nodes' calls, and one that fails every tenth request is undone",
   async () => {
+    const inRegion = (region: string) => ({ region, node: [QUICK_HEARTBEAT] });
     await using stage = await HomeStage.start({
-      nodes: { vps: { region: "dc" }, ann: { region: "home" }, bob: { region: "attic" } },
+      nodes: { vps: inRegion("dc"), ann: inRegion("home"), bob: inRegion("attic") },
     });
     const { nodes } = stage.cluster;
     const vps = nodes[0]!;
