@@ -12,7 +12,7 @@ DEPTH ?= 1
 # A git hook sets these. They would send the git commands of the build and the tests to the hook's repository.
 unexport GIT_DIR GIT_WORK_TREE GIT_INDEX_FILE GIT_COMMON_DIR GIT_OBJECT_DIRECTORY GIT_PREFIX
 
-SOURCES := main.ts $(shell find cmd sdk lib \( -name '*.ts' -o -name '*schema.json' \) -not -name '*.test.ts' 2>/dev/null)
+SOURCES := main.ts $(shell find cmd sdk lib \( -name '*.ts' -o -name '*schema.json' \) -not -name '*.test.ts' -not -name '*.story.ts' 2>/dev/null)
 # The runtimes of generated clients are embedded as text.
 SOURCES += $(shell find lib/project/codegen -type f -not -name '*.ts')
 SOURCES += $(wildcard lib/gateway/dashboard/page/*.css lib/gateway/dashboard/page/*.html)
@@ -21,7 +21,7 @@ SOURCES += $(filter-out docs/README.md docs/internals/%,$(wildcard docs/*.md doc
 # The binary names its commit, and git appends to this log whenever HEAD moves.
 SOURCES += $(wildcard $(shell git rev-parse --git-path logs/HEAD 2>/dev/null))
 
-.PHONY: demo test test-long test-all build check fmt lint bench soak release install clean vectors reference routing-figures vivaldi-figures near-figure dashboard-picture bytecode-order
+.PHONY: demo test test-long test-all test-ci test-released test-costs build check fmt lint bench soak release install clean vectors reference routing-figures vivaldi-figures near-figure dashboard-picture bytecode-order
 
 demo: build
 	@$(BUN) scripts/demo.ts $(OUT)
@@ -30,13 +30,26 @@ demo: build
 test: build
 	@$(BUN) scripts/test.ts short $(TESTS)
 
-# Every *.story.ts, and the further seeds of the simulations.
+# Everything: those, the further seeds of the simulations, and every *.story.ts. With MINUTES=45 it stops in time, and resumes.
 test-long: build
 	@$(BUN) scripts/test.ts long $(TESTS)
 
-# Both, after installing the Debian packages that some tests need.
+# The same, after installing the Debian packages that some tests need.
 test-all: build
-	@$(BUN) scripts/test.ts all $(TESTS)
+	@$(BUN) scripts/test_runner/system_packages.ts
+	@$(BUN) scripts/test.ts long $(TESTS)
+
+# The stories that CI runs for this commit. LIST=1 only names them.
+test-ci: build
+	@$(BUN) scripts/test.ts ci $(TESTS)
+
+# The newest release's own tests of the binary, or those of RELEASE=commit, against today's binary.
+test-released: build
+	@$(BUN) scripts/test.ts released $(TESTS)
+
+# Rewrites test/suite/costs.tsv from the latest runs in this clone.
+test-costs: node_modules/.installed
+	@$(BUN) scripts/test_costs.ts
 
 build: $(OUT)
 
@@ -45,7 +58,7 @@ $(OUT): node_modules/.installed $(SOURCES) package.json scripts/build.ts scripts
 
 # The checks of `make test` alone: types, format and lint.
 check: node_modules/.installed
-	@$(BUN) scripts/test_runner/static_checks.ts
+	@$(BUN) scripts/test.ts check
 
 fmt: node_modules/.installed
 	@scripts/deno.sh fmt
@@ -57,7 +70,7 @@ lint: node_modules/.installed
 bench: build
 	@$(BUN) bench/run.ts $(CASES)
 
-# The long forms of all tests that have one. DEPTH=10 runs ten times their seeds and rounds; TESTS names folders or files.
+# The long forms of all tests that have one. DEPTH=10 runs ten times their seeds and rounds; MINUTES=45 stops in time, and resumes.
 soak: build
 	@CELL_SOAK=$(DEPTH) $(BUN) scripts/test.ts soak $(TESTS)
 

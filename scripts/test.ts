@@ -1,73 +1,129 @@
 /**
- * Runs tests, and ends with one line that counts them: `N passed, N failed`. It exits with 0 if some test passed and none failed.
- * Before that line it repeats each failure, in a line that begins with `FAILED`.
+ * Runs tests, and ends with one line that counts them: `N passed, N failed`. It exits with 0 if some test passed, none failed
+ * and no job remains. Before that line it lists each failure, in a line that begins with `FAILED`.
  *
- *     bun scripts/test.ts short [PATH...]    every `*.test.ts`; without a path, the checks of types, format and lint as well
- *     bun scripts/test.ts long [PATH...]     every `*.story.ts`, and the further seeds of the simulations
- *     bun scripts/test.ts all [PATH...]      both
- *     bun scripts/test.ts soak [PATH...]     every test and story that has a long form; CELL_SOAK sets its depth
+ *     bun scripts/test.ts check                 the checks of types, format and lint
+ *     bun scripts/test.ts short [PATH...]       every `*.test.ts`; without a path, the checks as well
+ *     bun scripts/test.ts long [PATH...]        these with the further seeds of the simulations, and every `*.story.ts`
+ *     bun scripts/test.ts ci [PATH...]          the stories that CI selects for this commit
+ *     bun scripts/test.ts soak [PATH...]        every test and story that has a long form; CELL_SOAK sets its depth
+ *     bun scripts/test.ts released [PATH...]    a released commit's own tests of the binary, against today's binary
  *
- * A path is a folder or a file. ONLY=word runs only the tests with that word in their title. Only `all` and CI=true install
- * system packages; otherwise a test that lacks one is skipped, and the last lines say how to get it.
+ * A path is a folder or a file. docs/internals/testing.md explains the variables ONLY, LIST, MINUTES, JOURNAL and RELEASE.
  */
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { MISSING_FILE_VARIABLE } from "../lib/base/testing/missing_tools.ts";
-import { runTests } from "./test_runner/run_tests.ts";
-import { CHECKS, runCheck } from "./test_runner/static_checks.ts";
-import { installersOf, isExclusive, selectTests, TARGETS } from "./test_runner/find_tests.ts";
-import { type Job, runJobs } from "./test_runner/job_queue.ts";
-import { type Outcome, total } from "./test_runner/pass_fail_counts.ts";
-import { adviceOnMissing, installSystemPackages } from "./test_runner/system_packages.ts";
+import { existsSync } from "node:fs";
+import { join, relative, resolve } from "node:path";
+import { counted, MINUTE, SECOND } from "../lib/base/mod.ts";
+import { checkOut, git, ROOT, RUNS_FOLDER } from "./test_runner/checkout.ts";
+import { recentChanges, selectForCi } from "./test_runner/ci_selection.ts";
+import { recordCost } from "./test_runner/costs.ts";
+import { installersOf, isWithin } from "./test_runner/find_tests.ts";
+import { removeAbandonedJobs } from "./test_runner/isolation.ts";
+import { runJobs } from "./test_runner/job_queue.ts";
+import { type Job, jobsOf, type Target, TARGETS } from "./test_runner/jobs.ts";
+import { Journal } from "./test_runner/journal.ts";
+import { checkOutRelease, type Release, releaseNamed, withoutDifferences } from "./test_runner/released_tests.ts";
+import { type Attempt, runJob } from "./test_runner/run_job.ts";
+import { installSystemPackages } from "./test_runner/system_packages.ts";
+import { jobsToRepeat, jobsToStart, verdictOf } from "./test_runner/verdict.ts";
 
-const [word, ...paths] = process.argv.slice(2);
-const target = TARGETS.find((name) => name === word) ?? fail(`usage: test.ts ${TARGETS.join("|")} [PATH...]`);
-process.chdir(join(import.meta.dir, ".."));
+const { CELL_SEED, CELL_SEEDS, CELL_SOAK, CI, JOURNAL, LIST, MINUTES, ONLY, RELEASE } = process.env;
 
-const startedAtMs = performance.now();
-for (const path of paths) {
-  if (!existsSync(path)) fail(`${path}: no such file or folder`);
-  if (Object.values(selectTests(target, [path])).flat().length === 0) {
-    fail(`${path}: no tests for this target; docs/internals/developing.md says which target runs which files`);
+async function main([word, ...given]: string[]): Promise<boolean> {
+  const target = TARGETS.find((name) => name === word);
+  if (target === undefined) throw new Error(`usage: test.ts ${TARGETS.join("|")} [PATH...]`);
+  if (MINUTES && !(Number(MINUTES) > 0)) throw new Error(`MINUTES has to be a number above 0, not "${MINUTES}"`);
+  process.chdir(ROOT);
+  const paths = given.map((path) => relative(".", path) || ".");
+  const release = target === "released" ? releaseNamed(RELEASE) : undefined;
+
+  const isPinned = !LIST && (MINUTES || JOURNAL || (target === "soak" && paths.length === 0));
+  using journal = isPinned ? enterPinnedCommit(target, paths) : undefined;
+  if (release !== undefined) process.chdir(checkOutRelease(release));
+  const jobs = target === "ci" ? jobsOfCi(paths) : jobsOf(target, paths);
+  if (LIST) {
+    for (const job of jobs) console.log(job.name);
+    return true;
+  }
+
+  const verdict = verdictOf(jobs, await runAll(jobs, journal, release));
+  if (verdict.remaining === 0) journal?.finish();
+  console.log(`\nThe run took ${(performance.now() / SECOND).toFixed(0)} s.\n${verdict.text}`);
+  return verdict.isPassed;
+}
+
+/** Opens the journal of this run, and makes a checkout of the journal's commit the working directory. */
+function enterPinnedCommit(target: Target, paths: string[]): Journal {
+  const head = git("rev-parse", "HEAD");
+  const selection = JSON.stringify({ target, paths, ONLY, RELEASE, CELL_SOAK, CELL_SEED, CELL_SEEDS });
+  const journal = new Journal(resolve(JOURNAL || join(RUNS_FOLDER, `${target}.jsonl`)), head, selection);
+  console.log(
+    `commit ${journal.commit.slice(0, 8)}, with ${counted(journal.attempts.length, "result")} in ${journal.path}`,
+  );
+  if (journal.commit !== head) console.log("That commit is not HEAD. To start anew on HEAD, delete the journal.");
+  else if (git("status", "--porcelain") !== "") console.log("Changes that are not committed are left out.");
+  process.chdir(checkOut(journal.commit, `${target}-${Bun.hash.crc32(journal.path)}`, "dist/cell"));
+  return journal;
+}
+
+function jobsOfCi(paths: string[]): Job[] {
+  const { core, changed, share, leftOut } = selectForCi(jobsOf("ci", []), recentChanges(), git("rev-parse", "HEAD"));
+  console.log(
+    `SELECTED ${core.length} stories of the core, ${changed.length} for recent changes and ${share.length} others; ` +
+      `${leftOut.length} are left out, and make test-long runs them`,
+  );
+  return [...core, ...changed, ...share].filter((job) => paths.length === 0 || isWithin(job.files[0]!, paths));
+}
+
+/** Runs the jobs that the journal lacks, and then repeats failed stories. Returns all attempts, the journal's included. */
+async function runAll(jobs: Job[], journal: Journal | undefined, release: Release | undefined): Promise<Attempt[]> {
+  const attempts = [...journal?.attempts ?? []];
+  await removeAbandonedJobs();
+  installTools([...jobsToStart(jobs, attempts), ...jobsToRepeat(jobs, attempts)]);
+
+  const interruption = new AbortController();
+  for (const name of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(name, () => interruption.abort());
+  const { signal } = interruption;
+  const deadlineMs = Number(MINUTES || Infinity) * MINUTE;
+  // The first job starts even if it does not fit, so that every run makes progress.
+  let isFirst = true;
+  const mayStart = (job: Job): boolean =>
+    !signal.aborted && (isFirst || performance.now() + job.cost.wallMs < deadlineMs);
+
+  async function run(job: Job): Promise<void> {
+    isFirst = false;
+    const result = await runJob(job, { signal, showsOutput: jobs.length === 1 });
+    if (signal.aborted) return;
+    const attempt = release === undefined ? result : withoutDifferences(result, release.differences);
+    attempts.push(attempt);
+    journal?.append(attempt);
+    const isPassed = attempt.failures.length === 0;
+    if (isPassed && !ONLY && release === undefined) recordCost(job.name, attempt.cost);
+    const progress = `[${jobs.length - jobsToStart(jobs, attempts).length}/${jobs.length}]`;
+    const seconds = (attempt.cost.wallMs / SECOND).toFixed(0);
+    console.log(`${progress} ${isPassed ? "ok  " : "FAIL"} ${job.name} (${attempt.passed} passed, ${seconds} s)`);
+    // The long forms print figures.
+    if (!isPassed || CELL_SOAK) console.log(attempt.output);
+  }
+
+  await runJobs(jobsToStart(jobs, attempts), { mayStart, run });
+  await runJobs(jobsToRepeat(jobs, attempts).map((job) => ({ ...job, isExclusive: true })), { mayStart, run });
+  return attempts;
+}
+
+/** A failure is printed here, and the stories that lack the tool then skip or fail. */
+function installTools(jobs: Job[]): void {
+  if (CI === "true") installSystemPackages();
+  for (const installer of installersOf(jobs.flatMap((job) => job.files))) {
+    // The stories of a released commit may need a tool that they once downloaded themselves.
+    const path = [installer, join(ROOT, installer)].find((path) => existsSync(path));
+    if (path !== undefined) Bun.spawnSync([process.execPath, path], { stdio: ["ignore", "inherit", "inherit"] });
   }
 }
-const { tests, stories, simulations } = selectTests(target, paths);
 
-const reports = mkdtempSync(join(tmpdir(), "cell-report-"));
-const missingFile = join(reports, "missing");
-process.env[MISSING_FILE_VARIABLE] = missingFile;
-const outcomes: Outcome[] = [];
 try {
-  if (target === "all" || process.env["CI"] === "true") installSystemPackages();
-  for (const installer of installersOf(stories)) {
-    // A failure is printed here, and the stories that lack the tool then skip or fail.
-    Bun.spawnSync([process.execPath, installer], { env: process.env, stdio: ["ignore", "inherit", "inherit"] });
-  }
-  const isWhole = paths.length === 0 && !process.env["ONLY"];
-  if (isWhole && (target === "short" || target === "all")) outcomes.push(...CHECKS.map(runCheck));
-  // Short tests share a few processes. A long one gets its own.
-  const [short, long] = target === "soak" ? [[], tests] : [tests, simulations];
-  if (short.length > 0) outcomes.push(await runTests(short, { reports }));
-  outcomes.push(...await runJobs([...long, ...stories].map((file, _, files) => jobOf(file, files.length === 1))));
-  for (const line of adviceOnMissing(missingFile)) console.log(line);
-} finally {
-  rmSync(reports, { recursive: true, force: true });
-}
-
-const { passed, failed, skipped, failures } = total(outcomes);
-for (const failure of failures) console.log(`FAILED ${failure}`);
-console.log(`${skipped} skipped, ${((performance.now() - startedAtMs) / 1000).toFixed(0)} s`);
-console.log(`${passed} passed, ${failed} failed`);
-process.exit(failed === 0 && passed > 0 ? 0 : 1);
-
-function jobOf(file: string, isOnly: boolean): Job<Outcome> {
-  const runsAlone = isOnly || isExclusive(file);
-  const environment: Record<string, string> = simulations.includes(file) ? { CELL_LONG: "1" } : {};
-  return { isExclusive: runsAlone, run: () => runTests([file], { reports, environment, holdsOutput: !runsAlone }) };
-}
-
-function fail(message: string): never {
-  console.error(message);
+  process.exit(await main(process.argv.slice(2)) ? 0 : 1);
+} catch (error) {
+  console.error((error as Error).message);
   process.exit(2);
 }

@@ -1,36 +1,38 @@
 import { expect, test } from "bun:test";
-import { type Job, runJobs } from "./job_queue.ts";
+import { settled } from "../../lib/base/testing/mod.ts";
+import { job } from "./job_fixture.ts";
+import { runJobs } from "./job_queue.ts";
+import type { Job } from "./jobs.ts";
 
-/** Runs a job for each letter; capitals are exclusive. Returns which jobs were running after each start. */
-async function overlapsOf(names: string, hasSpareTime: boolean): Promise<string[]> {
+/** The names of the jobs that were running after each start, on two cores. */
+async function overlapsOf(jobs: Job[], mayStart = (_: Job): boolean => true): Promise<string[]> {
   const running = new Set<string>();
   const overlaps: string[] = [];
-  const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
-  const jobs = [...names].map((name): Job<string> => ({
-    isExclusive: name === name.toUpperCase(),
-    async run() {
-      overlaps.push([...running.add(name)].join(""));
-      await turn();
-      running.delete(name);
-      return name;
-    },
-  }));
-  const sample = async (): Promise<boolean> => hasSpareTime || await turn().then(() => false);
-  const results = await runJobs(jobs, { jobsMin: 2, jobsMax: 4, hasSpareTime: sample });
-  expect(results.toSorted()).toEqual([...names].toSorted());
+  async function run({ name }: Job): Promise<void> {
+    overlaps.push([...running.add(name)].join(""));
+    await settled();
+    running.delete(name);
+  }
+  await runJobs(jobs, { cores: 2, mayStart, run });
   return overlaps;
 }
 
-const mostAtOnce = (overlaps: string[]): number => Math.max(...overlaps.map((names) => names.length));
-
-test("idle cores get more jobs, up to the maximum", async () => {
-  expect(mostAtOnce(await overlapsOf("abcdefg", true))).toBe(4);
+test.each([[1000, 2], [400, 4], [0, 8]])("of jobs that compute %d ms a second, %d run at once", async (cpuMs, most) => {
+  const overlaps = await overlapsOf([..."abcdefghijkl"].map((name) => job(name, { cost: { wallMs: 1000, cpuMs } })));
+  expect(overlaps).toHaveLength(12);
+  expect(Math.max(...overlaps.map((names) => names.length))).toBe(most);
 });
 
-test("busy cores get the minimum number of jobs", async () => {
-  expect(mostAtOnce(await overlapsOf("abcdefg", false))).toBe(2);
+test("the longest job starts first, an exclusive one runs alone, and a second seed comes last", async () => {
+  const jobs = [
+    job("2", { round: 2 }),
+    job("X", { isExclusive: true }),
+    job("a", { cost: { wallMs: 1, cpuMs: 1 } }),
+    job("b"),
+  ];
+  expect(await overlapsOf(jobs)).toEqual(["b", "ba", "X", "2"]);
 });
 
-test("an exclusive job runs alone", async () => {
-  expect(await overlapsOf("aXbY", true)).toEqual(["X", "Y", "a", "ab"]);
+test("a job that may not start does not hold back later ones", async () => {
+  expect(await overlapsOf([job("a"), job("b")], ({ name }) => name !== "a")).toEqual(["b"]);
 });

@@ -1,65 +1,47 @@
 /**
- * Runs long tests side by side. Some tests mostly wait, and others use every core. A fixed number at a time would
- * either leave the cores idle or starve the tests that depend on timing, so the load decides when the next one starts.
+ * Runs jobs side by side. Some mostly wait, and others use a whole core. A fixed number at a time would either leave the
+ * cores idle or starve the product's timers, so the jobs' recorded use of the processor decides how many run.
  */
-import { availableParallelism, cpus } from "node:os";
-import { SECOND, sum } from "../../lib/base/mod.ts";
+import { availableParallelism } from "node:os";
+import { sum } from "../../lib/base/mod.ts";
+import type { Job } from "./jobs.ts";
 
-/** The load is measured over this time, which is long enough for a new test to have started its processes. */
-const SAMPLE_MS = 2 * SECOND;
-/** The cores count as having spare time if they were idle for more than this share of the sample. */
-const IDLE_SHARE_MIN = 0.15;
+/** A further job starts while the running ones use less than this share of the cores. The rest is for their bursts. */
+const LOAD_SHARE_MAX = 0.8;
+/** A job counts as at least this much of a core, which limits two cores to eight jobs. */
+const LOAD_MIN = 0.21;
 
-/** One run of tests. */
-export interface Job<T> {
-  /** Whether no other job may run beside it. */
-  readonly isExclusive: boolean;
-  run(): Promise<T>;
+/** The decisions and the work that a queue leaves to its caller. */
+export interface QueueOptions {
+  /** Asked when it is the job's turn. A job that may not start is left out. */
+  mayStart(job: Job): boolean;
+  run(job: Job): Promise<void>;
+  /** @default the number of this machine */
+  readonly cores?: number;
 }
 
-/** How many jobs run at a time. */
-export interface Limits {
-  /** The number of jobs that run regardless of the load. */
-  readonly jobsMin: number;
-  readonly jobsMax: number;
-  /** Watches the cores for a while, and says whether they had spare time. */
-  hasSpareTime(): Promise<boolean>;
-}
-
-/** The limits for this machine. */
-export const LIMITS: Limits = {
-  jobsMin: Math.min(2, availableParallelism()),
-  jobsMax: Math.min(4, 2 * availableParallelism()),
-  async hasSpareTime() {
-    const before = cpuTimes();
-    await Bun.sleep(SAMPLE_MS);
-    const after = cpuTimes();
-    return after.idleMs - before.idleMs > IDLE_SHARE_MIN * (after.totalMs - before.totalMs);
-  },
-};
-
-/** Runs the exclusive jobs one after the other, and then starts the others in their order. */
-export async function runJobs<T>(jobs: readonly Job<T>[], limits: Limits = LIMITS): Promise<T[]> {
-  const results: Promise<T>[] = [];
-  for (const job of jobs.filter(({ isExclusive }) => isExclusive)) {
-    results.push(job.run());
-    await results.at(-1);
+/** Runs the jobs round by round: the longest first, so that none runs alone at the end, and the exclusive ones last. */
+export async function runJobs(jobs: readonly Job[], options: QueueOptions): Promise<void> {
+  const { mayStart, run, cores = availableParallelism() } = options;
+  const rank = (job: Job): number => 2 * (job.round ?? 1) + (job.isExclusive ? 1 : 0);
+  const running = new Map<Job, Promise<void>>();
+  for (const job of jobs.toSorted((a, b) => rank(a) - rank(b) || b.cost.wallMs - a.cost.wallMs)) {
+    while (!hasRoom(job, [...running.keys()], cores)) await Promise.race(running.values());
+    if (mayStart(job)) running.set(job, run(job).finally(() => running.delete(job)));
   }
-  const running = new Set<Promise<T>>();
-  for (const job of jobs.filter(({ isExclusive }) => !isExclusive)) {
-    while (running.size >= limits.jobsMin) {
-      const sample = running.size < limits.jobsMax ? [limits.hasSpareTime()] : [];
-      const ends = [...running].map((result) => result.then(() => false));
-      if (await Promise.race([...sample, ...ends])) break;
-    }
-    const result: Promise<T> = job.run().finally(() => running.delete(result));
-    running.add(result);
-    results.push(result);
-  }
-  return await Promise.all(results);
+  await Promise.all(running.values());
 }
 
-function cpuTimes(): { idleMs: number; totalMs: number } {
-  const times = cpus().map((cpu) => cpu.times);
-  return { idleMs: sum(times.map(({ idle }) => idle)), totalMs: sum(times.flatMap((time) => Object.values(time))) };
+/** About how long `runJobs` takes for many jobs. */
+export function estimateMs(jobs: readonly Job[], cores: number): number {
+  return sum(jobs.map((job) => loadOf(job) * job.cost.wallMs)) / (LOAD_SHARE_MAX * cores);
+}
+
+function hasRoom(job: Job, running: readonly Job[], cores: number): boolean {
+  if (running.length === 0) return true;
+  return ![job, ...running].some(({ isExclusive }) => isExclusive) && sum(running.map(loadOf)) < LOAD_SHARE_MAX * cores;
+}
+
+function loadOf({ cost }: Job): number {
+  return Math.max(LOAD_MIN, cost.cpuMs / cost.wallMs);
 }

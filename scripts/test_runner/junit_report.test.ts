@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { outcomeOf } from "./junit_report.ts";
 
-test("a report gives its counts, and one line for each failed test", () => {
+test("a report gives its counts, and its failed tests", () => {
   const report = `<testsuites name="bun test" tests="4" failures="2" skipped="1">
     <testcase name="passes" classname="group" file="a.test.ts" line="1" />
     <testcase name="a &lt;b&gt; differs" classname="group" file="a.test.ts" line="2">
@@ -12,8 +12,11 @@ test("a report gives its counts, and one line for each failed test", () => {
   </testsuites>`;
   expect(outcomeOf(report)).toEqual({
     passed: 1,
-    failed: 2,
     skipped: 1,
-    failures: ['a.test.ts:2 a <b> differs: expected "a" found 1', "b.test.ts:4 hangs: test timed out"],
+    failures: [{ place: "a.test.ts:2", title: "a <b> differs", message: 'expected "a" found 1' }, {
+      place: "b.test.ts:4",
+      title: "hangs",
+      message: "test timed out",
+    }],
   });
 });

@@ -1,12 +1,26 @@
 /** Reads the JUnit report that Bun's test runner writes. */
-import type { Outcome } from "./pass_fail_counts.ts";
+
+/** A failed test. */
+export interface Failure {
+  /** Its file and line. */
+  readonly place: string;
+  readonly title: string;
+  readonly message: string;
+}
+
+/** The result of a run of tests. */
+export interface Outcome {
+  readonly passed: number;
+  readonly skipped: number;
+  readonly failures: readonly Failure[];
+}
 
 /** The most characters of a failure's message that the summary of a run repeats. */
 const MESSAGE_LENGTH_MAX = 800;
 
 const ENTITIES: Readonly<Record<string, string>> = { lt: "<", gt: ">", amp: "&", quot: '"', apos: "'" };
 
-/** The counts of a report, and one line for each failed test: its place, its title and its message. */
+/** The counts of a report, and its failed tests. */
 export function outcomeOf(junit: string): Outcome {
   const totals = junit.match(/<testsuites\b[^>]*>/)?.[0] ?? "";
   const count = (name: string): number => Number(attribute(totals, name));
@@ -15,10 +29,10 @@ export function outcomeOf(junit: string): Outcome {
   const failures = [...junit.matchAll(/(<testcase\b[^>]*>)\s*(<(?:failure|error)\b[^>]*>)/g)].map(
     ([, test, failure]) => {
       const place = `${attribute(test!, "file")}:${attribute(test!, "line")}`;
-      return `${place} ${attribute(test!, "name")}: ${shortened(attribute(failure!, "message"))}`;
+      return { place, title: attribute(test!, "name"), message: shortened(attribute(failure!, "message")) };
     },
   );
-  return { passed: count("tests") - failed - skipped, failed, skipped, failures };
+  return { passed: count("tests") - failed - skipped, skipped, failures };
 }
 
 /** Cuts the middle out of a long message: a failed command's output has the reason at its end. */

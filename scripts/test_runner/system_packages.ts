@@ -1,5 +1,4 @@
 /** The programs and files that tests need beyond npm, and the Debian packages that have them. */
-import { existsSync, readFileSync } from "node:fs";
 import { isPresent, PYTHON_VENV } from "../../lib/base/testing/missing_tools.ts";
 
 /** Each package, with the names by which tests ask for it (`lacksTools`). */
@@ -59,10 +58,10 @@ export function installSystemPackages(): void {
   if (failed.length > 0) console.error(`could not install ${failed.join(", ")}`);
 }
 
-/** The last lines of a run: what its skipped tests have noted in `missingFile`, and the command that installs it. */
-export function adviceOnMissing(missingFile: string): string[] {
-  if (!existsSync(missingFile)) return [];
-  const missing = [...new Set(readFileSync(missingFile, "utf8").trimEnd().split("\n"))].sort();
+/** The last lines of a run: what its skipped tests lacked, and the command that installs it. */
+export function adviceOnMissing(noted: readonly string[]): string[] {
+  if (noted.length === 0) return [];
+  const missing = [...new Set(noted)].sort();
   const packages = Object.keys(PACKAGES).filter((name) => PACKAGES[name]!.some((tool) => missing.includes(tool)));
   return [
     `Some tests were skipped for want of: ${missing.join("; ")}`,
@@ -73,3 +72,5 @@ export function adviceOnMissing(missingFile: string): string[] {
 function succeeds(command: string[]): boolean {
   return Bun.spawnSync(command, { stdio: ["ignore", "ignore", "ignore"] }).success;
 }
+
+if (import.meta.main) installSystemPackages();

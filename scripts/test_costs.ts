@@ -1,0 +1,5 @@
+/** Rewrites test/suite/costs.tsv from the latest measurements in this clone. */
+import { rewriteCosts } from "./test_runner/costs.ts";
+import { jobsOf } from "./test_runner/jobs.ts";
+
+rewriteCosts([...jobsOf("short", []), ...jobsOf("long", [])].map((job) => job.name));

@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+# The first process in a job's namespaces: isolate.sh FOLDER [KEPT...] -- COMMAND...
+# FOLDER becomes /tmp. Each KEPT is a folder of the machine's /tmp that stays visible there.
+set -eu
+folder=$1
+while shift && [ "$1" != -- ]; do
+  mkdir "$folder/$1"
+  mount --no-mtab --rbind "/tmp/$1" "$folder/$1"
+done
+shift
+mount --no-mtab --rbind "$folder" /tmp
+mount --no-mtab -t tmpfs tmpfs /dev/shm
+mkdir -p /run/netns
+mount --no-mtab -t tmpfs -o mode=755 tmpfs /run/netns
+ip link set lo up
+
+# No exec: the shell reaps orphans such as agents, which adds their processor time to the job's.
+# When the shell exits, the kernel kills every other process of the namespace.
+"$@"
+exit

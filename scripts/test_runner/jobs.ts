@@ -1,0 +1,107 @@
+/** Divides a target into jobs. A job is one process: a check, the short tests of a folder, a story, or one seed of a story. */
+import { existsSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { MINUTE } from "../../lib/base/mod.ts";
+import { NEVER_REPEATED } from "../../test/suite/never_repeated.ts";
+import { ROOT } from "./checkout.ts";
+import { type Cost, costOf } from "./costs.ts";
+import { isStory, isWithin, testsIn } from "./find_tests.ts";
+import { CHECKS } from "./static_checks.ts";
+
+/** The kinds of runs, as `scripts/test.ts` describes them. */
+export const TARGETS = ["check", "short", "long", "ci", "soak", "released"] as const;
+export type Target = typeof TARGETS[number];
+
+/** One process of a run. */
+export interface Job {
+  /** Identifies the job in the output, the journal and the table of costs. */
+  readonly name: string;
+  /** The files for Bun's test runner; none for a check. */
+  readonly files: readonly string[];
+  /** The command of a check, which counts as one test. */
+  readonly command?: readonly string[];
+  readonly environment?: Readonly<Record<string, string>>;
+  readonly cost: Cost;
+  /** Jobs of an earlier round start first, so a soak runs every file before any second seed. @default 1 */
+  readonly round?: number;
+  /** Whether no other job may run beside it. */
+  readonly isExclusive?: boolean;
+  /** Whether it gets a second attempt after a failure. */
+  readonly isRepeatable?: boolean;
+  /** Whether it downloads packages, and so keeps the machine's network. */
+  readonly needsNetwork?: boolean;
+}
+
+const HAS_SOAK_FORM = /IS_SOAK|inSoak|soakSize|propertySeeds|seedCount/;
+const HAS_FURTHER_SEEDS = /\bseedCount\(/;
+const IS_SIMULATION = /\/sim\/|"fast-check"|\b(seedCount|propertySeeds|forEachFixedSeed)\(/;
+
+/** The jobs for these folders and files, or for the whole project without any. Throws if a path has none. */
+export function jobsOf(target: Target, paths: readonly string[]): Job[] {
+  const checks = CHECKS.map((check) => ({ ...check, files: [], cost: costOf(check.name) }));
+  if (target === "check") return checks;
+  const files = [...new Set((paths.length > 0 ? paths : ["."]).flatMap((path) => filesOf(target, path)))].sort();
+  if (target === "soak") return files.flatMap(soakJobs);
+  const isLong = (file: string): boolean =>
+    isStory(file) || (target !== "short" && HAS_FURTHER_SEEDS.test(sourceOf(file)));
+  if (target === "ci") return files.filter(isLong).map(longJob);
+  if (target === "released") return files.map(longJob);
+  const groups = Map.groupBy(files.filter((file) => !isLong(file)), (file) => groupOf(file, paths));
+  return [
+    ...paths.length === 0 && !process.env["ONLY"] ? checks : [],
+    ...[...groups].map(([name, files]) => ({ name, files, cost: costOf(name) })),
+    ...files.filter(isLong).map(longJob),
+  ];
+}
+
+function filesOf(target: Target, path: string): string[] {
+  const files = testsIn(path).filter((file) => {
+    if (target === "soak") return HAS_SOAK_FORM.test(sourceOf(file));
+    if (target === "released") return isWithin(file, ["test", "cmd"]) && !isWithin(file, ["test/architecture"]);
+    return target !== "short" || !isStory(file) || file === path;
+  });
+  if (files.length > 0) return files;
+  throw new Error(`${path}: no tests for this target; docs/internals/testing.md says which target runs which files`);
+}
+
+/** Short tests share a process with the others of their module, such as lib/store, or of the part of it in `paths`. */
+function groupOf(file: string, paths: readonly string[]): string {
+  const module = dirname(file).split("/", isWithin(file, ["lib", "test"]) ? 2 : 1).join("/");
+  return paths.find((path) => isWithin(file, [path]) && isWithin(path, [module])) ?? module;
+}
+
+function longJob(file: string): Job {
+  return {
+    name: file,
+    files: [file],
+    environment: { CELL_LONG: "1" },
+    cost: costOf(file),
+    isRepeatable: !isWithin(file, NEVER_REPEATED) && !IS_SIMULATION.test(sourceOf(file)),
+    // A released commit may be older than the tag.
+    needsNetwork: [file, join(ROOT, file)].some((path) => existsSync(path) && /@network\b/.test(sourceOf(path))),
+  };
+}
+
+/**
+ * One job, or one for each seed of a story with the tag `@soak N seeds of M minutes`. None is repeated, because a second
+ * attempt may draw other seeds.
+ */
+function soakJobs(file: string): Job[] {
+  const { CELL_SEED, CELL_SOAK = "1" } = process.env;
+  const [, seeds, minutes = 2 * Number(CELL_SOAK)] = /@soak (\d+) seeds of (\d+) minutes/.exec(sourceOf(file)) ?? [];
+  const wallMs = Number(minutes) * MINUTE;
+  const job: Job = {
+    ...longJob(file),
+    name: `${file} soak`,
+    cost: { wallMs, cpuMs: isWithin(file, ["test"]) ? wallMs / 2 : wallMs },
+    isExclusive: /@exclusive\b/.test(sourceOf(file)),
+    isRepeatable: false,
+  };
+  if (seeds === undefined || CELL_SEED !== undefined) return [job];
+  return Array.from({ length: Number(seeds) * Number(CELL_SOAK) }, (_, index) => index + 1)
+    .map((seed) => ({ ...job, name: `${file} seed ${seed}`, environment: { CELL_SEED: String(seed) }, round: seed }));
+}
+
+function sourceOf(file: string): string {
+  return readFileSync(file, "utf8");
+}

@@ -1,0 +1,21 @@
+/** The stories and folders that every CI run has, whatever changed. */
+export const CORE: readonly string[] = [
+  // Data under faults
+  "test/agent/power_loss",
+  "test/data/faults/machines",
+  "test/data/faults/storm",
+  "test/events/crashes",
+  "test/store/member_crashes",
+  // Upgrades, and the newest release
+  "test/release/newest",
+  "test/upgrade/under_load",
+  // Access
+  "test/agent/sandbox/escape_attempts",
+  "test/cluster/member_rights",
+  "test/cluster/unauthenticated_peers",
+  "test/gateway/public/published_hosts",
+  // Reboots, HTTPS and the tutorials
+  "test/home_stage/finding_each_other",
+  "test/tutorials/domain_and_cluster",
+  "test/tutorials/first_service",
+];
