@@ -3,37 +3,24 @@
  * product has to come back, in a soak within 30 s. CELL_SEED repeats the choices of one seed.
  *
  * @exclusive
+ * @soak 20 seeds of 4 minutes
  */
-import { afterAll, expect, test } from "bun:test";
-import { availableParallelism } from "node:os";
+import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../lib/base/mod.ts";
 import { Random } from "../../lib/base/sim/mod.ts";
-import { IS_SOAK, soakSize } from "../../lib/base/testing/mod.ts";
+import { IS_SOAK } from "../../lib/base/testing/mod.ts";
 import { HomeStage, SECOND_VPS_ADDRESS, whyNoHomeStage } from "../harness/mod.ts";
 import { BUSY_RETURN_MS_MAX, deployProduct, RETURN_MS_MAX, untilBack } from "./small_product.ts";
 import { chooseRound, describeRound, play } from "./storm_moves.ts";
 
-const { CELL_SEED } = process.env;
-const SEEDS = CELL_SEED === undefined
-  ? Array.from({ length: soakSize(1, 20) }, (_, index) => index + 1)
-  : [Number(CELL_SEED)];
+const SEED = Number(process.env["CELL_SEED"] ?? 1);
 const ROUNDS = 3;
 const WAIT_MS = IS_SOAK ? RETURN_MS_MAX : BUSY_RETURN_MS_MAX;
 /** Before gossip has noticed, after it has, and after routers and connections have timed out. */
 const OUTAGES_MS = IS_SOAK
   ? [5 * SECOND, 5 * SECOND, 5 * SECOND, 5 * SECOND, 15 * SECOND, 15 * SECOND, 45 * SECOND, 2 * MINUTE]
   : [5 * SECOND];
-/** Stages mostly wait, so several run at once. Each needs a core to meet the time limit. */
-const STAGES_AT_ONCE = Math.min(3, availableParallelism());
-/** A test's timeout includes its wait for the earlier seeds of its lane. */
-const TEST_MS_MAX = Math.ceil(SEEDS.length / STAGES_AT_ONCE) * 9 * MINUTE;
-
-const returnsMs: number[] = [];
-afterAll(() => {
-  const sorted = returnsMs.toSorted((a, b) => a - b).map((ms) => (ms / SECOND).toFixed(1));
-  if (sorted.length === 0) return;
-  console.log(`${sorted.length} returns: median ${sorted[sorted.length >> 1]} s, slowest ${sorted.at(-1)} s`);
-});
+const TEST_MS_MAX = 9 * MINUTE;
 
 function startStage(random: Random): Promise<HomeStage> {
   const node = { network: [`preset = "${random.pick(["lan", "wan"])}"`] };
@@ -81,7 +68,6 @@ async function playStorm(seed: number): Promise<void> {
       if (!IS_SOAK) continue;
       console.log(`${title}: back after ${(tookMs / SECOND).toFixed(1)} s`);
       expect(tookMs, [title, ...faults.slice(-6)].join("\n")).toBeLessThan(RETURN_MS_MAX);
-      returnsMs.push(tookMs);
     }
   } finally {
     writing.abort();
@@ -90,14 +76,8 @@ async function playStorm(seed: number): Promise<void> {
   expect(await stage.node("vps").call<string[]>("notes", "list")).toEqual(expect.arrayContaining(await written));
 }
 
-const lanes: Promise<unknown>[] = [];
-for (const [index, seed] of SEEDS.entries()) {
-  const title = `after a storm of accidents everything comes back, and no note is lost (seed ${seed})`;
-  test.concurrent.skipIf(whyNoHomeStage() !== undefined)(title, () => {
-    const lane = index % STAGES_AT_ONCE;
-    const played = (lanes[lane] ?? Promise.resolve()).then(() => playStorm(seed));
-    // The failure belongs to this test. The next seed of the lane runs all the same.
-    lanes[lane] = played.catch(() => {});
-    return played;
-  }, TEST_MS_MAX);
-}
+test.skipIf(whyNoHomeStage() !== undefined)(
+  `after a storm of accidents everything comes back, and no note is lost (seed ${SEED})`,
+  () => playStorm(SEED),
+  TEST_MS_MAX,
+);

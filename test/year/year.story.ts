@@ -7,12 +7,13 @@
  * `calendar.ts` orders the events, which are in `changes.ts` and `accidents.ts`.
  *
  * @exclusive
+ * @soak 5 seeds of 35 minutes
  */
 import { expect, test } from "bun:test";
 import { join } from "node:path";
 import { HOUR } from "../../lib/base/mod.ts";
 import { Random } from "../../lib/base/sim/mod.ts";
-import { IS_SOAK, lacksTools, soakSize } from "../../lib/base/testing/mod.ts";
+import { IS_SOAK, lacksTools } from "../../lib/base/testing/mod.ts";
 import { lacksSsh, until } from "../harness/mod.ts";
 import { lacksPublicStage } from "../https/fixtures/public_stage.ts";
 import { calendar, type YearEvent } from "./calendar.ts";
@@ -24,10 +25,7 @@ import { type Period, periodAt, report } from "./report.ts";
 import { type Level, OBSERVATION_MS, ResourceWatch } from "./resources.ts";
 import { PATIENCE_MS, YearStage } from "./year_stage.ts";
 
-const { CELL_SEED } = process.env;
-const SEEDS = CELL_SEED === undefined
-  ? Array.from({ length: soakSize(1, 5) }, (_, index) => index + 1)
-  : [Number(CELL_SEED)];
+const SEED = Number(process.env["CELL_SEED"] ?? 1);
 
 /** Plays events one after the other, and checks the notifications from each accident to the next. */
 class Year {
@@ -63,7 +61,7 @@ function lacksYearTools(): boolean {
     lacksExamples();
 }
 
-test.skipIf(!IS_SOAK || lacksYearTools()).each(SEEDS)("a year with seed %d", async (seed) => {
+test.skipIf(!IS_SOAK || lacksYearTools()).each([SEED])("a year with seed %d", async (seed) => {
   await using stage = await YearStage.start();
   await using production = new Production(stage);
   await production.open();
