@@ -57,7 +57,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/gateway/access",
   "test/gateway/cluster",
   "test/gateway/confined_clients",
-  "test/gateway/consul",
+  "test/gateway/third_party/consul",
   "test/gateway/cross_origin_pages",
   "test/gateway/dashboard",
   "test/gateway/dashboard_calls",

@@ -54,7 +54,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
     "test/dht/swarm_example",
     "test/project/macros/example",
   ],
-  "grafana": ["test/gateway/metrics"],
+  "grafana": ["test/gateway/third_party/metrics"],
   "lib/agent": ["test/agent"],
   "lib/agent/autoscaler": [
     "test/cluster/fleet/autoscaling_on_one_node",

@@ -1,4 +1,4 @@
-/** The programs of others that the gateway is tested with. `../install_tools.ts` puts them into one folder. */
+/** The programs of others that the gateway is tested with. `../third_party/install_tools.ts` puts them into one folder. */
 import { test } from "bun:test";
 import { existsSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** The bytes of queries, and the header of a reply. `test/gateway/dns.story.ts` has dig read whole replies. */
+/** The bytes of queries, and the header of a reply. `test/gateway/third_party/dns.story.ts` has dig read whole replies. */
 
 /** A query with the id 0x1234 that asks for recursion; with EDNS if `payloadBytes` is given. */
 export function queryBytes(name: string, type: number, payloadBytes?: number): Buffer {
