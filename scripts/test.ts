@@ -11,16 +11,15 @@
  *
  * A path is a folder or a file. docs/internals/testing.md explains the variables ONLY, LIST, MINUTES, JOURNAL and RELEASE.
  */
-import { existsSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { counted, MINUTE, SECOND } from "../lib/base/mod.ts";
 import { checkOut, git, ROOT, RUNS_FOLDER } from "./test_runner/checkout.ts";
 import { recentChanges, selectForCi } from "./test_runner/ci_selection.ts";
 import { recordCost } from "./test_runner/costs.ts";
-import { installersOf, isWithin } from "./test_runner/find_tests.ts";
+import { isWithin } from "./test_runner/find_tests.ts";
 import { removeAbandonedJobs } from "./test_runner/isolation.ts";
 import { runJobs } from "./test_runner/job_queue.ts";
-import { type Job, jobsOf, type Target, TARGETS } from "./test_runner/jobs.ts";
+import { installersOfAll, type Job, jobsOf, type Target, TARGETS } from "./test_runner/jobs.ts";
 import { Journal } from "./test_runner/journal.ts";
 import { checkOutRelease, type Release, releaseNamed, withoutDifferences } from "./test_runner/released_tests.ts";
 import { type Attempt, runJob } from "./test_runner/run_job.ts";
@@ -39,7 +38,7 @@ async function main([word, ...given]: string[]): Promise<boolean> {
 
   const isPinned = !LIST && (MINUTES || JOURNAL || (target === "soak" && paths.length === 0));
   using journal = isPinned ? enterPinnedCommit(target, paths) : undefined;
-  if (release !== undefined) process.chdir(checkOutRelease(release));
+  if (release !== undefined) process.chdir(await checkOutRelease(release));
   const jobs = target === "ci" ? jobsOfCi(paths) : jobsOf(target, paths);
   if (LIST) {
     for (const job of jobs) console.log(job.name);
@@ -114,10 +113,8 @@ async function runAll(jobs: Job[], journal: Journal | undefined, release: Releas
 /** A failure is printed here, and the stories that lack the tool then skip or fail. */
 function installTools(jobs: Job[]): void {
   if (CI === "true") installSystemPackages();
-  for (const installer of installersOf(jobs.flatMap((job) => job.files))) {
-    // The stories of a released commit may need a tool that they once downloaded themselves.
-    const path = [installer, join(ROOT, installer)].find((path) => existsSync(path));
-    if (path !== undefined) Bun.spawnSync([process.execPath, path], { stdio: ["ignore", "inherit", "inherit"] });
+  for (const path of Object.keys(installersOfAll(jobs))) {
+    Bun.spawnSync([process.execPath, path], { stdio: ["ignore", "inherit", "inherit"] });
   }
 }
 

@@ -11,8 +11,8 @@ import { isWithin } from "./find_tests.ts";
 import { estimateMs } from "./job_queue.ts";
 import type { Job } from "./jobs.ts";
 
-/** The time for stories on two cores. The rest of CI's 30 minutes is for installs, `make test`, repeats and a slow day. */
-export const BUDGET_MS: number = 16 * MINUTE;
+/** The time for stories and their tools on two cores. The rest of CI's 30 minutes is for the build, Debian's packages, `make test` and repeats. */
+export const BUDGET_MS: number = 20 * MINUTE;
 /** The part of the budget that changes cannot use up, so that every story gets its turn. */
 const SHARE_MS = 1.5 * MINUTE;
 const CORES = 2;

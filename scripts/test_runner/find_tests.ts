@@ -1,12 +1,15 @@
 /** Finds tests by their names. All paths are relative to the root of the project, which is the working directory. */
-import { existsSync, statSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { SECOND } from "../../lib/base/mod.ts";
 
 const FOLDERS = ["bench", "cmd", "lib", "scripts", "sdk", "test"];
 /** The peers of the benchmarks bring tests of their own. */
 const FOREIGN = /^bench\/peers\/|(?:^|\/)node_modules\//;
 /** A script of this name installs what the stories in its folder and below need. */
 const INSTALLER = "install_tools.ts";
+/** The time of an installer without the tag `@takes N seconds`. */
+const INSTALL_SECONDS = 20;
 
 /** Every `*.test.ts` and `*.story.ts` in a folder, or the file itself. Throws if the path does not exist. */
 export function testsIn(path: string): string[] {
@@ -27,9 +30,13 @@ export function isWithin(file: string, paths: readonly string[]): boolean {
   return paths.some((path) => file === path || file.startsWith(`${path}/`) || file.startsWith(`${path}.`));
 }
 
-/** The paths at which an installer for the stories among these files can be. */
-export function installersOf(files: readonly string[]): string[] {
-  const folders = new Set(files.filter(isStory).map((story) => dirname(story)));
-  for (const folder of folders) folders.add(dirname(folder));
-  return [...folders].map((folder) => join(folder, INSTALLER));
+/** The scripts that have to run before a story, each with the milliseconds that it takes on a new machine with two cores. */
+export function installersOf(story: string): Record<string, number> {
+  const installers: Record<string, number> = {};
+  for (let folder = dirname(story); folder !== "."; folder = dirname(folder)) {
+    const path = join(folder, INSTALLER);
+    if (!existsSync(path)) continue;
+    installers[path] = Number(/@takes (\d+) seconds/.exec(readFileSync(path, "utf8"))?.[1] ?? INSTALL_SECONDS) * SECOND;
+  }
+  return installers;
 }

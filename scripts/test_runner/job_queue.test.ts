@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { settled } from "../../lib/base/testing/mod.ts";
 import { job } from "./job_fixture.ts";
-import { runJobs } from "./job_queue.ts";
+import { estimateMs, runJobs } from "./job_queue.ts";
 import type { Job } from "./jobs.ts";
 
 /** The names of the jobs that were running after each start, on two cores. */
@@ -31,6 +31,13 @@ test("the longest job starts first, an exclusive one runs alone, and a second se
     job("b"),
   ];
   expect(await overlapsOf(jobs)).toEqual(["b", "ba", "X", "2"]);
+});
+
+test("an estimate counts a shared installer once", () => {
+  const installers = { "install_tools.ts": 5000 };
+  expect(estimateMs([job("a", { installers }), job("b", { installers })], 2)).toBe(
+    estimateMs([job("a"), job("b")], 2) + 5000,
+  );
 });
 
 test("a job that may not start does not hold back later ones", async () => {

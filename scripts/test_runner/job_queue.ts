@@ -4,7 +4,7 @@
  */
 import { availableParallelism } from "node:os";
 import { sum } from "../../lib/base/mod.ts";
-import type { Job } from "./jobs.ts";
+import { installersOfAll, type Job } from "./jobs.ts";
 
 /** A further job starts while the running ones use less than this share of the cores. The rest is for their bursts. */
 const LOAD_SHARE_MAX = 0.8;
@@ -32,9 +32,10 @@ export async function runJobs(jobs: readonly Job[], options: QueueOptions): Prom
   await Promise.all(running.values());
 }
 
-/** About how long `runJobs` takes for many jobs. */
+/** About how long many jobs take on a new machine, with their installers. */
 export function estimateMs(jobs: readonly Job[], cores: number): number {
-  return sum(jobs.map((job) => loadOf(job) * job.cost.wallMs)) / (LOAD_SHARE_MAX * cores);
+  const installMs = sum(Object.values(installersOfAll(jobs)));
+  return installMs + sum(jobs.map((job) => loadOf(job) * job.cost.wallMs)) / (LOAD_SHARE_MAX * cores);
 }
 
 function hasRoom(job: Job, running: readonly Job[], cores: number): boolean {

@@ -5,7 +5,7 @@ import { MINUTE } from "../../lib/base/mod.ts";
 import { NEVER_REPEATED } from "../../test/suite/never_repeated.ts";
 import { ROOT } from "./checkout.ts";
 import { type Cost, costOf } from "./costs.ts";
-import { isStory, isWithin, testsIn } from "./find_tests.ts";
+import { installersOf, isStory, isWithin, testsIn } from "./find_tests.ts";
 import { CHECKS } from "./static_checks.ts";
 
 /** The kinds of runs, as `scripts/test.ts` describes them. */
@@ -22,6 +22,8 @@ export interface Job {
   readonly command?: readonly string[];
   readonly environment?: Readonly<Record<string, string>>;
   readonly cost: Cost;
+  /** See `installersOf`. */
+  readonly installers?: Readonly<Record<string, number>>;
   /** Jobs of an earlier round start first, so a soak runs every file before any second seed. @default 1 */
   readonly round?: number;
   /** Whether no other job may run beside it. */
@@ -54,6 +56,11 @@ export function jobsOf(target: Target, paths: readonly string[]): Job[] {
   ];
 }
 
+/** The installers of all these jobs, each once, with their times. */
+export function installersOfAll(jobs: readonly Job[]): Record<string, number> {
+  return Object.assign({}, ...jobs.map((job) => job.installers));
+}
+
 function filesOf(target: Target, path: string): string[] {
   const files = testsIn(path).filter((file) => {
     if (target === "soak") return HAS_SOAK_FORM.test(sourceOf(file));
@@ -76,6 +83,7 @@ function longJob(file: string): Job {
     files: [file],
     environment: { CELL_LONG: "1" },
     cost: costOf(file),
+    installers: isStory(file) ? installersOf(file) : {},
     isRepeatable: !isWithin(file, NEVER_REPEATED) && !IS_SIMULATION.test(sourceOf(file)),
     // A released commit may be older than the tag.
     needsNetwork: [file, join(ROOT, file)].some((path) => existsSync(path) && /@network\b/.test(sourceOf(path))),

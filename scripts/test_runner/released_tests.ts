@@ -4,6 +4,7 @@
  */
 import { copyFileSync, readFileSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { buildReleasedBinaries, RELEASED_COMMITS } from "../../test/release/previous/released_binary.ts";
 import { type Difference, EXPECTED_DIFFERENCES } from "../../test/suite/expected_differences.ts";
 import { checkOut } from "./checkout.ts";
 import type { Failure } from "./junit_report.ts";
@@ -24,7 +25,9 @@ export function releaseNamed(name: string | undefined): Release {
 }
 
 /** Returns the path of a checkout of the release that has the binary and the version of the working directory. */
-export function checkOutRelease({ commit }: Release): string {
+export async function checkOutRelease({ commit }: Release): Promise<string> {
+  // Its stories would build the earlier releases themselves, but they have no network for npm.
+  await buildReleasedBinaries(...RELEASED_COMMITS.slice(0, -1));
   const folder = checkOut(commit, commit, "node_modules/.installed");
   const [manifest, binary] = [join(folder, "package.json"), join(folder, "dist/cell")];
   // Tests compare the binary's version with that of package.json.

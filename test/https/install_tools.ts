@@ -1,4 +1,8 @@
-/** Builds pebble, the ACME server that Let's Encrypt makes for tests, and a client in Go. Without Go, their tests are skipped. */
+/**
+ * Builds pebble, the ACME server that Let's Encrypt makes for tests, and a client in Go. Without Go, their tests are skipped.
+ *
+ * @takes 60 seconds
+ */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { installTool, run } from "../harness/install_tool.ts";

@@ -1,4 +1,8 @@
-/** Installs the npm packages of examples/shop, outside of the example. */
+/**
+ * Installs the npm packages of examples/shop, outside of the example.
+ *
+ * @takes 40 seconds
+ */
 import { copyFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { installTool, run } from "../harness/install_tool.ts";

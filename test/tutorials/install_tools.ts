@@ -1,2 +1,6 @@
-/** The tutorial of the web application needs pebble. */
+/**
+ * The tutorial of the web application needs pebble.
+ *
+ * @takes 60 seconds
+ */
 import "../https/install_tools.ts";

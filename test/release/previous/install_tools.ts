@@ -1,4 +1,8 @@
-/** Builds the binaries of all releases. */
+/**
+ * Builds the binaries of all releases.
+ *
+ * @takes 40 seconds
+ */
 import { buildReleasedBinaries, RELEASED_COMMITS } from "./released_binary.ts";
 
 await buildReleasedBinaries(...RELEASED_COMMITS);
