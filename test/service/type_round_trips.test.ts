@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { RUN_SEED } from "../../lib/base/testing/mod.ts";
 import { seededRandom } from "../../lib/base/mod.ts";
 import { type Method, randomValue, type Schema } from "../../lib/schema/mod.ts";
 import { connectService } from "../../lib/service/mod.ts";
@@ -13,8 +14,6 @@ import { Machine } from "../harness/mod.ts";
  */
 const VALUES_PER_METHOD = 40;
 const STREAM_ITEMS = 25;
-/** Printed with a failure; CELL_SEED=n draws the same values again. */
-const SEED = Number(process.env["CELL_SEED"] ?? Date.now() % 2 ** 31);
 
 let machine: Machine;
 let types: RemoteService;
@@ -56,7 +55,7 @@ test("the catalogue has at least 25 methods, most of which return what they are 
 });
 
 test("a value of every type comes back as it went", async () => {
-  const random = seededRandom(SEED);
+  const random = seededRandom(RUN_SEED);
   for (const [name, method] of Object.entries(schema.methods)) {
     // What `mirror` returns is another point than the one that it got.
     if (!isIdentity(method) || name === "mirror") continue;
@@ -64,7 +63,7 @@ test("a value of every type comes back as it went", async () => {
       const value = randomValue(method.params[0]!.type, schema.types, random);
       const back = await types.call(name, [value]);
       if (!isDeepStrictEqual(back, value)) {
-        throw new Error(`seed ${SEED}: ${name}(${Bun.inspect(value)}) came back as ${Bun.inspect(back)}`);
+        throw new Error(`seed ${RUN_SEED}: ${name}(${Bun.inspect(value)}) came back as ${Bun.inspect(back)}`);
       }
     }
   }
@@ -92,17 +91,17 @@ test("streams from the service arrive whole and in order", async () => {
 });
 
 test("streams to the service and through it carry every kind of item", async () => {
-  const random = seededRandom(SEED + 1);
+  const random = seededRandom(RUN_SEED + 1);
   const draw = (name: string): unknown[] =>
     Array.from(
       { length: STREAM_ITEMS },
       () => randomValue(methodOf(name).params[0]!.type, schema.types, random),
     );
   const shapes = draw("gather");
-  expect(isDeepStrictEqual(await types.call("gather", [streamOf(shapes)]), shapes), `seed ${SEED}`).toBe(true);
+  expect(isDeepStrictEqual(await types.call("gather", [streamOf(shapes)]), shapes), `seed ${RUN_SEED}`).toBe(true);
   const people = draw("echo");
   const echoed = await Array.fromAsync(types.stream("echo", [streamOf(people)]));
-  expect(isDeepStrictEqual(echoed, people), `seed ${SEED}`).toBe(true);
+  expect(isDeepStrictEqual(echoed, people), `seed ${RUN_SEED}`).toBe(true);
 });
 
 async function* streamOf(items: unknown[]): AsyncGenerator<unknown> {

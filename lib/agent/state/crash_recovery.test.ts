@@ -1,13 +1,14 @@
 import { expect, test } from "bun:test";
 import { appendFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { CellError } from "../../base/mod.ts";
-import { soakSize } from "../../base/testing/mod.ts";
+import { CellError, seededRandom } from "../../base/mod.ts";
+import { RUN_SEED, soakSize } from "../../base/testing/mod.ts";
 import { fill, RELEASE, SETTINGS, snapshotOf } from "./testing/sample_state.ts";
 import { FullDisk } from "../../project/package/testing/full_disk.ts";
 import { StateFolder } from "./testing/state_folder.ts";
 
 const WRITER = join(import.meta.dir, "testing/writer_process.ts");
+const random = seededRandom(RUN_SEED);
 const KILLS = soakSize(12, 500);
 
 function startWriter(path: string): Bun.Subprocess<"ignore", "pipe", "inherit"> {
@@ -21,7 +22,7 @@ async function killAfter(child: Bun.Subprocess<"ignore", "pipe", "inherit">, rou
   for await (const chunk of child.stdout) {
     said += decoder.decode(chunk, { stream: true });
     if (said.split("\n").length > rounds && !child.killed) {
-      const spins = Math.floor(Math.random() * 3e6);
+      const spins = Math.floor(random() * 3e6);
       for (let spin = 0; spin < spins; spin++);
       child.kill("SIGKILL");
     }

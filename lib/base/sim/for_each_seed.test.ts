@@ -1,8 +1,16 @@
 import { expect, test } from "bun:test";
 import { chooseSeeds, forEachSeed } from "./mod.ts";
 
-test("half of the seeds are always the same and half are fresh", () => {
-  expect(chooseSeeds(5, {}, 1_000)).toEqual([1, 2, 3, 1_000, 1_001]);
+test("the seeds are always the same, except that half are fresh in a soak", () => {
+  expect(chooseSeeds(5, {}, 1_000)).toEqual([1, 2, 3, 4, 5]);
+  expect(chooseSeeds(5, { CELL_SOAK: "0" }, 1_000)).toEqual([1, 2, 3, 4, 5]);
+  expect(chooseSeeds(5, { CELL_SOAK: "1" }, 1_000)).toEqual([1, 2, 3, 1_000, 1_001]);
+});
+
+test.skipIf("CELL_SEED" in process.env)("a seed that once failed runs before the others", () => {
+  const seeds: number[] = [];
+  forEachSeed({ file: import.meta.path, test: "once failed", count: 1, regressions: [77] }, (seed) => seeds.push(seed));
+  expect(seeds.slice(0, 2)).toEqual([77, expect.any(Number)]);
 });
 
 test("CELL_SEED replays one seed, CELL_SEEDS tries as many fresh ones", () => {

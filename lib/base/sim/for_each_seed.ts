@@ -1,4 +1,4 @@
-/** The environment variables. CELL_SEED replays one seed; CELL_SEEDS sets a number of fresh seeds to run. */
+/** The environment variables, of which `chooseSeeds` reads CELL_SEED, CELL_SEEDS and CELL_SOAK. */
 export type SeedEnvironment = Readonly<Record<string, string | undefined>>;
 
 /** How a test runs its seeds. */
@@ -7,8 +7,10 @@ export interface SeedOptions {
   readonly file: string;
   /** The test's name, or a part that identifies it. */
   readonly test: string;
-  /** The number of seeds to run unless the environment overrides it. Half are fixed, and half are new in each run. */
+  /** The number of seeds to run unless the environment overrides it. */
   readonly count: number;
+  /** Seeds that once found a fault. They run in addition, unless CELL_SEED names a seed. */
+  readonly regressions?: readonly number[];
 }
 
 /** The first fixed seed. */
@@ -17,15 +19,19 @@ const FIXED_FROM = 1;
 const SEEDS_END = 2 ** 31;
 
 /**
- * Returns the seeds for a run. By default half are fixed, and half are fresh and count up from `freshFrom`. CELL_SEED
- * selects a single seed, and CELL_SEEDS selects that many fresh seeds.
+ * Returns the seeds for a run: 1 to `count`. In a soak half of them are fresh instead, and count up from `freshFrom`.
+ * CELL_SEED selects a single seed, and CELL_SEEDS selects that many fresh seeds.
  */
-export function chooseSeeds(count: number, environment: SeedEnvironment, freshFrom: number): number[] {
-  const { CELL_SEED: only, CELL_SEEDS: many } = environment;
+export function chooseSeeds(
+  count: number,
+  environment: SeedEnvironment = environmentOfProcess(),
+  freshFrom: number = Date.now(),
+): number[] {
+  const { CELL_SEED: only, CELL_SEEDS: many, CELL_SOAK: depth } = environment;
   if (only !== undefined) return [Number(only)];
   const fresh = (length: number) => Array.from({ length }, (_, index) => (freshFrom + index) % SEEDS_END);
   if (many !== undefined) return fresh(Number(many));
-  const fixed = Math.ceil(count / 2);
+  const fixed = Number(depth) > 0 ? Math.ceil(count / 2) : count;
   return [...Array.from({ length: fixed }, (_, index) => FIXED_FROM + index), ...fresh(count - fixed)];
 }
 
@@ -34,8 +40,8 @@ export function chooseSeeds(count: number, environment: SeedEnvironment, freshFr
  * seed; CELL_SEEDS=1000 tries 1000 fresh seeds.
  */
 export function forEachSeed(options: SeedOptions, run: (seed: number) => void): void {
-  const seeds = chooseSeeds(options.count, environmentOfProcess(), Date.now() % SEEDS_END);
-  for (const seed of seeds) {
+  const regressions = "CELL_SEED" in environmentOfProcess() ? [] : options.regressions ?? [];
+  for (const seed of [...regressions, ...chooseSeeds(options.count)]) {
     try {
       run(seed);
     } catch (error) {

@@ -1,5 +1,6 @@
 import { test } from "bun:test";
 import { MINUTE } from "../mod.ts";
+import { RUN_SEED } from "./run_seed.ts";
 
 /** CELL_SOAK=1 runs the long forms of tests, and CELL_SOAK=10 runs ten times their seeds, rounds and messages. */
 const DEPTH = Number(process.env["CELL_SOAK"] ?? 0);
@@ -36,5 +37,5 @@ export function seedCount(short: number, long: number, soak: number): number {
 export function propertySeeds(): number[] {
   const { CELL_SEED } = process.env;
   if (CELL_SEED !== undefined) return [Number(CELL_SEED)];
-  return IS_SOAK ? [1, 2, 3, Date.now() % 2 ** 31] : [1];
+  return IS_SOAK ? [1, 2, 3, RUN_SEED] : [1];
 }

@@ -2,6 +2,7 @@ import { afterEach, beforeEach, expect, spyOn, test } from "bun:test";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { randomInt } from "node:crypto";
 import { until } from "../../../test/harness/until.ts";
 import { KIB, MINUTE } from "../../base/mod.ts";
 import { type NetworkSettings, nodeIdOfHost } from "../../host/home/mod.ts";
@@ -90,7 +91,7 @@ async function bothAlive(...nodes: Pick<Node, "names">[]): Promise<void> {
 
 /** One of those that no system gives out by itself: nobody takes it who has not asked for it. */
 function anyPort(): number {
-  return 20_000 + Math.floor(Math.random() * 10_000);
+  return randomInt(20_000, 30_000);
 }
 
 /** A UDP port of this machine that somebody has. */

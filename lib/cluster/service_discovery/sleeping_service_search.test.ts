@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { CellError } from "../../base/mod.ts";
+import { CellError, seededRandom } from "../../base/mod.ts";
 import {
   ASKED_NODES_MAX,
   type SearchedNodes,
@@ -71,7 +71,7 @@ test("what keeps it from starting there is what the caller is told", async () =>
 test("of many nodes so many are asked", async () => {
   const { search, asked } = world({
     present: () => Array.from({ length: 100 }, (_, index) => String(index)),
-    random: Math.random,
+    random: seededRandom(1),
   });
   await search.find("hello");
   expect(new Set(asked).size).toBe(ASKED_NODES_MAX);

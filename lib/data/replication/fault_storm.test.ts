@@ -72,7 +72,7 @@ async function storm(seed: number, mistake?: typeof MISTAKES[number]): Promise<W
 }
 
 test("no answered write is lost in a storm of faults, and afterwards all copies are back", async () => {
-  for (const seed of chooseSeeds(seedCount(4, 100, 2000), process.env, Date.now() % 2 ** 31)) {
+  for (const seed of chooseSeeds(seedCount(4, 100, 2000))) {
     const world = await storm(seed).catch((error: Error) =>
       Promise.reject(new Error(`CELL_SEED=${seed}: ${error.message}`))
     );

@@ -95,7 +95,7 @@ test("ids are derived as in the vectors of BEP 42", () => {
     expect([isSecureId(id, address), isSecureId(id, packAddress("198.51.100.1", 1))]).toEqual([true, false]);
   }
   const six = packAddress("2001:db8::7", 1);
-  expect([isSecureId(secureId(six, Math.random), six), isSecureId(QUERIER_ID, six)]).toEqual([true, false]);
+  expect([isSecureId(secureId(six, seededRandom(1)), six), isSecureId(QUERIER_ID, six)]).toEqual([true, false]);
   expect(isSecureId(QUERIER_ID, packAddress("192.168.1.2", 1))).toBe(true);
 });
 

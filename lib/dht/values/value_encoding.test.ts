@@ -1,4 +1,6 @@
 import { expect, test } from "bun:test";
+import { seededRandom } from "../../base/mod.ts";
+import { RUN_SEED } from "../../base/testing/mod.ts";
 import { VALUE_BYTES_MAX } from "../core/mod.ts";
 import { CRYPTOGRAPHY } from "../network/item_signing.ts";
 import { decodeValue, encodeValue, LARGE_VALUE_BYTES_MAX, TOMBSTONE } from "./value_encoding.ts";
@@ -8,7 +10,8 @@ function from(chunks: readonly string[]) {
   return async (hashes: readonly string[]) => hashes.map((hash) => byHash.get(hash));
 }
 
-const noise = (length: number) => new Uint8Array(length).map(() => Math.random() * 256);
+const random = seededRandom(RUN_SEED);
+const noise = (length: number) => new Uint8Array(length).map(() => random() * 256);
 
 test("a value comes back as what it was, whatever its length", async () => {
   const texts = ["", "\ufeffgrüße 🌍", TOMBSTONE, "x".repeat(996), "ü".repeat(499), "x".repeat(50_000)];

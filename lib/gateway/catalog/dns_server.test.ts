@@ -2,6 +2,7 @@ import { afterAll, expect, test } from "bun:test";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
+import { seededRandom } from "../../base/mod.ts";
 import { TYPE } from "./dns_message.ts";
 import { DATAGRAMS_PER_TURN, DNS_CONNECTIONS_MAX, listenDns, QUERY_BYTES_MAX } from "./dns_server.ts";
 import { DnsZone } from "./dns_zone.ts";
@@ -10,7 +11,7 @@ import { framed, headerOf, queryBytes } from "./testing/dns_queries.ts";
 
 const host = "127.0.0.1";
 const nodes = Array.from({ length: 100 }, (_, index) => ({ name: `node-${index}`, runs: ["hello"] }));
-const zone = new DnsZone(listed(nodes), 1, Math.random);
+const zone = new DnsZone(listed(nodes), 1, seededRandom(1));
 const listener = await listenDns({ host, port: 0 }, (question) => zone.answer(question));
 afterAll(() => listener.close());
 

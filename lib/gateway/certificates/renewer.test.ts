@@ -156,7 +156,7 @@ test("the account changes after a node was removed, and after the authority has 
   expect(keys.map((key) => keys.indexOf(key))).toEqual([0, 0, 2, 2, 4]);
 });
 
-test.each(chooseSeeds(seedCount(2, 20, 200), process.env, Date.now()))(
+test.each(chooseSeeds(seedCount(2, 20, 200)))(
   "under crashes, outages and wrong clocks no certificate expires, and none takes over two orders (CELL_SEED=%d)",
   async (seed) => {
     const random = new Random(seed);

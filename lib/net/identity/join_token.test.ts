@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
 import { createHash } from "node:crypto";
+import { RUN_SEED } from "../../base/testing/mod.ts";
 import { seededRandom } from "../../base/mod.ts";
 import {
   ADDRESSES_MAX,
@@ -142,7 +143,7 @@ test("a token whose checksum is right and whose content is not is refused", () =
 });
 
 test("no word causes anything but an error of its own", () => {
-  const seed = Number(process.env["CELL_SEED"] ?? Date.now() % 2 ** 31);
+  const seed = RUN_SEED;
   const random = seededRandom(seed);
   for (let round = 0; round < 2_000; round++) {
     const bytes = Array.from({ length: Math.floor(random() * 80) }, () => Math.floor(random() * 256));

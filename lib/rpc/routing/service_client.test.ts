@@ -1,11 +1,13 @@
 import { expect, test } from "bun:test";
-import { rejection, thrownBy } from "../../base/testing/mod.ts";
+import { eachWithSeededRandom, rejection, thrownBy } from "../../base/testing/mod.ts";
 import { currentCall } from "../mod.ts";
 import { until } from "../../../test/harness/until.ts";
 import { FAILURES_TO_OPEN } from "./core/circuit_breaker.ts";
 import { SUBSET_DEFAULT } from "./core/mod.ts";
 import { ServiceClient } from "./service_client.ts";
 import { tally, TestFleet } from "./testing/test_fleet.ts";
+
+eachWithSeededRandom();
 
 const inTurn = { routing: { strategy: "round-robin" } } as const;
 const broken = (): never => {
@@ -100,7 +102,8 @@ test("with consistent hashing every caller sends a key to one instance, from its
   const count = 2 * SUBSET_DEFAULT;
   const instances = fleet.start(count, { advice: { options: { strategy: "consistent-hash", key: "user.id" } } });
   const client = fleet.open();
-  const ownerOf = (caller: typeof client, id: number) => caller.call("safe", [{ user: { id }, other: Math.random() }]);
+  let other = 0;
+  const ownerOf = (caller: typeof client, id: number) => caller.call("safe", [{ user: { id }, other: other++ }]);
   const owners: unknown[] = [];
   for (let id = 0; id < 200; id++) owners.push(await ownerOf(client, id));
   expect(new Set(owners).size).toBeGreaterThan(SUBSET_DEFAULT);

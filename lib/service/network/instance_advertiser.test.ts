@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { randomInt } from "node:crypto";
 import { until } from "../../../test/harness/until.ts";
 import { ManualTimers } from "../../rpc/testing/manual_timers.ts";
 import { InstanceAdvertiser, POLL_FIRST_MS, POLL_MS } from "./instance_advertiser.ts";
@@ -82,7 +83,7 @@ test("an instance takes ports of the range that it is given", async () => {
 
 /** One of those that no system gives out by itself: nobody takes it who has not asked for it. */
 function anyPort(): number {
-  return 20_000 + Math.floor(Math.random() * 10_000);
+  return randomInt(20_000, 30_000);
 }
 
 /** Both sockets of one number: what is free for TCP may be taken for UDP. */

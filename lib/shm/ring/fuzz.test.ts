@@ -11,7 +11,7 @@ import { MemoryMutator } from "../testing/memory_mutator.ts";
 import { type GuardedMemory, guardedMemory } from "../testing/guarded_memory.ts";
 
 /** A failure names its seed; with CELL_SEED set, only that one runs. */
-const SEEDS = chooseSeeds(2, process.env, Date.now() % 2 ** 31);
+const SEEDS = chooseSeeds(2);
 const MUTATIONS = soakSize(100_000, 1_000_000);
 /** A thread makes them much faster. */
 const THREAD_MUTATIONS = 10 * MUTATIONS;

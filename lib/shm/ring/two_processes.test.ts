@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { join } from "node:path";
 import { SECOND } from "../../base/mod.ts";
-import { soakSize } from "../../base/testing/mod.ts";
+import { RUN_SEED, soakSize } from "../../base/testing/mod.ts";
 import type { RingRun } from "../testing/ring_process.ts";
 
 const PROGRAM = join(import.meta.dir, "../testing/ring_process.ts");
@@ -10,7 +10,7 @@ const RECORDS = soakSize(1_000_000, 50_000_000);
 test(
   "a million records of random sizes reach another process whole, while both fall asleep and wake each other",
   async () => {
-    const near = Bun.spawn([process.execPath, PROGRAM, String(RECORDS), String(Date.now() % 2 ** 31)], {
+    const near = Bun.spawn([process.execPath, PROGRAM, String(RECORDS), String(RUN_SEED)], {
       stdout: "pipe",
       stderr: "inherit",
     });

@@ -5,4 +5,4 @@
 export { Load, type LoadOptions } from "./call_load.ts";
 export { NodeMachine } from "./machine_with_agent.ts";
 export { childrenOf, factsOf, HAS_PROC, isAlive, openFile, privateBytesOf, zombiesOf } from "./process_info.ts";
-export { SEED } from "./random_seed.ts";
+export { RUN_SEED as SEED } from "../../../lib/base/testing/run_seed.ts";

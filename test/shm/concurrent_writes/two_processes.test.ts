@@ -1,19 +1,18 @@
 import { expect, test } from "bun:test";
 import { join } from "node:path";
-import { SOAK_LIMIT_MS, soakSize } from "../../../lib/base/testing/mod.ts";
+import { RUN_SEED, SOAK_LIMIT_MS, soakSize } from "../../../lib/base/testing/mod.ts";
 
 /** Changes that another process makes to messages while they are read. A failure names its seed. */
 const CHANGES = soakSize(1_000_000, 200_000_000);
-const SEED = Number(process.env["CELL_SEED"] ?? Date.now() % 2 ** 31);
 
-test(`a process outlives another one that rewrites what it reads (seed ${SEED})`, async () => {
+test(`a process outlives another one that rewrites what it reads (seed ${RUN_SEED})`, async () => {
   const start = (file: string, ...args: string[]) =>
     Bun.spawn([process.execPath, join(import.meta.dir, file), ...args], {
       stdin: "pipe",
       stdout: "pipe",
       stderr: "inherit",
     });
-  const reader = start("reader_process.ts", `${SEED}`, `${CHANGES}`);
+  const reader = start("reader_process.ts", `${RUN_SEED}`, `${CHANGES}`);
   const lines = readLines(reader.stdout);
   const writer = start("writer_process.ts", (await lines.next()).value!);
   try {

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { MINUTE, SECOND } from "../../../base/mod.ts";
+import { MINUTE, SECOND, seededRandom } from "../../../base/mod.ts";
 import { BROADCAST_BYTES_MAX, BROADCASTS_MAX, Membership, RECORD_BYTES_MAX } from "./mod.ts";
 import { GONE_ASKERS } from "./protocol_limits.ts";
 import { idOf, readFakeRecord } from "./testing/fake_record.ts";
@@ -202,7 +202,7 @@ test("the longest record fits into a packet beside a ping", () => {
 
 test("a record of this node that nobody would take is a mistake of who makes it", () => {
   const make = (record: Uint8Array) => () =>
-    new Membership({ id: idOf(0), record: () => record }, {}, Math.random, readFakeRecord, 0);
+    new Membership({ id: idOf(0), record: () => record }, {}, seededRandom(1), readFakeRecord, 0);
   expect(make(new Uint8Array(RECORD_BYTES_MAX + 1))).toThrow("this node's record has 1025 bytes; expected 1 to 1024");
   expect(make(new Uint8Array(0))).toThrow("has 0 bytes");
   expect(make(new Uint8Array(5))).toThrow("is refused by its own reader");

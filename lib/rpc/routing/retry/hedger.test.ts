@@ -1,12 +1,14 @@
 import { expect, test } from "bun:test";
 import { CellError } from "../../../base/mod.ts";
-import { rejection } from "../../../base/testing/mod.ts";
+import { eachWithSeededRandom, rejection } from "../../../base/testing/mod.ts";
 import { currentCall } from "../../mod.ts";
 import { until } from "../../../../test/harness/until.ts";
 import { SAMPLES_MIN } from "../pool/method_latency.ts";
 import type { RoutingOptions } from "../routing_options.ts";
 import type { ServiceClient } from "../service_client.ts";
 import { TestFleet } from "../testing/test_fleet.ts";
+
+eachWithSeededRandom();
 
 /** Instances whose usual latency the client knows. The first one that gets "stuck" never answers it. */
 class Stuck extends TestFleet {

@@ -1,12 +1,14 @@
 import { afterEach, expect, jest, test } from "bun:test";
 import { CellError, formatExactDuration } from "../../../base/mod.ts";
-import { rejection, settled } from "../../../base/testing/mod.ts";
+import { eachWithSeededRandom, rejection, settled } from "../../../base/testing/mod.ts";
 import { currentCall } from "../../mod.ts";
 import { until } from "../../../../test/harness/until.ts";
 import { DISCOVERY_MS_MAX } from "./time_budget.ts";
 import type { AttemptReport } from "../remote_service_interface.ts";
 import { ATTEMPTS_MAX } from "../routing_options.ts";
 import { FLEET_SCHEMA, tally, TestFleet, type TestInstance } from "../testing/test_fleet.ts";
+
+eachWithSeededRandom();
 
 afterEach(() => void jest.useRealTimers());
 

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { CellError, toCellError } from "../../../base/mod.ts";
+import { CellError, seededRandom, toCellError } from "../../../base/mod.ts";
 import { encodeCommand } from "../../kv/mod.ts";
 import { decodeMessage, encodeMessage, type Message } from "../../../raft/mod.ts";
 import { FolderDisk } from "../../storage/mod.ts";
@@ -15,6 +15,7 @@ const encoder = new TextEncoder();
 
 /** Members of one group in this process, with links that lose calls and answers. */
 export class ReplicaGroup implements AsyncDisposable {
+  readonly #random = seededRandom(1);
   readonly members = new Map<string, Member>();
   /** How likely a call or its answer is lost. */
   loss = 0;
@@ -112,7 +113,7 @@ export class ReplicaGroup implements AsyncDisposable {
   }
 
   #isLost(): boolean {
-    return Math.random() < this.loss;
+    return this.#random() < this.loss;
   }
 }
 
