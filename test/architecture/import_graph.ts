@@ -23,7 +23,7 @@ export function read(path: string): string {
 /** The product's files, without tests and their helpers. */
 export const SOURCES: readonly string[] = ["main.ts", "cmd/**/*.ts", "sdk/**/*.ts", "lib/**/*.ts"]
   .flatMap((pattern) => [...new Bun.Glob(pattern).scanSync(ROOT)])
-  .filter((path) => !path.endsWith(".test.ts") && !path.endsWith(".d.ts") && !path.includes("/testing/"))
+  .filter((path) => !/\.(test|story)\.ts$/.test(path) && !path.endsWith(".d.ts") && !path.includes("/testing/"))
   .sort();
 
 /** The imports of all these files. */

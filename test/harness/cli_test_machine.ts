@@ -17,7 +17,7 @@ function isBuilt(): boolean {
   if (!existsSync(BINARY)) return false;
   const builtMs = statSync(BINARY).mtimeMs;
   const sources = ["package.json", "main.ts", ...new Glob("{cmd,sdk,lib}/**/*.ts").scanSync(ROOT)];
-  return sources.every((path) => path.endsWith(".test.ts") || statSync(join(ROOT, path)).mtimeMs < builtMs);
+  return sources.every((path) => /\.(test|story)\.ts$/.test(path) || statSync(join(ROOT, path)).mtimeMs < builtMs);
 }
 
 /** A machine of its own on which `cell` is `COMMAND`. */

@@ -27,6 +27,6 @@ export function compiledProgram(name: string, main: string, flags: readonly stri
 
 function lastChangeMs(): number {
   const sources = [...new Glob("{cmd,sdk,lib,test,scripts}/**/*.{ts,json}").scanSync(ROOT)];
-  const paths = ["package.json", "package-lock.json", ...sources.filter((path) => !path.endsWith(".test.ts"))];
+  const paths = ["package.json", "package-lock.json", ...sources.filter((path) => !/\.(test|story)\.ts$/.test(path))];
   return Math.max(...paths.map((path) => statSync(join(ROOT, path)).mtimeMs));
 }

@@ -6,7 +6,7 @@ import { join } from "node:path";
 export function pageFiles(): [name: string, text: string][] {
   const folder = join(import.meta.dir, "page");
   const transpiler = new Bun.Transpiler({ loader: "ts", target: "browser" });
-  return readdirSync(folder).filter((name) => /(?<!\.test)\.(ts|css|html)$/.test(name)).sort().map((name) => {
+  return readdirSync(folder).filter((name) => /(?<!\.test|\.story)\.(ts|css|html)$/.test(name)).sort().map((name) => {
     const text = readFileSync(join(folder, name), "utf8");
     return [name, name.endsWith(".ts") ? transpiler.transformSync(text) : text];
   });

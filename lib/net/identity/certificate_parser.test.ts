@@ -260,7 +260,9 @@ test("a certificate of the largest names is still read", async () => {
 });
 
 test("the library that writes certificates is loaded by issuing one, and by nothing else", () => {
-  const sources = readdirSync(import.meta.dir).filter((name) => name.endsWith(".ts") && !name.endsWith(".test.ts"));
+  const sources = readdirSync(import.meta.dir).filter((name) =>
+    name.endsWith(".ts") && !/\.(test|story)\.ts$/.test(name)
+  );
   expect(sources.length).toBeGreaterThan(20);
   const eager = sources.filter((name) => {
     const text = readFileSync(join(import.meta.dir, name), "utf8");

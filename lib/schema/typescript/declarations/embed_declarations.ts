@@ -51,7 +51,9 @@ export function sdkDeclarations(): string {
 /** Returns a hash of everything that a cached schema depends on besides the user's files. */
 export function readerVersion(): string {
   const hasher = new Bun.CryptoHasher("sha256");
-  const sources = [...new Glob("lib/schema/**/*.ts").scanSync(root)].filter((path) => !path.endsWith(".test.ts"));
+  const sources = [...new Glob("lib/schema/**/*.ts").scanSync(root)].filter((path) =>
+    !/\.(test|story)\.ts$/.test(path)
+  );
   for (const path of [...sources.sort(), "sdk/cell.d.ts", "package-lock.json"]) {
     hasher.update(`${path}\0`).update(readFileSync(join(root, path)));
   }
