@@ -29,7 +29,7 @@ beforeAll(async () => {
     node.start(["vivaldi", "--name", "distances"]).serving(),
   ]);
   gateway = await TestGateway.start(node, ["--origins", `${PAGE}/`, "--hosts", "API.example.com"]);
-}, 120_000);
+});
 afterAll(() => node[Symbol.asyncDispose]());
 
 async function status(path: string, headers: Record<string, string> = {}): Promise<number> {

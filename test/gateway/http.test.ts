@@ -14,7 +14,7 @@ let gateway: TestGateway;
 beforeAll(async () => {
   await node.serve("shop.ts", SHOP);
   gateway = await TestGateway.start(node);
-}, 120_000);
+});
 afterAll(() => node[Symbol.asyncDispose]());
 
 async function answer(asked: Promise<Response>): Promise<[status: number, body: unknown]> {

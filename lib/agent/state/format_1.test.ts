@@ -103,7 +103,7 @@ test("a crash at any step of the migration loses nothing", async () => {
     expect(sideFilesIn(folder)).toEqual([]);
   }
   expect([...leftBehind]).toEqual([3, 2, 1, 0]);
-}, 120_000);
+});
 
 test("reading and copying leave the format alone, because an older agent may still use the file", () => {
   using folder = format1();

@@ -12,10 +12,10 @@ export const IS_SOAK: boolean = DEPTH > 0;
 /** True from CELL_SOAK=10 on: for single simulations that take many minutes and gigabytes. */
 export const IS_DEEP_SOAK: boolean = DEPTH >= 10;
 
-/** The time limit of a test that is long in a soak, or when CELL_SEEDS asks for many seeds. */
+/** The time limit of a test that is long in a soak, or when CELL_SEEDS asks for many seeds. Else the runner's default. */
 export const SOAK_LIMIT_MS: number = IS_SOAK || "CELL_SEEDS" in process.env
   ? Math.max(1, DEPTH) * 60 * MINUTE
-  : 2 * MINUTE;
+  : 4 * MINUTE;
 
 /** A test that only a soak runs. */
 export const inSoak = test.skipIf(!IS_SOAK);

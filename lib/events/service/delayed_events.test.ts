@@ -1,4 +1,4 @@
-import { afterEach, expect, setDefaultTimeout, setSystemTime, spyOn, test } from "bun:test";
+import { afterEach, expect, setSystemTime, spyOn, test } from "bun:test";
 import { join } from "node:path";
 import { CellError, DAY, GrowableBuffer, MINUTE, Notifier, SECOND } from "../../base/mod.ts";
 import { eachInFolder } from "../../base/testing/mod.ts";
@@ -20,7 +20,6 @@ const TOMORROW = { key: "k", dueAtMs: NOW_MS + DAY };
 
 let folder: string;
 let nodes: Map<string, Node>;
-setDefaultTimeout(MINUTE);
 eachInFolder((made) => {
   [folder, nodes] = [made, new Map()];
   setSystemTime(NOW_MS);

@@ -26,7 +26,7 @@ test("with nearly every second datagram lost, calls are slow and are answered", 
   using pair = await behindRelay(world, { loss: 0.5, lossRunMax: 2, delayMs: 1, seed: 5 }, { idleMs: 5 * MINUTE });
   for (let callId = 1; callId <= 10; callId++) await pair.client.ask(callId);
   expect(pair.client.answers.length).toBe(10);
-}, 300_000);
+}, SOAK_LIMIT_MS);
 
 test("a client whose address changes keeps its connection and its calls", async () => {
   await using world = await QuicWorld.create();
@@ -86,7 +86,7 @@ test("peers that die without a word hold nobody else up", async () => {
   }
   // After such an error the runtime sends nothing at all for a while, so an answer takes until the dead are given up.
   expect(lost.filter((link) => (link as unknown as { closed: boolean }).closed)).toEqual([]);
-}, 300_000);
+}, SOAK_LIMIT_MS);
 
 test("an address that this machine cannot send to is told at once, and holds nobody up", async () => {
   await using world = await QuicWorld.create();

@@ -26,4 +26,4 @@ test.skipIf(!canMake).each([
   expect(await script.stderr.text()).toBe("");
   expect(Number(await script.stdout.text())).toBeWithin(0, CALL_MS_MAX);
   expect(await script.exited).toBe(0);
-}, 30_000);
+});

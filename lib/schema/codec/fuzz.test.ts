@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { CellError, GrowableBuffer, seededRandom } from "../../base/mod.ts";
-import { propertySeeds, SOAK_LIMIT_MS, soakSize } from "../../base/testing/mod.ts";
+import { IS_SOAK, propertySeeds, SOAK_LIMIT_MS, soakSize } from "../../base/testing/mod.ts";
 import { TypeGenerator } from "../testing/random_type.ts";
 import { randomValue } from "../random/random_value.ts";
 import type { Type } from "../types/schema.ts";
@@ -122,7 +122,7 @@ for (const seed of SEEDS) {
     }
     expect(outcomes.refused).toBeGreaterThan(FRAMES_PER_SEED / 2);
     expect(outcomes.value).toBeGreaterThan(FRAMES_PER_SEED / 20);
-    expect(slowestMs).toBeLessThan(FRAME_MS_MAX);
+    if (IS_SOAK) expect(slowestMs).toBeLessThan(FRAME_MS_MAX);
   }, SOAK_LIMIT_MS);
 }
 

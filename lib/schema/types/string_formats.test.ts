@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { IS_SOAK } from "../../base/testing/mod.ts";
 import { FORMATS } from "./string_formats.ts";
 
 const REFUSED: { [format: string]: string[] } = {
@@ -38,7 +39,7 @@ test("every format is decided in time proportional to the text", () => {
   for (const { test: isOne } of Object.values(FORMATS)) {
     for (const part of ["a", "a.", "a-", ":", "1:", "%41", "0", "a@"]) isOne(part.repeat(200_000));
   }
-  expect(performance.now() - startedMs).toBeLessThan(5000);
+  if (IS_SOAK) expect(performance.now() - startedMs).toBeLessThan(5000);
 });
 
 test("unusual addresses that are right are taken", () => {

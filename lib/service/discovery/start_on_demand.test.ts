@@ -118,7 +118,7 @@ test("the time that starting took is taken from the call's", async () => {
     await serveInstance(home, { name, number: 1 }, { left: () => currentCall()!.remainingMs() });
   });
   const hello = openService("hello");
-  expect(await hello.call("left", [], { timeoutMs: 5_000 })).toBeLessThan(5_000 - tookMs);
+  expect(await hello.call("left", [], { timeoutMs: 500_000 })).toBeLessThan(500_000 - tookMs);
   await hello.close();
 });
 

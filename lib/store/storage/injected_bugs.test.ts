@@ -1,5 +1,4 @@
 import { expect, test } from "bun:test";
-import { SECOND } from "../../base/mod.ts";
 import { BUGS } from "./testing/injected_bugs.ts";
 import { FaultStorm } from "./testing/fault_storm.ts";
 
@@ -10,7 +9,7 @@ test.each(BUGS)("storms find out when $name", ({ inject, seeds }) => {
   expect(seed).toBeLessThanOrEqual(seeds);
   // It was the bug, and nothing else.
   new FaultStorm(seed).run();
-}, 120 * SECOND);
+});
 
 /** The first seed from 1 on whose storm finds something; Infinity if none up to `seedMax` does. */
 function seedThatFails(seedMax: number): number {

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { MIB, SECOND } from "../../base/mod.ts";
+import { MIB } from "../../base/mod.ts";
 import { eachInFolder, rejection, thrownBy } from "../../base/testing/mod.ts";
 import { type Base, foundingState, type SnapshotPiece } from "../../raft/mod.ts";
 import { Random } from "../../base/sim/mod.ts";
@@ -221,4 +221,4 @@ test("a killed process leaves everything that it has reported", async () => {
     expect(stored.entries).toEqual([...commands(1, stored.entries.length).entries]);
     await store.close();
   }
-}, 60 * SECOND);
+});

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { CellError, MINUTE, SECOND } from "../../../base/mod.ts";
 import { forEachSeed, Random } from "../../../base/sim/mod.ts";
-import { seedCount } from "../../../base/testing/mod.ts";
+import { seedCount, SOAK_LIMIT_MS } from "../../../base/testing/mod.ts";
 import { absenceOf, type Sizing, whereaboutsOf } from "./mod.ts";
 import { type HelloFixture, withHello } from "./testing/hello_service_fixture.ts";
 import { packageOf, type SimulatedAgent } from "./testing/simulated_agent.ts";
@@ -311,4 +311,4 @@ function storm(seed: number): void {
 
 test("in any storm, one replica with files starts on no other node unless a user says so", () => {
   forEachSeed({ file: import.meta.path, test: "in any storm", count: seedCount(2, 60, 600) }, storm);
-}, 3_600_000);
+}, SOAK_LIMIT_MS);

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { CellError, MINUTE, SECOND } from "../../../base/mod.ts";
 import { forEachSeed, Random } from "../../../base/sim/mod.ts";
-import { seedCount } from "../../../base/testing/mod.ts";
+import { seedCount, SOAK_LIMIT_MS } from "../../../base/testing/mod.ts";
 import { withHello } from "./testing/hello_service_fixture.ts";
 import type { NodeTraits, SimulatedAgent } from "./testing/simulated_agent.ts";
 import type { SimulatedFleet } from "./testing/simulated_fleet.ts";
@@ -222,4 +222,4 @@ test("two changes of a secret with the same time come to one value", () => storm
 
 test("after any storm, every instance has the last change of each secret", () => {
   forEachSeed({ file: import.meta.path, test: "after any storm", count: seedCount(4, 60, 600) }, storm);
-}, 3_600_000);
+}, SOAK_LIMIT_MS);

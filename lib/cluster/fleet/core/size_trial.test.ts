@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { CellError, SECOND } from "../../../base/mod.ts";
-import { IS_SOAK } from "../../../base/testing/mod.ts";
+import { IS_SOAK, SOAK_LIMIT_MS } from "../../../base/testing/mod.ts";
 import { forEachSeed, Random } from "../../../base/sim/mod.ts";
 import type { Sizing } from "./mod.ts";
 import { withHello } from "./testing/hello_service_fixture.ts";
@@ -205,4 +205,4 @@ test("those files keep their claim after the stand-in has dropped the service", 
 
 test("in any storm of failing deploys, the old release runs under its own settings only", () => {
   forEachSeed({ file: import.meta.path, test: "in any storm", count: IS_SOAK ? 400 : 4 }, storm);
-}, 3_600_000);
+}, SOAK_LIMIT_MS);

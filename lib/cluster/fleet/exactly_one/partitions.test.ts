@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../../base/mod.ts";
-import { IS_SOAK, seedCount } from "../../../base/testing/mod.ts";
+import { IS_SOAK, seedCount, SOAK_LIMIT_MS } from "../../../base/testing/mod.ts";
 import { forEachSeed } from "../../../base/sim/mod.ts";
 import { LEASE_MS } from "./lease_renewer.ts";
 import type { Mistake, SimulatedNode } from "./testing/simulated_node.ts";
@@ -36,7 +36,7 @@ test(`never two workers in ${PARTITIONS} partitions`, () => {
   );
   if (IS_SOAK) console.log(`${partitions} partitions, ${takeovers} takeovers, never two workers`);
   expect(takeovers).toBeGreaterThan(partitions / 10);
-}, 30 * MINUTE);
+}, SOAK_LIMIT_MS);
 
 test.each<Mistake>([
   "worker waits for its agent",
@@ -46,7 +46,7 @@ test.each<Mistake>([
   expect(() => {
     for (let seed = 1; seed <= 30; seed++) play(seed, mistake);
   }).toThrow("two workers");
-}, 5 * MINUTE);
+}, SOAK_LIMIT_MS);
 
 test.each([1, 2, 3, 4])("a lost machine is replaced after the lease, an election and a start: seed %d", (seed) => {
   const { simulation, ann, bob } = calmSimulation(seed);

@@ -1,7 +1,7 @@
 /**
  * The two sides of a permit's file: `WorkerPermitFile` in this process, and `enforceLease` in processes that stand for workers.
  */
-import { afterEach, beforeEach, expect, setDefaultTimeout, test } from "bun:test";
+import { afterEach, beforeEach, expect, test } from "bun:test";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -9,8 +9,6 @@ import { until } from "../../../../test/harness/until.ts";
 import { MINUTE, SECOND } from "../../../base/mod.ts";
 import { bootMs, processEntry } from "../../../host/sys/mod.ts";
 import { WorkerPermitFile } from "./worker_permit_file.ts";
-
-setDefaultTimeout(2 * MINUTE);
 
 const homeBefore = process.env["CELL_HOME"];
 let home: string;

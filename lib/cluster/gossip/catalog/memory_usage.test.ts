@@ -14,4 +14,4 @@ test("1,000 nodes with 10 instances each take less memory than promised, and no 
   expect(found.heapMB).toBeLessThan(found.estimatedMB);
   expect(found.estimatedMB).toBeLessThan(MEMORY_MB_MAX);
   expect(found.digestBytes).toBeLessThan(30_000);
-}, 120_000);
+});

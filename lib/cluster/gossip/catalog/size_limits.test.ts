@@ -164,7 +164,7 @@ test("at its real size, the catalog takes 10,000 nodes and 100,000 entries and n
   for (let owner = 1_000; owner < 1_000 + owners; owner++) says(catalog, owner, entriesPerOwnerMax);
   expect(catalog.stats).toMatchObject({ entries: entriesMax, visible: entriesMax });
   expect(countOf(catalog, 1_000)).toBeGreaterThanOrEqual(Math.floor(entriesMax / owners));
-}, 120_000);
+});
 
 test("corrections are bounded in time: two nodes with one key cannot make each other busy without end", () => {
   const catalog = catalogOf(1);

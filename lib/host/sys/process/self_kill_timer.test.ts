@@ -14,16 +14,16 @@ test("all processes read the same clock", async () => {
   const before = bootMs();
   const { stdout } = await run("console.log(bootMs())");
   expect(Number(stdout)).toBeWithin(before, bootMs());
-}, 60_000);
+});
 
 test.each([
   ["is busy", "for (;;);"],
   ["is stopped", 'process.kill(process.pid, "SIGSTOP");'],
 ])("the kernel kills a process that %s", async (_, code) => {
   expect((await run(`dieAt(bootMs() + 200); ${code}`)).signal).toBe("SIGKILL");
-}, 60_000);
+});
 
 test("a later call replaces the time, and a time that has passed kills at once", async () => {
   const code = "dieAt(bootMs() + 3_600_000); await Bun.sleep(20); console.log('alive'); dieAt(0); for (;;);";
   expect(await run(code)).toEqual({ signal: "SIGKILL", stdout: "alive\n" });
-}, 60_000);
+});

@@ -1,4 +1,4 @@
-import { afterAll, expect, setDefaultTimeout, test } from "bun:test";
+import { afterAll, expect, test } from "bun:test";
 import { GrowableBuffer } from "../../../base/mod.ts";
 import { compileMethod } from "../../codec/mod.ts";
 import type { Type } from "../../types/schema.ts";
@@ -6,7 +6,6 @@ import { typeLine } from "../../types/type_text_for_messages.ts";
 import { problemsOf, readSource, removeFolders } from "../testing/fixture.ts";
 
 /** Loading the compiler takes seconds on a busy machine. */
-setDefaultTimeout(120_000);
 
 afterAll(removeFolders);
 
