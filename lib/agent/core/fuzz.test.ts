@@ -4,7 +4,7 @@ import { seedCount, SOAK_LIMIT_MS } from "../../base/testing/mod.ts";
 import { forEachSeed } from "../../base/sim/mod.ts";
 import { type Course, Simulation } from "./testing/simulation.ts";
 
-const SEEDS = seedCount(40, 300, 4_000);
+const SEEDS = seedCount(10, 300, 4_000);
 
 /** Runs seeds; a failure shows what happened last. */
 function simulate(name: string, course: Course): void {

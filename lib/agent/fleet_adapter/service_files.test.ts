@@ -2,6 +2,7 @@ import { expect, spyOn, test } from "bun:test";
 import * as fs from "node:fs";
 import { chmodSync, lutimesSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { inLongRun } from "../../base/testing/mod.ts";
 import { dataDirectory } from "../../host/home/mod.ts";
 import { buildPackage, linkFiles, openPackage } from "../../project/package/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
@@ -63,7 +64,7 @@ test("a tag that becomes a pipe after its folder was listed does not block the a
   expect(hasData("shop")).toBe(true);
 });
 
-test("a packed file is data only when the service has changed it, and a link of the service is data", async () => {
+inLongRun("a packed file is data only when the service has changed it, and a link of the service is data", async () => {
   await using place = new TestHome();
   place.write("p/views/a.html", "packed");
   place.write("p/cell.toml", '[cell]\nfiles = ["views"]\n');

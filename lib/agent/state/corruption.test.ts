@@ -14,7 +14,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 import { CellError } from "../../base/mod.ts";
-import { IS_DEEP_SOAK, IS_SOAK } from "../../base/testing/mod.ts";
+import { inLongRun, IS_DEEP_SOAK, IS_SOAK } from "../../base/testing/mod.ts";
 import { StateStore } from "./mod.ts";
 import { fill, snapshotOf } from "./testing/sample_state.ts";
 import { StateFolder } from "./testing/state_folder.ts";
@@ -41,30 +41,33 @@ function refusal(folder: StateFolder): CellError {
   return refused as CellError;
 }
 
-test("a flipped bit anywhere in the file is an error that changes nothing, or changes nothing that is read", () => {
-  using original = new StateFolder();
-  const store = original.open();
-  fill(store, 20);
-  const right = snapshotOf(store);
-  store.close();
-  const bytes = readFileSync(original.path);
-  using folder = new StateFolder();
-  let refused = 0;
-  for (let offset = 0; offset < bytes.length; offset += offset < HEADER_BYTES ? 1 : STRIDE) {
-    const damaged = Buffer.from(bytes);
-    damaged[offset]! ^= [1, 0x80, 0xff][offset % 3]!;
-    writeFileSync(folder.path, damaged);
-    try {
-      using opened = StateStore.open(folder.path, { busyMs: 0 });
-      expect(snapshotOf(opened), `offset ${offset}`).toEqual(right);
-    } catch (error) {
-      refused++;
-      expect((error as CellError).code, `offset ${offset}`).toBe("DATA_LOSS");
-      expect(readFileSync(folder.path).equals(damaged), `offset ${offset}`).toBe(true);
+inLongRun(
+  "a flipped bit anywhere in the file is an error that changes nothing, or changes nothing that is read",
+  () => {
+    using original = new StateFolder();
+    const store = original.open();
+    fill(store, 20);
+    const right = snapshotOf(store);
+    store.close();
+    const bytes = readFileSync(original.path);
+    using folder = new StateFolder();
+    let refused = 0;
+    for (let offset = 0; offset < bytes.length; offset += offset < HEADER_BYTES ? 1 : STRIDE) {
+      const damaged = Buffer.from(bytes);
+      damaged[offset]! ^= [1, 0x80, 0xff][offset % 3]!;
+      writeFileSync(folder.path, damaged);
+      try {
+        using opened = StateStore.open(folder.path, { busyMs: 0 });
+        expect(snapshotOf(opened), `offset ${offset}`).toEqual(right);
+      } catch (error) {
+        refused++;
+        expect((error as CellError).code, `offset ${offset}`).toBe("DATA_LOSS");
+        expect(readFileSync(folder.path).equals(damaged), `offset ${offset}`).toBe(true);
+      }
     }
-  }
-  expect(refused).toBeGreaterThan(10);
-});
+    expect(refused).toBeGreaterThan(10);
+  },
+);
 
 test("a row whose key was damaged, so that nothing leads to it, is noticed", () => {
   using folder = new StateFolder();

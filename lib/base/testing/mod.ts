@@ -6,5 +6,14 @@ export { rejection, thrownBy } from "./rejection.ts";
 export { replaceMethod } from "./replace_method.ts";
 export { eachWithSeededRandom, RUN_SEED } from "./run_seed.ts";
 export { settled } from "./flush_promises.ts";
-export { inSoak, IS_DEEP_SOAK, IS_SOAK, propertySeeds, seedCount, SOAK_LIMIT_MS, soakSize } from "./soak_test_sizes.ts";
+export {
+  inLongRun,
+  inSoak,
+  IS_DEEP_SOAK,
+  IS_SOAK,
+  propertySeeds,
+  seedCount,
+  SOAK_LIMIT_MS,
+  soakSize,
+} from "./soak_test_sizes.ts";
 export { eachInFolder, eachInHome } from "./temporary_folder.ts";

@@ -20,6 +20,11 @@ export const SOAK_LIMIT_MS: number = IS_SOAK || "CELL_SEEDS" in process.env
 /** A test that only a soak runs. */
 export const inSoak = test.skipIf(!IS_SOAK);
 
+/** A dear test in a file of cheap ones. `make test` skips it, and the runner finds its file as for `seedCount`. */
+export const inLongRun = test.skipIf(
+  !IS_SOAK && !["CELL_LONG", "CELL_SEED", "CELL_SEEDS"].some((name) => name in process.env),
+);
+
 /** A number of seeds, rounds or messages. Choose `long` so that the file takes a minute or two. */
 export function soakSize(short: number, long: number): number {
   return IS_SOAK ? long * DEPTH : short;

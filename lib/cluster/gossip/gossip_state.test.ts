@@ -1,4 +1,5 @@
 import { beforeAll, expect, test } from "bun:test";
+import { inLongRun } from "../../base/testing/mod.ts";
 import { seededRandom } from "../../base/mod.ts";
 import { type NodeIdentity, RevocationSet } from "../../net/identity/mod.ts";
 import { DatagramKind } from "./encryption/mod.ts";
@@ -112,7 +113,7 @@ test("packets of a hostile member, random or real ones with wrong bytes, throw n
   expect(bob.state.catalog.all().length).toBeLessThanOrEqual(1);
 });
 
-test("exchanges of a hostile member, real ones with wrong bytes, throw INVALID_ARGUMENT at most", () => {
+inLongRun("exchanges of a hostile member, real ones with wrong bytes, throw INVALID_ARGUMENT at most", () => {
   const [ada, bob] = harnesses();
   for (let number = 1; number <= 20; number++) ada.state.publish({ ...HELLO_ENTRY, instance: `hello@${number}` });
   const request = new Exchanger(ada.state, 0).begin();

@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { DAY, HOUR, MIB, MINUTE, SECOND } from "../../base/mod.ts";
-import { eachAtTime, eachInFolder, eachOnSteadyClock, rejection } from "../../base/testing/mod.ts";
+import { eachAtTime, eachInFolder, eachOnSteadyClock, inLongRun, rejection } from "../../base/testing/mod.ts";
 import { openCapture } from "../capture/mod.ts";
 import { BackupKey } from "./backup_key.ts";
 import { Backup, readBackup, replayFrames, Repository } from "./mod.ts";
@@ -73,7 +73,7 @@ test("every second comes back, at most 10 s later, and nothing is written at res
   expect(wall.nowMs - backup.verifiedAtMs!).toBeLessThan(MINUTE);
 });
 
-test("an interrupted snapshot, and the next owner's, upload only what is missing", async () => {
+inLongRun("an interrupted snapshot, and the next owner's, upload only what is missing", async () => {
   const { folder, backup, write } = owner();
   writeFileSync(join(folder, "large"), randomBytes(8 * MIB));
   storage.beforePut = (name) => name.startsWith("generations") && away();
@@ -160,7 +160,7 @@ test("the owner notices that the last segment is missing", async () => {
   expect(await restored()).toBe("two");
 });
 
-test("pruning keeps backup_keep and shared chunks, also when the clock jumps", async () => {
+inLongRun("pruning keeps backup_keep and shared chunks, also when the clock jumps", async () => {
   const [{ folder, backup, write, live }, times] = [owner(), [] as number[]];
   writeFileSync(join(folder, "large"), Buffer.alloc(2.5 * MIB));
   for (let day = 0; day < 9; day++) {

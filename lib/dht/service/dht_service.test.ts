@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { until } from "../../../test/harness/until.ts";
 import { formatPublicKey } from "../../base/mod.ts";
-import { eachInFolder, rejection } from "../../base/testing/mod.ts";
+import { eachInFolder, inLongRun, rejection } from "../../base/testing/mod.ts";
 import { createKeyPair, keyPairOfSeed, privateKeyPem } from "../../net/identity/mod.ts";
 import { openDatagramSocket } from "../../net/udp/mod.ts";
 import { Random } from "../../base/sim/mod.ts";
@@ -244,7 +244,7 @@ test.skipIf(ipv6 === undefined)("a node with both families writes to both networ
   expect((await both.stats()).sockets.map(({ buckets }) => buckets)).toEqual([[1], [1]]);
 });
 
-test("a live node takes 20,000 mutated packets, does not grow, and serves others meanwhile", async () => {
+inLongRun("a live node takes 20,000 mutated packets, does not grow, and serves others meanwhile", async () => {
   using nodes = await LoopbackNodes.start(2);
   const [victim, other] = nodes.all as [DhtService, DhtService];
   await victim.store({ key: "k", value: "v" });

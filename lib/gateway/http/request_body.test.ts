@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { inLongRun } from "../../base/testing/mod.ts";
 import { withStallTimeout } from "./stall_timeout.ts";
 import { BODY_BYTES_MAX, linesOf, RECEIVING_BYTES_MAX, RequestBodies } from "./request_body.ts";
 
@@ -14,7 +15,7 @@ function stalling(bytes: Uint8Array): { request: Request; arrived: Promise<unkno
   return { request, arrived, end: () => void arrived.then((controller) => controller.close()) };
 }
 
-test("long bodies share one bound, which short ones pass and finished ones give back", async () => {
+inLongRun("long bodies share one bound, which short ones pass and finished ones give back", async () => {
   const bodies = new RequestBodies();
   const slow = Array.from({ length: RECEIVING_BYTES_MAX / BODY_BYTES_MAX }, () => stalling(LONGEST));
   const texts = slow.map(({ request }) => bodies.text(request));
@@ -37,7 +38,7 @@ function gzipped(bytes: Uint8Array<ArrayBuffer>): Request {
   return new Request("http://localhost/", { method: "POST", body: bytes, headers: { "content-encoding": "gzip" } });
 }
 
-test("an unpacked body counts until its call is over", async () => {
+inLongRun("an unpacked body counts until its call is over", async () => {
   const [bodies, packed] = [new RequestBodies(), Bun.gzipSync(LONGEST)];
   const running = Array.from({ length: RECEIVING_BYTES_MAX / BODY_BYTES_MAX }, () => gzipped(packed));
   for (const request of running) await bodies.text(request);

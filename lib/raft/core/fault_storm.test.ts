@@ -4,7 +4,7 @@ import { forEachSeed } from "../../base/sim/mod.ts";
 import { DIGEST_MACHINE } from "./testing/digest_state_machine.ts";
 import { FaultStorm } from "./testing/fault_storm.ts";
 
-const SEEDS = seedCount(30, 200, 5_000);
+const SEEDS = seedCount(10, 200, 5_000);
 
 test("whatever fails, nothing is lost or read too old, and in the end everybody has everything", () => {
   const sum = { writes: 0, reads: 0 };

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "bun:test";
+import { inLongRun } from "../../base/testing/mod.ts";
 import { CellError, GrowableBuffer } from "../../base/mod.ts";
 import type { Type } from "../types/schema.ts";
 import {
@@ -424,7 +425,7 @@ describe("strings", () => {
     expect(decode(codecOf(string), "a4efbbbf61")).toBe("\ufeffa");
   });
 
-  test("too long ones are refused before they are made", () => {
+  inLongRun("too long ones are refused before they are made", () => {
     const frame = Uint8Array.from([0xdb, 0, 0x40, 0, 0, ...new Uint8Array(2 ** 22).fill(0x61)]);
     expect(messageOf(() => codecOf(stringOf({ maxLength: 10 })).decode(frame, 0, frame.length)))
       .toBe("INVALID_ARGUMENT value: expected at most 10 characters, found 4194304 bytes");
@@ -523,7 +524,7 @@ describe("unions", () => {
     expect(wireRefusal(shape, "81 a46b696e64 a6636972636c65")).toBe("value.r: missing, expected number");
   });
 
-  test("searching for discriminating properties is bounded for the whole message", () => {
+  inLongRun("searching for discriminating properties is bounded for the whole message", () => {
     // Each level has its kind last, after all that is inside it: looking for it passes over the rest again and again.
     const type = union(
       object({ kind: literal("a"), "in?": unknown, "items?": array(ref("T")) }),

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { CellError, GrowableBuffer, seededRandom } from "../../base/mod.ts";
-import { IS_SOAK, propertySeeds, SOAK_LIMIT_MS, soakSize } from "../../base/testing/mod.ts";
+import { inLongRun, IS_SOAK, propertySeeds, seedCount, SOAK_LIMIT_MS } from "../../base/testing/mod.ts";
 import { TypeGenerator } from "../testing/random_type.ts";
 import { randomValue } from "../random/random_value.ts";
 import type { Type } from "../types/schema.ts";
@@ -9,7 +9,7 @@ import { type Codec, compileCodec, unknownCodec } from "./mod.ts";
 
 /** A failure names its seed; with CELL_SEED set, only that one runs. */
 const SEEDS = propertySeeds();
-const FRAMES_PER_SEED = soakSize(6_000, 50_000);
+const FRAMES_PER_SEED = seedCount(2_000, 6_000, 50_000);
 /**
  * No frame here has more than some hundred bytes. One that takes as long as this would never have come to an end; what keeps
  * a machine from running for a while does not last as long.
@@ -163,7 +163,7 @@ for (const [name, codec] of CODECS) {
   });
 }
 
-test("errors tell nothing of the bytes behind a message", () => {
+inLongRun("errors tell nothing of the bytes behind a message", () => {
   const refusal = (codec: Codec, message: number[], behind: number): string => {
     try {
       codec.decode(Uint8Array.from([...message, ...new Array<number>(20).fill(behind)]), 0, message.length);
@@ -182,7 +182,7 @@ test("errors tell nothing of the bytes behind a message", () => {
   }
 });
 
-test("nesting is bounded, whether it is read or passed over", () => {
+inLongRun("nesting is bounded, whether it is read or passed over", () => {
   const deep = (lead: number[], depth: number): Uint8Array =>
     Uint8Array.from([...Array.from({ length: depth }, () => lead).flat(), 0xc0]);
   const recursive = compileCodec(ref("Node"), NODE, "value");

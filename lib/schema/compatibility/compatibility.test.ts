@@ -1,4 +1,5 @@
 import { describe, expect, test } from "bun:test";
+import { inLongRun } from "../../base/testing/mod.ts";
 import type { Method, Type } from "../types/schema.ts";
 import {
   array,
@@ -384,7 +385,7 @@ describe("recursive types", () => {
     expect(verdicts(method([ref("List")]), method([ref("List")]), { old: list(string), current: twice })).toEqual([]);
   });
 
-  test("deep chains are compared to their end, and too many pairs are refused", () => {
+  inLongRun("deep chains are compared to their end, and too many pairs are refused", () => {
     const chain = (length: number, last: Type): Types =>
       Object.fromEntries(
         Array.from(
@@ -418,7 +419,7 @@ describe("a caller's types that are made to be much work", () => {
     expect(compare).toThrow("too many to be compared");
   });
 
-  test("are compared with long unions of literals without comparing each with each", () => {
+  inLongRun("are compared with long unions of literals without comparing each with each", () => {
     const server = { f: method([properties((index) => union(...literals.slice(index, index + 400)))]) };
     expect(compareSchemas(schema(caller, { Large: union(...literals) }), schema(server)).length).toBe(50);
   });

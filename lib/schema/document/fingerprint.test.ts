@@ -1,4 +1,5 @@
 import { describe, expect, test } from "bun:test";
+import { inLongRun } from "../../base/testing/mod.ts";
 import { seededRandom } from "../../base/mod.ts";
 import { canonicalMethod, finishSchema } from "./fingerprint.ts";
 import { TypeGenerator } from "../testing/random_type.ts";
@@ -195,7 +196,7 @@ describe("finishSchema", () => {
     expect(canonicalMethod(one.methods["parse"]!, one.types).length).toBeLessThan(30_000);
   });
 
-  test("refuses a service whose types would take too long", () => {
+  inLongRun("refuses a service whose types would take too long", () => {
     const length = 6000;
     const types: Definitions = definitions(Object.fromEntries(
       Array.from(

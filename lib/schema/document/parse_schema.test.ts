@@ -1,4 +1,5 @@
 import { describe, expect, test } from "bun:test";
+import { inLongRun } from "../../base/testing/mod.ts";
 import { CellError, seededRandom } from "../../base/mod.ts";
 import {
   LITERAL_LENGTH_MAX,
@@ -60,7 +61,7 @@ function typeProblem(type: unknown): string {
 }
 
 describe("parseSchema", () => {
-  test("gives back what finishSchema made, for types of every kind", () => {
+  inLongRun("gives back what finishSchema made, for types of every kind", () => {
     const generator = new TypeGenerator(seededRandom(11));
     for (let count = 0; count < 200; count++) {
       const { type, types } = generator.next();
@@ -234,7 +235,7 @@ describe("a document that refers very often to what is large", () => {
     }
   };
 
-  test("looks into a union once, however often it is meant", () => {
+  inLongRun("looks into a union once, however often it is meant", () => {
     const types = objects(20, (place) => place % 2 ? ref("Large") : string);
     expect(problemIn({ Large: largeUnion, ...types })).toBe("no problem");
     expect(problemIn({ Large: largeUnion, ...objects(20, () => map(ref("Small"), string)), Small: string })).toBe(
@@ -242,7 +243,7 @@ describe("a document that refers very often to what is large", () => {
     );
   });
 
-  test("cannot repeat it inside other unions, or as the keys of maps", () => {
+  inLongRun("cannot repeat it inside other unions, or as the keys of maps", () => {
     const tooMany = `the unions of the document have more than ${UNION_WORK_MAX} members in all`;
     expect(problemIn({ Large: largeUnion, ...objects(20, () => union(ref("Large"), string)) })).toContain(tooMany);
     expect(problemIn({ Large: largeUnion, ...objects(20, () => map(ref("Large"), string)) })).toContain(tooMany);
@@ -277,7 +278,7 @@ describe("a document that refers very often to what is large", () => {
     expect(problemIn({ ...chain(1000), N999: ref("N0") }, ["N0"])).toContain("is only defined by itself");
   });
 
-  test("cannot have it fingerprinted round after round", () => {
+  inLongRun("cannot have it fingerprinted round after round", () => {
     const length = 1000;
     const steps = Object.fromEntries(
       Array.from({ length }, (_, index) => [`T${index}`, object({ n: index ? ref(`T${index - 1}`) : string })]),

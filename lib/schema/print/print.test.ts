@@ -2,6 +2,7 @@ import { beforeAll, describe, expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type ts from "typescript";
+import { inLongRun } from "../../base/testing/mod.ts";
 import type { Schema, Type } from "../types/schema.ts";
 import {
   array,
@@ -82,7 +83,7 @@ const EVERYTHING: { [name: string]: Type } = {
 };
 
 describe("declareModule", () => {
-  test("declares every kind of type so that the checker accepts it", () => {
+  inLongRun("declares every kind of type so that the checker accepts it", () => {
     const service = schema({
       all: method([ref("Point"), ref("Json"), { type: set(union(string, number)), optional: true }], ref("Tree")),
       stream: method([{ type: ref("Shape"), stream: true }], ref("Mixed"), { resultStream: true }),
@@ -131,7 +132,7 @@ describe("declareModule", () => {
     expect(check(declareModule(service))).toEqual([]);
   });
 
-  test("takes no time for types that all would be called alike", () => {
+  inLongRun("takes no time for types that all would be called alike", () => {
     const names = Array.from(
       { length: 20_000 },
       (_, index) => index.toString(2).replace(/./g, (digit) => digit === "1" ? "-" : "+"),

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "bun:test";
+import { inLongRun } from "../../base/testing/mod.ts";
 import { Automaton, stateCount } from "./automaton.ts";
 import { compilePattern, samplePattern } from "./mod.ts";
 import { parsePattern } from "./parse_pattern.ts";
@@ -112,7 +113,7 @@ describe("compilePattern", () => {
     expect(() => compilePattern("(?:(?:a{1000}){1000}){1000}b")).toThrow("smaller numbers of repetitions");
   });
 
-  test("bounds the length of strings that an automaton is run on", () => {
+  inLongRun("bounds the length of strings that an automaton is run on", () => {
     const slow = compilePattern(`^(${"a?".repeat(400)})+b$`);
     expect(slow.lengthMax).toBeLessThan(100_000);
     expect(slow.test("a".repeat(slow.lengthMax))).toBe(false);

@@ -1,5 +1,6 @@
 import { afterAll, expect, test } from "bun:test";
 import { join } from "node:path";
+import { inLongRun } from "../../base/testing/mod.ts";
 import { TYPE_DEPTH_MAX } from "../types/limits.ts";
 import { locate, SchemaErrors } from "./problems.ts";
 import { read } from "./read_service_schema.ts";
@@ -237,7 +238,7 @@ test("a type without an end is refused", async () => {
   expect(await ofType(deep)).toEqual([expect.stringContaining(`types are nested deeper than ${TYPE_DEPTH_MAX}`)]);
 });
 
-test("a long chain of types needs no deep stack", async () => {
+inLongRun("a long chain of types needs no deep stack", async () => {
   const length = 500;
   const chain = Array.from({ length }, (_, index) => `interface T${index} { next?: T${index + 1} }`).join("\n");
   const { schema } = await readSource(`${chain} interface T${length} { end: true } export const f = (t: T0) => {};`);
@@ -311,7 +312,7 @@ test("a long line is shown around the place", () => {
   expect(source!.slice(marks!.indexOf("^"), marks!.lastIndexOf("^") + 1)).toBe("HERE");
 });
 
-test("types that no document has room for are refused before all of them are read", async () => {
+inLongRun("types that no document has room for are refused before all of them are read", async () => {
   const properties = Array.from({ length: 4000 }, (_, index) => `p${index}: T;`).join(" ");
   const uses = Array.from({ length: 140 }, (_, index) => `u${index}: Many<${index}>;`).join(" ");
   const problems = await problemsOf(`interface Many<T> { ${properties} }

@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { CellError, MIB } from "../../base/mod.ts";
-import { lacksTools } from "../../base/testing/mod.ts";
+import { inLongRun, lacksTools } from "../../base/testing/mod.ts";
 import { claimName } from "../../host/home/mod.ts";
 import { descriptorOf, enlargeAcceptQueue } from "../../host/sys/mod.ts";
 import { ownRefusal } from "../../rpc/mod.ts";
@@ -62,7 +62,7 @@ test("a client goes on sending after the server has closed its direction", async
   expect(await heard.promise).toBe("late");
 });
 
-test("a sender is never far ahead of a reader that pauses", async () => {
+inLongRun("a sender is never far ahead of a reader that pauses", async () => {
   await using home = new TestHome();
   await serveDb(home, (socket) => socket.pipe(socket));
   const socket = await (await openTunnel(home))();
@@ -82,7 +82,7 @@ test("a sender is never far ahead of a reader that pauses", async () => {
   expect(aheadMax).toBeLessThan(totalBytes / 2);
 });
 
-test("more connections are open at once than one client of a service carries", async () => {
+inLongRun("more connections are open at once than one client of a service carries", async () => {
   await using home = new TestHome();
   await serveDb(home, (socket) => socket.write("hi"));
   const connect = await openTunnel(home);

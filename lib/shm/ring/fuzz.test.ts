@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { CellError, KIB, seededRandom } from "../../base/mod.ts";
-import { soakSize } from "../../base/testing/mod.ts";
+import { seedCount } from "../../base/testing/mod.ts";
 import { chooseSeeds } from "../../base/sim/mod.ts";
 import { Marker, RECORD_ALIGNMENT, RING_BYTES_INITIAL, Word } from "../memory/layout.ts";
 import { RingConsumer } from "./consumer.ts";
@@ -12,7 +12,7 @@ import { type GuardedMemory, guardedMemory } from "../testing/guarded_memory.ts"
 
 /** A failure names its seed; with CELL_SEED set, only that one runs. */
 const SEEDS = chooseSeeds(2);
-const MUTATIONS = soakSize(100_000, 1_000_000);
+const MUTATIONS = seedCount(20_000, 100_000, 1_000_000);
 /** A thread makes them much faster. */
 const THREAD_MUTATIONS = 10 * MUTATIONS;
 /** Two doublings are possible. */

@@ -5,7 +5,7 @@ import { forEachSeed } from "../../base/sim/mod.ts";
 import { StormClients } from "./testing/storm_clients.ts";
 import { STORE } from "./testing/store_state_machine.ts";
 
-const SEEDS = seedCount(4, 32, 1_000);
+const SEEDS = seedCount(1, 32, 1_000);
 
 test("in storms, locks have one holder, watches miss nothing, and requests happen once", () => {
   const report = { requests: 0, changes: 0, locks: 0 };

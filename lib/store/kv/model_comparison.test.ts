@@ -1,9 +1,9 @@
 import { test } from "bun:test";
-import { SOAK_LIMIT_MS, soakSize } from "../../base/testing/mod.ts";
+import { seedCount, SOAK_LIMIT_MS } from "../../base/testing/mod.ts";
 import { forEachSeed } from "../../base/sim/mod.ts";
 import { ModelComparison } from "./testing/model_comparison.ts";
 
-const SEEDS = soakSize(24, 1_000);
+const SEEDS = seedCount(6, 24, 1_000);
 
 test("whatever is asked, two stores and the model answer the same, also after a checkpoint", () => {
   forEachSeed(

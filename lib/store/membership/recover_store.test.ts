@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { inLongRun } from "../../base/testing/mod.ts";
 import { until } from "../../../test/harness/mod.ts";
 import type * as Api from "../role_api.ts";
 import { KeyValueStore } from "../kv/mod.ts";
@@ -12,7 +13,7 @@ async function* emptySnapshot(before: () => Promise<void> = async () => {}): Asy
   yield* new KeyValueStore().checkpoint();
 }
 
-test("of two survivors the one that is ahead begins the new store, and all other members join it", async () => {
+inLongRun("of two survivors the one that is ahead begins the new store, and all other members join it", async () => {
   await using members = await TestMembers.start(5);
   const client = await members.connect();
   await members.stop(1);

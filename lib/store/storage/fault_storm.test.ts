@@ -3,7 +3,7 @@ import { seedCount, SOAK_LIMIT_MS } from "../../base/testing/mod.ts";
 import { forEachSeed } from "../../base/sim/mod.ts";
 import { FaultStorm } from "./testing/fault_storm.ts";
 
-const SEEDS = seedCount(50, 400, 4_000);
+const SEEDS = seedCount(10, 400, 4_000);
 
 test("whatever fails, what was reported as durable is there, and damage is never read as data", () => {
   let durableCount = 0;

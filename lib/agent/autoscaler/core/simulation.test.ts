@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { IS_SOAK, SOAK_LIMIT_MS, soakSize } from "../../../base/testing/mod.ts";
+import { IS_SOAK, seedCount, SOAK_LIMIT_MS, soakSize } from "../../../base/testing/mod.ts";
 import { forEachSeed } from "../../../base/sim/mod.ts";
 import { knativeRule, kubernetesRule, runReference } from "./testing/reference_autoscalers.ts";
 import { instanceSeconds, reversalsOf } from "./testing/run_metrics.ts";
@@ -27,7 +27,7 @@ function countsOf(
   return simulateCluster(calls, { ...ROUGH, first: Math.ceil(needed(0)), ...options }).counts;
 }
 
-for (const nodes of [3, 20, 100]) {
+for (const nodes of [3, 20, 100].slice(0, seedCount(1, 3, 3))) {
   scenario(`${nodes} nodes follow a step up without overshooting`, (seed) => {
     const counts = countsOf(nodes === 100 && !IS_SOAK ? 120 : 400, (second) => second < 30 ? 10 : 60, { nodes, seed });
     // Nodes that each take gap / nodes at random, and then wait for their records, peak at 71.
@@ -56,7 +56,7 @@ for (const nodes of [3, 20, 100]) {
   }, nodes === 100 ? 4 : 20);
 }
 
-for (const nodes of IS_SOAK ? [3, 20, 100] : [3]) {
+for (const nodes of IS_SOAK ? [3, 20, 100].slice(0, seedCount(1, 3, 3)) : [3]) {
   scenario(`${nodes} nodes follow a ramp and a sine wave`, (seed) => {
     for (const { needed } of [RAMP, SINE]) {
       const counts = countsOf(600, needed, { nodes, seed });

@@ -6,7 +6,7 @@ import { LEASE_MS } from "./lease_renewer.ts";
 import type { Mistake, SimulatedNode } from "./testing/simulated_node.ts";
 import { LeaseSimulation } from "./testing/lease_simulation.ts";
 
-const PARTITIONS = seedCount(80, 400, 10_000);
+const PARTITIONS = seedCount(20, 400, 10_000);
 const PARTITIONS_PER_SEED = 20;
 
 function play(seed: number, mistake?: Mistake): LeaseSimulation {

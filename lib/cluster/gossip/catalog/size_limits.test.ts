@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { inLongRun } from "../../../base/testing/mod.ts";
 import type { Catalog } from "./catalog.ts";
 import { DEFAULTS, TOMBSTONE_MS } from "./catalog_options.ts";
 import { CORRECTIONS_MAX, CORRECTIONS_WINDOW_MS } from "./publisher.ts";
@@ -155,7 +156,7 @@ test("a failed node of which nothing is held takes no place", () => {
   expect(catalog.stats.owners).toBe(1);
 });
 
-test("at its real size, the catalog takes 10,000 nodes and 100,000 entries and no more", () => {
+inLongRun("at its real size, the catalog takes 10,000 nodes and 100,000 entries and no more", () => {
   const { ownersMax, entriesMax, entriesPerOwnerMax } = DEFAULTS;
   const catalog = catalogOf(OBSERVER, unsigned);
   for (let owner = 1_000; owner < 1_000 + ownersMax; owner++) catalog.nodeJoined(nodeId(owner), START_MS);

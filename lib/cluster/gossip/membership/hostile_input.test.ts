@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { SOAK_LIMIT_MS, soakSize } from "../../../base/testing/mod.ts";
+import { seedCount, SOAK_LIMIT_MS } from "../../../base/testing/mod.ts";
 import { forEachSeed, Random } from "../../../base/sim/mod.ts";
 import { encodeMessage, PACKET_VERSION } from "./packet.ts";
 import { encodeState, type StateEntry } from "./push_pull_state.ts";
@@ -7,7 +7,7 @@ import { fakeRecord, idOf, readFakeRecord } from "./testing/fake_record.ts";
 import { addressOf, SingleNodeHarness } from "./testing/single_node_harness.ts";
 import type { Message } from "./message.ts";
 
-const SEEDS = soakSize(40, 2_000);
+const SEEDS = seedCount(8, 40, 2_000);
 const INPUTS = 200;
 const MEMBERS_MAX = 20;
 /** What one input of a hostile peer may make a node send, in packets: an answer or a relay for each of its messages. */

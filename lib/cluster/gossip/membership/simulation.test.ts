@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../../base/mod.ts";
-import { IS_SOAK, SOAK_LIMIT_MS, soakSize } from "../../../base/testing/mod.ts";
+import { inLongRun, IS_SOAK, seedCount, SOAK_LIMIT_MS } from "../../../base/testing/mod.ts";
 import { forEachSeed, longTailedLatency } from "../../../base/sim/mod.ts";
 import { LAN, LOCAL, WAN } from "./mod.ts";
 import { bytesOf, type CrashResult, runCrash } from "./testing/crash_experiment.ts";
@@ -11,7 +11,7 @@ const LOSSES = [0, 0.05, 0.2];
 
 /** Runs seeds, more of them in a soak. */
 function seeds(name: string, count: number, run: (seed: number) => void, countLong = 10 * count): void {
-  forEachSeed({ file: import.meta.path, test: name, count: soakSize(count, countLong) }, run);
+  forEachSeed({ file: import.meta.path, test: name, count: seedCount(1, count, countLong) }, run);
 }
 
 for (const loss of LOSSES) {
@@ -53,7 +53,7 @@ test("nodes that know one contact know all of 50 soon", () => {
   });
 }, SOAK_LIMIT_MS);
 
-test("halves that were parted agree again within two minutes", () => {
+inLongRun("halves that were parted agree again within two minutes", () => {
   for (const nodes of [2, 5, 40]) {
     seeds("halves that were parted", 1, (seed) => {
       const cluster = new SimulatedCluster({ seed, nodes, link: { loss: 0.05 } }).startTogether();
@@ -154,7 +154,7 @@ test("a process that was stopped accuses nobody when it goes on, though answers 
   expect(accused({ isPlainSwim: true })).toBeGreaterThan(3);
 });
 
-test("at rest a node sends and hears less than 1 KB per second, whatever the number of nodes", () => {
+inLongRun("at rest a node sends and hears less than 1 KB per second, whatever the number of nodes", () => {
   for (const nodes of [10, 200]) {
     const { restBytesPerSecond } = runCrash({ seed: 1, nodes, recordPadding: 300 }, MINUTE);
     expect(restBytesPerSecond).toBeWithin(50, 1_000);
@@ -185,7 +185,7 @@ test.if(IS_SOAK)("what a crash takes and rest costs among 10, 100 and 1000 nodes
   }
 }, SOAK_LIMIT_MS);
 
-test("in a storm of everything that can go wrong the rules hold, and all agree when it is over", () => {
+inLongRun("in a storm of everything that can go wrong the rules hold, and all agree when it is over", () => {
   const presets = [LAN, LOCAL, { ...LAN, isPlainSwim: true }];
   seeds("in a storm", 12, (seed) => {
     const storm = new FaultStorm(seed, presets[seed % presets.length]);

@@ -1,4 +1,5 @@
 import { beforeAll, expect, test } from "bun:test";
+import { inLongRun } from "../../../base/testing/mod.ts";
 import { MINUTE, seededRandom } from "../../../base/mod.ts";
 import { CLOCK_TOLERANCE_MS, NODE_LIFETIME_MS, type NodeIdentity } from "../../../net/identity/mod.ts";
 import { encodeRecord, NODE_RECORD_BYTES_MAX, type NodeFacts } from "./node_record.ts";
@@ -45,7 +46,7 @@ test("a record says what the node and its certificate say", () => {
   });
 });
 
-test("a record with a changed bit is refused, whichever it is", () => {
+inLongRun("a record with a changed bit is refused, whichever it is", () => {
   const record = encodeRecord(FACTS, 7, ada);
   const reader = verifier();
   for (let bit = 0; bit < record.length * 8; bit++) {

@@ -5,7 +5,7 @@ import { TestHome } from "../../../service/testing/mod.ts";
 import { ArchiveReader, PREFIX_BYTES } from "./archive_reader.ts";
 import { PACKAGE_BYTES_MAX } from "../format/package_limits.ts";
 import { buildPackage, openPackage, packageManifest, packagePath, readArchive, storeArchive } from "../mod.ts";
-import { rejection } from "../../../base/testing/mod.ts";
+import { inLongRun, rejection } from "../../../base/testing/mod.ts";
 
 const HELLO = `import logo from "./logo.bin" with { type: "file" };
 export function greet(name: string): string { return name + logo.length; }
@@ -63,28 +63,31 @@ test("of a package that is there already nothing is read; one that was damaged i
   expect((await openPackage(sha256)).sha256).toBe(sha256);
 });
 
-test("an archive that differs in any byte, is cut off anywhere or goes on is refused, and nothing is left", async () => {
-  await using place = new TestHome();
-  const { sha256, path, archive } = await built(place);
-  rmSync(path, { recursive: true });
-  const step = Math.floor(archive.length / 40);
-  for (let at = 0; at < archive.length; at += step) {
-    const flipped = Uint8Array.from(archive);
-    flipped[at]! ^= 1;
-    const { code } = await rejection(storeArchive(sha256, inPieces(flipped, 50_000)));
-    expect(["INVALID_ARGUMENT", "RESOURCE_EXHAUSTED"], `byte ${at}`).toContain(code);
-    const cut = await rejection(storeArchive(sha256, inPieces(archive.subarray(0, at), 50_000)));
-    expect(cut, `cut at ${at}`).toMatchObject({
-      code: "INVALID_ARGUMENT",
-      message: expect.stringContaining("it ends within"),
-    });
-  }
-  const longer = Buffer.concat([archive, new Uint8Array(1)]);
-  expect((await rejection(storeArchive(sha256, inPieces(longer, 50_000)))).message).toContain(
-    "extra data follows its last file",
-  );
-  expect(packages(place)).toEqual([]);
-});
+inLongRun(
+  "an archive that differs in any byte, is cut off anywhere or goes on is refused, and nothing is left",
+  async () => {
+    await using place = new TestHome();
+    const { sha256, path, archive } = await built(place);
+    rmSync(path, { recursive: true });
+    const step = Math.floor(archive.length / 40);
+    for (let at = 0; at < archive.length; at += step) {
+      const flipped = Uint8Array.from(archive);
+      flipped[at]! ^= 1;
+      const { code } = await rejection(storeArchive(sha256, inPieces(flipped, 50_000)));
+      expect(["INVALID_ARGUMENT", "RESOURCE_EXHAUSTED"], `byte ${at}`).toContain(code);
+      const cut = await rejection(storeArchive(sha256, inPieces(archive.subarray(0, at), 50_000)));
+      expect(cut, `cut at ${at}`).toMatchObject({
+        code: "INVALID_ARGUMENT",
+        message: expect.stringContaining("it ends within"),
+      });
+    }
+    const longer = Buffer.concat([archive, new Uint8Array(1)]);
+    expect((await rejection(storeArchive(sha256, inPieces(longer, 50_000)))).message).toContain(
+      "extra data follows its last file",
+    );
+    expect(packages(place)).toEqual([]);
+  },
+);
 
 test("lengths that nothing holds are refused before anything of that size is read or kept", async () => {
   await using place = new TestHome();

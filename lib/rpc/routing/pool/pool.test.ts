@@ -1,6 +1,6 @@
 import { afterEach, expect, jest, test } from "bun:test";
 import { seededRandom } from "../../../base/mod.ts";
-import { eachOnSteadyClock, rejection, settled } from "../../../base/testing/mod.ts";
+import { eachOnSteadyClock, inLongRun, rejection, settled } from "../../../base/testing/mod.ts";
 import { DETOUR_MS_MAX, type PooledConnection } from "./connection.ts";
 import { SUBSET_DEFAULT } from "../core/mod.ts";
 import { retryDecisionWithoutClient } from "../retry/retry_decision.ts";
@@ -144,7 +144,7 @@ test("a client connects to a bounded number of instances, drawn at random", asyn
   expect(chosen.size).toBe(3 * SUBSET_DEFAULT);
 });
 
-test("a client of 100,000 instances connects to as few", async () => {
+inLongRun("a client of 100,000 instances connects to as few", async () => {
   const world = new World();
   for (let number = 1; number <= 100_000; number++) world.service.start(number, { distance: 1 });
   await world.use();
@@ -568,67 +568,70 @@ test("a closed pool has no connections and makes none", async () => {
 /** What may happen to a service, by how often it does. */
 const EVENTS = ["start", "start", "drain", "kill", "hang", "answer", "pass", "call", "call", "call"] as const;
 
-test("whatever instances do, calls go to living ones of the best species, and in quiet times to all the nearest of them", async () => {
-  for (let seed = 1; seed <= 300; seed++) {
-    const pinned = seed % 3 === 0 ? "b" : undefined;
-    const world = new World({ seed, ...(pinned === undefined ? {} : { pinned }) });
-    const { service, pool, random } = world;
-    const flying: FakeClient[] = [];
-    let release = 1;
-    const anyInstance = (): FakeInstance | undefined =>
-      [...service.instances.values()][Math.floor(random() * service.instances.size)];
-    for (let step = 0; step < 120; step++) {
-      const event = EVENTS[Math.floor(random() * EVENTS.length)]!;
-      const instance = anyInstance();
-      if (event === "start") {
-        const free = Array.from({ length: 12 }, (_, n) => n + 1).filter((n) => !service.instances.has(`s@${n}`));
-        if (random() < 0.1) release++;
-        const distance = seed % 2 === 0 ? 0 : Math.floor(random() * 4) as 0 | 1 | 2 | 3;
-        // A release that has an older one's species is on trial beside it, and that is always on the same machine.
-        const species = seed % 2 === 0 || release < 4 ? "abc"[release % 3]! : `r${release}`;
-        if (free[0] !== undefined) service.start(free[0], { release, species, distance });
-      } else if (event === "drain" && instance) service.drain(instance);
-      else if (event === "kill" && instance) service.kill(instance);
-      else if (event === "answer") {
-        const client = flying.splice(Math.floor(random() * flying.length), 1)[0];
-        client?.endCall();
-      } else if (event === "pass") await world.pass(random() * REFRESH_MS);
-      else if (event === "call") {
-        const connection = await world.use().catch(() => undefined);
-        if (connection !== undefined) {
-          const client = service.clientOf(connection);
-          const isLive = service.instances.get(connection.id) === client.instance;
-          // Between its picking and this line nothing happens, so what is picked lives.
-          expect([isLive, client.draining, client.isClosed], `seed ${seed}`).toEqual([true, false, false]);
-          client.beginCall();
-          flying.push(client);
+inLongRun(
+  "whatever instances do, calls go to living ones of the best species, and in quiet times to all the nearest of them",
+  async () => {
+    for (let seed = 1; seed <= 300; seed++) {
+      const pinned = seed % 3 === 0 ? "b" : undefined;
+      const world = new World({ seed, ...(pinned === undefined ? {} : { pinned }) });
+      const { service, pool, random } = world;
+      const flying: FakeClient[] = [];
+      let release = 1;
+      const anyInstance = (): FakeInstance | undefined =>
+        [...service.instances.values()][Math.floor(random() * service.instances.size)];
+      for (let step = 0; step < 120; step++) {
+        const event = EVENTS[Math.floor(random() * EVENTS.length)]!;
+        const instance = anyInstance();
+        if (event === "start") {
+          const free = Array.from({ length: 12 }, (_, n) => n + 1).filter((n) => !service.instances.has(`s@${n}`));
+          if (random() < 0.1) release++;
+          const distance = seed % 2 === 0 ? 0 : Math.floor(random() * 4) as 0 | 1 | 2 | 3;
+          // A release that has an older one's species is on trial beside it, and that is always on the same machine.
+          const species = seed % 2 === 0 || release < 4 ? "abc"[release % 3]! : `r${release}`;
+          if (free[0] !== undefined) service.start(free[0], { release, species, distance });
+        } else if (event === "drain" && instance) service.drain(instance);
+        else if (event === "kill" && instance) service.kill(instance);
+        else if (event === "answer") {
+          const client = flying.splice(Math.floor(random() * flying.length), 1)[0];
+          client?.endCall();
+        } else if (event === "pass") await world.pass(random() * REFRESH_MS);
+        else if (event === "call") {
+          const connection = await world.use().catch(() => undefined);
+          if (connection !== undefined) {
+            const client = service.clientOf(connection);
+            const isLive = service.instances.get(connection.id) === client.instance;
+            // Between its picking and this line nothing happens, so what is picked lives.
+            expect([isLive, client.draining, client.isClosed], `seed ${seed}`).toEqual([true, false, false]);
+            client.beginCall();
+            flying.push(client);
+          }
+        }
+        expect(world.size, `seed ${seed}`).toBeLessThanOrEqual(12);
+        for (const { connections } of service.instances.values()) {
+          expect([...connections].filter((client) => !client.draining).length, `seed ${seed}`).toBeLessThanOrEqual(2);
         }
       }
-      expect(world.size, `seed ${seed}`).toBeLessThanOrEqual(12);
-      for (const { connections } of service.instances.values()) {
-        expect([...connections].filter((client) => !client.draining).length, `seed ${seed}`).toBeLessThanOrEqual(2);
-      }
+      if (service.instances.size === 0) service.start(1, { release });
+      for (const client of flying) client.endCall();
+      // What could not be reached while it was busy dying is not passed over for longer.
+      for (let round = 0; round < 2; round++) await world.pass(PASSED_OVER_MS_MAX);
+      for (let round = 0; round < 4; round++) await world.pass(REFRESH_MS);
+      const running = [...service.instances.values()];
+      const newest = Math.max(...running.map((instance) => instance.release));
+      const best = running.some(({ species }) => species === pinned)
+        ? pinned
+        : running.find((instance) => instance.release === newest)!.species;
+      const ofSpecies = running.filter(({ species }) => species === best);
+      const nearest = Math.min(...ofSpecies.map(({ distance }) => distance));
+      const wanted = ofSpecies.filter(({ distance }) => distance === nearest).map(({ id }) => id).sort();
+      const picked = world.picked("m", 1_000);
+      expect(picked.length, `seed ${seed}`).toBe(Math.min(wanted.length, SUBSET_DEFAULT));
+      expect(wanted, `seed ${seed}`).toEqual(expect.arrayContaining(picked));
+      await pool.close();
+      for (const { connections } of running) expect([...connections], `seed ${seed}`).toEqual([]);
     }
-    if (service.instances.size === 0) service.start(1, { release });
-    for (const client of flying) client.endCall();
-    // What could not be reached while it was busy dying is not passed over for longer.
-    for (let round = 0; round < 2; round++) await world.pass(PASSED_OVER_MS_MAX);
-    for (let round = 0; round < 4; round++) await world.pass(REFRESH_MS);
-    const running = [...service.instances.values()];
-    const newest = Math.max(...running.map((instance) => instance.release));
-    const best = running.some(({ species }) => species === pinned)
-      ? pinned
-      : running.find((instance) => instance.release === newest)!.species;
-    const ofSpecies = running.filter(({ species }) => species === best);
-    const nearest = Math.min(...ofSpecies.map(({ distance }) => distance));
-    const wanted = ofSpecies.filter(({ distance }) => distance === nearest).map(({ id }) => id).sort();
-    const picked = world.picked("m", 1_000);
-    expect(picked.length, `seed ${seed}`).toBe(Math.min(wanted.length, SUBSET_DEFAULT));
-    expect(wanted, `seed ${seed}`).toEqual(expect.arrayContaining(picked));
-    await pool.close();
-    for (const { connections } of running) expect([...connections], `seed ${seed}`).toEqual([]);
-  }
-});
+  },
+);
 
 test("connections tell which transport they use now, and that they differ while some have not moved yet", async () => {
   const world = new World();
