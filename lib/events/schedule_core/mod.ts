@@ -16,7 +16,7 @@
  * - Storing only the time of the last run: if a clock jumped into next year once, the schedule would not run until
  *   then.
  *
- * **Invariants** while the record is linearizable, checked in `year_simulation.test.ts`: every claimed run finishes
+ * **Invariants** while the record is linearizable, checked in `year_simulation.story.ts`: every claimed run finishes
  * once, no run starts early or overlaps another, and an occurrence is skipped only if the next one is also due.
  */
 export { ADMIT_MS_MAX, agreedWallMs, CLOCK_SET_MS, ScheduleCore, type ScheduleView } from "./schedule_core.ts";

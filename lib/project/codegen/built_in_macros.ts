@@ -18,7 +18,7 @@ export interface BuiltInMacro {
 
 /**
  * The built-in macros. A gene is the hash of the macro's output for the sample types. When it changes,
- * `test/project/macros/built_in.test.ts` prints the new gene.
+ * `test/project/macros/built_in.story.ts` prints the new gene.
  */
 const MACROS: ReadonlyMap<string, { language: MacroTargetLanguage; gene: string }> = new Map([
   ["c", { language: cModels, gene: "2e2006f76d3d0784" }],

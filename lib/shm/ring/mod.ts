@@ -33,7 +33,7 @@
  *    costs about 6 ns per burst, and nothing cheaper avoids lost wake-ups.
  *
  * A wake-up flag (`sleeps`, `waits`) is cleared with `Atomics.exchange`, so each request rings the doorbell once. An
- * extra wake-up is harmless; a missing one is not. `interleavings.test.ts` runs the real classes through every order of
+ * extra wake-up is harmless; a missing one is not. `interleavings.story.ts` runs the real classes through every order of
  * their atomic steps. No test on x86 or under an emulator can verify orderings 1 and 2 on ARM: they rely on Atomics
  * alone.
  *

@@ -25,7 +25,7 @@
  * that does other file I/O should be started with UV_THREADPOOL_SIZE=8.
  *
  * **Tested** by fault simulations on a simulated disk (testing/), which reorders operations and loses, tears and
- * damages data wherever a real disk may. `injected_bugs.test.ts` shows that the simulations find bugs.
+ * damages data wherever a real disk may. `injected_bugs.story.ts` shows that the simulations find bugs.
  *
  * **Rejected alternatives**: SQLite, see `docs/internals/decisions/0032-the-log-is-our-own.md`; and reading entries
  * back from the disk, since the core keeps all entries that it may need in memory.

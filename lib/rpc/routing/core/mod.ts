@@ -16,7 +16,7 @@
  * **No instance is avoided forever**, because an instance without calls cannot show that it has recovered. So penalties
  * decay, breakers let a trial call through, and an instance that is never picked gets an occasional call.
  *
- * **Invariants**, which `strategies/conformance.test.ts` checks for every strategy: a pick returns an instance whenever
+ * **Invariants**, which `strategies/conformance.story.ts` checks for every strategy: a pick returns an instance whenever
  * there is one; no weight, report or clock jump starves a healthy instance permanently; the same seed gives the same
  * run. `docs/internals/decisions/0033-callers-balance-by-latency-at-load.md` has the alternatives.
  */

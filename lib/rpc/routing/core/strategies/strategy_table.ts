@@ -9,7 +9,7 @@ import { roundRobin } from "./round_robin.ts";
 import type { StrategyKind } from "./strategy.ts";
 import { weighted } from "./weighted.ts";
 
-/** Every strategy, by its name in `cell.toml`. A new one is a file and a line here; `conformance.test.ts` then tries it. */
+/** Every strategy, by its name in `cell.toml`. A new one is a file and a line here; `conformance.story.ts` then tries it. */
 export const STRATEGIES = {
   "adaptive": adaptive,
   "round-robin": roundRobin,
