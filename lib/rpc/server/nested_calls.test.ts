@@ -57,12 +57,12 @@ testOverTransports("a nested call inherits the deadline and continues the trace"
     outerCall = { deadline, trace };
     await Promise.resolve();
     await inner.call("look", []);
-    await inner.call("look", [], { timeoutMs: 300_000 });
+    await inner.call("look", [], { timeoutMs: 3_000 });
   });
-  await outer.client.call("run", [], { timeoutMs: 1_500_000 });
+  await outer.client.call("run", [], { timeoutMs: 15_000 });
   // What is sent is the time that is left, so a deadline moves by the time on the way; without a caller's it is after 30 s.
-  expect(Math.abs(seen[0]!.deadline! - outerCall!.deadline!)).toBeLessThan(500_000);
-  expect(seen[1]!.deadline!).toBeLessThan(outerCall!.deadline! - 500_000);
+  expect(Math.abs(seen[0]!.deadline! - outerCall!.deadline!)).toBeLessThan(5_000);
+  expect(seen[1]!.deadline!).toBeLessThan(outerCall!.deadline! - 5_000);
   for (const { trace, service } of seen) {
     expect(trace.slice(0, 35)).toBe(outerCall!.trace.slice(0, 35));
     expect(trace).not.toBe(outerCall!.trace);

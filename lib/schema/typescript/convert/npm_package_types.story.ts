@@ -5,8 +5,6 @@ import type { Type } from "../../types/schema.ts";
 import { typeLine } from "../../types/type_text_for_messages.ts";
 import { problemsOf, readSource, removeFolders } from "../testing/fixture.ts";
 
-/** Loading the compiler takes seconds on a busy machine. */
-
 afterAll(removeFolders);
 
 /** The result of `f`, its names followed once, and what the package "pkg" declares. */
