@@ -4,6 +4,7 @@ import { CellError, counted, didYouMean, jsonText, plainName } from "../../lib/b
 import {
   generateClient,
   type GeneratedClient,
+  isReleasedClient,
   type Language,
   languageNamed,
   LANGUAGES,
@@ -58,11 +59,12 @@ export function command(): AnyCommand {
       if (path !== undefined) file?.assertIsNot(path);
       if (!force) file?.assertGenerated();
       const named = { ...schema, name: options.name ?? plainName(schema.name, currentStage()) };
-      const client = generated(named, language, options.package ?? (language.hasPackages && file?.packageName));
+      const packageName = options.package ?? (language.hasPackages && file?.packageName);
+      const client = generated(named, language, packageName);
       warn([...warnings, ...client.warnings, ...misnamed(client, language, output)]);
 
       if (file === undefined) return await printData(new TextEncoder().encode(client.text));
-      if (check) file.assertHolds(client.text, language);
+      if (check) file.assertHolds(client.text, (found) => isReleasedClient(found, named, language, packageName));
       else file.write(client.text);
       if (!check) say(`${output}: ${counted(Object.keys(schema.methods).length, "method")}, species ${schema.species}`);
     });

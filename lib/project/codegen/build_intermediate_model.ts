@@ -1,13 +1,14 @@
 import type { MacroInput, Method, Schema, Type } from "../../schema/mod.ts";
 import { docOf } from "./doc_comments.ts";
 import type { Model, Operation, Parameter, TypeModel } from "./intermediate_model.ts";
+import type { ReleasedVersion } from "./language.ts";
 import { negotiationHead, negotiationTail } from "./negotiation_payload.ts";
 import { type Constraints, ShapeTable } from "./shapes_from_types.ts";
 import { cyclicSlots, partsFirst } from "./recursive_type_cycles.ts";
 
 /** Builds the generators' model from a schema. */
-export function modelOf(schema: Schema): Model {
-  const table = new ShapeTable(schema.types);
+export function modelOf(schema: Schema, asVersion?: ReleasedVersion): Model {
+  const table = new ShapeTable(schema.types, "dropped", asVersion);
   const methods = Object.keys(schema.methods).sort()
     .map((name, index) => operationOf(name, index, schema.methods[name]!, table));
   const declared = declarationsOf(table);

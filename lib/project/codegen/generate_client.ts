@@ -1,6 +1,6 @@
 import type { Schema } from "../../schema/mod.ts";
 import { header } from "./generated_file_banner.ts";
-import type { Language } from "./language.ts";
+import type { Language, ReleasedVersion } from "./language.ts";
 import { modelOf } from "./build_intermediate_model.ts";
 
 /** A generated client. */
@@ -12,11 +12,16 @@ export interface GeneratedClient {
 }
 
 /** Generates the client of a schema. Throws INVALID_ARGUMENT for a package name that the language does not allow. */
-export function generateClient(schema: Schema, language: Language, packageName?: string): GeneratedClient {
-  const model = modelOf(schema);
+export function generateClient(
+  schema: Schema,
+  language: Language,
+  packageName?: string,
+  asVersion?: ReleasedVersion,
+): GeneratedClient {
+  const model = modelOf(schema, asVersion);
   const warnings = new Set<string>();
   const warn = (message: string): void => void warnings.add(message);
-  const body = language.generate(model, packageName === undefined ? { warn } : { warn, packageName });
+  const body = language.generate(model, { warn, asVersion, ...packageName !== undefined && { packageName } });
   return {
     text: header(language.lineComment, schema.name, schema.species, packageName) + body,
     warnings: [...warnings],

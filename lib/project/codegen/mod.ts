@@ -19,6 +19,10 @@
  * **The macros `codegen.*` generate only the types** (`built_in_macros.ts`), with the same model and the same printers.
  * Only the Pydantic models keep constraints, because checking them is the purpose of that library.
  *
+ * **A released client stays up to date** until its service changes (`released_clients.ts`). A generator that changes
+ * its output keeps the earlier form under `asVersion`. Turned down: comparing only the species in the header, which
+ * misses an edited file, a renamed type or parameter, and a changed description.
+ *
  * **To add a language**, add a folder that exports a `Language`, a line in `languages.ts`, and a program for the suite
  * in `test/project/clients`, which all languages pass. The suite also runs the language's example in
  * `docs/services/clients.md`.
@@ -26,6 +30,7 @@
 export { builtInMacros, loadBuiltInMacro } from "./built_in_macros.ts";
 export { generateClient, type GeneratedClient } from "./generate_client.ts";
 export { isGenerated, packageOf } from "./generated_file_banner.ts";
+export { isReleasedClient } from "./released_clients.ts";
 export type { Language } from "./language.ts";
 export { languageNamed, LANGUAGES } from "./languages.ts";
 export type { Model, Operation, Parameter, Shape } from "./intermediate_model.ts";

@@ -10,6 +10,7 @@ import {
   unionPlan,
 } from "../../schema/mod.ts";
 import { docOf } from "./doc_comments.ts";
+import type { ReleasedVersion } from "./language.ts";
 import type { Declaration, ListShape, MapShape, ObjectShape, ScalarKind, Shape, Slot } from "./intermediate_model.ts";
 import { alternativesText, literalText, unionTable } from "./union_decision_table.ts";
 import { literalName, literalOf, variantNames } from "./variant_names.ts";
@@ -36,6 +37,7 @@ export class ShapeTable {
   readonly shapes: Shape[] = [];
   readonly #definitions: Definitions;
   readonly #keepsConstraints: boolean;
+  readonly #asVersion: ReleasedVersion | undefined;
   readonly #sourceNames = new Map<Type, string>();
   /** A cache of shapes. Unnamed shapes are keyed by their parts, and declarations by their type. */
   readonly #known = new Map<string | Type, Shape>();
@@ -44,7 +46,8 @@ export class ShapeTable {
   readonly #named: Declaration[] = [];
   readonly #unnamed: Declaration[] = [];
 
-  constructor(definitions: Definitions, constraints: Constraints = "dropped") {
+  constructor(definitions: Definitions, constraints: Constraints = "dropped", asVersion?: ReleasedVersion) {
+    this.#asVersion = asVersion;
     this.#keepsConstraints = constraints === "kept";
     this.#definitions = definitions;
     for (const [name, { type }] of Object.entries(definitions)) this.#sourceNames.set(type, name);
@@ -65,7 +68,7 @@ export class ShapeTable {
     const shape = this.shapeOf(about.type, place);
     const isOnlyAbsent = isOptional && shape.kind === "nullable" &&
       nilMeaning(about.type, this.#definitions) !== "null";
-    const doc = docOf(about, resolve(about.type, this.#definitions));
+    const doc = docOf(about, resolve(about.type, this.#definitions), this.#asVersion);
     return { name, doc, shape: isOnlyAbsent ? shape.of : shape, isOptional, isIndirect: false };
   }
 
@@ -126,7 +129,7 @@ export class ShapeTable {
     const known = this.#known.get(type);
     if (known !== undefined) return known;
     const isNamed = this.#sourceNames.has(type);
-    const doc = isNamed ? docOf(this.#definitions[name]!, type) : docOf({});
+    const doc = isNamed ? docOf(this.#definitions[name]!, type, this.#asVersion) : docOf({});
     const text = (isNamed && kind !== "enum" ? name : typeText(type)).toWellFormed();
     const declaration = this.#intern(type, { kind, name, doc, text } as Declaration, type) as Declaration;
     (isNamed ? this.#named : this.#unnamed).push(declaration);

@@ -15,7 +15,6 @@
 import { CellError, jsonText } from "../../../base/mod.ts";
 import type { Language } from "../language.ts";
 import type { Model } from "../intermediate_model.ts";
-import { hasEarlierRuntime } from "../earlier_runtimes.ts";
 import { type Lines, lines } from "../source_lines.ts";
 import { type CFunction, clientFunctions, methodFunctions, serviceTables } from "./c_functions.ts";
 import { cRuntime, sharedDeclarations } from "./c_runtime.ts";
@@ -37,7 +36,7 @@ export const c: Language = {
   extension: ".h",
   lineComment: "//",
   hasPackages: true,
-  isEquivalent: (existing, current) => hasEarlierRuntime(existing, current, lines(runtimeOnce())),
+  runtimeIn: () => lines(runtimeOnce()),
   generate(model, { packageName, warn }) {
     if (packageName !== undefined && (!PREFIX.test(packageName) || packageName === "cell")) {
       const expected = 'words in lower case such as my_service, other than "cell"';

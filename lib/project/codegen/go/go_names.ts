@@ -45,11 +45,12 @@ export class GoNames {
   readonly isClient: boolean;
   readonly #warn: (message: string) => void;
   readonly #package: Scope;
-  readonly #internalNames = new Set(RUNTIME_NAMES.filter((name) => /[A-Z]/.test(name)));
+  readonly #internalNames: Set<string>;
   readonly #names = new Map<object, string>();
   readonly #internals = new Map<string, string>();
 
-  constructor(model: Declarations, warn: (message: string) => void) {
+  constructor(model: Declarations, warn: (message: string) => void, runtimeNames: readonly string[] = RUNTIME_NAMES) {
+    this.#internalNames = new Set(runtimeNames.filter((name) => /[A-Z]/.test(name)));
     this.client = `${pascalCase(model.name)}Client`;
     this.#warn = warn;
     this.isClient = !("root" in model);
@@ -57,7 +58,7 @@ export class GoNames {
     const root = "root" in model ? exportedName(model.name) : undefined;
     const within = (name: string): string => root === undefined ? name : nameWithin(root, name);
     this.prefix = root === undefined ? "" : `${root}_`;
-    const reserved = root === undefined ? [...RUNTIME_NAMES, ...own] : SUPPORT.map((name) => this.prefix + name);
+    const reserved = root === undefined ? [...runtimeNames, ...own] : SUPPORT.map((name) => this.prefix + name);
     this.#package = new Scope(new Set(reserved), warn);
     for (const declaration of model.declarations) {
       this.#names.set(declaration, this.#package.claim(within(exportedName(declaration.name)), declaration.name));

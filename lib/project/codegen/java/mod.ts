@@ -11,7 +11,6 @@
 import { CellError, jsonText } from "../../../base/mod.ts";
 import type { Language, LanguageOptions } from "../language.ts";
 import type { Model } from "../intermediate_model.ts";
-import { hasEarlierRuntime } from "../earlier_runtimes.ts";
 import { indented, type Lines, lines } from "../source_lines.ts";
 import { clientMembers, methodTable } from "./java_client.ts";
 import { typesOf } from "./java_declarations.ts";
@@ -30,8 +29,7 @@ export const java: Language = {
   lineComment: "//",
   hasPackages: true,
   requiredFileName: (model) => `${clientName(model)}.java`,
-  isEquivalent: (existing, current) =>
-    hasEarlierRuntime(existing, current, inAscii(lines(indented("  ", spaced(...RUNTIME_TYPES))))),
+  runtimeIn: () => inAscii(lines(indented("  ", spaced(...RUNTIME_TYPES)))),
   generate,
 };
 

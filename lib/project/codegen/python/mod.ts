@@ -12,7 +12,6 @@ import { pascalCase, Scope } from "../identifiers.ts";
 import type { Language, LanguageOptions } from "../language.ts";
 import type { Model } from "../intermediate_model.ts";
 import { indented, lines } from "../source_lines.ts";
-import { hasEarlierRuntime } from "../earlier_runtimes.ts";
 import { codecs, methodStatement } from "./python_codecs.ts";
 import { fileNameProblem } from "./python_file_name_check.ts";
 import { PythonMethods } from "./python_methods.ts";
@@ -34,15 +33,16 @@ export const python: Language = {
   extension: ".py",
   lineComment: "#",
   fileNameProblem,
-  isEquivalent: (existing, current) => hasEarlierRuntime(existing, current, RUNTIME.trim()),
+  runtimeIn: () => RUNTIME.trim(),
   generate,
 };
 
-function generate(model: Model, { warn }: LanguageOptions): string {
+function generate(model: Model, { warn, asVersion }: LanguageOptions): string {
   const clients = [`${pascalCase(model.name)}Client`, `Async${pascalCase(model.name)}Client`] as const;
   const types = new PythonTypes(
     model,
     new Scope(new Set([...KEYWORDS, ...RUNTIME_NAMES, ...TYPING, ...clients]), warn),
+    asVersion,
   );
   const methods = new PythonMethods(model, types, warn);
   const client = (isAsync: boolean): string => {

@@ -12,6 +12,7 @@ import {
 } from "../intermediate_model.ts";
 import { indented, lines } from "../source_lines.ts";
 import { wordsIn } from "./python_module.ts";
+import type { ReleasedVersion } from "../language.ts";
 import { docstring, INDENT, isIdentifier, listed, literal } from "./python_syntax.ts";
 
 const SCALARS: { readonly [Kind in ScalarKind]?: string } = { boolean: "bool", string: "str", bytes: "bytes" };
@@ -24,8 +25,10 @@ export class PythonTypes {
    * The declarations that have not been emitted yet. Annotations that use them are forward references, and need quotes.
    */
   readonly #ahead: Set<Shape>;
+  readonly #asVersion: ReleasedVersion | undefined;
 
-  constructor(model: Declarations, scope: Scope) {
+  constructor(model: Declarations, scope: Scope, asVersion?: ReleasedVersion) {
+    this.#asVersion = asVersion;
     this.#model = model;
     this.#ahead = new Set(model.declarations);
     for (const shape of model.declarations) this.names.set(shape, scope.claim(pascalCase(shape.name), shape.name));
@@ -100,8 +103,9 @@ export class PythonTypes {
   }
 
   #typedDict({ fields, doc }: ObjectShape, name: string): string {
-    // For pyright, a key in the body of a class hides the builtin or the type of the same name.
-    const keys = new Set(fields.map((field) => field.name));
+    // For pyright, a key in the body of a class hides the builtin or the type of the same name. Cell 0.1.0
+    // ignored that.
+    const keys = new Set(this.#asVersion === "0.1.0" ? [] : fields.map((field) => field.name));
     const types = fields.map(({ shape, isOptional }) =>
       isOptional ? `NotRequired[${this.quoted(shape, "", keys)}]` : this.quoted(shape, "", keys)
     );

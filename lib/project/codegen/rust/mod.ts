@@ -9,7 +9,6 @@
  */
 import type { Language } from "../language.ts";
 import type { Model } from "../intermediate_model.ts";
-import { hasEarlierRuntime } from "../earlier_runtimes.ts";
 import { type Lines, lines } from "../source_lines.ts";
 import { clientCode, serviceTables } from "./rust_client.ts";
 import { declarationOf, type RustDeclaration } from "./rust_declaration.ts";
@@ -27,7 +26,7 @@ export const rust: Language = {
   aliases: ["rs"],
   extension: ".rs",
   lineComment: "//",
-  isEquivalent: (existing, current) => hasEarlierRuntime(existing, current, block("mod runtime", rustRuntime())),
+  runtimeIn: () => block("mod runtime", rustRuntime()),
   generate(model, { warn }) {
     return lines(
       "#[allow(unused_imports, unreachable_pub)]",

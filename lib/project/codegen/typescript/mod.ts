@@ -12,7 +12,6 @@ import { jsonText } from "../../../base/mod.ts";
 import { numberFormats, type Schema, TypePrinter } from "../../../schema/mod.ts";
 import type { Language } from "../language.ts";
 import { lines } from "../source_lines.ts";
-import { hasEarlierRuntime } from "../earlier_runtimes.ts";
 import { runtimeText } from "./embed_runtime.ts" with { type: "macro" };
 import { clientClass } from "./typescript_class.ts";
 import { typeNames } from "./typescript_names.ts";
@@ -23,14 +22,18 @@ const DESCRIPTIONS: ReadonlySet<string> = new Set(["doc", "title", "deprecated"]
 /** The first line of the bundled runtime, which is the rest of the file. */
 const RUNTIME_START = "\nfunction runtimeCode(): string {\n";
 
+const DOC_COMMENT = /^ *\/\*\*[^]*?\*\/\n/gm;
+/** The characters that reorder text, and their escapes. */
+const REORDERING = /[\u202a-\u202e\u2066-\u2069]|\\u(?:202[a-e]|206[6-9])/g;
+
 /** The generator of TypeScript clients. */
 export const typescript: Language = {
   name: "typescript",
   aliases: ["ts"],
   extension: ".ts",
   lineComment: "//",
-  isEquivalent: (existing, current) =>
-    hasEarlierRuntime(existing, current, current.slice(current.lastIndexOf(RUNTIME_START) + 1)),
+  runtimeIn: (client) => client.slice(client.lastIndexOf(RUNTIME_START) + 1),
+  comparable: (text) => text.replace(DOC_COMMENT, withoutReordering),
   generate({ schema }, { warn }) {
     const printer = new TypePrinter(schema.types, "types", typeNames(schema, warn));
     return lines(
@@ -45,6 +48,12 @@ export const typescript: Language = {
     );
   },
 };
+
+/** Removes the characters that reorder text, which Cell 0.1.0 left in comments, and the blanks that then remain. */
+function withoutReordering(comment: string): string {
+  const rest = comment.replace(REORDERING, "").replace(/\s+/g, " ");
+  return /^[ /*]*$/.test(rest) ? "" : rest;
+}
 
 function formatAliases(schema: Schema): string[] {
   return numberFormats(schema).map((format) =>
