@@ -19,12 +19,12 @@ export function publishCommand(): AnyCommand {
     examples: [
       ["cell registry publish ./exchange --mirror github.com/acme/exchange", "over HTTPS"],
       ["cell registry publish ./exchange --mirror git@example.org:cells.git", "over ssh"],
-      ["cell registry publish ./exchange", "to the mirrors that have it"],
+      ["cell registry publish ./exchange", "to the mirrors once named for it"],
     ],
     notes: "The token for HTTPS is CELL_GIT_TOKEN, else the answer of git credential fill.\n" +
       "An unchanged service gets no new release, so a failed push can be repeated.\n" +
       "A mirror gets a service, with all its releases and their source, once --mirror names it.\n" +
-      "Without --mirror, a new service goes to your mirrors if they all have the same services.",
+      "A service for which no mirror was ever named is only for the cluster and other peers.",
   })
     .argument("[source]", "the service's folder or file", ".")
     .addOption(mirrorOption("a git repository to push to"))
@@ -37,7 +37,7 @@ export function publishCommand(): AnyCommand {
       await runBuildCommand(path, say);
       const entry = sourceEntry(path, name);
       warn(await verifyPins([entry.file]));
-      const { sayLacking, withProposal } = await import("./signed_history_update.ts");
+      const { sayLacking, sayUnreadable, withProposal } = await import("./signed_history_update.ts");
       const { release, isNew, isFirst, pushed, failures, updated, noted } = await withProposal(() =>
         registry.publishRelease({
           path,
@@ -80,6 +80,7 @@ export function publishCommand(): AnyCommand {
         say(`mirror ${name} got the source of ${service} too, because you have published ${service} there before`);
       }
       sayLacking(updated);
+      sayUnreadable(updated, pushed);
       if (isFirst) say("your keys are new. Move the authority's key off this machine: cell registry key export FILE");
       if (!json && !isUnpushed) ["others install it with:", `  ${install}`].forEach((line) => say(line));
       if (failures.length === 0) return;

@@ -11,8 +11,6 @@ const server = new GitServer();
 afterAll(() => server[Symbol.asyncDispose]());
 afterEach(() => takeDown());
 
-const ASKS_FOR_MIRROR = expect.stringContaining("Name its mirrors with --mirror");
-
 /** Makes these mirrors fail, and all others work. */
 function takeDown(...urls: string[]): void {
   server.interfere = (request, serve) =>
@@ -49,7 +47,8 @@ test("publish remembers a mirror with its user, and shows that user to nobody el
     "exchange/cell.toml",
     `[cell]\nledger = { authority = "${ledger.authority}", mirrors = ["${mirror}"] }\n`,
   );
-  const exchange = await alice.publish(alice.service("exchange", 2), [], options);
+  await alice.publish(alice.service("exchange", 2), [mirror], options);
+  const exchange = await alice.publish("exchange", [], options);
   expect(exchange.mirrors).toEqual([mirror]);
   expect(refsIn(path)).toEqual(refsOf(ledger, exchange));
   expect(git(path, "show", `main:${authorPath(ledger.authority)}`)).toContain(`"mirrors":["${url}"]`);
@@ -77,14 +76,16 @@ test.each(["open", "secret"])("a mirror gets only the services that were publish
   );
   releases["secret"]!.push(await alice.publish(alice.service("secret", 3)));
   expect(releases["secret"]![1]!.mirrors).toEqual([mirrors["secret"]!]);
-  expect(await alice.cell(AuthorMachine.words(alice.service("third", 4), []))).toMatchObject({
-    exit: 1,
-    stderr: ASKS_FOR_MIRROR,
-  });
+  expect((await alice.publish(alice.service("third", 4))).mirrors).toEqual([]);
   expect(await alice.cell(["registry", "alive"])).toMatchObject({ exit: 0 });
   for (const [name, mirror] of Object.entries(mirrors)) {
     expect(refsIn(mirror)).toEqual(refsOf(...releases[name]!));
-    expect(releasesIn(mirror, releases[name]![0]!.authority)).toEqual([`${first} 1`, `${second} 1`, "secret 2"]);
+    expect(releasesIn(mirror, releases[name]![0]!.authority)).toEqual([
+      `${first} 1`,
+      `${second} 1`,
+      "secret 2",
+      "third 1",
+    ]);
   }
 });
 
@@ -100,12 +101,12 @@ test("a machine without notes takes a signed source as proof that a mirror has a
   const before = refsIn(open.path);
   const publish = () => alice.cell(AuthorMachine.words(alice.service("secret", 3), []));
   noteOnly(open.url);
-  expect(await publish()).toMatchObject({ exit: 1, stderr: ASKS_FOR_MIRROR });
+  expect(await publish()).toMatchObject({ exit: 0, stdout: expect.stringContaining("pushed to 0 mirrors") });
   noteOnly(open.url, closed.url);
   takeDown(closed.url);
-  expect(await publish()).toMatchObject({ exit: 3, stderr: ASKS_FOR_MIRROR });
+  expect(await publish()).toMatchObject({ exit: 0, stderr: expect.stringContaining("name it with --mirror") });
   takeDown();
-  expect(await alice.publish("secret")).toMatchObject({ release: 2, isNew: true, mirrors: [closed.url] });
+  expect(await alice.publish("secret")).toMatchObject({ release: 2, mirrors: [closed.url] });
   expect(refsIn(open.path)).toEqual(before);
 });
 
@@ -146,7 +147,7 @@ test("only a publish of the same service completes a first push that failed", as
   await alice.cell(["registry", "alive"]);
   expect(refsIn(copy.path, "refs/")).toEqual([]);
   await alice.publish("exchange", [open.url, copy.url]);
-  expect((await alice.publish(alice.service("ledger", 2))).mirrors).toEqual([copy.url, open.url]);
+  expect((await alice.publish(alice.service("exchange", 2))).mirrors).toEqual([copy.url, open.url]);
   takeDown(open.url, closed.url);
   await fails(alice.service("secret", 3), open.url);
   await fails("secret", closed.url);
@@ -203,6 +204,16 @@ test("a mirror that refuses a package gets no history, and a package that nobody
     stderr: expect.stringContaining("lacks the package of exchange 1"),
   });
   expect(releasesIn(path, authority)).toEqual(["exchange 1", "exchange 2"]);
+});
+
+test("an author is told of a mirror that Cell 0.1.0 cannot read", async () => {
+  await using alice = new AuthorMachine();
+  const [empty, described] = [server.create("empty.git").path, server.create("described.git").path];
+  const readme = async () => ({ content: Buffer.from("Hello"), message: "Describe" });
+  await new RemoteGitRepository(parseGitAddress(described)).change("refs/heads/main", "README.md", readme);
+  const { stderr } = await alice.cell(AuthorMachine.words(alice.service("exchange", 1), [empty, described]));
+  expect(stderr).toContain(`cannot install from ${described}`);
+  expect(stderr).not.toContain(`cannot install from ${empty}`);
 });
 
 test("a branch with only an empty commit belongs to a project", async () => {

@@ -31,10 +31,12 @@ export {
 } from "./own_signer.ts";
 export {
   forgetOwnMirrors,
+  mayHaveUnnamedMirrors,
   notedServices,
   notePendingMirrors,
   notePushedMirror,
   pendingMirrors,
+  unconfirmedMirrors,
 } from "./own_mirrors.ts";
 export { bytesIfThere, readJsonFile } from "./read_registry_file.ts";
 export { registrySettings } from "./registry_settings.ts";

@@ -1,18 +1,46 @@
 import { CellError } from "../../base/mod.ts";
-import { MIRRORS_MAX } from "../core/mod.ts";
+import { MIRRORS_MAX, type PublishedRelease, releasesOf } from "../core/mod.ts";
 import { changeOwnAuthor, type MirroredService, type OwnAuthor, ownAuthor } from "./own_signer.ts";
+import { storedHistory } from "./stored_histories.ts";
 
 /**
- * Returns the services that this machine has successfully published to a mirror. Only their sources are pushed there
- * without an explicit `publish`.
+ * Whether the service with this first release may be on a mirror that nobody named for it. Cell 0.2.0 sent a new
+ * service to all of the author's mirrors. It knew none yet at the history's second line, which follows the keys.
  */
-export function notedServices({ services }: OwnAuthor, mirror: string): Set<string> {
-  return new Set(services.filter((one) => one.mirror === mirror && !one.isPending).map(({ service }) => service));
+export function mayHaveUnnamedMirrors(first: PublishedRelease): boolean {
+  return first.cell === "0.2.0" && first.number > 2;
 }
 
-/** The mirrors at which the last publish of a service has not succeeded. */
-export function pendingMirrors({ services }: OwnAuthor, service: string): string[] {
-  return services.filter((one) => one.service === service && one.isPending).map(({ mirror }) => mirror);
+/** Whether the author has certainly named the mirror for the service. */
+function isConfirmed(author: OwnAuthor, { mirror, service, isPending, isNamed }: MirroredService): boolean {
+  if (isNamed === true) return true;
+  // Cell 0.2.0 chose only among the mirrors that had accepted a push.
+  if (isPending) return !author.mirrors.includes(mirror);
+  const history = storedHistory(author.authority);
+  const first = history && releasesOf(history, service)[0];
+  // A first release of a later version replaces one that a revocation cancelled, and proves nothing about the record.
+  return first !== undefined && ["0.1.0", "0.2.0"].includes(first.cell) && !mayHaveUnnamedMirrors(first);
+}
+
+/**
+ * Returns the services for which the author named a mirror, and which this machine has successfully published there.
+ * Only their sources are pushed there without an explicit `publish`.
+ */
+export function notedServices(author: OwnAuthor, mirror: string): Set<string> {
+  const noted = author.services.filter((one) => one.mirror === mirror && !one.isPending && isConfirmed(author, one));
+  return new Set(noted.map(({ service }) => service));
+}
+
+/** The named mirrors at which the last publish of a service has not succeeded. */
+export function pendingMirrors(author: OwnAuthor, service: string): string[] {
+  return author.services.filter((one) => one.service === service && one.isPending && isConfirmed(author, one))
+    .map(({ mirror }) => mirror);
+}
+
+/** The mirrors that Cell 0.2.0 recorded for a service, and may have chosen by itself. */
+export function unconfirmedMirrors(author: OwnAuthor, service: string): string[] {
+  return author.services.filter((one) => one.service === service && !isConfirmed(author, one))
+    .map(({ mirror }) => mirror);
 }
 
 /**
@@ -21,11 +49,13 @@ export function pendingMirrors({ services }: OwnAuthor, service: string): string
  */
 export function notePendingMirrors(service: string, mirrors: readonly string[]): Promise<void> {
   return changeOwnAuthor((author) => {
-    const kept = author.services.filter((one) => one.service !== service || !one.isPending);
+    const kept = author.services.filter((one) =>
+      one.service !== service || (isConfirmed(author, one) ? !one.isPending : !mirrors.includes(one.mirror))
+    );
     const added = [...new Set(mirrors)].filter((mirror) =>
       !kept.some((one) => one.service === service && one.mirror === mirror)
-    );
-    return { ...author, services: [...kept, ...added.map((mirror) => ({ mirror, service, isPending: true }))] };
+    ).map((mirror): MirroredService => ({ mirror, service, isPending: true, isNamed: true }));
+    return { ...author, services: [...kept, ...added] };
   });
 }
 
@@ -36,7 +66,12 @@ export function notePendingMirrors(service: string, mirrors: readonly string[]):
 export function notePushedMirror(mirror: string, services: ReadonlySet<string>): Promise<void> {
   return changeOwnAuthor((author) => {
     const kept = author.services.filter((one) => one.mirror !== mirror || !services.has(one.service));
-    const added = [...services].map((service): MirroredService => ({ mirror, service, isPending: false }));
+    const added = [...services].map((service): MirroredService => ({
+      mirror,
+      service,
+      isPending: false,
+      isNamed: true,
+    }));
     const mirrors = [...new Set([...author.mirrors, mirror])].slice(0, MIRRORS_MAX);
     return { ...author, mirrors, services: [...kept, ...added] };
   });

@@ -24,6 +24,8 @@ const RELEASE_FILE = "registry-release.pem";
 const NEXT_RELEASE_FILE = "registry-release-next.pem";
 /** The maximum size of a key file. A key in PEM has 119 bytes. */
 const KEY_FILE_BYTES_MAX = 16 * KIB;
+/** The format of `registry-author.json`. A file without this number lacks `isNamed`. Earlier versions ignore both. */
+const AUTHOR_FORMAT = 2;
 
 /** Records that a mirror gets all releases of a service. */
 export interface MirroredService {
@@ -31,6 +33,8 @@ export interface MirroredService {
   readonly service: string;
   /** Whether a publish has chosen the mirror, and no push of the service to it has succeeded yet. */
   readonly isPending: boolean;
+  /** Set if the author named the mirror for the service. Cell 0.2.0 also recorded mirrors that it chose by itself. */
+  readonly isNamed?: true;
 }
 
 /** The author for whom this machine signs. */
@@ -54,7 +58,10 @@ export interface OwnSigner extends OwnAuthor {
 /** The author for whom this machine signs; undefined before its first `publish`. Loads no cryptography. */
 export function ownAuthor(): OwnAuthor | undefined {
   return readJsonFile(ownAuthorFile(), (value) => {
-    const { authority, mirrors, services = [] } = value as Record<string, unknown>;
+    const { format = AUTHOR_FORMAT, authority, mirrors, services = [] } = value as Record<string, unknown>;
+    if (format !== AUTHOR_FORMAT) {
+      throw new Error(`its format is ${jsonText(format)}, and this version of cell reads ${AUTHOR_FORMAT}`);
+    }
     return { authority: authorityOf(authority), mirrors: mirrorList(mirrors), services: mirroredServices(services) };
   });
 }
@@ -188,5 +195,5 @@ function madeKey(name: string): SigningKey {
 function writeAuthor(author: OwnAuthor): void {
   keysDirectory();
   const services = author.services.filter(({ mirror, isPending }) => isPending || author.mirrors.includes(mirror));
-  replaceFile(ownAuthorFile(), `${jsonText({ ...author, services }, 2)}\n`);
+  replaceFile(ownAuthorFile(), `${jsonText({ format: AUTHOR_FORMAT, ...author, services }, 2)}\n`);
 }

@@ -8,7 +8,7 @@
  *
  * `push_to_mirror.ts` does the work for one mirror. `history_ref.ts` keeps the history off the branches of a project.
  *
- * A mirror gets only the services that this machine has published to it, because a source may be private.
+ * A mirror gets only the services for which the author has named it, because a source may be private.
  * `missing_packages.ts` finds the packages of those services that the mirror must get before the history.
  * `mirror_services.ts` chooses the mirrors for a `publish` that names none.
  */

@@ -71,7 +71,7 @@ export interface Publication {
 
 /**
  * Builds a service, signs its next release, pushes it, and offers it to peers. The first call makes the author's keys. Throws like
- * `buildIsolated`, `defaultMirrors`, `signRecord` and `pushHistory`.
+ * `buildIsolated`, `signRecord` and `pushHistory`.
  */
 export async function publishRelease(request: PublishRequest): Promise<Publication> {
   const { entry, mirrors: named, buildCommand, warn, ...working } = request;
@@ -84,7 +84,7 @@ export async function publishRelease(request: PublishRequest): Promise<Publicati
   const source = sourceBytes(build.source);
   const content = { ...releaseContent(entry, schemas, sha256, await packageSchema(sha256)), source: sealOf(source) };
   const signer = await ownSigner();
-  const mirrors = named ?? await defaultMirrors(signer, entry.name);
+  const mirrors = named ?? await defaultMirrors(signer, entry.name, warn);
   await notePendingMirrors(entry.name, mirrors);
   const snapshots = mirrors.length === 0 ? new Map() : snapshotsOf(build, warn);
   const { authority } = signer;
