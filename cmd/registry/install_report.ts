@@ -11,6 +11,11 @@ export function installReport(installed: readonly InstallOutcome[], node: string
   const along = others.filter(isAdded).map((one) => `${one.service} ${one.release}${aliasOf(one)}`);
   if (along.length > 0) lines.push([...lines.splice(-1), `${along.join(", ")} came along`].join("; "));
   lines.push(...others.filter((one) => !isAdded(one)).map(lineOf));
+  for (const { name, retained = [] } of installed) {
+    for (const { release, neededBy } of retained) {
+      lines.push(`release ${release} of ${name} stays too, because ${neededBy.join(", ")} may need it`);
+    }
+  }
   for (const { name } of installed.filter(({ action }) => action === "beside")) {
     const end = `cell rm ${name} --species SPECIES${onOption(node)}`;
     lines.push(

@@ -211,6 +211,31 @@ test("an earlier cell.lock keeps a later release that another installed service 
   expect(await node.call<number>("tide", "speed")).toBe(9);
 });
 
+test("an earlier cell.lock keeps a later release for the deployed services that import its methods", async () => {
+  const source = "export const euro = (): number => 1;";
+  const write = (name: string, method: string): string =>
+    writeService(node, {
+      name,
+      source: `import { ${method} } from "cell:coins"; export const price = (): Promise<number> => ${method}();`,
+      calls: { coins: ledger.authority },
+      hint: mirror,
+    });
+  const project = { cwd: join(node.folder, "blog") };
+  await publish(alice, { name: "coins", source }, mirror);
+  write("blog", "euro");
+  await node.ok(["registry", "install"], project);
+  await publish(alice, { name: "coins", source: `${source}\nexport const yen = (): number => 160;` });
+  await node.ok(["deploy", write("cafe", "euro"), "--observe", "0"]);
+  expect((await node.ok(["registry", "install"], project)).stdout).toContain("instead of release 2");
+  expect(await node.call<number>("cafe", "price")).toBe(1);
+  await node.ok(["deploy", write("kiosk", "yen"), "--observe", "0"]);
+  await node.ok(["deploy", write("stall", "yen"), "--observe", "0"]);
+  await node.ok(["stop", "stall"]);
+  expect((await node.ok(["registry", "install"], project)).stdout)
+    .toContain("release 2 of coins stays too, because kiosk, stall may need it");
+  expect(await node.call<number>("kiosk", "price")).toBe(160);
+});
+
 test("a path or a version in place of a name exits with 2", async () => {
   const [path, version] = await Promise.all([install("./ledger"), install("ledger@1")]);
   expect(path).toMatchObject({ exit: 2, stderr: expect.stringContaining("is a path") });

@@ -88,9 +88,10 @@ export class AppsService implements AppsApi {
     const kept = (await fleet.informed())?.core.names().flatMap((name) => fleet.current(name) ?? []) ?? [];
     // Ignore failed downloads. The caller reports any running service that is missing from the result.
     await Promise.allSettled(kept.map((release) => artifacts.obtain({ ...release, settings: undefined })));
-    const byHand = this.local.store.services().filter(({ name }) => fleet.current(name) === undefined)
-      .flatMap(({ name, releases }) => releases.map((release) => ({ service: name, package: release.package })));
-    return [...kept, ...byHand].flatMap(({ service, package: sha256 }) => {
+    const stored = this.local.store.services()
+      .flatMap(({ name, releases }) => releases.map((release) => ({ service: name, package: release.package })))
+      .filter((one) => fleet.current(one.service)?.package !== one.package);
+    return [...kept, ...stored].flatMap(({ service, package: sha256 }) => {
       const manifest = orElse(() => packageManifest(sha256), undefined);
       if (manifest === undefined) return [];
       const used = programSettings(manifest).uses.map((name) => [name, ["[cell.tcp]"]] as const);
@@ -99,7 +100,13 @@ export class AppsService implements AppsApi {
         const callee = serviceInStage(name, manifest.stage);
         imports.set(callee, [...imports.get(callee) ?? [], ...names]);
       }
-      return [{ service, imports: Object.fromEntries(imports) }];
+      const species = Object.fromEntries(
+        Object.entries(manifest.imports).map((
+          [name, schema],
+        ) => [serviceInStage(name, manifest.stage), schema.species]),
+      );
+      const isBeside = kept.some((one) => one.service === service && one.package !== sha256);
+      return [{ service, imports: Object.fromEntries(imports), species, ...isBeside && { isBeside } }];
     });
   }
 

@@ -2,6 +2,7 @@ import { expect, test } from "bun:test";
 import type { NamedRelease } from "../../service/agent_api/mod.ts";
 import { finishSchema, type Schema } from "../../schema/mod.ts";
 import type { PublishedRelease, ReleaseDependency } from "../core/mod.ts";
+import type { DeployedCaller } from "./deployed_callers.ts";
 import { type PlanInput, planInstall } from "./install_plan.ts";
 import { stagesOf } from "./install_stages.ts";
 
@@ -51,7 +52,8 @@ function stepsOf(releases: PublishedRelease[], given: Given) {
     present: [],
     isProvided: () => false,
     isStanding: () => true,
-    isTooOldForOthers: () => false,
+    callers: [],
+    releasesOf: () => [],
     schemaOf: (sha256) => schemas.get(sha256),
     ...given,
   });
@@ -96,10 +98,52 @@ test.each([["a", "install"], ["ab", "install"], ["b", "beside"]])(
   },
 );
 
+/** A node with the `later` releases, and a lock file with the `earlier` ones. */
+function goingBack(earlier: PublishedRelease[], later: PublishedRelease[], callers: DeployedCaller[]): Given {
+  return {
+    present: later.map((one) => installed(one)),
+    pinned: new Set(earlier.map((one) => one.package)),
+    releasesOf: ({ service }) => [...earlier, ...later].filter((one) => one.service === service),
+    callers,
+  };
+}
+
+function builtAgainst(caller: PublishedRelease, { authority, service, species }: PublishedRelease): PublishedRelease {
+  return { ...caller, dependencies: [{ name: service, authority, service, species, mirrors: [] }] };
+}
+
+const [rates1, rates2] = [release("alice", "rates", 1), release("alice", "rates", 2, "ab")];
+
 test("a pinned release runs beside a later one that another service needs", () => {
-  const [first, second] = [release("alice", "ledger", 1), release("alice", "ledger", 2, "ab")];
-  const given = { present: [installed(second)], pinned: new Set([first.package]), isTooOldForOthers: () => true };
-  expect(plan([first], given)).toEqual(["ledger 1: beside"]);
+  const withShop = (rates: PublishedRelease): Given =>
+    goingBack([rates1], [rates2, builtAgainst(release("bob", "shop", 1), rates)], []);
+  expect(plan([rates1], withShop(rates2))).toEqual(["rates 1: beside"]);
+  expect(plan([rates1], withShop(rates1))).toEqual(["rates 1: install"]);
+});
+
+test.each<[string, string, Omit<DeployedCaller, "service">]>([
+  ["a later method", "beside", { imports: { rates: ["b"] }, species: { rates: rates2.species } }],
+  ["a later method without types", "beside", { imports: { rates: ["b"] } }],
+  ["all later methods", "beside", { imports: { rates: ["*"] }, species: { rates: rates2.species } }],
+  ["the later types in an npm package", "beside", { imports: {}, species: { rates: rates2.species } }],
+  ["what its agent cannot tell", "beside", {}],
+  ["an unchanged method", "install", { imports: { rates: ["a"] }, species: { rates: rates2.species } }],
+  ["all earlier methods", "install", { imports: { rates: ["*"] }, species: { rates: rates1.species } }],
+  ["another service", "install", { imports: { ledger: ["b"] } }],
+])("a pinned release meets a deployed service that imports %s: %s", (_, action, caller) => {
+  expect(plan([rates1], goingBack([rates1], [rates2], [{ service: "shop", ...caller }]))).toEqual([
+    `rates 1: ${action}`,
+  ]);
+});
+
+test("a later release that stays keeps the later releases of its own dependencies", () => {
+  const earlier = [builtAgainst(release("alice", "till", 1), rates1), rates1];
+  const later = [builtAgainst(release("alice", "till", 2, "ab"), rates2), rates2];
+  expect(plan(earlier, goingBack(earlier, later, []))).toEqual(["till 1: install", "rates 1: install"]);
+  expect(stepsOf(earlier, goingBack(earlier, later, [{ service: "shop", imports: { till: ["b"] } }]))).toMatchObject([
+    { request: { parallel: true }, retained: [{ release: 2, neededBy: ["shop"] }] },
+    { request: { parallel: true }, retained: [{ release: 2, neededBy: ["till"] }] },
+  ]);
 });
 
 test("a withdrawn release gives way to an earlier one", () => {

@@ -2,6 +2,7 @@ import type { InstallRequest, NamedRelease, Origin } from "../../service/agent_a
 import { CellError } from "../../base/mod.ts";
 import { compareSchemas, type Schema } from "../../schema/mod.ts";
 import type { PublishedRelease, ReleaseDependency } from "../core/mod.ts";
+import { type DeployedCaller, type Downgrade, isBrokenBy, isLaterSpecies } from "./deployed_callers.ts";
 
 /** A release that was asked for, and its name on this node. */
 export interface NamedRoot {
@@ -20,11 +21,10 @@ export interface PlanInput {
   isProvided(name: string, authority: string): boolean;
   /** The packages to install even if the node has a later, compatible release. @default none */
   readonly pinned?: ReadonlySet<string> | undefined;
-  /**
-   * Whether an installed service outside of `releases` was built against a newer schema of this service than `release`
-   * has.
-   */
-  isTooOldForOthers(release: PublishedRelease): boolean;
+  /** The services from files that a pinned release must not break. */
+  readonly callers: readonly DeployedCaller[];
+  /** Returns all known releases of an author's service, oldest first. */
+  releasesOf(service: Identity): readonly PublishedRelease[];
   /** Whether an installed release is in its author's history, and not withdrawn. */
   isStanding(origin: Origin, sha256: string): boolean;
   /** Returns a package's schema, or undefined if only the remote node has the package. */
@@ -42,6 +42,17 @@ export interface PlanStep extends NamedRoot {
   readonly successor?: number;
   /** Whether this release replaces one whose callers it breaks. */
   readonly breaksCallers?: boolean;
+  /** The packages that this release replaces. */
+  readonly replaces?: readonly string[];
+  /** The later releases that a pinned release would replace if no other service needed them. */
+  readonly retained?: readonly RetainedRelease[];
+}
+
+/** A later release that stays installed for other services. */
+export interface RetainedRelease {
+  readonly release: number;
+  /** The names of the services that need it. */
+  readonly neededBy: readonly string[];
 }
 
 type Identity = Pick<Origin, "authority" | "service">;
@@ -56,14 +67,25 @@ interface PresentRelease extends Omit<NamedRelease, "name" | "origin"> {
  * if two authors' services need the same name. The agent itself refuses a name that already belongs to another author.
  *
  * - A later release that is compatible with an earlier one's callers replaces it. The earlier one returns only if it is
- *   pinned.
+ *   pinned, and the later one then stays beside it if another service needs it.
  * - Any other release of another species stays beside the new one, since it may have callers.
  * - A withdrawn release is replaced.
  */
 export function planInstall(input: PlanInput): PlanStep[] {
-  return [...namesOf(input)].filter(([name, { authority }]) => !input.isProvided(name, authority)).flatMap((
-    [name, identity],
-  ) => stepsOf(name, input.releases.filter((release) => isSame(release, identity)), input));
+  const names = [...namesOf(input)].filter(([name, { authority }]) => !input.isProvided(name, authority));
+  // A release that stays may need later releases of its own dependencies, so plan again until no more of them stay.
+  const staying: NamedRelease[] = [];
+  while (true) {
+    const steps = names.flatMap(([name, identity]) =>
+      stepsOf(name, input.releases.filter((release) => isSame(release, identity)), input, staying)
+    );
+    const more = input.present.filter((one) =>
+      !staying.includes(one) &&
+      !steps.some(({ name, replaces }) => name === one.name && replaces?.includes(one.package))
+    );
+    if (more.length === 0) return steps;
+    staying.push(...more);
+  }
 }
 
 /** Maps each local name to the author and service that will be installed under it. */
@@ -99,7 +121,12 @@ function localName(dependency: ReleaseDependency, { roots, present }: PlanInput)
   return names.includes(imported) ? imported : names[0] ?? imported;
 }
 
-function stepsOf(name: string, releases: readonly PublishedRelease[], input: PlanInput): PlanStep[] {
+function stepsOf(
+  name: string,
+  releases: readonly PublishedRelease[],
+  input: PlanInput,
+  others: readonly NamedRelease[],
+): PlanStep[] {
   const accepts = (server: string, caller: string): boolean => {
     const [compiled, served] = [input.schemaOf(caller), input.schemaOf(server)];
     return compiled !== undefined && served !== undefined &&
@@ -121,7 +148,10 @@ function stepsOf(name: string, releases: readonly PublishedRelease[], input: Pla
     );
     const [later] = successors;
     if (later !== undefined && !input.pinned?.has(sha256)) return { name, release, successor: later.origin.release };
-    const replaceable = later === undefined || input.isTooOldForOthers(release) ? [] : successors;
+    const retained = successors.filter((one) => one.species !== species)
+      .map((one) => ({ release: one.origin.release, neededBy: neededBy(one, { name, release }, others, input) }))
+      .filter((one) => one.neededBy.length > 0);
+    const replaceable = successors.filter((one) => !retained.some(({ release }) => release === one.origin.release));
     const mustStay = (one: PresentRelease): boolean =>
       releases.some((needed) => needed.package === one.package) ||
       (isStanding(one) && !replaceable.includes(one) &&
@@ -130,9 +160,31 @@ function stepsOf(name: string, releases: readonly PublishedRelease[], input: Pla
     const parallel = !isReplacement && installed.some(mustStay);
     const staying = isReplacement || parallel ? installed.filter((one) => one.species !== species) : [];
     const breaksCallers = !isReplacement && !parallel && installed.some((one) => !accepts(sha256, one.package));
+    const replaces = installed.filter((one) => one !== same && !staying.includes(one)).map((one) => one.package);
     installed = [...staying, { package: sha256, species, origin }];
-    return { name, release, request: { name, package: sha256, origin, parallel }, breaksCallers };
+    return { name, release, request: { name, package: sha256, origin, parallel }, breaksCallers, replaces, retained };
   });
+}
+
+/** Returns the names of the deployed services and the `others` that need `later`, and cannot use an earlier release. */
+function neededBy(
+  later: PresentRelease,
+  { name, release: earlier }: NamedRoot,
+  others: readonly NamedRelease[],
+  input: PlanInput,
+): string[] {
+  const changes = compareSchemas(input.schemaOf(later.package)!, input.schemaOf(earlier.package)!);
+  const downgrade: Downgrade = { name, earlier, releases: input.releasesOf(earlier), changes };
+  const installed = others.filter(({ origin, package: sha256 }) => {
+    // The resolver has chosen dependencies that fit the releases of this installation.
+    if (origin === null || input.releases.some((one) => one.package === sha256)) return false;
+    const dependencies = input.releasesOf(origin)[origin.release - 1]?.dependencies;
+    // The first service of a cycle records no species, and only another node may have an author's history.
+    return dependencies?.some((one) => isSame(one, earlier) && isLaterSpecies(one.species, downgrade) !== false) ??
+      true;
+  });
+  const deployed = input.callers.filter((caller) => isBrokenBy(caller, downgrade));
+  return [...new Set([...installed.map((one) => one.name), ...deployed.map((one) => one.service)])].sort();
 }
 
 /**

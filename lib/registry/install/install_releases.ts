@@ -5,8 +5,9 @@ import { isOffered, packageSchema } from "../../project/package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { type PublishedRelease, releasesOf } from "../core/mod.ts";
 import { storedHistory } from "../authors/mod.ts";
+import { deployedCallers } from "./deployed_callers.ts";
 import { checkEventTypes } from "./event_type_check.ts";
-import { originOf, type PlanInput, planInstall, type PlanStep } from "./install_plan.ts";
+import { isSame, originOf, type PlanInput, planInstall, type PlanStep, type RetainedRelease } from "./install_plan.ts";
 import { stagesOf } from "./install_stages.ts";
 import type { RegistryFetcher } from "./registry_fetcher.ts";
 import { rollOut, type RollOutTerms } from "./roll_out.ts";
@@ -14,6 +15,8 @@ import { rollOut, type RollOutTerms } from "./roll_out.ts";
 /** The releases to install, and where. */
 export interface Installation extends Pick<PlanInput, "roots" | "releases" | "isProvided" | "pinned"> {
   readonly agent: AgentClient;
+  /** The service whose lock file pins the releases. Its own deployment keeps no later release. */
+  readonly project?: string | undefined;
   /** The environment variables of the requested services. They replace the previous ones. */
   readonly env?: Record<string, string> | undefined;
   /** The HTTP host names of the requested services. They replace the previous ones. */
@@ -48,6 +51,8 @@ export interface InstallOutcome {
   readonly isRoot: boolean;
   /** The numbers of the releases that this one replaced. */
   readonly replaced: readonly number[];
+  /** The later releases that stay because other services need them. Absent if there are none. */
+  readonly retained?: readonly RetainedRelease[];
   /**
    * Warnings that the service's sandbox on the node is incomplete or missing. Absent if there are none, or if the
    * service is unchanged.
@@ -59,20 +64,18 @@ export interface InstallOutcome {
  * Plans an installation against the node's current releases. The packages must already be on this machine. Throws like
  * `planInstall`.
  */
-export async function stepsFor({ agent, env, hosts, ...wanted }: Installation): Promise<PlanStep[]> {
+export async function stepsFor({ agent, project, env, hosts, ...wanted }: Installation): Promise<PlanStep[]> {
   const present = await agent.origins().catch(explainOldAgent);
-  const others = present.flatMap(({ origin }) =>
-    origin === null ||
-      wanted.releases.some((one) => one.authority === origin.authority && one.service === origin.service)
-      ? []
-      : [origin]
+  const mayGoBack = wanted.releases.some((one) =>
+    wanted.pinned?.has(one.package) &&
+    present.some(({ origin }) => origin !== null && isSame(origin, one) && origin.release > one.release)
   );
-  const isTooOldForOthers = (release: PublishedRelease) => others.some((caller) => needsLater(caller, release));
   const input = {
     ...wanted,
     present,
     isStanding,
-    isTooOldForOthers,
+    callers: mayGoBack ? (await deployedCallers(agent)).filter(({ service }) => service !== project) : [],
+    releasesOf: storedReleases,
     schemaOf: await schemasOf(wanted.releases, present),
   };
   return planInstall(input).map((step) => {
@@ -120,6 +123,7 @@ export async function installReleases(
       from: await fetcher.package(step.release) ?? null,
       isRoot: isRoot(step, installation),
       replaced: gone.flatMap((old) => isChanged && old.name === name ? old.origin?.release ?? [] : []),
+      ...step.retained?.length ? { retained: step.retained } : {},
       ...sandboxWarnings && { sandboxWarnings },
     };
   }));
@@ -133,18 +137,6 @@ function without<One extends Named>(releases: readonly One[], others: readonly N
 
 function isRoot({ name, release }: PlanStep, { roots }: Pick<Installation, "roots">): boolean {
   return roots.some((root) => root.name === name && root.release === release);
-}
-
-/**
- * Whether the installed release `caller` was built against a schema of the given service that first appeared after
- * `release`.
- */
-function needsLater(caller: Origin, { authority, service, release }: PublishedRelease): boolean {
-  const dependencies = storedReleases(caller)[caller.release - 1]?.dependencies ?? [];
-  return dependencies.some((one) =>
-    one.authority === authority && one.service === service &&
-    (storedReleases(one).find(({ species }) => species === one.species)?.release ?? 0) > release
-  );
 }
 
 function storedReleases({ authority, service }: Pick<Origin, "authority" | "service">): PublishedRelease[] {

@@ -91,7 +91,7 @@ export async function provideDependencies(
   const isProvided = await providerOf(agent, node !== undefined);
   const locked = isUpdate ? [] : readLock(project.folder);
   const pinned = new Set(options.isPinned ? locked.map((line) => line.package) : []);
-  const target = agent && { agent, isProvided, pinned };
+  const target = agent && { agent, isProvided, pinned, project: project.name };
   const settled = await settledChoice(project, locked, target);
   let choice: Choice | undefined = settled;
   const fetcher = new RegistryFetcher(warn);

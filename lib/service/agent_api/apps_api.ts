@@ -27,6 +27,10 @@ export interface ServiceImports {
    * means a TCP dependency declared in `uses`.
    */
   imports: { [service: string]: string[] };
+  /** The species of each service whose recorded types the code was built against. Absent from agents before 0.3.0. */
+  species?: { [service: string]: string };
+  /** Set for a release of a kept service that this node has beside the current one. */
+  isBeside?: boolean;
 }
 
 /**
