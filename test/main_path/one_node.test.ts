@@ -1,9 +1,7 @@
 /** The first things that a user does with the binary. The stories of the other folders have the details and the faults. */
 import { expect, test } from "bun:test";
-import { CALM, helloSource, PATIENT } from "../cluster/fleet/hello_fixture.ts";
+import { helloSource } from "../cluster/fleet/hello_fixture.ts";
 import { CommandMachine, TestCluster, until } from "../harness/mod.ts";
-
-const NODES = { pi: { node: [CALM], network: PATIENT } };
 
 test("a file that runs answers calls, refuses wrong ones, and is gone after a signal", async () => {
   await using machine = new CommandMachine();
@@ -16,7 +14,7 @@ test("a file that runs answers calls, refuses wrong ones, and is gone after a si
 });
 
 test("a deployed service is replaced, rolled back, started again with its node, and removed", async () => {
-  await using cluster = await TestCluster.start(NODES);
+  await using cluster = await TestCluster.start({ pi: {} });
   const pi = cluster.node("pi");
   const untilSays = (word: string): Promise<boolean> =>
     until(async () => await pi.call("hello", "greet") === word, `the answer ${word}`);
@@ -34,7 +32,7 @@ test("a deployed service is replaced, rolled back, started again with its node, 
 });
 
 test("the gateway serves a site under its host name", async () => {
-  await using cluster = await TestCluster.start(NODES);
+  await using cluster = await TestCluster.start({ pi: {} });
   const pi = cluster.node("pi");
   pi.write("site/index.html", "<h1>Hello</h1>");
   pi.write("site/cell.toml", '[cell.http]\nstatic = "."\nhosts = ["site.internal"]\n');

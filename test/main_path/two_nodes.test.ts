@@ -1,9 +1,7 @@
 import { expect, test } from "bun:test";
-import { CALM, chosenNodes, PATIENT, untilKept, untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
+import { chosenNodes, untilKept, untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
 import { SQL_SERVICE } from "../data/fixtures/sql_service.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";
-
-const OPTIONS = { node: [CALM], network: PATIENT };
 
 /** Repeats a statement until it is answered, because an owner on a busy machine may lose its lease for a moment. */
 async function sql(node: ClusterNode, statement: string): Promise<string> {
@@ -17,7 +15,7 @@ async function sql(node: ClusterNode, statement: string): Promise<string> {
 }
 
 test.skipIf(process.platform !== "linux")("data is copied to a second node, which serves it after a move", async () => {
-  await using cluster = await TestCluster.start({ ann: OPTIONS, bob: OPTIONS });
+  await using cluster = await TestCluster.start({ ann: {}, bob: {} });
   const [ann, bob] = [cluster.node("ann"), cluster.node("bob")];
   await untilNodeSpecsKnown(cluster.nodes);
   ann.write("hello/hello.ts", SQL_SERVICE);

@@ -2,12 +2,6 @@
 import type { FleetStatus, KeptService } from "../../../lib/service/agent_api/mod.ts";
 import { type ClusterNode, until } from "../../harness/mod.ts";
 
-/** Gossip with the timings of a LAN takes no node of a busy machine for dead. */
-export const PATIENT = ['preset = "lan"'];
-
-/** With the default heartbeat no instance of a busy machine counts as degraded. */
-export const CALM = 'heartbeat = "5s"';
-
 /** A version of the service; all have one species. `word` is what it answers, behind it the variable MARK. */
 export function helloSource(word: string): string {
   return `export async function greet(): Promise<string> {
