@@ -34,9 +34,11 @@ export interface Job {
   readonly needsNetwork?: boolean;
 }
 
-const HAS_SOAK_FORM = /IS_SOAK|inSoak|soakSize|propertySeeds|seedCount/;
-const HAS_FURTHER_SEEDS = /\bseedCount\(/;
-const IS_SIMULATION = /\/sim\/|"fast-check"|\b(seedCount|propertySeeds|forEachFixedSeed)\(/;
+// A file shows its kind by the names that it imports from lib/base/testing and lib/base/sim.
+const HAS_LONG_FORM = /\b(seedCount|inLongRun)\b/;
+const HAS_SOAK_FORM =
+  /\b(IS_SOAK|inSoak|soakSize|seedCount|propertySeeds|forEachSeed|chooseSeeds|RUN_SEED|fast-check)\b/;
+const IS_SIMULATION = /\/sim\/|\b(seedCount|propertySeeds|forEachFixedSeed|RUN_SEED|fast-check)\b/;
 
 /** The jobs for these folders and files, or for the whole project without any. Throws if a path has none. */
 export function jobsOf(target: Target, paths: readonly string[]): Job[] {
@@ -44,8 +46,7 @@ export function jobsOf(target: Target, paths: readonly string[]): Job[] {
   if (target === "check") return checks;
   const files = [...new Set((paths.length > 0 ? paths : ["."]).flatMap((path) => filesOf(target, path)))].sort();
   if (target === "soak") return files.flatMap(soakJobs);
-  const isLong = (file: string): boolean =>
-    isStory(file) || (target !== "short" && HAS_FURTHER_SEEDS.test(sourceOf(file)));
+  const isLong = (file: string): boolean => isStory(file) || (target !== "short" && HAS_LONG_FORM.test(sourceOf(file)));
   if (target === "ci") return files.filter(isLong).map(longJob);
   if (target === "released") return files.map(longJob);
   const groups = Map.groupBy(files.filter((file) => !isLong(file)), (file) => groupOf(file, paths));
@@ -84,7 +85,7 @@ function longJob(file: string): Job {
     environment: { CELL_LONG: "1" },
     cost: costOf(file),
     installers: isStory(file) ? installersOf(file) : {},
-    isRepeatable: !isWithin(file, NEVER_REPEATED) && !IS_SIMULATION.test(sourceOf(file)),
+    isRepeatable: isStory(file) && !isWithin(file, NEVER_REPEATED) && !IS_SIMULATION.test(sourceOf(file)),
     // A released commit may be older than the tag.
     needsNetwork: [file, join(ROOT, file)].some((path) => existsSync(path) && /@network\b/.test(sourceOf(path))),
   };

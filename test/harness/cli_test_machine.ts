@@ -8,10 +8,10 @@ import type { Running } from "./running_process.ts";
 const ROOT = join(import.meta.dir, "../..");
 
 /**
- * What the commands' tests run: the binary when it was built from the sources as they are, else Bun with main.ts, which
- * does the same and starts much later.
+ * What the commands' tests run: the binary that CELL_BINARY names or that was built from the sources as they are, else Bun
+ * with main.ts, which does the same and starts much later.
  */
-export const COMMAND = isBuilt() ? [BINARY] : [process.execPath, join(ROOT, "main.ts")];
+export const COMMAND = "CELL_BINARY" in process.env || isBuilt() ? [BINARY] : [process.execPath, join(ROOT, "main.ts")];
 
 function isBuilt(): boolean {
   if (!existsSync(BINARY)) return false;

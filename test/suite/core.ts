@@ -13,9 +13,16 @@ export const CORE: readonly string[] = [
   "test/agent/sandbox/escape_attempts",
   "test/cluster/member_rights",
   "test/cluster/unauthenticated_peers",
+  "test/gateway/access",
   "test/gateway/public/published_hosts",
   // Reboots, HTTPS and the tutorials
   "test/home_stage/finding_each_other",
   "test/tutorials/domain_and_cluster",
   "test/tutorials/first_service",
+  // Generated files, declarations and the README
+  "lib/service/agent_api/agent_schema",
+  "sdk",
+  "test/agent/roles/role_schemas",
+  "test/docs/readme",
+  "test/docs/reference",
 ];

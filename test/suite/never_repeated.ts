@@ -3,11 +3,10 @@
  * many runs, so a second attempt must not hide it.
  */
 export const NEVER_REPEATED: readonly string[] = [
+  // Simulations, storage and hostile peers
+  "lib",
+  "test/shm/concurrent_writes",
   // Lost data
-  "lib/data",
-  "lib/events",
-  "lib/raft",
-  "lib/store",
   "test/agent/backup",
   "test/agent/crash_recovery",
   "test/agent/full_disk",
@@ -53,6 +52,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/cluster/fleet/secrets_beside_untrusted_node",
   "test/cluster/fleet/settings_of_other_nodes",
   "test/dht/federation",
+  "test/dht/public_network_opt_in",
   "test/exec",
   "test/gateway/access",
   "test/gateway/cluster",
@@ -71,6 +71,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/remote/deploy_key",
   "test/remote/system_agent",
   "test/service/files_of_other_users",
+  "test/service/hostile_frames",
   "test/shm/corrupted_segment",
   "test/shm/hostile_client",
   "test/shm/hostile_server",

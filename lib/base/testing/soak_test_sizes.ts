@@ -6,7 +6,7 @@ import { RUN_SEED } from "./run_seed.ts";
 const DEPTH = Number(process.env["CELL_SOAK"] ?? 0);
 if (!Number.isInteger(DEPTH) || DEPTH < 0) throw new Error("CELL_SOAK has to be a whole number, such as 1");
 
-/** True under `make soak`, which finds its test files by the names of these exports (`scripts/test_runner/find_tests.ts`). */
+/** True under `make soak`, which finds its test files by the names of these exports (`scripts/test_runner/jobs.ts`). */
 export const IS_SOAK: boolean = DEPTH > 0;
 
 /** True from CELL_SOAK=10 on: for single simulations that take many minutes and gigabytes. */
@@ -20,7 +20,7 @@ export const SOAK_LIMIT_MS: number = IS_SOAK || "CELL_SEEDS" in process.env
 /** A test that only a soak runs. */
 export const inSoak = test.skipIf(!IS_SOAK);
 
-/** A dear test in a file of cheap ones. `make test` skips it, and the runner finds its file as for `seedCount`. */
+/** A slow test in a file of quick ones. `make test` skips it, and the runner finds its file as for `seedCount`. */
 export const inLongRun = test.skipIf(
   !IS_SOAK && !["CELL_LONG", "CELL_SEED", "CELL_SEEDS"].some((name) => name in process.env),
 );
