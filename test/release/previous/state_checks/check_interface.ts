@@ -8,6 +8,9 @@ export type Check = (upgrade: Upgrade) => Promise<void>;
 export interface StoredThing {
   /** The title of its test. */
   readonly title: string;
-  /** Makes the thing on a node that runs the old binary. `released` is the path of that binary, which stays after the upgrade. */
-  make(node: ClusterNode, released: string): Promise<Check>;
+  /**
+   * Makes the thing on a node that runs the old binary. `released` is the path of that binary, which stays after the upgrade.
+   * `cleanup` is disposed of after the last check.
+   */
+  make(node: ClusterNode, released: string, cleanup: AsyncDisposableStack): Promise<Check>;
 }

@@ -1,5 +1,6 @@
 import { expect } from "bun:test";
 import { type ClusterNode, TestCluster } from "../../../harness/mod.ts";
+import { PATIENT_NODE } from "../patient_node.ts";
 import type { StoredThing } from "./check_interface.ts";
 
 interface Token {
@@ -24,7 +25,7 @@ export const clusterIdentity: StoredThing = {
 
     return async () => {
       expect(await identityOf(node)).toEqual(before);
-      await using others = TestCluster.ofHomes({ joiner: {} });
+      await using others = TestCluster.ofHomes({ joiner: PATIENT_NODE });
       const joiner = others.node("joiner");
       await joiner.up();
       const refused = await joiner.cell(["join", revoked.token]);

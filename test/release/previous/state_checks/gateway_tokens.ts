@@ -2,7 +2,13 @@ import { expect } from "bun:test";
 import type { ClusterNode } from "../../../harness/mod.ts";
 import type { StoredThing } from "./check_interface.ts";
 
-const SETTINGS = ["GATEWAY_HTTP=127.0.0.1:0", "GATEWAY_CONSUL=false", "GATEWAY_DNS=false", "GATEWAY_TOKENS=true"];
+/** The variables with which the gateway is deployed. */
+export const GATEWAY_SETTINGS: readonly string[] = [
+  "GATEWAY_HTTP=127.0.0.1:0",
+  "GATEWAY_CONSUL=false",
+  "GATEWAY_DNS=false",
+  "GATEWAY_TOKENS=true",
+];
 
 /** For each token the status of a call of `door`, and that of the metrics. */
 const STATUSES = { caller: [200, 403], stranger: [403, 403], observer: [403, 200], revoked: [401, 401] };
@@ -24,7 +30,7 @@ export const gatewayTokens: StoredThing = {
   title: "the gateway's tokens open what they opened, and a revoked one opens nothing",
   async make(node) {
     await node.deploy("door", 'export const open = (): string => "welcome";');
-    await node.ok(["deploy", "gateway", ...SETTINGS.flatMap((setting) => ["--env", setting])]);
+    await node.ok(["deploy", "gateway", ...GATEWAY_SETTINGS.flatMap((setting) => ["--env", setting])]);
     const create = (...args: string[]) =>
       node.json<{ token: string; id: string }>(["gateway", "token", "create", "--json", ...args]);
     const revoked = await create("--service", "*", "--observe");

@@ -5,7 +5,12 @@ import { type ClusterNode, TestCluster, until } from "../../../harness/mod.ts";
 import { FROM_BACKUP } from "../upgrade_methods.ts";
 import type { StoredThing } from "./check_interface.ts";
 
-const RULES = [{ prefix: "", caller: "cell", access: "admin" }, { prefix: "shop/", caller: "shop", access: "write" }];
+const RULES = [
+  { prefix: "", caller: "cell", access: "admin" },
+  // The agent needs this rule for schedules and copies of data.
+  { prefix: "cell/exactly-one/", caller: "nucleus", access: "write" },
+  { prefix: "shop/", caller: "shop", access: "write" },
+];
 const BYTES_MAX = 123_456_789;
 
 function ask<T>(node: ClusterNode, method: string, request?: object): Promise<T> {
