@@ -4,10 +4,11 @@
  */
 import { expect, test } from "bun:test";
 import { relative } from "node:path";
+import { isStory, testsIn } from "../../scripts/test_runner/find_tests.ts";
 import { read, ROOT } from "./import_graph.ts";
 
-const TESTS = [...new Bun.Glob("{bench,cmd,lib,scripts,sdk,test}/**/*.test.ts").scanSync(ROOT)]
-  .filter((path) => !path.startsWith("bench/peers/") && path !== relative(ROOT, import.meta.path))
+const TESTS = testsIn(".")
+  .filter((path) => !isStory(path) && path !== relative(ROOT, import.meta.path))
   .map((path) => ({ path, code: read(path) }));
 
 const CLOCK = String.raw`(?:Date\.now|performance\.now|Bun\.nanoseconds|process\.hrtime\.bigint)\(\)`;
@@ -49,6 +50,10 @@ test("a test takes its seeds from forEachSeed, chooseSeeds or RUN_SEED, not from
 
 test("a test asserts an upper bound on real time only after `if (IS_SOAK)`", () => {
   expect(findings(boundsOnRealTime)).toEqual([]);
+});
+
+test("no test or story hides the others of its file with `only`", () => {
+  expect(testsIn(".").filter((path) => /^\s*(test|describe)[.\w]*\.only\b/m.test(read(path)))).toEqual([]);
 });
 
 test("a test has the runner's time limit, or SOAK_LIMIT_MS", () => {

@@ -57,7 +57,10 @@ test.concurrent("cell test runs both kinds of test files with mocks, for a servi
     `import assert from "node:assert"; import test from "node:test"; import { buy } from "./shop.ts";
     test("the mock of another file is gone", () => assert.rejects(buy(1), { code: "NOT_FOUND" }));`,
   );
-  expect(await machine.cell(["test"])).toMatchObject({ exit: 0, stderr: expect.stringContaining(" 3 pass") });
+  expect(await machine.cell(["test", "--timeout=1m"])).toMatchObject({
+    exit: 0,
+    stderr: expect.stringContaining(" 3 pass"),
+  });
   machine.write("c.test.ts", 'import test from "node:test"; test("fails", () => { throw new Error("no"); });');
   expect((await machine.cell(["test", "c.test.ts"])).exit).toBe(1);
   expect(await machine.cell(["test", "d.test.ts"])).toMatchObject({
@@ -115,7 +118,10 @@ test.concurrent("a recorded schema types and checks a mock, and the project's ow
     });
     test("without a mock the service answers", async () => expect(await buy(3)).toBe("1000 left for a shell"));`,
   );
-  expect(await machine.cell(["test"])).toMatchObject({ exit: 0, stderr: expect.stringContaining(" 2 pass") });
+  expect(await machine.cell(["test", "--timeout=1m"])).toMatchObject({
+    exit: 0,
+    stderr: expect.stringContaining(" 2 pass"),
+  });
 });
 
 test.concurrent.each([

@@ -1,5 +1,4 @@
 import { expect, test } from "bun:test";
-import { IS_SOAK } from "../../lib/base/testing/mod.ts";
 import { DRAIN_GRACE_MS } from "../../lib/service/mod.ts";
 import { Machine } from "../harness/mod.ts";
 
@@ -84,7 +83,7 @@ test.concurrent("a handler that returns no promise holds the end up for a second
   const askedAt = performance.now();
   service.signal("SIGTERM");
   expect(await service.exited()).toBe(0);
-  if (IS_SOAK) expect(performance.now() - askedAt).toBeLessThan(DRAIN_GRACE_MS / 2);
+  expect(performance.now() - askedAt).toBeLessThan(DRAIN_GRACE_MS / 2);
   expect(service.stdout).toBe("bye\n");
   expect(service.stderr).toContain("returns a promise");
 });
@@ -158,6 +157,6 @@ for (const [what, handler] of Object.entries(CLOSING)) {
     expect(await (await page).text()).toBe("a page");
     const answeredAt = performance.now();
     expect(await service.exited()).toBe(0);
-    if (IS_SOAK) expect(performance.now() - answeredAt).toBeLessThan(DRAIN_GRACE_MS / 2);
+    expect(performance.now() - answeredAt).toBeLessThan(DRAIN_GRACE_MS / 2);
   });
 }

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "bun:test";
 import { CellError, GrowableBuffer, seededRandom } from "../../base/mod.ts";
-import { IS_SOAK, propertySeeds } from "../../base/testing/mod.ts";
+import { propertySeeds } from "../../base/testing/mod.ts";
 import { compileCodec, type Definitions, type Method, randomValue, type Type, unionPlan } from "../mod.ts";
 import { randomMixedObject } from "../testing/random_mixed_object.ts";
 import { TypeGenerator } from "../testing/random_type.ts";
@@ -183,10 +183,10 @@ test("values that have to be converted are checked once, however deep they are",
     return value;
   };
   const read = (value: object): unknown => fromJson(value, ref("Chain"), definitions, "args[0]");
-  const startedMs = performance.now();
+  const before = process.cpuUsage();
   expect(read(chain("abc"))).toEqual(chain("abc"));
   // Checking each level again took more than twenty seconds.
-  if (IS_SOAK) expect(performance.now() - startedMs).toBeLessThan(10_000);
+  expect(process.cpuUsage(before).user / 1000).toBeLessThan(10_000);
   const codec = compileCodec(ref("Chain"), definitions, "args[0]");
   expect(() => codec.encode(read(chain("abcd")), new GrowableBuffer())).toThrow(/^args\[0\]\.next.*expected at most/);
 });

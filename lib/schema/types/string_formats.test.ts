@@ -1,5 +1,4 @@
 import { expect, test } from "bun:test";
-import { IS_SOAK } from "../../base/testing/mod.ts";
 import { FORMATS } from "./string_formats.ts";
 
 const REFUSED: { [format: string]: string[] } = {
@@ -35,11 +34,11 @@ for (const [name, { test: isOne, samples }] of Object.entries(FORMATS)) {
 }
 
 test("every format is decided in time proportional to the text", () => {
-  const startedMs = performance.now();
+  const before = process.cpuUsage();
   for (const { test: isOne } of Object.values(FORMATS)) {
     for (const part of ["a", "a.", "a-", ":", "1:", "%41", "0", "a@"]) isOne(part.repeat(200_000));
   }
-  if (IS_SOAK) expect(performance.now() - startedMs).toBeLessThan(5000);
+  expect(process.cpuUsage(before).user / 1000).toBeLessThan(5000);
 });
 
 test("unusual addresses that are right are taken", () => {

@@ -1,7 +1,6 @@
 import { expect, test } from "bun:test";
 import { existsSync, mkdirSync, readdirSync, readFileSync, watch } from "node:fs";
 import { join } from "node:path";
-import { IS_SOAK } from "../../../lib/base/testing/mod.ts";
 import { Machine, processesOf, until } from "../../harness/mod.ts";
 
 const AUDIT = `import { macro } from "cell";
@@ -65,9 +64,9 @@ test.concurrent("the expansion ends with a cell run that is killed", async () =>
   const command = machine.start(["run", "shop.ts"]);
   await audit.until(() => audit.stdout.includes("called"), "the call of the macro");
   command.signal("SIGKILL");
-  // A soak checks that the child ends well before the macro's time is up.
-  await until(() => processesOf(machine.home).length <= before, "the child to end", IS_SOAK ? 5000 : undefined);
-});
+  // Well before the macro's time is up.
+  await until(() => processesOf(machine.home).length <= before, "the child to end", 5000);
+}, 60_000);
 
 test.concurrent("nothing is written when the macro's service is killed during the call", async () => {
   await using machine = new Machine();

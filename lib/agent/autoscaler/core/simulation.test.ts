@@ -56,7 +56,7 @@ for (const nodes of [3, 20, 100].slice(0, seedCount(1, 3, 3))) {
   }, nodes === 100 ? 4 : 20);
 }
 
-for (const nodes of IS_SOAK ? [3, 20, 100].slice(0, seedCount(1, 3, 3)) : [3]) {
+for (const nodes of IS_SOAK ? [3, 20, 100] : [3]) {
   scenario(`${nodes} nodes follow a ramp and a sine wave`, (seed) => {
     for (const { needed } of [RAMP, SINE]) {
       const counts = countsOf(600, needed, { nodes, seed });
