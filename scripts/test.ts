@@ -28,6 +28,9 @@ import { jobsToRepeat, jobsToStart, verdictOf } from "./test_runner/verdict.ts";
 
 const { CELL_SEED, CELL_SEEDS, CELL_SOAK, CI, JOURNAL, LIST, MINUTES, ONLY, RELEASE } = process.env;
 
+/** An installer that takes longer has a stalled download. */
+const INSTALL_MS_MAX = 20 * MINUTE;
+
 async function main([word, ...given]: string[]): Promise<boolean> {
   const target = TARGETS.find((name) => name === word);
   if (target === undefined) throw new Error(`usage: test.ts ${TARGETS.join("|")} [PATH...]`);
@@ -71,6 +74,9 @@ function jobsOfCi(paths: string[]): Job[] {
     `SELECTED ${core.length} stories of the core, ${changed.length} for recent changes and ${share.length} others; ` +
       `${leftOut.length} are left out, and make test-long runs them`,
   );
+  if (git("rev-parse", "--is-shallow-repository") === "true") {
+    console.log("SELECTED in a shallow clone, which hides changes");
+  }
   return [...core, ...changed, ...share].filter((job) => paths.length === 0 || isWithin(job.files[0]!, paths));
 }
 
@@ -91,8 +97,8 @@ async function runAll(jobs: Job[], journal: Journal | undefined, release: Releas
 
   async function run(job: Job): Promise<void> {
     isFirst = false;
-    const result = await runJob(job, { signal, showsOutput: jobs.length === 1 });
-    if (signal.aborted) return;
+    const result = await runJob(job, { signal, showsOutput: jobs.length === 1 && release === undefined });
+    if (signal.aborted) return console.log(`INTERRUPTED ${job.name}\n${result.output}`);
     const attempt = release === undefined ? result : withoutDifferences(result, release.differences);
     attempts.push(attempt);
     journal?.append(attempt);
@@ -114,7 +120,7 @@ async function runAll(jobs: Job[], journal: Journal | undefined, release: Releas
 function installTools(jobs: Job[]): void {
   if (CI === "true") installSystemPackages();
   for (const path of Object.keys(installersOfAll(jobs))) {
-    Bun.spawnSync([process.execPath, path], { stdio: ["ignore", "inherit", "inherit"] });
+    Bun.spawnSync([process.execPath, path], { stdio: ["ignore", "inherit", "inherit"], timeout: INSTALL_MS_MAX });
   }
 }
 

@@ -30,14 +30,10 @@ export interface Selection {
 /** The files that each recent commit changed, the newest commit first. */
 export function recentChanges(): string[][] {
   const since = Number(git("log", "-1", "--format=%ct")) - RECENT_MS / SECOND;
-  const log = git(
-    "log",
-    `--max-age=${since}`,
-    "--diff-merges=first-parent",
-    "--no-renames",
-    "--name-only",
-    "--format=%x00",
-  );
+  // The first commit of a shallow clone would seem to change every file.
+  const settings = ["-c", "log.showRoot=false", "-c", "core.quotePath=false"];
+  const format = ["--diff-merges=first-parent", "--no-renames", "--name-only", "--format=%x00"];
+  const log = git(...settings, "log", `--max-age=${since}`, ...format);
   return log.split("\0").slice(1).map((files) => files.split("\n").filter(Boolean));
 }
 

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # The first process in a job's namespaces: isolate.sh FOLDER [KEPT...] -- COMMAND...
-# FOLDER becomes /tmp. Each KEPT is a folder of the machine's /tmp that stays visible there.
+# FOLDER becomes /tmp. Each KEPT is an entry of the machine's /tmp that stays visible there.
 set -eu
 folder=$1
 while shift && [ "$1" != -- ]; do
-  mkdir "$folder/$1"
+  if [ -d "/tmp/$1" ]; then mkdir "$folder/$1"; else touch "$folder/$1"; fi
   mount --no-mtab --rbind "/tmp/$1" "$folder/$1"
 done
 shift

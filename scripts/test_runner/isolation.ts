@@ -16,10 +16,9 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
-  statSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, normalize } from "node:path";
 import { holdsWithin, orElse, SECOND, succeeds } from "../../lib/base/mod.ts";
 import { tryLockExclusive } from "../../lib/host/sys/mod.ts";
 import { ROOT } from "./checkout.ts";
@@ -57,7 +56,7 @@ export class Isolation implements AsyncDisposable {
 
   /** Starts the job's command in a session of its own, so that Ctrl-C reaches only the runner. */
   spawn(command: readonly string[], { env, output, needsNetwork }: SpawnOptions): Bun.Subprocess {
-    const isolate = [join(import.meta.dir, "isolate.sh"), this.outside, ...foldersToKeep(), "--"];
+    const isolate = [join(import.meta.dir, "isolate.sh"), this.outside, ...entriesToKeep(), "--"];
     const prefix = this.hasNamespaces ? [...UNSHARE, ...needsNetwork ? [] : ["--net"], ...isolate] : [];
     const child = Bun.spawn([...prefix, ...command], {
       env: { ...env, TMPDIR: this.inside },
@@ -123,11 +122,9 @@ function kill(pid: number): boolean {
   return succeeds(() => process.kill(pid, "SIGKILL"));
 }
 
-/** The folders of /tmp that a job must still see, because they hold the project or a variable names them. */
-function foldersToKeep(): string[] {
-  const paths = [ROOT, process.cwd(), process.execPath, ...Object.values(process.env)].flatMap((value) =>
-    value!.split(":")
-  );
-  const names = new Set(paths.flatMap((path) => /^\/tmp\/([^/]+)/.exec(path)?.[1] ?? []));
-  return [...names].filter((name) => statSync(join("/tmp", name), { throwIfNoEntry: false })?.isDirectory());
+/** The entries of /tmp that a job must still see, because they hold the project or a variable names them. */
+function entriesToKeep(): string[] {
+  const paths = [ROOT, process.execPath, ...Object.values(process.env)].join(":").split(":");
+  const names = new Set(paths.flatMap((path) => /^\/tmp\/([^/]+)/.exec(normalize(path))?.[1] ?? []));
+  return [...names].filter((name) => existsSync(join("/tmp", name)));
 }

@@ -25,11 +25,16 @@ export async function runJobs(jobs: readonly Job[], options: QueueOptions): Prom
   const { mayStart, run, cores = availableParallelism() } = options;
   const rank = (job: Job): number => 2 * (job.round ?? 1) + (job.isExclusive ? 1 : 0);
   const running = new Map<Job, Promise<void>>();
-  for (const job of jobs.toSorted((a, b) => rank(a) - rank(b) || b.cost.wallMs - a.cost.wallMs)) {
-    while (!hasRoom(job, [...running.keys()], cores)) await Promise.race(running.values());
-    if (mayStart(job)) running.set(job, run(job).finally(() => running.delete(job)));
+  try {
+    for (const job of jobs.toSorted((a, b) => rank(a) - rank(b) || b.cost.wallMs - a.cost.wallMs)) {
+      while (!hasRoom(job, [...running.keys()], cores)) await Promise.race(running.values());
+      if (mayStart(job)) running.set(job, run(job).finally(() => running.delete(job)));
+    }
+    await Promise.all(running.values());
+  } finally {
+    // After an error, the other jobs still have to remove their processes.
+    await Promise.allSettled(running.values());
   }
-  await Promise.all(running.values());
 }
 
 /** About how long many jobs take on a new machine, with their installers. */

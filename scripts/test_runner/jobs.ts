@@ -38,7 +38,7 @@ export interface Job {
 const HAS_LONG_FORM = /\b(seedCount|inLongRun)\b/;
 const HAS_SOAK_FORM =
   /\b(IS_SOAK|inSoak|soakSize|seedCount|propertySeeds|forEachSeed|chooseSeeds|RUN_SEED|fast-check)\b/;
-const IS_SIMULATION = /\/sim\/|\b(seedCount|propertySeeds|forEachFixedSeed|RUN_SEED|fast-check)\b/;
+const IS_SIMULATION = /\/sim\/|\b(seedCount|propertySeeds|forEachFixedSeed|RUN_SEED|SEED|fast-check)\b/;
 
 /** The jobs for these folders and files, or for the whole project without any. Throws if a path has none. */
 export function jobsOf(target: Target, paths: readonly string[]): Job[] {
@@ -97,7 +97,8 @@ function longJob(file: string): Job {
  */
 function soakJobs(file: string): Job[] {
   const { CELL_SEED, CELL_SOAK = "1" } = process.env;
-  const [, seeds, minutes = 2 * Number(CELL_SOAK)] = /@soak (\d+) seeds of (\d+) minutes/.exec(sourceOf(file)) ?? [];
+  const [, seeds, minutes = 2 * Number(CELL_SOAK)] = /@soak (?:(\d+) seeds of )?(\d+) minutes/.exec(sourceOf(file)) ??
+    [];
   const wallMs = Number(minutes) * MINUTE;
   const job: Job = {
     ...longJob(file),

@@ -75,10 +75,11 @@ export async function runJob(
   };
   if (job.command && exit === 0) return { ...attempt, passed: 1 };
   if (job.command && exit === SKIPPED_EXIT_CODE) return { ...attempt, skipped: 1, missing: ["a Deno that runs here"] };
-  if (attempt.failures.length > 0 || (exit === 0 && report !== "")) return attempt;
+  const isExplained = attempt.failures.length > 0 && !attempt.output.includes("# Unhandled error between tests");
+  if (isExplained || (exit === 0 && report !== "")) return attempt;
   // A process that died, or failed outside of any test, must not look like a pass.
   const message = stop.aborted ? `was killed after ${limitMs / SECOND} s` : `exited with ${exit}`;
-  return { ...attempt, failures: [{ place: job.name, title: "the job", message }] };
+  return { ...attempt, failures: [...attempt.failures, { place: job.name, title: "the job", message }] };
 }
 
 function testCommand(files: readonly string[], report: string): string[] {

@@ -28,6 +28,10 @@ test("two flaky stories pass, and are listed with their first output", () => {
   expect(text).toEndWith("FLAKY a slow: differs\nFLAKY b slow: differs\n0 skipped\n3 passed, 0 failed");
 });
 
+test("a failed test that the second attempt skips has failed", () => {
+  expect(verdictOf([stories[0]!], [attempt("a", "x"), { ...attempt("a"), skipped: 1 }]).isPassed).toBe(false);
+});
+
 test("three flaky stories fail the run", () => {
   const { isPassed, text } = verdictOf(stories, flaky("abc"));
   expect(isPassed).toBe(false);

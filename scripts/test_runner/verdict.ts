@@ -30,12 +30,12 @@ export function jobsToRepeat(jobs: readonly Job[], attempts: readonly Attempt[])
   return failed.slice(0, REPEATS_MAX).filter((job) => attemptsOf(job, attempts).length === 1);
 }
 
-/** Counts each job's last attempt. If too many stories are flaky, the first attempts count instead. */
+/** Counts each job's first attempt. A flaky story counts with its second, unless too many are flaky. */
 export function verdictOf(jobs: readonly Job[], attempts: readonly Attempt[]): Verdict {
   const histories = jobs.map((job) => attemptsOf(job, attempts)).filter((history) => history.length > 0);
-  const flaky = histories.filter(([, second]) => second && !hasFailed(second)).map(([first]) => first!);
+  const flaky = histories.filter(isFlaky).map(([first]) => first!);
   const isTooFlaky = flaky.length > FLAKY_MAX;
-  const counting = histories.map((history) => history.at(isTooFlaky ? 0 : -1)!);
+  const counting = histories.map((history) => history[isFlaky(history) && !isTooFlaky ? 1 : 0]!);
   const failures = counting.flatMap((attempt) => attempt.failures);
   const passed = sum(counting.map((attempt) => attempt.passed));
   const remaining = [...jobsToStart(jobs, attempts), ...jobsToRepeat(jobs, attempts)];
@@ -55,6 +55,12 @@ export function verdictOf(jobs: readonly Job[], attempts: readonly Attempt[]): V
 
 function attemptsOf(job: Job, attempts: readonly Attempt[]): Attempt[] {
   return attempts.filter((attempt) => attempt.job === job.name);
+}
+
+/** A second attempt that only skipped the failed test has not passed it. */
+function isFlaky([first, second]: readonly Attempt[]): boolean {
+  return second !== undefined && !hasFailed(second) &&
+    (second.passed > first!.passed || second.skipped <= first!.skipped);
 }
 
 function hasFailed(attempt: Attempt): boolean {

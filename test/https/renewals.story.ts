@@ -1,6 +1,8 @@
 /**
  * Two public nodes renew a short certificate again and again, through one fault after the other, while a client requests each of
  * them. The name leads to the node that does not order, so that node answers the challenges.
+ *
+ * @soak 15 minutes
  */
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "bun:test";
 import { MINUTE, SECOND } from "../../lib/base/mod.ts";

@@ -1,4 +1,8 @@
-/** Power cuts on the home stage, under a product that runs services in every way. Each takes five minutes. */
+/**
+ * Power cuts on the home stage, under a product that runs services in every way. Each takes five minutes.
+ *
+ * @soak 15 minutes
+ */
 import { expect, test } from "bun:test";
 import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";

@@ -1,4 +1,7 @@
-/** @network debootstrap downloads the guest's packages. */
+/**
+ * @network debootstrap downloads the guest's packages.
+ * @soak 10 minutes
+ */
 import { expect, test } from "bun:test";
 import { IS_SOAK, SOAK_LIMIT_MS } from "../../lib/base/testing/mod.ts";
 import { BINARY } from "../harness/mod.ts";

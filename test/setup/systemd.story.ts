@@ -2,6 +2,7 @@
  * The life of one machine under a real systemd. Each test goes on from the state that the one before has left.
  *
  * @network debootstrap downloads the guest's packages.
+ * @soak 10 minutes
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { IS_SOAK, SOAK_LIMIT_MS } from "../../lib/base/testing/mod.ts";

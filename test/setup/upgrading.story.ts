@@ -4,6 +4,7 @@
  *
  * @exclusive
  * @network debootstrap downloads the guest's packages.
+ * @soak 10 minutes
  */
 import { afterAll, beforeAll, describe, expect, setDefaultTimeout, test } from "bun:test";
 import { UNIT_FILE } from "../../cmd/setup/layout.ts";

@@ -123,6 +123,9 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   "lib/shm": ["test/shm"],
   "lib/store": ["test/store", "test/recipes/lost_majority"],
   "lib/vivaldi": ["test/cluster/vivaldi"],
+  "main.ts": ["cmd", "test/service"],
+  "package-lock.json": ["lib/net", "lib/shm", "test/service", "test/gateway/public"],
   "scripts": ["test/release/archive_and_installer", "test/project/installed_from_npm"],
   "sdk": ["test/service", "test/project"],
+  "test/harness": ["test/home_stage", "test/remote", "test/cluster"],
 };

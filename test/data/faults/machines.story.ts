@@ -1,4 +1,8 @@
-/** After each fault the histories are linearizable, no answered upload is lost, and all copies are whole and equal. */
+/**
+ * After each fault the histories are linearizable, no answered upload is lost, and all copies are whole and equal.
+ *
+ * @soak 15 minutes
+ */
 import { expect } from "bun:test";
 import { IS_SOAK } from "../../../lib/base/testing/mod.ts";
 import { until } from "../../harness/mod.ts";

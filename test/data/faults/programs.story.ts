@@ -3,6 +3,7 @@
  * writers never pause, so a copy catches up only if the machine has spare time.
  *
  * @exclusive
+ * @soak 10 minutes
  */
 import { expect } from "bun:test";
 import { IS_SOAK } from "../../../lib/base/testing/mod.ts";

@@ -1,6 +1,8 @@
 /**
  * Seeded storms of faults, with the owners spread over the machines. A soak plays all faults, and CELL_SEED repeats the
  * choices of one of its seeds.
+ *
+ * @soak 15 minutes
  */
 import { describe } from "bun:test";
 import { Random } from "../../../lib/base/sim/mod.ts";
