@@ -16,5 +16,4 @@ ip link set lo up
 
 # No exec: the shell reaps orphans such as agents, which adds their processor time to the job's.
 # When the shell exits, the kernel kills every other process of the namespace.
-"$@"
-exit
+"$@"; exit

@@ -17,7 +17,7 @@ async function overlapsOf(jobs: Job[], mayStart = (_: Job): boolean => true): Pr
   return overlaps;
 }
 
-test.each([[1000, 2], [400, 4], [0, 8]])("of jobs that compute %d ms a second, %d run at once", async (cpuMs, most) => {
+test.each([[1000, 2], [600, 3], [0, 4]])("of jobs that compute %d ms a second, %d run at once", async (cpuMs, most) => {
   const overlaps = await overlapsOf([..."abcdefghijkl"].map((name) => job(name, { cost: { wallMs: 1000, cpuMs } })));
   expect(overlaps).toHaveLength(12);
   expect(Math.max(...overlaps.map((names) => names.length))).toBe(most);

@@ -8,8 +8,8 @@ import { installersOfAll, type Job } from "./jobs.ts";
 
 /** A further job starts while the running ones use less than this share of the cores. The rest is for their bursts. */
 const LOAD_SHARE_MAX = 0.8;
-/** A job counts as at least this much of a core, which limits two cores to eight jobs. */
-const LOAD_MIN = 0.21;
+/** A job counts as at least this much of a core, which limits two cores to four jobs. With more, leases expire in bursts. */
+const LOAD_MIN = 0.41;
 
 /** The decisions and the work that a queue leaves to its caller. */
 export interface QueueOptions {
@@ -40,7 +40,8 @@ export async function runJobs(jobs: readonly Job[], options: QueueOptions): Prom
 /** About how long many jobs take on a new machine, with their installers. */
 export function estimateMs(jobs: readonly Job[], cores: number): number {
   const installMs = sum(Object.values(installersOfAll(jobs)));
-  return installMs + sum(jobs.map((job) => loadOf(job) * job.cost.wallMs)) / (LOAD_SHARE_MAX * cores);
+  const shareOf = (job: Job): number => job.isExclusive ? 1 : loadOf(job) / cores;
+  return installMs + sum(jobs.map((job) => shareOf(job) * job.cost.wallMs));
 }
 
 function hasRoom(job: Job, running: readonly Job[], cores: number): boolean {

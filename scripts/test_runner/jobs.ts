@@ -79,15 +79,17 @@ function groupOf(file: string, paths: readonly string[]): string {
 }
 
 function longJob(file: string): Job {
+  // A released commit may be older than the tags, so today's file decides.
+  const tags = sourceOf(existsSync(join(ROOT, file)) ? join(ROOT, file) : file);
   return {
     name: file,
     files: [file],
     environment: { CELL_LONG: "1" },
     cost: costOf(file),
     installers: isStory(file) ? installersOf(file) : {},
+    isExclusive: /@exclusive\b(?! in a soak)/.test(tags),
     isRepeatable: isStory(file) && !isWithin(file, NEVER_REPEATED) && !IS_SIMULATION.test(sourceOf(file)),
-    // A released commit may be older than the tag.
-    needsNetwork: [file, join(ROOT, file)].some((path) => existsSync(path) && /@network\b/.test(sourceOf(path))),
+    needsNetwork: /@network\b/.test(tags),
   };
 }
 

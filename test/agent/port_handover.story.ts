@@ -1,4 +1,4 @@
-/** @exclusive A soak checks how long a connection waits. */
+/** @exclusive in a soak, which checks how long a connection waits. */
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { rmSync } from "node:fs";
 import { createServer } from "node:net";

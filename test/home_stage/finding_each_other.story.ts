@@ -2,7 +2,7 @@
  * The boards and the VPS find each other again, with the slow timings of a WAN. Each test goes on where the one before
  * has ended. Only a soak checks the promised time.
  *
- * @exclusive
+ * @exclusive in a soak
  */
 import { afterAll, beforeAll, describe, expect, test } from "bun:test";
 import { SECOND } from "../../lib/base/mod.ts";

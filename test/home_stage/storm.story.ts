@@ -2,7 +2,7 @@
  * Storms of reboots, power cuts and changes of the router on the home stage. After each round, and with no command typed, the whole
  * product has to come back, in a soak within 30 s. CELL_SEED repeats the choices of one seed.
  *
- * @exclusive
+ * @exclusive in a soak
  * @soak 20 seeds of 4 minutes
  */
 import { expect, test } from "bun:test";

@@ -3,7 +3,6 @@ export const CORE: readonly string[] = [
   // Data under faults
   "test/agent/power_loss",
   "test/data/faults/machines",
-  "test/data/faults/storm",
   "test/events/crashes",
   "test/store/member_crashes",
   // Upgrades, and the newest release

@@ -1,3 +1,4 @@
+/** @exclusive because its clients keep the cores busy */
 import { expect, test } from "bun:test";
 import { chmodSync, chownSync, statSync } from "node:fs";
 import { MINUTE } from "../../lib/base/mod.ts";

@@ -2,6 +2,7 @@
  * After each fault the histories are linearizable, no answered upload is lost, and all copies are whole and equal.
  *
  * @soak 15 minutes
+ * @exclusive because its clients keep the cores busy
  */
 import { expect } from "bun:test";
 import { IS_SOAK } from "../../../lib/base/testing/mod.ts";

@@ -3,6 +3,7 @@
  * choices of one of its seeds.
  *
  * @soak 15 minutes
+ * @exclusive because its clients keep the cores busy
  */
 import { describe } from "bun:test";
 import { Random } from "../../../lib/base/sim/mod.ts";
