@@ -58,8 +58,9 @@ export function sayLacking(updated: PushedHistory["updated"]): void {
 export function sayUnreadable(updated: PushedHistory["updated"], mirrors: readonly string[]): void {
   for (const { name } of updated.filter((one) => !one.isOnMain && mirrors.includes(one.name))) {
     say(
-      `nodes older than Cell 0.2.0 cannot install from ${name}: they read only its branch main, which Cell leaves to ` +
-        "your project. For them, add an empty repository, without a README, as another --mirror",
+      `nodes older than Cell 0.2.0 cannot install from ${name}: they read only its branch main. Cell does not write ` +
+        "to that branch, because the repository is also used for other files. " +
+        "For those nodes, add an empty repository, without a README, as another --mirror",
     );
   }
 }
