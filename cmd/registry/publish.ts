@@ -30,7 +30,7 @@ export function publishCommand(): AnyCommand {
     .addOption(mirrorOption("a git repository to push to"))
     .addOption(noMirrorOption("sign it and push nothing now; peers can fetch it"))
     .option("-n, --name <name>", "the service's name (default: as for cell deploy)", parseDeployedName)
-    .option("--json", "print { service, release, package, species, authority, isNew, mirrors, install }")
+    .option("--json", "print { service, release, package, species, authority, isNew, mirrors, unconfirmed, install }")
     .action(async (path, { mirror, noMirror, name, json }) => {
       const registry = await import("../../lib/registry/mod.ts");
       const mirrors = noMirror ? [] : mirror?.map((text) => registry.mirrorText(text));
@@ -38,7 +38,7 @@ export function publishCommand(): AnyCommand {
       const entry = sourceEntry(path, name);
       warn(await verifyPins([entry.file]));
       const { sayLacking, sayUnreadable, withProposal } = await import("./signed_history_update.ts");
-      const { release, isNew, isFirst, pushed, failures, updated, noted } = await withProposal(() =>
+      const { release, isNew, isFirst, pushed, unconfirmed, failures, updated, noted } = await withProposal(() =>
         registry.publishRelease({
           path,
           entry,
@@ -60,6 +60,7 @@ export function publishCommand(): AnyCommand {
           authority,
           isNew,
           mirrors: pushed,
+          unconfirmed,
           install,
         });
       } else {

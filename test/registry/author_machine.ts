@@ -11,6 +11,7 @@ export interface Published {
   package: string;
   authority: string;
   isNew: boolean;
+  unconfirmed: string[];
   mirrors: string[];
   install: string;
 }

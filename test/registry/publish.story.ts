@@ -38,7 +38,7 @@ test("a release goes into a repository beside its branches, and an unchanged ser
   expect(stderr).toContain("cell registry key export FILE");
   const { authority, package: sha256, ...again } = await alice.publish("exchange", [path]);
   expect(stdout).toBe(`exchange 1: package ${sha256.slice(0, 8)}, signed by ${authority}, pushed to 1 mirror\n`);
-  expect(again).toMatchObject({ release: 1, isNew: false, mirrors: [path] });
+  expect(again).toMatchObject({ release: 1, isNew: false, mirrors: [path], unconfirmed: [] });
   const filesOf = (ref: string) => git(path, "ls-tree", "-r", "--name-only", ref).split("\n");
   expect(filesOf("main")).toEqual(["README.md"]);
   expect(filesOf("refs/cell/authors")).toEqual([authorPath(authority)]);

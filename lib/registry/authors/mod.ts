@@ -31,13 +31,13 @@ export {
 } from "./own_signer.ts";
 export {
   forgetOwnMirrors,
-  mayHaveUnnamedMirrors,
   notedServices,
   notePendingMirrors,
   notePushedMirror,
   pendingMirrors,
   unconfirmedMirrors,
 } from "./own_mirrors.ts";
+export { isNamedMirror, type MirrorContents } from "./named_mirror.ts";
 export { bytesIfThere, readJsonFile } from "./read_registry_file.ts";
 export { registrySettings } from "./registry_settings.ts";
 export { assertSigned, sealOf, signedSources } from "./source_hash_check.ts";

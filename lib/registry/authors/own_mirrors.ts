@@ -1,25 +1,10 @@
 import { CellError } from "../../base/mod.ts";
-import { MIRRORS_MAX, type PublishedRelease, releasesOf } from "../core/mod.ts";
+import { MIRRORS_MAX } from "../core/mod.ts";
+import { isNamedMirror } from "./named_mirror.ts";
 import { changeOwnAuthor, type MirroredService, type OwnAuthor, ownAuthor } from "./own_signer.ts";
-import { storedHistory } from "./stored_histories.ts";
 
-/**
- * Whether the service with this first release may be on a mirror that nobody named for it. Cell 0.2.0 sent a new
- * service to all of the author's mirrors. It knew none yet at the history's second line, which follows the keys.
- */
-export function mayHaveUnnamedMirrors(first: PublishedRelease): boolean {
-  return first.cell === "0.2.0" && first.number > 2;
-}
-
-/** Whether the author has certainly named the mirror for the service. */
-function isConfirmed(author: OwnAuthor, { mirror, service, isPending, isNamed }: MirroredService): boolean {
-  if (isNamed === true) return true;
-  // Cell 0.2.0 chose only among the mirrors that had accepted a push.
-  if (isPending) return !author.mirrors.includes(mirror);
-  const history = storedHistory(author.authority);
-  const first = history && releasesOf(history, service)[0];
-  // A first release of a later version replaces one that a revocation cancelled, and proves nothing about the record.
-  return first !== undefined && ["0.1.0", "0.2.0"].includes(first.cell) && !mayHaveUnnamedMirrors(first);
+function isConfirmed(author: OwnAuthor, { mirror, service }: MirroredService): boolean {
+  return isNamedMirror(author, mirror, service);
 }
 
 /**
@@ -49,8 +34,12 @@ export function unconfirmedMirrors(author: OwnAuthor, service: string): string[]
  */
 export function notePendingMirrors(service: string, mirrors: readonly string[]): Promise<void> {
   return changeOwnAuthor((author) => {
-    const kept = author.services.filter((one) =>
-      one.service !== service || (isConfirmed(author, one) ? !one.isPending : !mirrors.includes(one.mirror))
+    // Mark the confirmed records of Cell 0.2.0 now, because the new records may hide the evidence for them.
+    const marked = author.services.map((one): MirroredService =>
+      isConfirmed(author, one) ? { ...one, isNamed: true } : one
+    );
+    const kept = marked.filter((one) =>
+      one.service !== service || (one.isNamed ? !one.isPending : !mirrors.includes(one.mirror))
     );
     const added = [...new Set(mirrors)].filter((mirror) =>
       !kept.some((one) => one.service === service && one.mirror === mirror)

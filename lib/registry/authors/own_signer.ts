@@ -7,6 +7,8 @@ import { createFile, replaceFile, syncPath } from "../../host/sys/mod.ts";
 import {
   appendRecord,
   type History,
+  type HistoryLine,
+  isSignedBy,
   MIRRORS_MAX,
   type PublicKey,
   type RecordBody,
@@ -141,6 +143,12 @@ export function changeOwnAuthor(change: (author: OwnAuthor) => OwnAuthor): Promi
 export function signRecord(history: History | undefined, body: RecordBody, signer: OwnSigner): History {
   const keys = [signer.releaseKey, ...signer.authorityKey ? [signer.authorityKey] : []];
   return appendRecord(requireHistory(history, signer), body, keys, Date.now());
+}
+
+/** Whether this machine's release key made a line's only signature. */
+export function isSignedHere({ json, signatures }: HistoryLine): boolean {
+  const key = storedKey(RELEASE_FILE);
+  return key !== undefined && signatures.length === 1 && isSignedBy(json, signatures[0]!, key.publicKey);
 }
 
 /** Returns the history, or throws UNAVAILABLE if there is none. Starting a new history would fork the old one. */

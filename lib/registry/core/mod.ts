@@ -26,7 +26,7 @@ export { HistoryError } from "./history_error.ts";
 export { type HistoryLine, lineText, parseLine } from "./history_line.ts";
 export { chooseHistory, type HistoryChoice, type SourceName, type SourceResponse } from "./choose_history.ts";
 export { HISTORY_BYTES_MAX, LINE_BYTES_MAX, MIRRORS_MAX } from "./record_limits.ts";
-export { isUsableKey, type SigningKey, signingKeyOf } from "./record_signature.ts";
+export { isSignedBy, isUsableKey, type SigningKey, signingKeyOf } from "./record_signature.ts";
 export {
   authorPath,
   type KeysBody,
@@ -39,5 +39,5 @@ export {
   type SourceSeal,
 } from "./registry_record.ts";
 export { type LockedRelease, type ReleaseCatalog, resolveReleases, type Want } from "./resolve_releases.ts";
-export { admissionOf, revokeKey } from "./revoke_key.ts";
+export { admissionOf, isAfterRevocation, revokeKey } from "./revoke_key.ts";
 export { bestClaim, type Claim, matchServices, queryWords, type ServiceMatch } from "./match_search_query.ts";

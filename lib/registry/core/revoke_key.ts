@@ -61,3 +61,14 @@ export function revokeKey(history: History, revocation: Revocation): History {
   append({ time: new Date(timeMs + 1).toISOString(), ...next }, authorityKey);
   return parseHistory(history.authority, Buffer.from(texts.join("")));
 }
+
+/**
+ * Whether a revocation rewrote the history before the line with this number. It recognizes the two `keys` lines of
+ * `revokeKey`, whose times are one millisecond apart.
+ */
+export function isAfterRevocation({ lines }: History, number: number): boolean {
+  const keys = lines.map(({ record }) => record).filter(({ kind }) => kind === "keys");
+  return keys.slice(1).some((next, at) =>
+    keys[at]!.number < number && Date.parse(next.time) - Date.parse(keys[at]!.time) === 1
+  );
+}

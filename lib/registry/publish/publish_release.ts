@@ -61,6 +61,8 @@ export interface Publication {
   /** Whether this call has made the author's keys. */
   readonly isFirst: boolean;
   readonly pushed: readonly string[];
+  /** The mirrors that `defaultMirrors` left out until the author names them. */
+  readonly unconfirmed: readonly string[];
   /** The error of each mirror that lacks the release. */
   readonly failures: readonly CellError[];
   /** All mirrors that accepted the history, including those that do not carry the service. */
@@ -84,7 +86,9 @@ export async function publishRelease(request: PublishRequest): Promise<Publicati
   const source = sourceBytes(build.source);
   const content = { ...releaseContent(entry, schemas, sha256, await packageSchema(sha256)), source: sealOf(source) };
   const signer = await ownSigner();
-  const mirrors = named ?? await defaultMirrors(signer, entry.name, warn);
+  const { mirrors, unconfirmed } = named
+    ? { mirrors: named, unconfirmed: [] }
+    : await defaultMirrors(signer, entry.name, warn);
   await notePendingMirrors(entry.name, mirrors);
   const snapshots = mirrors.length === 0 ? new Map() : snapshotsOf(build, warn);
   const { authority } = signer;
@@ -118,6 +122,7 @@ export async function publishRelease(request: PublishRequest): Promise<Publicati
     isNew,
     isFirst: signer.isNew,
     pushed: outcome.pushed,
+    unconfirmed,
     failures: outcome.failures,
     updated: outcome.updated,
     noted: author.mirrors.filter((mirror) => notedServices(author, mirror).has(entry.name)),
