@@ -15,7 +15,7 @@ export async function outsideImports(agent: AgentClient, replaced: readonly stri
   const known = new Set([...replaced, ...CLUSTER_SERVICES, ...all.map(({ service }) => service)]);
   const unknown = new Set((await agent.discover()).map(({ service }) => service)).difference(known);
   if (unknown.size > 0) warn([`the imports of ${nameList([...unknown].sort())} are not known, and were not checked`]);
-  return all.filter(({ service, isBeside }) => !isBeside && !replaced.includes(service));
+  return all.filter(({ service }) => !replaced.includes(service));
 }
 
 /**

@@ -89,24 +89,16 @@ export class AppsService implements AppsApi {
     // Ignore failed downloads. The caller reports any running service that is missing from the result.
     await Promise.allSettled(kept.map((release) => artifacts.obtain({ ...release, settings: undefined })));
     const stored = this.local.store.services()
-      .flatMap(({ name, releases }) => releases.map((release) => ({ service: name, package: release.package })))
-      .filter((one) => fleet.current(one.service)?.package !== one.package);
-    return [...kept, ...stored].flatMap(({ service, package: sha256 }) => {
-      const manifest = orElse(() => packageManifest(sha256), undefined);
-      if (manifest === undefined) return [];
-      const used = programSettings(manifest).uses.map((name) => [name, ["[cell.tcp]"]] as const);
-      const imports = new Map<string, string[]>();
-      for (const [name, names] of [...Object.entries(manifest.remoteImports), ...used]) {
-        const callee = serviceInStage(name, manifest.stage);
-        imports.set(callee, [...imports.get(callee) ?? [], ...names]);
-      }
-      const species = Object.fromEntries(
-        Object.entries(manifest.imports).map((
-          [name, schema],
-        ) => [serviceInStage(name, manifest.stage), schema.species]),
-      );
-      const isBeside = kept.some((one) => one.service === service && one.package !== sha256);
-      return [{ service, imports: Object.fromEntries(imports), species, ...isBeside && { isBeside } }];
+      .flatMap(({ name, releases }) => releases.map((release) => ({ service: name, package: release.package })));
+    const byHand = stored.filter(({ service }) => fleet.current(service) === undefined);
+    return [...kept, ...byHand].flatMap(({ service, package: sha256 }) => {
+      const current = packageImports(sha256);
+      if (current === undefined) return [];
+      // A kept service's other releases get no rows, because Cell 0.2.0 would refuse a deploy that breaks them.
+      const beside = fleet.current(service) === undefined ? [] : stored
+        .filter((one) => one.service === service && one.package !== sha256)
+        .flatMap((one) => packageImports(one.package) ?? []);
+      return [{ service, ...current, ...beside.length > 0 && { beside } }];
     });
   }
 
@@ -139,4 +131,19 @@ function assertNames(app: string, services: readonly string[]): void {
   for (const service of services) assertUserServiceName(service);
   if (APP_NAME.test(app)) return;
   throw new CellError("INVALID_ARGUMENT", `expected APP or APP/STAGE, found ${JSON.stringify(app.slice(0, 120))}`);
+}
+
+/** The dependencies of a package on other services; undefined if this node cannot read the package. */
+function packageImports(sha256: string): Required<Pick<ServiceImports, "imports" | "species">> | undefined {
+  const manifest = orElse(() => packageManifest(sha256), undefined);
+  if (manifest === undefined) return undefined;
+  const used = programSettings(manifest).uses.map((name) => [name, ["[cell.tcp]"]] as const);
+  const imports = new Map<string, string[]>();
+  for (const [name, names] of [...Object.entries(manifest.remoteImports), ...used]) {
+    const callee = serviceInStage(name, manifest.stage);
+    imports.set(callee, [...imports.get(callee) ?? [], ...names]);
+  }
+  const species = Object.entries(manifest.imports)
+    .map(([name, schema]) => [serviceInStage(name, manifest.stage), schema.species] as const);
+  return { imports: Object.fromEntries(imports), species: Object.fromEntries(species) };
 }

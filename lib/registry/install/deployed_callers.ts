@@ -34,7 +34,10 @@ async function callersAt(agent: AgentClient): Promise<DeployedCaller[]> {
   const [present, known = []] = await Promise.all([agent.origins(), unlessTooOld(agent.serviceImports())]);
   const isUnknown = ({ name }: NamedRelease): boolean =>
     !CLUSTER_SERVICES.includes(name) && !known.some(({ service }) => service === name);
-  return [...known, ...present.filter(isUnknown).map(({ name }) => ({ service: name }))]
+  const releases = known.flatMap((
+    { beside = [], ...current },
+  ) => [current, ...beside.map((one) => ({ service: current.service, ...one }))]);
+  return [...releases, ...present.filter(isUnknown).map(({ name }) => ({ service: name }))]
     .filter(({ service }) => !present.some(({ name, origin }) => name === service && origin !== null));
 }
 

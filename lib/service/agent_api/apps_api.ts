@@ -29,8 +29,8 @@ export interface ServiceImports {
   imports: { [service: string]: string[] };
   /** The species of each service whose recorded types the code was built against. Absent from agents before 0.3.0. */
   species?: { [service: string]: string };
-  /** Set for a release of a kept service that this node has beside the current one. */
-  isBeside?: boolean;
+  /** The same facts for each release of a kept service that this node has beside the current one. */
+  beside?: { imports: { [service: string]: string[] }; species: { [service: string]: string } }[];
 }
 
 /**

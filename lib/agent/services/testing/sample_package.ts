@@ -3,9 +3,11 @@ import { writePackage } from "../../../project/package/store/write_package.ts";
 import { AGENT_SCHEMA } from "../../../service/agent_api/mod.ts";
 
 /** Stores a package with a valid schema in the home, and returns its hash. */
-export function samplePackage(guards: Pick<PackageManifest, "allow" | "capsid"> = {}): string {
+export function samplePackage(
+  fields: Partial<Pick<PackageManifest, "allow" | "capsid" | "remoteImports">> = {},
+): string {
   const { species } = AGENT_SCHEMA;
   const manifest = { format: PACKAGE_FORMAT, service: "a", entry: "a.ts", species, defaultClass: false } as const;
   const files = new Map([["service.js", Buffer.from("")], [SCHEMA_FILE, Buffer.from(JSON.stringify(AGENT_SCHEMA))]]);
-  return writePackage({ ...manifest, origins: {}, remoteImports: {}, imports: {}, ...guards }, files).sha256;
+  return writePackage({ ...manifest, origins: {}, remoteImports: {}, imports: {}, ...fields }, files).sha256;
 }
