@@ -6,7 +6,7 @@ import { guidePages } from "./pages.ts";
 
 const ROOT = join(import.meta.dir, "../..");
 const TOPICS = guidePages().map(({ topic }) => topic);
-const SOURCES = filesOf("{cmd,lib,sdk}/**/*.ts").filter((path) => !/\.test\.ts$|\/testing\//.test(path));
+const SOURCES = filesOf("{cmd,lib,sdk}/**/*.ts").filter((path) => !/\.(test|story)\.ts$|\/testing\//.test(path));
 
 function filesOf(pattern: string): string[] {
   return [...new Bun.Glob(pattern).scanSync(ROOT)];

@@ -263,7 +263,7 @@ test.skipIf(!canMount)(
     }
     console.log(fs.readdirSync("/dev/shm").length, fs.readdirSync("/proc/self/fd").map((fd) => {
       try { return fs.readlinkSync("/proc/self/fd/" + fd); } catch { return ""; }
-    }).filter((path) => path.includes("cell-")).length);
+    }).filter((path) => path.includes("shm/cell-")).length);
     const small = sys.createSharedMemory(4096, "shm_open");
     console.log(new Uint8Array(small.buffer).fill(1).length);
     `,
