@@ -31,6 +31,7 @@ const MEANINGS: { [errno: string]: [Code, string] } = {
   EADDRINUSE: ["ALREADY_EXISTS", "another process listens there"],
   ENOTFOUND: ["UNAVAILABLE", "the host name does not resolve"],
   DNS_ENOTFOUND: ["UNAVAILABLE", "the host name does not resolve"],
+  EAI_AGAIN: ["UNAVAILABLE", "the host name does not resolve, because no name server answers"],
   EMFILE: ["RESOURCE_EXHAUSTED", "this process has too many open files"],
   ENFILE: ["RESOURCE_EXHAUSTED", "this machine has too many open files"],
 };
