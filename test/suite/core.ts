@@ -9,6 +9,7 @@ export const CORE: readonly string[] = [
   "test/release/newest",
   "test/upgrade/under_load",
   // Access
+  "cmd/cli/output_escaping",
   "test/agent/sandbox/escape_attempts",
   "test/cluster/member_rights",
   "test/cluster/unauthenticated_peers",
