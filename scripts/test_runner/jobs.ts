@@ -65,11 +65,16 @@ export function installersOfAll(jobs: readonly Job[]): Record<string, number> {
 function filesOf(target: Target, path: string): string[] {
   const files = testsIn(path).filter((file) => {
     if (target === "soak") return HAS_SOAK_FORM.test(sourceOf(file));
-    if (target === "released") return isWithin(file, ["test", "cmd"]) && !isWithin(file, ["test/architecture"]);
+    if (target === "released") return runsBinary(file);
     return target !== "short" || !isStory(file) || file === path;
   });
   if (files.length > 0) return files;
   throw new Error(`${path}: no tests for this target; docs/internals/testing.md says which target runs which files`);
+}
+
+function runsBinary(file: string): boolean {
+  if (isWithin(file, ["cmd"])) return /\/test\/harness\/|\/testing\//.test(sourceOf(file));
+  return isWithin(file, ["test"]) && !isWithin(file, ["test/architecture", "test/suite"]);
 }
 
 /** Short tests share a process with the others of their module, such as lib/store, or of the part of it in `paths`. */

@@ -9,5 +9,20 @@ export interface Difference {
 
 /** The differences that `make test-released` accepts, for each release. The newest release comes last. */
 export const EXPECTED_DIFFERENCES: Readonly<Record<string, readonly Difference[]>> = {
-  cfcee229: [],
+  cfcee229: [{
+    file: "test/registry/mirrors.story.ts",
+    titles: [
+      "publish remembers a mirror with its user, and shows that user to nobody else",
+      "only a publish of the same service completes a first push that failed",
+    ],
+    reason: "A new service no longer goes to the mirrors of other services, which disclosed private sources.",
+  }, {
+    file: "test/registry/mirrors.story.ts",
+    titles: [
+      "a mirror gets only the services that were published to it, open first",
+      "a mirror gets only the services that were published to it, secret first",
+      "a machine without notes takes a signed source as proof that a mirror has a service",
+    ],
+    reason: "A service without a named mirror is published to peers, as under fdf4ef19, instead of being refused.",
+  }],
 };
