@@ -1,4 +1,8 @@
-/** The bounds of memory here are those of docs/services/http.md. */
+/**
+ * The bounds of memory here are those of docs/services/http.md.
+ *
+ * @exclusive because a crowd that arrives slowly runs into the timeouts of the gateway
+ */
 import { afterEach, beforeEach, expect, test as anyTest } from "bun:test";
 import { once } from "node:events";
 import { readdirSync } from "node:fs";
