@@ -179,3 +179,9 @@ test("the source of a cancelled release does not confirm a mirror when it is sig
   await homeOf(cancelled.sign(again, [testKey("next")]), { open: [] }, testKey("next"));
   expect(await choice("s")).toEqual({ mirrors: [], warnings: [expect.stringContaining(`--mirror ${mirror}`)] });
 });
+
+test("the warning ends when the author has deleted a disclosed service from the mirror", async () => {
+  await homeOf(signed("a s"), { open: ["a", "s"] });
+  await fillMirror(signed("a s"), ["a"]);
+  expect(await choice("s")).toEqual({ mirrors: [], warnings: [] });
+});

@@ -46,9 +46,9 @@ export async function defaultMirrors(
   const remaining = author.mirrors.filter((mirror) => !noted.includes(mirror));
   const { having, contents, failures } = await survey(author, remaining, service);
   const named = [...noted, ...having.filter((mirror) => isNamedMirror(author, mirror, service, contents))];
-  const unconfirmed = [...new Set([...unconfirmedMirrors(author, service), ...having])].filter((mirror) =>
-    !named.includes(mirror)
-  );
+  // The author may have deleted the service from a mirror that should not have it.
+  const recorded = unconfirmedMirrors(author, service).filter((mirror) => contents.get(mirror)?.has(service) ?? true);
+  const unconfirmed = [...new Set([...recorded, ...having])].filter((mirror) => !named.includes(mirror));
   for (const mirror of unconfirmed) {
     warn(
       `${service} is not pushed to ${mirror}: Cell 0.2.0 may have sent its source there without being asked. ` +
