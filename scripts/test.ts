@@ -14,13 +14,14 @@
 import { join, relative, resolve } from "node:path";
 import { counted, MINUTE, SECOND } from "../lib/base/mod.ts";
 import { checkOut, git, ROOT, RUNS_FOLDER } from "./test_runner/checkout.ts";
-import { recentChanges, selectForCi } from "./test_runner/ci_selection.ts";
+import { selectForCi } from "./test_runner/ci_selection.ts";
 import { recordCost } from "./test_runner/costs.ts";
 import { isWithin } from "./test_runner/find_tests.ts";
 import { removeAbandonedJobs } from "./test_runner/isolation.ts";
 import { runJobs } from "./test_runner/job_queue.ts";
 import { installersOfAll, type Job, jobsOf, type Target, TARGETS } from "./test_runner/jobs.ts";
 import { Journal } from "./test_runner/journal.ts";
+import { recentChanges } from "./test_runner/recent_changes.ts";
 import { checkOutRelease, type Release, releaseNamed, withoutDifferences } from "./test_runner/released_tests.ts";
 import { type Attempt, runJob } from "./test_runner/run_job.ts";
 import { installSystemPackages } from "./test_runner/system_packages.ts";

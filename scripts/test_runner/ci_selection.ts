@@ -1,12 +1,11 @@
 /**
  * Chooses the stories of a CI run. The choice depends only on the commit, never on the clock or the machine. Imports cannot
- * guide it, because every story depends on the whole binary; test/suite/stories_by_source.ts does.
+ * guide it, because every story depends on the whole binary; test/suite/stories_by_source.ts and the history do.
  */
 import { dirname } from "node:path";
-import { DAY, MINUTE, SECOND } from "../../lib/base/mod.ts";
+import { MINUTE } from "../../lib/base/mod.ts";
 import { CORE } from "../../test/suite/core.ts";
 import { STORIES_BY_SOURCE } from "../../test/suite/stories_by_source.ts";
-import { git } from "./checkout.ts";
 import { isWithin } from "./find_tests.ts";
 import { estimateMs } from "./job_queue.ts";
 import type { Job } from "./jobs.ts";
@@ -16,8 +15,6 @@ export const BUDGET_MS: number = 20 * MINUTE;
 /** The part of the budget that changes cannot use up, so that every story gets its turn. */
 const SHARE_MS = 1.5 * MINUTE;
 const CORES = 2;
-/** A commit is recent if it is at most this much older than HEAD. */
-const RECENT_MS = DAY;
 
 /** All stories, by the reason for which they run. */
 export interface Selection {
@@ -25,16 +22,6 @@ export interface Selection {
   readonly changed: Job[];
   readonly share: Job[];
   readonly leftOut: Job[];
-}
-
-/** The files that each recent commit changed, the newest commit first. */
-export function recentChanges(): string[][] {
-  const since = Number(git("log", "-1", "--format=%ct")) - RECENT_MS / SECOND;
-  // The first commit of a shallow clone would seem to change every file.
-  const settings = ["-c", "log.showRoot=false", "-c", "core.quotePath=false"];
-  const format = ["--diff-merges=first-parent", "--no-renames", "--name-only", "--format=%x00"];
-  const log = git(...settings, "log", `--max-age=${since}`, ...format);
-  return log.split("\0").slice(1).map((files) => files.split("\n").filter(Boolean));
 }
 
 /** Takes the core, then the stories for each of `changes` while they fit, and then others in an order that `commit` decides. */

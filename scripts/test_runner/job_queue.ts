@@ -8,7 +8,7 @@ import { installersOfAll, type Job } from "./jobs.ts";
 
 /** A further job starts while the running ones use less than this share of the cores. The rest is for their bursts. */
 const LOAD_SHARE_MAX = 0.8;
-/** A job counts as at least this much of a core, which limits two cores to four jobs. With more, leases expire in bursts. */
+/** A job counts as at least this much of a core, which limits two cores to four jobs. More would let leases expire. */
 const LOAD_MIN = 0.41;
 
 /** The decisions and the work that a queue leaves to its caller. */

@@ -6,7 +6,10 @@ export const CORE: readonly string[] = [
   "test/events/crashes",
   "test/store/member_crashes",
   // Upgrades, and the newest release
-  "test/release/newest",
+  "test/release/newest/full_home",
+  "test/release/newest/mixed_cluster",
+  "test/release/newest/mixed_data",
+  "test/release/newest/upgrade_command",
   "test/upgrade/under_load",
   // Access
   "cmd/cli/output_escaping",
