@@ -5,25 +5,25 @@ import { DesiredStateEditor, Fleet, FleetService, SecretMerger } from "../../clu
 import { type NodeSettings, recordsFile } from "../../host/home/mod.ts";
 import { DataLeases } from "../data_adapter/mod.ts";
 import { neededReleases, type ReleaseCode, type StoredService } from "../state/mod.ts";
-import { FleetArtifacts } from "./fleet_artifacts.ts";
-import { AppsService } from "./apps_service.ts";
-import { DeployChecks } from "./deploy_checks.ts";
-import { workerVariables } from "./worker_variables.ts";
-import { LocalCommandRedirect } from "./local_command_redirect.ts";
-import { OrderExecutor } from "./order_executor.ts";
+import { FleetArtifacts } from "./orders/fleet_artifacts.ts";
+import { AppsService } from "./applications/apps_service.ts";
+import { DeployChecks } from "./orders/deploy_checks.ts";
+import { workerVariables } from "./orders/worker_variables.ts";
+import { LocalCommandRedirect } from "./orders/local_command_redirect.ts";
+import { OrderExecutor } from "./orders/order_executor.ts";
 import type { LocalServices } from "../services/mod.ts";
 import { type AgentService, ScalingService } from "../api/mod.ts";
 import { ClusterScope } from "../autoscaler/mod.ts";
-import { PreviewService } from "./preview_service.ts";
-import { SecretsService } from "./secrets_service.ts";
-import { LocalSealedSettings } from "./local_sealed_settings.ts";
-import { RollbackService } from "./rollback_service.ts";
-import { SitesService } from "./sites_service.ts";
-import { TakeoverSettings } from "./takeover_settings.ts";
-import { SpeciesMonitor } from "./species_monitor.ts";
-import { SpeciesService } from "./species_service.ts";
-import { StandInSockets } from "./stand_in_sockets.ts";
-import { FailoverWait } from "./failover_wait.ts";
+import { PreviewService } from "./orders/preview_service.ts";
+import { SecretsService } from "./secrets/secrets_service.ts";
+import { LocalSealedSettings } from "./secrets/local_sealed_settings.ts";
+import { RollbackService } from "./orders/rollback_service.ts";
+import { SitesService } from "./applications/sites_service.ts";
+import { TakeoverSettings } from "./secrets/takeover_settings.ts";
+import { SpeciesMonitor } from "./species/species_monitor.ts";
+import { SpeciesService } from "./species/species_service.ts";
+import { StandInSockets } from "./species/stand_in_sockets.ts";
+import { FailoverWait } from "./orders/failover_wait.ts";
 
 /** The parts of the agent that the fleet is put together from. */
 export interface FleetWiringOptions {

@@ -1,12 +1,15 @@
 /**
- * Ties the fleet (`lib/cluster/fleet`), which places kept services on nodes, to this node's supervisor.
+ * Ties the fleet (`lib/cluster/fleet`), which places kept services on nodes, to this node's supervisor. `FleetWiring`
+ * puts the pieces of four folders together.
  *
- * `FleetWiring` puts the pieces together. `OrderExecutor` carries the fleet's orders out as local deploys, with
- * packages and sealed settings from `FleetArtifacts`. `takeover.ts` remembers a deployment by hand until the kept
- * release that replaces it has been rolled out. `DeployChecks` validates a deploy to the cluster, and `PreviewService`
- * says what a deploy would change. `LocalCommandRedirect` sends methods such as `scale` and `stop` to the cluster when
- * they name a kept service, and `FailoverWait` holds callers back while an `exactly-one` service moves to another node.
- * `service_files.ts` says whether a service has files of its own, and `FirstFileWatcher` notices the first one. The
- * agent's methods for applications, secrets, hosts and species are answered here too.
+ * - `orders/`: `OrderExecutor` carries the fleet's orders out as local deploys, with packages and sealed settings from
+ *   `FleetArtifacts`. `takeover.ts` remembers a deployment by hand until the kept release that replaces it has been
+ *   rolled out. `DeployChecks` validates a deploy to the cluster, and `PreviewService` says what it would change.
+ *   `LocalCommandRedirect` sends methods such as `scale` and `stop` to the cluster when they name a kept service, and
+ *   `FailoverWait` holds callers back while an `exactly-one` service moves to another node. `service_files.ts` says
+ *   whether a service has files of its own, and `FirstFileWatcher` notices the first one.
+ * - `applications/`: the agent's methods for the history, the lock, the stages and the hosts of an application.
+ * - `secrets/`: the methods of `cell secret`, and the sealed settings of services that were deployed by hand.
+ * - `species/`: which API versions are still called, and the sockets that steer generated clients between them.
  */
 export { FleetWiring, heldBackOf } from "./fleet_wiring.ts";

@@ -1,0 +1,149 @@
+import { CellError, compareText, orElse, serviceInStage } from "../../../base/mod.ts";
+import { AppJournal, deployedSettings, readRepair, sha256OfText, type Signed } from "../../../cluster/fleet/mod.ts";
+import type { Cluster } from "../../../cluster/mod.ts";
+import { assertUserServiceName } from "../../../host/home/mod.ts";
+import { packageManifest, programSettings } from "../../../project/package/mod.ts";
+import { outsideCalls } from "../../../rpc/mod.ts";
+import type { AppMember, AppsApi, KeepAnswer, ServiceImports } from "../../../service/agent_api/mod.ts";
+import type { DataLeases } from "../../data_adapter/mod.ts";
+import type { LocalServices } from "../../services/mod.ts";
+import { AppLeases, holdLock, type LeaseClaim } from "./app_locks.ts";
+import type { SecretsParts } from "../secrets/secrets_service.ts";
+import { deleteStageData, stageData } from "./stage_data.ts";
+
+/** An application lock is a lease on this node and on this many nodes with the lowest ids. */
+const LOCK_NODES_MAX = 8;
+const APP_NAME = /^[a-z0-9-]{1,63}(?:\/[a-z0-9-]{1,40})?$/;
+const STEP_MAX = 0xffff;
+
+/** Answers the agent's methods for applications. */
+export class AppsService implements AppsApi {
+  readonly #leases = new AppLeases(() => performance.now());
+
+  constructor(
+    private readonly local: LocalServices,
+    private readonly cluster: Cluster,
+    private readonly parts: SecretsParts & { readonly leases: DataLeases },
+  ) {
+    cluster.answer({
+      leaseApp: ({ node }, app, token, isWanted) =>
+        this.#leases.claim(app, token, parts.fleet.nodes().find(({ id }) => id === node)?.name ?? node, isWanted),
+    });
+  }
+
+  async appMembers(): Promise<AppMember[]> {
+    const core = (await this.parts.fleet.informed())?.core;
+    if (core === undefined) return [];
+    await readRepair(core, "");
+    return new AppJournal(core, sha256OfText).members();
+  }
+
+  async *lockApp(app: string, heartbeats: AsyncIterable<boolean>): AsyncGenerator<string | null, void, void> {
+    assertNames(app, []);
+    await this.parts.fleet.opened(`locking ${app}`);
+    const token = crypto.randomUUID();
+    yield* holdLock(() => this.#leaseClaims(app, token), heartbeats, () => performance.now());
+  }
+
+  async beginAppStep(app: string, step: number, services: string[]): Promise<void> {
+    if (!Number.isInteger(step) || step < 0 || step > STEP_MAX) {
+      throw new CellError("INVALID_ARGUMENT", `expected a step from 0 to ${STEP_MAX}, found ${step}`);
+    }
+    await this.#record(app, services, (journal) => journal.begin(app, step, services, Date.now()));
+  }
+
+  finishAppDeploy(app: string, services: string[]): Promise<void> {
+    return this.#record(app, services, (journal) => journal.finish(app, services, Date.now()));
+  }
+
+  cancelAppDeploy(app: string, services: string[]): Promise<void> {
+    return this.#record(app, services, (journal) => journal.cancel(app, services));
+  }
+
+  async restoreAppMember(app: string, service: string): Promise<KeepAnswer | null> {
+    assertNames(app, [service]);
+    const { fleet, editor, artifacts } = this.parts;
+    const { core, changes } = await fleet.opened(`restoring ${service}`);
+    const record = new AppJournal(core, sha256OfText).latest(service);
+    if (record?.app !== app) throw new CellError("NOT_FOUND", `restoring ${service}: ${app} has not deployed it`);
+    const { release, sizing, isPending } = record;
+    if (release > 0) return await editor.rollback(service, release, sizing ? deployedSettings(sizing) : {});
+    if (!isPending) await editor.resize(service, () => ({ isStopped: true }));
+    else if (changes.current(service) !== undefined) {
+      await editor.withdraw(service, () => artifacts.manager.settings.waitAgain(service, fleet.current(service)));
+    }
+    return null;
+  }
+
+  stageData(stage: string): Promise<string[]> {
+    return stageData(this.local, this.parts.fleet, stage);
+  }
+
+  deleteStageData(service: string): Promise<void> {
+    return deleteStageData(this.local, this.parts, service);
+  }
+
+  async serviceImports(): Promise<ServiceImports[]> {
+    const { fleet, artifacts } = this.parts;
+    const kept = (await fleet.informed())?.core.names().flatMap((name) => fleet.current(name) ?? []) ?? [];
+    // Ignore failed downloads. The caller reports any running service that is missing from the result.
+    await Promise.allSettled(kept.map((release) => artifacts.obtain({ ...release, settings: undefined })));
+    const stored = this.local.store.services()
+      .flatMap(({ name, releases }) => releases.map((release) => ({ service: name, package: release.package })));
+    const byHand = stored.filter(({ service }) => fleet.current(service) === undefined);
+    return [...kept, ...byHand].flatMap(({ service, package: sha256 }) => {
+      const current = packageImports(sha256);
+      if (current === undefined) return [];
+      // A kept service's other releases get no rows, because Cell 0.2.0 would refuse a deploy that breaks them.
+      const beside = fleet.current(service) === undefined ? [] : stored
+        .filter((one) => one.service === service && one.package !== sha256)
+        .flatMap((one) => packageImports(one.package) ?? []);
+      return [{ service, ...current, ...beside.length > 0 && { beside } }];
+    });
+  }
+
+  async #record(app: string, services: string[], draft: (journal: AppJournal) => Signed[]): Promise<void> {
+    assertNames(app, services);
+    const session = await this.parts.fleet.opened(`deploying ${app}`);
+    const drafts = draft(new AppJournal(session.core, sha256OfText));
+    if (drafts.length === 0) return;
+    await session.commitDrafts(drafts);
+    // Sync the records with other nodes now: the lock's next owner may start on another node before gossip reaches it.
+    await readRepair(session.core, "");
+  }
+
+  #leaseClaims(app: string, token: string): LeaseClaim[] {
+    const { fleet } = this.parts;
+    const self = fleet.session?.core.self.id;
+    const live = fleet.nodes().filter(({ isLive }) => isLive).map(({ id }) => id).sort(compareText);
+    return live.filter((id, index) => index < LOCK_NODES_MAX || id === self).map((id) => async (isWanted) => {
+      if (id === self) return this.#leases.claim(app, token, this.cluster.name, isWanted);
+      // Ask the node outside the command's RPC call, because the leases must still be released after that call was
+      // cancelled.
+      const ask = async () => await this.cluster.network?.remoteNodes.agentOf(id).leaseApp(app, token, isWanted) ?? "";
+      // Skip a node that is too old, is unreachable, or does not accept this node as a manager.
+      return await outsideCalls(ask).catch(() => "");
+    });
+  }
+}
+
+function assertNames(app: string, services: readonly string[]): void {
+  for (const service of services) assertUserServiceName(service);
+  if (APP_NAME.test(app)) return;
+  throw new CellError("INVALID_ARGUMENT", `expected APP or APP/STAGE, found ${JSON.stringify(app.slice(0, 120))}`);
+}
+
+/** The dependencies of a package on other services; undefined if this node cannot read the package. */
+function packageImports(sha256: string): Required<Pick<ServiceImports, "imports" | "species">> | undefined {
+  const manifest = orElse(() => packageManifest(sha256), undefined);
+  if (manifest === undefined) return undefined;
+  const used = programSettings(manifest).uses.map((name) => [name, ["[cell.tcp]"]] as const);
+  const imports = new Map<string, string[]>();
+  for (const [name, names] of [...Object.entries(manifest.remoteImports), ...used]) {
+    const callee = serviceInStage(name, manifest.stage);
+    imports.set(callee, [...imports.get(callee) ?? [], ...names]);
+  }
+  const species = Object.entries(manifest.imports)
+    .map(([name, schema]) => [serviceInStage(name, manifest.stage), schema.species] as const);
+  return { imports: Object.fromEntries(imports), species: Object.fromEntries(species) };
+}

@@ -1,0 +1,80 @@
+import { DAY, programsIn, unmetText } from "../../../base/mod.ts";
+import {
+  AppJournal,
+  type Fleet,
+  ownMachineLabels,
+  publishClaims,
+  recordedClaims,
+  sha256OfText,
+  type SiteClaim,
+} from "../../../cluster/fleet/mod.ts";
+import { hasProgram } from "../../../project/package/mod.ts";
+import type { HttpSite, SitesApi } from "../../../service/agent_api/mod.ts";
+import type { LocalServices } from "../../services/mod.ts";
+
+/** Publishes the HTTP hosts that this node's services claim, and answers queries for the hosts of all nodes. */
+export class SitesService implements SitesApi {
+  /** The value of `fleet.session` when this node last published the HTTP hosts that its services claim. */
+  #published: unknown;
+
+  constructor(private readonly local: LocalServices, private readonly fleet: Fleet) {
+    local.sites.cluster = {
+      informed: () => fleet.informed(),
+      claims: () => {
+        this.#publish();
+        const core = fleet.session?.core;
+        return core && this.#withoutYielded(recordedClaims(core.context, core.self.id));
+      },
+      areSiblings: (one, other) => this.#areSiblings(one, other),
+    };
+    local.supervisor.deployed.onChange = (name) => {
+      if (local.sites.reload(name)) this.review();
+    };
+    setInterval(() => this.review(), DAY).unref();
+  }
+
+  async sites(): Promise<HttpSite[]> {
+    await this.fleet.loaded();
+    return this.local.sites.owners().sites();
+  }
+
+  async unfitFor(conditions: string[], service?: string): Promise<string | null> {
+    const release = service === undefined ? undefined : this.local.store.service(service)?.releases.at(-1);
+    const env = release && await this.local.sealed.variablesOf(service!, release);
+    const programs = programsIn(conditions).filter((program) => !hasProgram(program, env));
+    return unmetText(conditions, ownMachineLabels(programs)) ?? null;
+  }
+
+  /** Schedules republishing the HTTP hosts that this node's services claim. */
+  review(): void {
+    this.#published = undefined;
+    setImmediate(() => this.#publish());
+  }
+
+  /**
+   * Drops a stopped service's claim to a host and path if a running service of the same application claims them too. A
+   * rollback stops a service that the deploy created, so its hosts return to the service that had them before.
+   */
+  #withoutYielded(claims: readonly SiteClaim[]): SiteClaim[] {
+    const isStopped = (service: string): boolean => this.fleet.plan(service)?.size.isStopped === true;
+    const bySite = Map.groupBy(claims, ({ host, path }) => host + path);
+    return claims.filter(({ service, host, path }) =>
+      host === "" ||
+      !bySite.get(host + path)!.some(({ service: other }) =>
+        other !== service && isStopped(service) && !isStopped(other) && this.#areSiblings(service, other)
+      )
+    );
+  }
+
+  #areSiblings(one: string, other: string): boolean {
+    const core = this.fleet.session?.core;
+    return core !== undefined && new AppJournal(core, sha256OfText).areSiblings(one, other);
+  }
+
+  #publish(): void {
+    const { session } = this.fleet;
+    if (session === undefined || session === this.#published || this.local.isEnding) return;
+    publishClaims(this.local.sites.claims(), session.core.self.id, session.core.context, Date.now());
+    this.#published = session;
+  }
+}

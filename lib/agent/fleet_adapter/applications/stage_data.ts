@@ -1,0 +1,60 @@
+/** Lists and deletes the data folders that the services of a deployment stage, such as staging, leave on this node. */
+import { existsSync } from "node:fs";
+import { rm } from "node:fs/promises";
+import { join } from "node:path";
+import { CellError, MINUTE, MS, STAGE_CONDITION, stageSuffix } from "../../../base/mod.ts";
+import { AppJournal, type Fleet, sha256OfText } from "../../../cluster/fleet/mod.ts";
+import { assertUserServiceName, copiesFolder, dataDirectory, home, isServiceName } from "../../../host/home/mod.ts";
+import { namesIfReadable } from "../../../host/sys/mod.ts";
+import { packageManifest } from "../../../project/package/mod.ts";
+import type { DataLeases } from "../../data_adapter/mod.ts";
+import type { LocalServices } from "../../services/mod.ts";
+
+/** The longest wait for the processes of a removed service. */
+const END_MS_MAX = 1 * MINUTE;
+const POLL_MS = 50 * MS;
+
+/**
+ * Lists the services of a stage that have data on this node (`AppsApi.stageData`). It checks each service's release or
+ * records as well as its name, because a production service's name may also end in "--STAGE".
+ */
+export async function stageData(local: LocalServices, fleet: Fleet, stage: string): Promise<string[]> {
+  const names = new Set([dataDirectory(), copiesFolder()].flatMap((folder) => namesIfReadable(folder)));
+  const core = (await fleet.informed())?.core;
+  if (core === undefined) return [];
+  const members = new AppJournal(core, sha256OfText).members();
+  return [...names].filter((name) => isServiceName(name) && stageSuffix(name) === stage).filter((name) => {
+    const release = local.store.service(name)?.releases.at(-1);
+    if (release !== undefined) return packageManifest(release.package).stage !== undefined;
+    return core.plan(name)?.size.where.includes(STAGE_CONDITION) ??
+      members.some(({ service, app }) => service === name && app.endsWith(`/${stage}`));
+  }).sort();
+}
+
+/** See `AppsApi.deleteStageData`. Of a folder that is a link, only the link is deleted. */
+export async function deleteStageData(
+  local: LocalServices,
+  { fleet, leases }: { readonly fleet: Fleet; readonly leases: DataLeases },
+  service: string,
+): Promise<void> {
+  assertUserServiceName(service);
+  const refusal = (why: string) => new CellError("FAILED_PRECONDITION", `deleting data/${service}: ${why}`);
+  if (!(await stageData(local, fleet, stageSuffix(service) ?? "")).includes(service)) {
+    if (existsSync(join(dataDirectory(), service))) throw refusal("it belongs to no stage");
+    return;
+  }
+  const { deployed, core, tasks } = local.supervisor;
+  const isInUse = (): boolean =>
+    fleet.current(service) !== undefined || deployed.get(service) !== undefined ||
+    core.service(service) !== undefined || tasks.has(service);
+  for (const untilMs = performance.now() + END_MS_MAX; isInUse(); await Bun.sleep(POLL_MS)) {
+    if (performance.now() > untilMs) throw refusal("its service is still deployed or running");
+  }
+  await local.withLock(service, async () => {
+    if (isInUse()) throw refusal("its service was deployed again");
+    if (existsSync(join(copiesFolder(), service))) await (await leases.load()).drop(service, END_MS_MAX);
+    for (const folder of [dataDirectory(), copiesFolder(), join(home(), "mounts")]) {
+      await rm(join(folder, service), { recursive: true, force: true });
+    }
+  });
+}

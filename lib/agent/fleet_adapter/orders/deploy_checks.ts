@@ -1,0 +1,163 @@
+import { existsSync } from "node:fs";
+import type { KeepRequest } from "../../../service/agent_api/mod.ts";
+import { CellError, counted, programsIn, STAGE_CONDITION, unmetText } from "../../../base/mod.ts";
+import type { Cluster } from "../../../cluster/mod.ts";
+import type { DeployPort, Fleet, Release, ReleaseArtifacts, RuleCheck } from "../../../cluster/fleet/mod.ts";
+import { assertUserServiceName } from "../../../host/home/mod.ts";
+import {
+  assertStaysWritable,
+  conditionsOfPackage,
+  packageManifest,
+  packagePath,
+  packageSchema,
+  roleOf,
+} from "../../../project/package/mod.ts";
+import { parseSchema, type Schema } from "../../../schema/mod.ts";
+import { compareServedSchemas } from "../../../service/proxy_protocol/mod.ts";
+import { assertCanaryRequest, codeOf, type LocalServices, waitForSecretsTrial } from "../../services/mod.ts";
+import { checkBounds } from "../../deployed/mod.ts";
+import { UNREADABLE } from "../secrets/local_sealed_settings.ts";
+import { hasData } from "./service_files.ts";
+import { assertRulesFit } from "../../autoscaler/mod.ts";
+
+/** Validates a deploy to the cluster with the same checks as a deploy to this node. */
+export class DeployChecks implements DeployPort {
+  constructor(
+    private readonly local: LocalServices,
+    private readonly cluster: Cluster,
+    private readonly fleet: Fleet,
+    private readonly fetchPackage: (service: string, sha256: string) => Promise<void>,
+  ) {}
+
+  async inspect(request: KeepRequest): Promise<string> {
+    const { service } = request;
+    this.local.assertOpen(`deploying ${service}`);
+    assertUserServiceName(service);
+    checkBounds(request);
+    const { species, swap } = await codeOf(request, "kept");
+    assertCanaryRequest(request, swap);
+    // A built-in service (role) cannot have a canary. Roles restrict callers that run in a sandbox, and could not
+    // recognize them behind the proxy that splits a canary's calls.
+    if (request.canary !== undefined && roleOf(request.package) !== undefined) {
+      throw new CellError("INVALID_ARGUMENT", `deploying a canary of ${service}: a role cannot have a canary`);
+    }
+    if (request.keep === "exactly-one" && roleOf(request.package) !== undefined) {
+      throw new CellError("INVALID_ARGUMENT", `keeping ${service}: a role cannot be kept as exactly-one`);
+    }
+    if (packageManifest(request.package).stage !== undefined) await this.#assertStoreKnowsStages(service);
+    await this.local.roles.assertFits(request, this.local.supervisor.deployed.get(service));
+    await waitForSecretsTrial(this.local.supervisor, service);
+    await this.assertHostsFree(service, request.package, request.takesHostsFrom ?? []);
+    return species;
+  }
+
+  async conditionsOf(release: Omit<ReleaseArtifacts, "where">, env?: KeepRequest["env"]): Promise<string[]> {
+    const { service, package: sha256, settings: sealed } = release;
+    const manifest = await this.#manifestOf(service, sha256);
+    const conditions = conditionsOfPackage(manifest, env);
+    if (env !== undefined || programsIn(conditions).length === 0) return conditions;
+    const kept = await this.local.sealed.variablesOf(service, { env: {}, marks: { sealed } });
+    // If this node cannot decrypt the service's variables, assume that they set PATH.
+    return conditionsOfPackage(manifest, Bun.deepEquals(kept, UNREADABLE) ? { PATH: "" } : kept);
+  }
+
+  assertHostsFree(service: string, sha256: string, takesFrom: readonly string[] | "siblings"): Promise<void> {
+    return this.local.sites.assertFree(service, sha256, undefined, takesFrom);
+  }
+
+  /**
+   * Returns a function that validates scaling rules against a package's schema. If the package is not deployed here,
+   * the schema is fetched from the cluster by its hash, `species`.
+   */
+  async ruleCheck(service: string, sha256: string, species?: string): Promise<RuleCheck> {
+    const { deployed, scaled } = this.local.supervisor;
+    const isHere = deployed.get(service)?.releases.at(-1)?.package === sha256;
+    const schema = isHere || species === undefined
+      ? await packageSchema(sha256)
+      : parseSchema(JSON.parse(await this.cluster.overview.speciesSchema(species)));
+    const idleMemoryBytes = isHere ? scaled.idleMemoryBytes(service) : undefined;
+    return (rules, maxReplicas) => assertRulesFit(rules, { schema, maxReplicas, idleMemoryBytes });
+  }
+
+  /**
+   * Throws if the new package is incompatible with the kept releases. A schema that no live node has is skipped, since
+   * no instance serves it.
+   */
+  async assertCompatible({ service, package: sha256 }: KeepRequest, kept: readonly Release[]): Promise<void> {
+    const [{ overview }, [current]] = [this.cluster, kept];
+    const schema = await packageSchema(sha256);
+    const manifest = packageManifest(sha256);
+    if (current !== undefined && manifest.tree?.writable !== undefined) {
+      const before = await this.#manifestOf(service, current.package).catch(() => undefined);
+      if (before !== undefined) assertStaysWritable(before, manifest);
+    }
+    const running = current === undefined
+      ? (await overview.instances(service)).map(({ species, release }) => ({ species, number: release }))
+      : kept;
+    if (running.some(({ species }) => species === schema.species)) return;
+    for (const { species, number } of new Map(running.map((one) => [one.species, one])).values()) {
+      const text = await overview.speciesSchema(species).catch(() => undefined);
+      const served = text === undefined
+        ? await this.#sleepingSchema(service, species, kept)
+        : parseSchema(JSON.parse(text));
+      const changes = served === undefined ? [] : compareServedSchemas(served, schema);
+      const breaking = changes.filter(({ compatible }) => !compatible).length;
+      if (breaking === 0) continue;
+      throw new CellError(
+        "FAILED_PRECONDITION",
+        `replacing ${service}: ${counted(breaking, "change breaks", "changes break")} its callers. ` +
+          "Keep the old species running with --parallel, or replace it nevertheless with --force.",
+        { data: { changes, release: number } },
+      );
+    }
+  }
+
+  environmentOf(service: string): Readonly<Record<string, string>> | undefined {
+    const release = this.local.supervisor.deployed.get(service)?.releases.findLast(({ role }) => role === "active");
+    return Object.keys(release?.env ?? {}).length > 0 ? release!.env : undefined;
+  }
+
+  sealedOf(service: string): ReturnType<DeployPort["sealedOf"]> {
+    const release = this.local.store.service(service)?.releases.findLast(({ role }) => role === "active");
+    const { sealed, kept } = release?.marks ?? {};
+    return sealed === undefined ? undefined : { settings: sealed, isMarked: kept !== undefined };
+  }
+
+  hasData(service: string): boolean {
+    return hasData(service);
+  }
+
+  names(): string[] {
+    return this.local.supervisor.deployed.all().map(({ name }) => name);
+  }
+
+  /**
+   * Returns the schema of an old species (earlier API version) that has no running instance but may still have callers.
+   */
+  async #sleepingSchema(service: string, species: string, kept: readonly Release[]): Promise<Schema | undefined> {
+    const old = kept.slice(1).find((release) => release.species === species);
+    if (old === undefined) return undefined;
+    await this.#manifestOf(service, old.package);
+    return await packageSchema(old.package);
+  }
+
+  /**
+   * Throws if a member of the Raft store is too old to separate stages, such as staging, from production. It would
+   * serve production's keys to a stage's client that does not map the keys itself.
+   */
+  async #assertStoreKnowsStages(service: string): Promise<void> {
+    await this.fleet.informed();
+    const members = await this.cluster.overview.instances("consensus");
+    const old = this.fleet.nodes().filter(({ id, labels }) =>
+      members.some(({ nodeId }) => nodeId === id) && unmetText([STAGE_CONDITION], labels) !== undefined
+    ).map(({ name }) => name).join(", ");
+    if (old === "") return;
+    const why = `the store runs on ${old} with a cell that is too old to keep a stage out of production's keys`;
+    throw new CellError("FAILED_PRECONDITION", `deploying ${service}: ${why}. Upgrade cell there first`);
+  }
+
+  async #manifestOf(service: string, sha256: string): Promise<ReturnType<typeof packageManifest>> {
+    if (!existsSync(packagePath(sha256))) await this.fetchPackage(service, sha256);
+    return packageManifest(sha256);
+  }
+}

@@ -1,0 +1,39 @@
+import { expect, spyOn, test } from "bun:test";
+import { SECOND } from "../../../base/mod.ts";
+import type { Fleet } from "../../../cluster/fleet/mod.ts";
+import { FailoverWait } from "./failover_wait.ts";
+
+/**
+ * Returns after how many seconds a caller is given up, if no instance ever starts. `ownerAt` returns the node that has
+ * the lease at a second. Each poll takes one second.
+ */
+async function secondsWaited(ownerAt: (second: number) => string | undefined): Promise<number> {
+  let second = 0;
+  using _now = spyOn(performance, "now").mockImplementation(() => second * SECOND);
+  using _sleep = spyOn(Bun, "sleep").mockImplementation(() => Promise.resolve(void second++));
+  const reportOf = (id: string) => ({ node: { id }, isFresh: true, status: { hasLease: id === ownerAt(second) } });
+  const fleet = {
+    plan: () => ({
+      size: { keep: "exactly-one" },
+      releases: [{}],
+      reports: new Map(["attic", "cellar"].map((id) => [id, reportOf(id)])),
+    }),
+    session: { core: { report: () => ({ service: { holders: [{ state: "starting" }], problems: [] } }) } },
+    ended: new AbortController().signal,
+  };
+  const wait = new FailoverWait({ fleet: fleet as unknown as Fleet, isHere: () => false, isElsewhere: () => false });
+  const error = await wait.untilRunning("notes").catch((thrown: unknown) => thrown);
+  expect(error).toMatchObject({ code: "FAILED_PRECONDITION" });
+  return second;
+}
+
+test("callers wait 20 s for a node to take over", async () => {
+  expect(await secondsWaited(() => undefined)).toBe(21);
+  expect(await secondsWaited(() => "attic")).toBe(21);
+  expect(await secondsWaited((second) => second < 5 ? "attic" : undefined)).toBe(21);
+});
+
+test("callers also wait for the start of the service on the node that has taken over", async () => {
+  expect(await secondsWaited((second) => second < 18 ? undefined : "cellar")).toBe(56);
+  expect(await secondsWaited((second) => second < 18 ? "attic" : "cellar")).toBe(56);
+});

@@ -1,0 +1,83 @@
+import { CellError, MS, SECOND } from "../../../base/mod.ts";
+import type { Fleet, Plan } from "../../../cluster/fleet/mod.ts";
+
+/** The maximum wait for another node to get the lease: enough for the old lease to expire, and for an election. */
+const FAILOVER_MS_MAX = 20 * SECOND;
+/**
+ * The maximum wait if another node gets the lease meanwhile, or while a release with `[cell.data]` rolls out: enough
+ * for the default `start_timeout`, after a failover or before the start of the earlier release. It is shorter than the
+ * minute after which a caller gives the agent up.
+ */
+const START_MS_MAX = 55 * SECOND;
+const POLL_MS = 20 * MS;
+
+/** The dependencies of `FailoverWait`. */
+export interface FailoverWaitOptions {
+  readonly fleet: Fleet;
+  /** Whether this node runs or is starting an instance of the service. */
+  isHere(service: string): boolean;
+  /** Whether another node lists an instance of the service. */
+  isElsewhere(service: string): boolean;
+}
+
+/** Makes callers of an `exactly-one` service wait while its lease moves to another node and no instance runs. */
+export class FailoverWait {
+  readonly #waits = new Map<string, Promise<void>>();
+
+  constructor(private readonly options: FailoverWaitOptions) {}
+
+  /** Whether a service is `exactly-one` and should be running, but has no instance on this node. */
+  isAway(service: string): boolean {
+    const plan = this.options.fleet.plan(service);
+    const isWanted = plan?.size.keep === "exactly-one" && !plan.size.isStopped && plan.releases.length > 0;
+    return isWanted && !this.options.isHere(service);
+  }
+
+  /**
+   * Waits until a service that is failing over has an instance; resolves at once for others. Throws FAILED_PRECONDITION
+   * with the reason if none starts.
+   */
+  async untilRunning(service: string): Promise<void> {
+    if (!this.#isFailingOver(service)) return;
+    let wait = this.#waits.get(service);
+    if (wait === undefined) {
+      this.#waits.set(
+        service,
+        wait = this.#wait(service).finally(() => this.#waits.delete(service)),
+      );
+    }
+    await wait;
+  }
+
+  #isFailingOver(service: string): boolean {
+    if (!this.isAway(service) || this.options.isElsewhere(service)) return false;
+    const { dataNode, copies } = this.options.fleet.plan(service)!;
+    return dataNode?.isLive !== false && copies?.candidates.length !== 0;
+  }
+
+  async #wait(service: string): Promise<void> {
+    const { fleet } = this.options;
+    const startedAtMs = performance.now();
+    const firstOwner = leaseOwnerOf(fleet.plan(service)!);
+    let limitMs = FAILOVER_MS_MAX;
+    do {
+      const plan = fleet.plan(service)!;
+      const { holders, problems, isRollingOut, copies } = fleet.session!.core.report(plan).service;
+      const isTakenOver = (leaseOwnerOf(plan) ?? firstOwner) !== firstOwner;
+      if (isTakenOver || (isRollingOut && copies !== undefined)) limitMs = START_MS_MAX;
+      const haveAllFailed = holders.every(({ state }) => state === "failed" || state === "skipped");
+      if (haveAllFailed || performance.now() - startedAtMs > limitMs || fleet.ended.aborted) {
+        const why = problems.length === 0 ? "See cell status --all" : problems.join("; ");
+        throw new CellError("FAILED_PRECONDITION", `${service} is kept as exactly-one, and no instance runs: ${why}`, {
+          data: { started: false },
+        });
+      }
+      await Bun.sleep(POLL_MS);
+    } while (this.#isFailingOver(service));
+  }
+}
+
+/** Returns the id of the live node that reports having a service's lease. */
+function leaseOwnerOf({ reports }: Plan): string | undefined {
+  return reports.values().find(({ isFresh, status }) => isFresh && status.hasLease)?.node.id;
+}

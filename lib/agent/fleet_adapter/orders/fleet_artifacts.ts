@@ -1,0 +1,189 @@
+import {
+  abridged,
+  COPIES_CONDITION,
+  type Labels,
+  machineConditions,
+  toCellError,
+  unmetCondition,
+} from "../../../base/mod.ts";
+import {
+  ArtifactManager,
+  type ClusterPort,
+  HOME_PACKAGE_STORE,
+  type Reader,
+  SealKey,
+  type SettingsChange,
+  SOURCE_COUNT,
+  type Spread,
+} from "../../../cluster/fleet/artifacts/mod.ts";
+import type {
+  ArtifactsPort,
+  ListedName,
+  PreparedSettings,
+  Release,
+  ReleaseArtifacts,
+  SecretChange,
+} from "../../../cluster/fleet/mod.ts";
+import { keysDirectory, sealedFolder } from "../../../host/home/mod.ts";
+import type { TakenSettings } from "../secrets/takeover_settings.ts";
+
+/** The maximum number of nodes whose reasons a warning lists. */
+const REASONS_MAX = 5;
+
+/** A cluster member that has published its node spec, and so its encryption key. */
+export interface ArtifactNode extends Reader {
+  readonly isLive: boolean;
+  /** The node's labels, including the built-in ones. */
+  readonly labels: Labels;
+}
+
+/** The dependencies of `FleetArtifacts`. */
+export interface FleetArtifactsOptions extends Omit<ClusterPort, "self" | "others" | "readersOf"> {
+  self(): { readonly id: string; readonly name: string };
+  /** Returns all members, including this node. */
+  nodes(): readonly ArtifactNode[];
+  /** The release that runs, or is being rolled out. */
+  current(service: string): ReleaseArtifacts | undefined;
+  /**
+   * Fetches a service's variables and secrets from the other nodes on which it is deployed. See
+   * `TakeoverSettings.fetch`.
+   */
+  takeOver(service: string, hasVariables: boolean): Promise<TakenSettings>;
+}
+
+/**
+ * Connects the fleet, which knows releases and conditions, with `lib/cluster/fleet/artifacts`, which transfers packages
+ * and seals settings.
+ */
+export class FleetArtifacts implements ArtifactsPort {
+  readonly key = SealKey.load(keysDirectory());
+  readonly manager: ArtifactManager;
+
+  constructor(private readonly options: FleetArtifactsOptions) {
+    const { nodes, current } = options;
+    const dependencies = {
+      ...options,
+      self: () => this.self,
+      others: () => nodes().filter(({ id, isLive }) => isLive && id !== this.self.id),
+      readersOf: (service: string) => {
+        const release = current(service);
+        return release === undefined ? [] : this.#readersOf(release);
+      },
+    };
+    this.manager = new ArtifactManager({
+      cluster: dependencies,
+      packages: HOME_PACKAGE_STORE,
+      folder: sealedFolder(),
+      key: this.key,
+    });
+  }
+
+  /** This node as a recipient of sealed settings. */
+  get self(): Reader {
+    return { ...this.options.self(), sealKey: this.key.publicKey };
+  }
+
+  async prepare(
+    release: ReleaseArtifacts,
+    { env, current }: Parameters<ArtifactsPort["prepare"]>[1],
+  ): Promise<PreparedSettings> {
+    if (current === undefined) {
+      const taken = await this.options.takeOver(release.service, env !== undefined);
+      const first = { env: env ?? taken.settings?.env, takenOver: taken.settings?.secrets };
+      const { settings, warnings } = await this.change(release, { ...first, before: undefined, inheritFrom: release });
+      return { settings, warnings: [...taken.warnings, ...warnings] };
+    }
+    const envOf = release.settings === current.settings ? undefined : release;
+    return await this.change(release, { env, envOf, before: { ...release, settings: current.settings } });
+  }
+
+  /** Applies a change to a release's variables and secrets, encrypts the result, and stores it on three nodes. */
+  async change(
+    release: ReleaseArtifacts,
+    change: Omit<SettingsChange, "service" | "readers">,
+  ): Promise<PreparedSettings> {
+    const { service } = release;
+    const settings = await this.manager.settings.seal({ ...change, service, readers: this.#readersOf(release) });
+    const spread = await this.manager.spread({ ...release, settings });
+    for (const { node, reason } of spread.refusals) {
+      this.options.log(`warn: ${service}: ${node} holds no copy: ${reason}`);
+    }
+    // Leave nodes that are too old for the package's format out of the warning about missing copies. They cannot store
+    // the package, and the deploy already names them.
+    const ofFormat = [...machineConditions({}), COPIES_CONDITION].filter((condition) =>
+      release.where.includes(condition)
+    );
+    const able = this.options.nodes().filter(({ labels }) => unmetCondition(ofFormat, labels) === undefined);
+    return { settings, warnings: shortageOf(service, spread, able) };
+  }
+
+  /**
+   * Stores encrypted settings with the secrets of `release` and the variables of `other`, and returns their hash. Every
+   * node that does so gets the same hash.
+   */
+  withVariablesOf(release: ReleaseArtifacts, other: ReleaseArtifacts): Promise<string | undefined> {
+    if (release.settings === other.settings) return Promise.resolve(release.settings);
+    return this.manager.settings.seal({ service: release.service, before: release, envOf: other, readers: [] });
+  }
+
+  listedSecrets(release: ReleaseArtifacts): Promise<readonly ListedName[]> {
+    return this.manager.settings.listedSecrets(release);
+  }
+
+  merge(release: ReleaseArtifacts, merged: readonly SecretChange[]): Promise<PreparedSettings> {
+    return this.change(release, { before: release, merged });
+  }
+
+  /** Whether `release` has different secrets from `before`. False if the settings are on no node any more. */
+  changesSecrets(service: string, release: Release, before: Release | undefined): Promise<boolean> {
+    return this.manager.settings.changesSecrets({ ...release, service }, before && { ...before, service })
+      .catch(() => false);
+  }
+
+  /**
+   * Assigns the secrets that were set before the service's first deploy to `release`, or drops them if it is undefined.
+   * Only logs failures, because the cluster's records are already written.
+   */
+  endWaiting(service: string, release?: string): void {
+    try {
+      if (release === undefined) this.manager.settings.dropWaiting(service);
+      else this.manager.settings.takeWaiting(service, release);
+    } catch (error) {
+      this.options.log(`warn: ${service}: its pending secrets are not applied yet: ${toCellError(error).message}`);
+    }
+  }
+
+  obtain(release: ReleaseArtifacts, options?: Parameters<ArtifactManager["obtain"]>[1]): Promise<void> {
+    return this.manager.obtain(release, options);
+  }
+
+  retain(releases: readonly ReleaseArtifacts[]): void {
+    this.manager.retain(releases.map((release) => {
+      const current = this.options.current(release.service);
+      return {
+        ...release,
+        isCurrent: current?.package === release.package && current.settings === release.settings,
+      };
+    }));
+  }
+
+  #readersOf({ where }: ReleaseArtifacts): ArtifactNode[] {
+    return this.options.nodes().filter(({ labels }) => unmetCondition(where, labels) === undefined);
+  }
+}
+
+/**
+ * Returns a warning if a package is stored on fewer nodes than the cluster's size allows, with each other node's
+ * reason.
+ */
+function shortageOf(service: string, { sources, refusals }: Spread, nodes: readonly ArtifactNode[]): string[] {
+  const wanted = Math.min(SOURCE_COUNT, nodes.length);
+  if (sources.length >= wanted) return [];
+  const reasons = [
+    ...refusals.map(({ node, reason }) => `${node}: ${reason}`),
+    ...nodes.filter(({ isLive }) => !isLive).map(({ name }) => `${name} is off`),
+  ];
+  const headline = `${service}: its package is on ${sources.length} of ${wanted} nodes. ` +
+    `Without ${sources.join(" and ")}, no other node can start it`;
+  return [[headline, ...abridged(reasons, REASONS_MAX)].join("\n  ")];
+}

@@ -1,0 +1,39 @@
+import { describe, expect, test } from "bun:test";
+import { CellError } from "../../../base/mod.ts";
+import { rejection } from "../../../base/testing/mod.ts";
+import type { CatalogInstance } from "../../../service/agent_api/mod.ts";
+import { LocalCommandRedirect, type LocalCommandRedirectOptions } from "./local_command_redirect.ts";
+
+/** Looks up a service that the records of this node show as stopped. `others` is the search on the other nodes. */
+function lookupStopped(isListening: boolean, others: () => Promise<CatalogInstance[]>): Promise<CatalogInstance[]> {
+  const session = { core: { spreader: { isListening } } };
+  const options = {
+    others: { lookup: others },
+    failover: { untilRunning: () => Promise.resolve() },
+    fleet: { session, loaded: () => Promise.resolve(session), plan: () => ({ size: { isStopped: true } }) },
+    isHere: () => false,
+  };
+  return new LocalCommandRedirect(options as unknown as LocalCommandRedirectOptions).lookup("hello");
+}
+
+describe.each([
+  ["finds nothing", () => Promise.resolve([])],
+  ["fails", () => Promise.reject(new CellError("FAILED_PRECONDITION", "cell restart hello --on attic"))],
+])("a stopped service, if the search on other nodes %s,", (_, others) => {
+  const message = "hello is stopped: cell restart hello starts it again";
+
+  test("is a final error", async () => {
+    expect(await rejection(lookupStopped(false, others)))
+      .toMatchObject({ code: "FAILED_PRECONDITION", message, retryable: false });
+  });
+
+  test("is retried while this node has not heard from the others since its start", async () => {
+    expect(await rejection(lookupStopped(true, others)))
+      .toMatchObject({ code: "UNAVAILABLE", message, retryable: true, data: { started: false } });
+  });
+});
+
+test("an instance is found although the records of this node show its service as stopped", async () => {
+  const instances = [{ service: "hello" } as CatalogInstance];
+  expect(await lookupStopped(true, () => Promise.resolve(instances))).toEqual(instances);
+});

@@ -1,0 +1,205 @@
+import type {
+  AgentApi,
+  CatalogInstance,
+  ClusterApi,
+  DeployAnswer,
+  DeployRequest,
+  KeepRequest,
+  KeptService,
+  Progress,
+  ScaledDeployRequest,
+} from "../../../service/agent_api/mod.ts";
+import { CellError, toCellError } from "../../../base/mod.ts";
+import { serviceAway } from "../../../rpc/routing/mod.ts";
+import {
+  type Absence,
+  absenceOf,
+  type DesiredStateEditor,
+  type Fleet,
+  type FleetService,
+} from "../../../cluster/fleet/mod.ts";
+import { stoppedError } from "../../supervisor/mod.ts";
+import type { FailoverWait } from "./failover_wait.ts";
+import { assertStageReaches } from "../../../service/mod.ts";
+
+const ROUTED = ["deploy", "deployCanary", "scale", "stop", "restart", "remove", "follow", "activate"] as const;
+type Routed = Pick<AgentApi, typeof ROUTED[number]>;
+
+/** The dependencies of `LocalCommandRedirect`: the handlers for this node and for the cluster. */
+export interface LocalCommandRedirectOptions {
+  readonly node: Routed;
+  readonly others: Pick<ClusterApi, "lookup">;
+  readonly failover: FailoverWait;
+  readonly fleet: Fleet;
+  readonly editor: DesiredStateEditor;
+  readonly service: FleetService;
+  isHeldBack(service: string): boolean;
+  /** Whether a service is deployed on this node. */
+  isHere(service: string): boolean;
+}
+
+/**
+ * Redirects the agent's single-node methods, such as `scale`, to the cluster when they name a service that the cluster
+ * manages (a kept service). The cluster would revert a local change at once, so even old scripts must act on the
+ * cluster.
+ */
+export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScaled"> {
+  /** The RPC methods for which this class replaces the single-node handlers of `options.node`. */
+  readonly overrides = ROUTED;
+
+  constructor(private readonly options: LocalCommandRedirectOptions) {}
+
+  async deploy(request: DeployRequest): Promise<DeployAnswer> {
+    const { node, fleet } = this.options;
+    if (!await this.#isKept(request.service)) {
+      return await node.deploy(request).finally(() => fleet.requestReconcile(request.service));
+    }
+    return await this.#keep(request);
+  }
+
+  async deployCanary(request: DeployRequest, share: number): Promise<DeployAnswer> {
+    if (!await this.#isKept(request.service)) return await this.options.node.deployCanary(request, share);
+    return await this.#keep({ ...request, canary: share });
+  }
+
+  deployScaled(request: ScaledDeployRequest, canaryShare?: number): Promise<DeployAnswer> {
+    return canaryShare === undefined ? this.deploy(request) : this.deployCanary(request, canaryShare);
+  }
+
+  async scale(service: string, replicas: number): Promise<void> {
+    const { node, editor } = this.options;
+    await (await this.#isKept(service) ? editor : node).scale(service, replicas);
+  }
+
+  async stop(service: string): Promise<void> {
+    if (!await this.#isKept(service)) return await this.options.node.stop(service);
+    await this.options.editor.resize(service, () => ({ isStopped: true }));
+  }
+
+  async restart(service: string): Promise<void> {
+    if (!await this.#isKept(service)) return await this.options.node.restart(service);
+    await this.options.editor.resize(service, ({ restarts }) => ({ isStopped: false, restarts: restarts + 1 }));
+  }
+
+  async remove(service: string, species?: string): Promise<void> {
+    if (!await this.#isKept(service)) return await this.#removeHere(service, species);
+    const { editor } = this.options;
+    await (species === undefined ? editor.remove(service) : editor.removeSpecies(service, species));
+    await Array.fromAsync(this.options.service.followKept(service));
+  }
+
+  async *follow(service: string): AsyncGenerator<Progress, void, void> {
+    if (!await this.#isKept(service)) return yield* this.options.node.follow(service);
+    let wasRollingOut = false;
+    for await (const { service: kept, isSettled } of this.options.service.followKept(service)) {
+      if (kept !== null && isSettled) assertArrived(kept, wasRollingOut);
+      wasRollingOut ||= kept?.isRollingOut === true;
+      yield { phase: isSettled ? "settled" : "starting", up: kept?.up ?? 0, wanted: kept?.wanted ?? 0, message: "" };
+    }
+  }
+
+  /** Wakes a service. On a starting node it first waits until the current release is known. */
+  async activate(service: string): Promise<{ instances: number }> {
+    const { node, fleet, failover, isHeldBack } = this.options;
+    await fleet.until(() => !isHeldBack(service));
+    await failover.untilRunning(service);
+    if (!failover.isAway(service)) {
+      return await node.activate(service).catch(async (thrown: unknown) => {
+        throw toCellError(thrown).code === "NOT_FOUND" ? await this.#absenceError(service) ?? thrown : thrown;
+      });
+    }
+    const absence = absenceOf(service, fleet.session!.core);
+    if (absence?.isAway) throw this.#errorOf(absence);
+    throw retryableError(`the one instance of ${service} runs on another node`);
+  }
+
+  /**
+   * Returns a service's instances, waiting for a failover if necessary. For a service that is stopped or that another
+   * node has, it throws instead of returning an empty list, which callers read as "does not exist".
+   */
+  async lookup(service: string): Promise<CatalogInstance[]> {
+    assertStageReaches(service);
+    const { failover, fleet, others, isHere } = this.options;
+    await failover.untilRunning(service);
+    const instances = await others.lookup(service).catch((error: unknown) => {
+      // For a stopped service, replace the lookup's error: it advises `--on`, which is refused for kept services.
+      throw this.#stoppedError(service) ?? error;
+    });
+    if (instances.length > 0 || isHere(service)) return instances;
+    const session = await fleet.loaded();
+    const stopped = this.#stoppedError(service);
+    if (stopped !== undefined) throw stopped;
+    const absence = session && absenceOf(service, session.core);
+    if (absence !== undefined) throw this.#errorOf(absence);
+    return instances;
+  }
+
+  async #keep(request: KeepRequest): Promise<DeployAnswer> {
+    const { again: _, id: _id, warnings: _logged, ...answer } = await this.options.editor.keep(request);
+    return answer;
+  }
+
+  /**
+   * Removes a service from this node. If its first cluster-wide deploy was rolled back, the cluster lists the service
+   * until it is removed from the last node that has it.
+   */
+  async #removeHere(service: string, species: string | undefined): Promise<void> {
+    const { fleet, node, editor, isHere } = this.options;
+    const { changes, core } = fleet.session ?? {};
+    const plan = species === undefined ? changes?.current(service) : undefined;
+    const isLast = plan !== undefined && core!.report(plan).service.byHand.every((name) => name === core!.self.name);
+    if (!isLast || isHere(service)) await node.remove(service, species);
+    fleet.requestReconcile(service);
+    if (isLast) await editor.remove(service);
+  }
+
+  /**
+   * Returns the error for a service that only other nodes have and that has no reachable instance. Returns undefined if
+   * `lookup` finds an instance or fails, because the client calls `lookup` too and prefers its result to NOT_FOUND.
+   */
+  async #absenceError(service: string): Promise<CellError | undefined> {
+    const { fleet, others } = this.options;
+    const absenceNow = () => fleet.session && absenceOf(service, fleet.session.core);
+    await fleet.loaded();
+    if (absenceNow() === undefined) return undefined;
+    const isAnswered = await others.lookup(service).then((instances) => instances.length > 0, () => true);
+    const absence = isAnswered ? undefined : absenceNow();
+    return absence && this.#errorOf(absence);
+  }
+
+  /**
+   * Returns the error for a service without a reachable instance. Callers keep retrying it while an instance starts,
+   * and while this node has just started and not heard from the other nodes.
+   */
+  #errorOf({ message, isAway }: Absence): CellError {
+    if (isAway && !this.options.fleet.session?.core.spreader.isListening) return serviceAway(message);
+    return retryableError(message);
+  }
+
+  /** Returns the error for a kept service if it is stopped. */
+  #stoppedError(service: string): CellError | undefined {
+    const { fleet } = this.options;
+    if (!fleet.plan(service)?.size.isStopped) return undefined;
+    const error = stoppedError(service);
+    // A node that has just started may have missed a restart of the service, so its callers retry.
+    return fleet.session?.core.spreader.isListening ? retryableError(error.message) : error;
+  }
+
+  #isKept(service: string): Promise<boolean> {
+    return this.options.fleet.isKept(service);
+  }
+}
+
+function retryableError(message: string): CellError {
+  return new CellError("UNAVAILABLE", message, { retryable: true, data: { started: false } });
+}
+
+/** Throws ABORTED if a cluster-wide deploy was rolled back or failed on a node, as `follow` does for a single node. */
+function assertArrived({ name, undone, holders, problems }: KeptService, wasRollingOut: boolean): void {
+  if (undone !== null && wasRollingOut) {
+    const why = `It failed on ${undone.node}: ${undone.reason}. Its log: cell logs ${undone.node}/${name}`;
+    throw new CellError("ABORTED", `${name}: release ${undone.release} was undone on all nodes. ${why}`);
+  }
+  if (holders.every(({ state }) => state !== "failed" && state !== "skipped")) return;
+  throw new CellError("ABORTED", `${name}: ${problems.join("; ")}`);
+}

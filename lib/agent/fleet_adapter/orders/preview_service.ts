@@ -1,0 +1,179 @@
+import type {
+  DeployPreview,
+  KeepRequest,
+  PreviewApi,
+  ScaledDeployRequest,
+  ServiceGuards,
+} from "../../../service/agent_api/mod.ts";
+import { decodeRules } from "../../../service/scaling_rules/mod.ts";
+import { CellError, isMachineTerm, orElse } from "../../../base/mod.ts";
+import type { Variables } from "../../../cluster/fleet/artifacts/mod.ts";
+import type { DesiredStateEditor, Fleet, ReleaseArtifacts, Sizing } from "../../../cluster/fleet/mod.ts";
+import { packageManifest } from "../../../project/package/mod.ts";
+import type { AgentService } from "../../api/mod.ts";
+import {
+  earlierRelease,
+  type LocalServices,
+  previewOf,
+  previousOf,
+  type ServiceDescription,
+} from "../../services/mod.ts";
+import type { ReleaseCode } from "../../state/mod.ts";
+import type { FleetArtifacts } from "./fleet_artifacts.ts";
+import { UNREADABLE } from "../secrets/local_sealed_settings.ts";
+import { deployedByHand } from "./takeover.ts";
+import type { TakeoverSettings } from "../secrets/takeover_settings.ts";
+
+/** The parts of the agent that `PreviewService` uses. */
+export interface PreviewParts {
+  readonly fleet: Fleet;
+  readonly editor: DesiredStateEditor;
+  readonly artifacts: FleetArtifacts;
+  readonly takeover: TakeoverSettings;
+}
+
+/** A service before a deploy, with the names of its secrets. */
+type Current = ServiceDescription & { readonly secrets: readonly string[] };
+
+/** Answers the methods of `PreviewApi` that concern deploys from files, to this node or to the cluster. */
+export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
+  constructor(
+    private readonly local: LocalServices,
+    private readonly node: Pick<AgentService, "preview">,
+    private readonly parts: PreviewParts,
+  ) {}
+
+  async previewDeploy(request: ScaledDeployRequest, canary?: number): Promise<DeployPreview> {
+    return await (await this.parts.fleet.isKept(request.service)
+      ? this.previewKeep({ ...request, canary })
+      : this.node.preview({ ...request, ...canary !== undefined && { canary } }));
+  }
+
+  async previewKeep(request: KeepRequest): Promise<DeployPreview> {
+    const { service } = request;
+    const { size, sizing, tried } = await this.parts.editor.check(request);
+    const current = await this.#keptRelease(service);
+    const here = this.#deployedHere(service);
+    // Take `predatesSandbox` from this node's copy of the service, since the cluster's records do not have it.
+    const marks = { predatesSandbox: here?.marks.predatesSandbox };
+    const before: Current | undefined = current === undefined || size === undefined ? await this.#takenOver(request) : {
+      ...describeSize(size),
+      package: current.package,
+      marks,
+      env: await this.#variablesOf({ ...current, settings: tried?.settings }),
+      secrets: await this.local.sealed.secretNames(service, current.settings),
+    };
+    const env = request.env ?? before?.env ?? {};
+    const waiting = current === undefined && request.env ? await this.local.sealed.waiting(service) : undefined;
+    const after = { ...describeSize(sizing), package: request.package, env, marks };
+    const preview = previewOf(service, before, after, {
+      secrets: [
+        ...new Set([...before?.secrets ?? [], ...waiting ? await this.local.sealed.secretNames(service, waiting) : []]),
+      ],
+      dropsUntried: request.env === undefined && current !== undefined &&
+        !Bun.deepEquals(env, await this.#variablesOf(current)),
+    });
+    // Check the sandbox only if the service runs here. Other nodes lack the package, and this node may get no replica.
+    const sandbox = here && orElse(() => this.local.supervisor.sandboxes?.choose(after), undefined);
+    return { ...preview, sandboxWarnings: [...sandbox?.warnings ?? []] };
+  }
+
+  async previewRollback(service: string, to?: number): Promise<DeployPreview> {
+    const { sealed } = this.local;
+    const stored = await deployedByHand(this.local, this.parts.fleet, service);
+    if (stored === undefined) return await this.#previewKeptRollback(service, to);
+    const earlier = earlierRelease(stored, to);
+    const current = previousOf(stored.releases, earlier)!;
+    const describe = async (release: ReleaseCode): Promise<ServiceDescription> => ({
+      ...release,
+      env: await sealed.variablesOf(service, release),
+      settings: {},
+    });
+    const secrets = await sealed.secretNames(service, current.marks.sealed);
+    return previewOf(service, await describe(current), await describe(earlier), { secrets });
+  }
+
+  async guards(service: string): Promise<ServiceGuards | null> {
+    const here = this.#deployedHere(service);
+    const release = await this.#keptRelease(service) ?? (here?.marks.origin === undefined ? here : undefined);
+    const manifest = release && orElse(() => packageManifest(release.package), undefined);
+    if (manifest === undefined) return null;
+    const { allow, capsid } = manifest;
+    return { ...allow && { allow }, ...capsid && { capsid } };
+  }
+
+  sandboxWarnings(service: string): Promise<string[]> {
+    const release = this.#deployedHere(service);
+    return Promise.resolve([...(release && this.local.supervisor.sandboxes?.choose(release))?.warnings ?? []]);
+  }
+
+  async #previewKeptRollback(service: string, to: number | undefined): Promise<DeployPreview> {
+    const current = await this.#keptRelease(service);
+    const found = current && this.parts.fleet.session?.changes.earlier(service, to);
+    if (current === undefined || found === undefined) {
+      throw new CellError("NOT_FOUND", `rolling ${service} back: it has no release here or in the cluster`);
+    }
+    const earlier = { ...current, package: found.package, settings: found.settings };
+    // Ignore a failed download. The preview then shows the package's access and sandbox settings as unknown.
+    await this.parts.artifacts.obtain({ ...earlier, settings: undefined }).catch(() => {});
+    const describe = async (release: ReleaseArtifacts): Promise<ServiceDescription> => ({
+      package: release.package,
+      marks: {},
+      env: await this.#variablesOf(release),
+      settings: {},
+    });
+    const secrets = await this.local.sealed.secretNames(service, current.settings);
+    return previewOf(service, await describe(current), await describe(earlier), { secrets });
+  }
+
+  /**
+   * Describes the single-node deployment that a service's first cluster-managed release would replace. That deployment
+   * may be on this node or on another.
+   */
+  async #takenOver({ service, env }: KeepRequest): Promise<Current | undefined> {
+    const { settings: other } = await this.parts.takeover.fetch(service, env !== undefined);
+    if (other !== undefined) return { ...other, secrets: Object.keys(other.secrets), settings: {} };
+    const active = this.local.store.service(service)?.releases.findLast(({ role }) => role === "active");
+    return active && {
+      ...this.#deployedHere(service)!,
+      env: await this.local.sealed.variablesOf(service, active),
+      secrets: await this.local.sealed.secretNames(service, active.marks.sealed),
+    };
+  }
+
+  #deployedHere(service: string): ServiceDescription | undefined {
+    const stored = this.local.store.service(service);
+    return stored && { ...stored.releases.at(-1)!, settings: stored };
+  }
+
+  /** The cluster's release of a service. Its package is fetched unless all nodes that have it are off. */
+  async #keptRelease(service: string): Promise<ReleaseArtifacts | undefined> {
+    const { fleet } = this.parts;
+    const release = await fleet.isKept(service) ? fleet.current(service) : undefined;
+    if (release !== undefined) await this.parts.artifacts.obtain({ ...release, settings: undefined }).catch(() => {});
+    return release;
+  }
+
+  async #variablesOf(release: ReleaseArtifacts): Promise<Variables> {
+    return await this.parts.artifacts.manager.settings.variablesOf(release).catch(() => undefined) ?? UNREADABLE;
+  }
+}
+
+function describeSize(size: Sizing): Pick<ServiceDescription, "settings" | "cluster"> {
+  const where = size.where.filter((condition) => !isMachineTerm(condition));
+  const { keep, spread, replaceAfterMs, isReplaceAfterSet, minReplicas, maxReplicas, idleMs, policy } = size;
+  return {
+    settings: {
+      ...minReplicas !== undefined && { minReplicas },
+      ...idleMs !== undefined && { idleMs },
+      maxReplicas,
+      rules: decodeRules(policy).rules,
+    },
+    cluster: {
+      keep,
+      spread: spread === "node" ? undefined : spread,
+      where: where.length === 0 ? undefined : where,
+      replaceAfterMs: isReplaceAfterSet ? replaceAfterMs : undefined,
+    },
+  };
+}

@@ -1,0 +1,63 @@
+/**
+ * A service's first cluster-wide (kept) release replaces its single-node deployment. That release may pass here and
+ * fail on another node, so the deployment is remembered until the roll-out has ended. The functions throw like
+ * `StateStore`.
+ */
+import type { Fleet } from "../../../cluster/fleet/mod.ts";
+import type { LocalServices } from "../../services/mod.ts";
+import { settingsOf, type StateStore, type StoredService } from "../../state/mod.ts";
+
+/**
+ * Remembers a single-node deployment before a kept release replaces it. Does nothing if the takeover has already begun.
+ */
+export function beginTakeover(store: StateStore, service: StoredService): void {
+  if (hasKeptActive(service) || isUnchanged(service)) return;
+  const releases = activeOf(service).map(({ number, package: sha256, species, env, marks }) => (
+    { number, package: sha256, species, env, marks }
+  ));
+  // Remember the settings from before any local candidate release, because the takeover drops that candidate.
+  store.setBeforeTakeover(service.name, { settings: settingsOf(service.earlier.beforeTrial ?? service), releases });
+}
+
+/** Restores the single-node deployment, unless a newer one has replaced it. The caller reloads the service. */
+export function undoTakeover(store: StateStore, service: StoredService): void {
+  const { name, earlier: { beforeTakeover } } = service;
+  if (beforeTakeover === undefined) return;
+  store.atomically(() => {
+    if (hasKeptActive(service) || isUnchanged(service)) store.configure(name, settingsOf(beforeTakeover.settings));
+    for (const [index, release] of (hasKeptActive(service) ? beforeTakeover.releases : []).entries()) {
+      store.promote(name, store.addCandidate(name, { ...release, parallel: index > 0, observeMs: 0 }));
+      const others = index > 0 ? [] : store.service(name)!.releases.filter((one) => one.species !== release.species);
+      for (const { species } of others) store.removeSpecies(name, species);
+    }
+    store.setBeforeTakeover(name, undefined);
+  });
+}
+
+/**
+ * Returns a service that is deployed on this node; undefined if the cluster manages it. Once this node has left the
+ * cluster, formerly managed services are returned too.
+ */
+export async function deployedByHand(
+  local: LocalServices,
+  fleet: Fleet,
+  name: string,
+): Promise<StoredService | undefined> {
+  const service = await fleet.isKept(name) ? undefined : local.supervisor.deployed.get(name);
+  return service && (fleet.session === undefined || !hasKeptActive(service)) ? service : undefined;
+}
+
+/** Whether one of a service's active releases was placed by the cluster, and not deployed to this node alone. */
+export function hasKeptActive(service: StoredService): boolean {
+  return activeOf(service).some(({ marks }) => marks.kept !== undefined);
+}
+
+/** Whether the releases that `beginTakeover` recorded are still the service's active releases. */
+function isUnchanged(service: StoredService): boolean {
+  const numbers = (releases: readonly { number: number }[] = []) => releases.map(({ number }) => number).join();
+  return numbers(service.earlier.beforeTakeover?.releases) === numbers(activeOf(service));
+}
+
+function activeOf({ releases }: StoredService): StoredService["releases"] {
+  return releases.filter(({ role }) => role === "active");
+}

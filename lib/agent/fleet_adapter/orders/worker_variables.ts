@@ -1,0 +1,36 @@
+import {
+  CANARY_SPECIES_VARIABLE,
+  CANARY_VARIABLE,
+  FENCE_VARIABLE,
+  INSTALLED_VARIABLE,
+} from "../../../service/agent_api/mod.ts";
+import { CellError } from "../../../base/mod.ts";
+import type { Variables } from "../../../cluster/fleet/artifacts/mod.ts";
+import type { ReleaseCode } from "../../state/mod.ts";
+
+/** Supplies the worker variables that are not in `state.db`: decrypted settings, and the lease's fencing token. */
+export interface KeptSources {
+  open(service: string, settings: string): Variables;
+  fenceOf(service: string): number | undefined;
+}
+
+/**
+ * Returns the environment variables for a worker that is about to start. Throws FAILED_PRECONDITION if the release's
+ * settings cannot be decrypted, or if the release needs a lease that this node does not have.
+ */
+export function workerVariables(service: string, { env, marks }: ReleaseCode, sources: KeptSources): Variables {
+  const { sealed, origin, canary, isLeased } = marks;
+  const opened = {
+    ...env,
+    ...sealed !== undefined && sources.open(service, sealed),
+    ...origin && { [INSTALLED_VARIABLE]: JSON.stringify(origin) },
+    ...canary && { [CANARY_VARIABLE]: [canary.share, ...canary.replaces].join(" ") },
+    ...canary?.species !== undefined && { [CANARY_SPECIES_VARIABLE]: canary.species },
+  };
+  if (!isLeased) return opened;
+  const fence = sources.fenceOf(service);
+  if (fence === undefined) {
+    throw new CellError("FAILED_PRECONDITION", "it is kept as exactly-one, and this node has no lease");
+  }
+  return { ...opened, [FENCE_VARIABLE]: String(fence) };
+}

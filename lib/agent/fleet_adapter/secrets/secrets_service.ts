@@ -1,0 +1,89 @@
+import type { KeepAnswer, SecretsApi, SecretSetting, SecretStatus } from "../../../service/agent_api/mod.ts";
+import { CellError, stageSuffix } from "../../../base/mod.ts";
+import type { Reader } from "../../../cluster/fleet/artifacts/mod.ts";
+import type { DesiredStateEditor, Fleet } from "../../../cluster/fleet/mod.ts";
+import { assertUserServiceName } from "../../../host/home/mod.ts";
+import { changeSecrets, type LocalServices, type SecretValues } from "../../services/mod.ts";
+import type { FleetArtifacts } from "../orders/fleet_artifacts.ts";
+import { deployedByHand } from "../orders/takeover.ts";
+
+/** The parts of the agent that `SecretsService` uses. */
+export interface SecretsParts {
+  readonly fleet: Fleet;
+  readonly editor: DesiredStateEditor;
+  readonly artifacts: FleetArtifacts;
+}
+
+/** Answers the agent's methods for secrets. */
+export class SecretsService implements SecretsApi {
+  constructor(private readonly local: LocalServices, private readonly parts: SecretsParts) {}
+
+  async setSecret(service: string, name: string, value: string | null): Promise<KeepAnswer | null> {
+    assertUserServiceName(service);
+    return await this.#amend(service, [{ name, value: value ?? undefined }]);
+  }
+
+  async setSecrets(service: string, settings: SecretSetting[]): Promise<KeepAnswer | null> {
+    assertUserServiceName(service);
+    const { local, parts: { fleet, artifacts } } = this;
+    const secrets = settings.map(({ name, value }) => ({ name, value: value ?? undefined }));
+    if (secrets.length === 0 || new Set(secrets.map(({ name }) => name)).size < secrets.length) {
+      throw new CellError(
+        "INVALID_ARGUMENT",
+        `changing the secrets of ${service}: expected at least one, and each once`,
+      );
+    }
+    if (await deployedByHand(local, fleet, service) !== undefined) return await changeSecrets(local, service, secrets);
+    const keepsNothing = await fleet.informed() === undefined && local.store.service(service) === undefined;
+    if (!keepsNothing) return await this.#amend(service, secrets);
+    await local.withLock(service, () => artifacts.manager.settings.setWaiting(service, secrets));
+    return null;
+  }
+
+  async secrets(service: string): Promise<SecretStatus[]> {
+    assertUserServiceName(service);
+    const { fleet } = this.parts;
+    // The names of secrets and their recipient nodes are not confidential, so accept a release that any node has
+    // written.
+    const kept = (await fleet.informed())?.core.plan(service)?.releases[0];
+    const own = (await deployedByHand(this.local, fleet, service))?.releases.at(-1);
+    const release = own === undefined ? kept : { package: own.package, settings: own.marks.sealed };
+    if (release !== undefined && release.settings === undefined) return [];
+    const { manager, self } = this.parts.artifacts;
+    const secrets = await manager.settings.secretsOf(service, release && { ...release, service });
+    const nodes = [self, ...fleet.nodes().map(({ id, name, spec }) => ({ id, name, sealKey: spec?.sealKey }))];
+    // Also match a node by its encryption key: a machine keeps that key, but gets a new id, when it founds a cluster.
+    const memberOf = ({ id, sealKey }: Reader) =>
+      nodes.find((node) =>
+        (id !== "" && node.id === id) || (node.sealKey !== undefined && Buffer.compare(node.sealKey, sealKey) === 0)
+      );
+    return secrets.map(({ name, setAtMs, setBy, readers }) => ({
+      name,
+      setAt: new Date(setAtMs),
+      setBy,
+      readers: [...new Set(readers.flatMap((reader) => memberOf(reader)?.name ?? []))].sort(),
+      exposedTo: readers.filter((reader) => memberOf(reader) === undefined).map(({ name }) => name).sort(),
+    }));
+  }
+
+  dropStageSecrets(stage: string): Promise<number> {
+    const { settings } = this.parts.artifacts.manager;
+    return Promise.resolve(settings.dropAllWaiting((service) => stageSuffix(service) === stage));
+  }
+
+  /**
+   * Changes the secrets of a service that the cluster manages. If the service has no release yet, stores them for its
+   * first release.
+   */
+  async #amend(service: string, secrets: SecretValues): Promise<KeepAnswer | null> {
+    const { fleet, editor, artifacts } = this.parts;
+    await fleet.opened(`changing a secret of ${service}`);
+    return await editor.amend(
+      service,
+      secrets.map(({ name }) => name),
+      (current, atMs) =>
+        artifacts.change(current, { before: current, secrets: secrets.map((one) => ({ ...one, atMs })) }),
+      () => artifacts.manager.settings.setWaiting(service, secrets),
+    );
+  }
+}
