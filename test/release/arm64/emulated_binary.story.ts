@@ -1,3 +1,4 @@
+/** @network Bun downloads its arm64 runtime from npm. */
 import { expect } from "bun:test";
 import { join } from "node:path";
 import { IS_SOAK } from "../../../lib/base/testing/mod.ts";
@@ -14,7 +15,7 @@ testEmulated(
     const built = Bun.spawnSync([process.execPath, join(ROOT, "scripts/build.ts"), binary, "bun-linux-arm64"], {
       stderr: "pipe",
     });
-    expect(built.stderr.toString()).toContain("built");
+    expect(built.success, built.stderr.toString()).toBe(true);
 
     const command = [...EMULATOR, binary];
     const file = machine.write("hello.ts", "export function greet(name: string) { return `Hello, ${name}!`; }\n");

@@ -1,3 +1,4 @@
+/** @network Bun downloads its arm64 runtime from npm. */
 import { expect } from "bun:test";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,3 +1,4 @@
+/** @network Bun downloads its arm64 runtime from npm. */
 import { afterEach, expect } from "bun:test";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
