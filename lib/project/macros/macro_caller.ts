@@ -31,6 +31,8 @@ export class MacroCaller implements AsyncDisposable {
    * invalid.
    */
   call(tag: Tag, input: MacroInput): Promise<Answered> {
+    // A built-in macro cannot hang, but loading its code takes long on a busy board.
+    if (tag.service === BUILT_IN) return this.#call(tag, input);
     return answerWithin(this.#call(tag, input), MACRO_TIMEOUT_MS, () => {
       const message = `${tag.macro} gave no answer within ${MACRO_TIMEOUT_MS / SECOND} s. Nothing was written`;
       throw tagError(tag, message, "DEADLINE_EXCEEDED");
