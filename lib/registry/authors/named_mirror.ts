@@ -56,8 +56,10 @@ function isGuessRuledOut(
   if (hasOnlyReleases && lacking.length === older.length) return true;
 
   // A guess would have included every mirror that was remembered before this one, and required equal services there.
+  // Mirrors that share a service may have been equal then, if the push to the other one failed.
+  const isSeparate = (other: string): boolean => ![...older, first].some((one) => has(other, one) && has(mirror, one));
   const earlier = author.mirrors.slice(0, author.mirrors.indexOf(mirror));
-  return hasRecords && earlier.some((other) => !has(other, first) && lacking.some((one) => has(other, one)));
+  return hasRecords && earlier.some((other) => isSeparate(other) && lacking.some((one) => has(other, one)));
 }
 
 function recordOf({ services }: OwnAuthor, mirror: string, service: string): MirroredService | undefined {

@@ -148,6 +148,7 @@ test.each<[string, TestAuthor, Record<string, string[]>]>([
   ["the other mirror came later", signed("a b s"), { open: ["a", "s"], other: ["b"] }],
   ["the other mirror got the service too", signed("a b s"), { other: ["a", "b", "s"], open: ["a", "s"] }],
   ["the push to an equal mirror may have failed", signed("a s"), { other: ["a"], open: ["a", "s"] }],
+  ["that equal mirror may have got a service since", signed("a b s"), { other: ["a", "b"], open: ["a", "s"] }],
 ])("a mirror is reported as unconfirmed if %s", async (_, author, records) => {
   await homeOf(author, records);
   expect(await defaultMirrors(ownAuthor()!, "s", () => {})).toEqual({
