@@ -9,8 +9,8 @@
  *     bytes        `GrowableBuffer`, the buffer of frames; `ByteWriter` and `ByteReader` for records; `SpareBuffer`
  *     text         `decodeText` for users' files; `escapeControl` and `jsonText` for terminals; `compareText`, `hashText`,
  *                  `ipText`; `counted`, `shortened`, `abridged` and `formatSize` for messages
- *     waiting      `DeadlineTimer`, `Notifier`, `answerWithin`, `holdsWithin`, `KeyedMutex`, `mapConcurrent`,
- *                  `backoffMs`, `periodicYield`
+ *     waiting      `holdsWithin`, `pollWithin` and `retryWithin` for a condition; `DeadlineTimer`, `Notifier`,
+ *                  `answerWithin`, `KeyedMutex`, `mapConcurrent`, `backoffMs`, `periodicYield`
  *     limits       `TokenBucket`, `KeyedBuckets`, `ConnectionQuota`, `LineQuota`, `setBounded`, `validateOptions`
  *     collections  `MinHeap`, `sum`
  *     names        the patterns of the names of services, stages and nodes; the labels of nodes, and conditions on them;
@@ -26,7 +26,7 @@ export { DeadlineTimer } from "./deadline_timer.ts";
 export { AmbiguousName } from "./ambiguous_name_error.ts";
 export { alignedDelayMs, repeatAligned } from "./aligned_timers.ts";
 export { answerWithin } from "./answer_within_timeout.ts";
-export { holdsWithin } from "./holds_within.ts";
+export { holdsWithin, pollWithin, retryWithin } from "./wait_for_condition.ts";
 export { periodicYield, YIELD_INTERVAL_MS } from "./periodic_yield.ts";
 export { Notifier } from "./notifier.ts";
 export { ByteReader } from "./byte_reader.ts";
