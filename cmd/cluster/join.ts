@@ -1,6 +1,6 @@
 import { type ClusterStatus, type Member, shortNodeId } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { decodeText, KIB, MS, SECOND } from "../../lib/base/mod.ts";
+import { decodeText, KIB, MS, pollWithin, SECOND } from "../../lib/base/mod.ts";
 import { NETWORK_DEFAULTS, nodeFile, readNodeFile } from "../../lib/host/home/mod.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
@@ -100,11 +100,9 @@ function planOf(joinArguments: JoinArguments | undefined): string {
  * Returns the members after waiting briefly for a second one, since peers are listed a moment after the first contact.
  */
 async function membersSoon(agent: AgentClient): Promise<Member[]> {
-  for (const startedAt = performance.now();;) {
-    const members = await agent.members();
-    if (members.length > 1 || performance.now() - startedAt > FIRST_PEER_MS_MAX) return members;
-    await Bun.sleep(POLL_MS);
-  }
+  return await pollWithin(FIRST_PEER_MS_MAX, () => agent.members(), ({ length }) => length > 1, {
+    intervalMs: POLL_MS,
+  });
 }
 
 function describe({ cluster }: ClusterStatus, members: readonly Member[]): string {

@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { type KeyHolder, type Member, type Promotion, shortNodeId } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { certainlyNotStarted, type Code, MS, toCellError } from "../../lib/base/mod.ts";
+import { certainlyNotStarted, type Code, MS, retryWithin, toCellError } from "../../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { createRecoveryFile, newRecoveryKey, readRecoveryFile } from "./recovery_key_file.ts";
@@ -109,15 +109,12 @@ function isRefusal(thrown: unknown): boolean {
 async function whenUnderstood(ask: () => Promise<Promotion>, waitMs: number): Promise<Promotion> {
   const line = new ProgressLine();
   try {
-    for (const untilMs = performance.now() + waitMs;; await Bun.sleep(POLL_MS)) {
-      try {
-        return await ask();
-      } catch (error) {
-        const { waitsFor } = (toCellError(error).data ?? {}) as { waitsFor?: unknown };
-        if (!Array.isArray(waitsFor) || performance.now() >= untilMs) throw error;
-        line.update(`waiting: ${waitsFor[0]}`);
-      }
-    }
+    return await retryWithin(waitMs, ask, (error) => {
+      const { waitsFor } = (toCellError(error).data ?? {}) as { waitsFor?: unknown };
+      if (!Array.isArray(waitsFor) || waitMs === 0) return false;
+      line.update(`waiting: ${waitsFor[0]}`);
+      return true;
+    }, { intervalMs: POLL_MS });
   } finally {
     line.clear();
   }

@@ -1,4 +1,4 @@
-import { CellError, MS } from "../../lib/base/mod.ts";
+import { CellError, MS, pollWithin } from "../../lib/base/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../cli/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
@@ -49,12 +49,16 @@ export function restoreCommand(): AnyCommand {
  * error message, or null. The wait is bounded, because the owner reports a slow snapshot as an error.
  */
 async function backupProblem(agent: AgentClient, service: string): Promise<string | null> {
-  for (;; await Bun.sleep(POLL_MS)) {
+  const read = async (): Promise<{ problem: string | null; isComplete: boolean }> => {
     const { node, owned } = await agent.dataStatus(service);
     if (owned === null) throw new CellError("ABORTED", `${node} no longer owns the data of ${service}. Try again`);
     if (owned.backup === null) {
       throw new CellError("FAILED_PRECONDITION", `the running release of ${service} names no backup in [cell.data]`);
     }
-    if (owned.backup.problem !== null || owned.backup.completeAt !== null) return owned.backup.problem;
-  }
+    return { problem: owned.backup.problem, isComplete: owned.backup.completeAt !== null };
+  };
+  const last = await pollWithin(Infinity, read, (backup) => backup.problem !== null || backup.isComplete, {
+    intervalMs: POLL_MS,
+  });
+  return last.problem;
 }

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { StateStore } from "../../lib/agent/state/mod.ts";
-import { CellError, MS, SECOND } from "../../lib/base/mod.ts";
+import { CellError, holdsWithin, MS, pollWithin, SECOND } from "../../lib/base/mod.ts";
 import { home, logsDirectory, nodeFile, NUCLEUS, ownerOf, runDirectory, stateFile } from "../../lib/host/home/mod.ts";
 import { lastLines } from "../../lib/host/logs/mod.ts";
 import { tryLockExclusive } from "../../lib/host/sys/mod.ts";
@@ -12,7 +12,6 @@ import { DETACHED, WITH_PARENT } from "../node/nucleus.ts";
 import { say } from "../terminal/stderr.ts";
 
 const START_MS_MAX = 60 * SECOND;
-const POLL_MS = 20 * MS;
 const HOME_POLL_MS = 250 * MS;
 const LOCK_FILE = "dev.lock";
 /** Matches the environment variables that point to a real cluster or its trace collector. */
@@ -44,7 +43,9 @@ export function assertDevHome(): void {
 
 /** Polls the home, and throws like `assertDevHome` if it disappears. Resolves once `ended` aborts. */
 export async function watchDevHome(ended: AbortSignal): Promise<void> {
-  for (; !ended.aborted; await Bun.sleep(HOME_POLL_MS)) assertDevHome();
+  if (!ended.aborted) {
+    await pollWithin(Infinity, assertDevHome, () => false, { intervalMs: HOME_POLL_MS, signal: ended });
+  }
 }
 
 /**
@@ -54,7 +55,7 @@ export async function watchDevHome(ended: AbortSignal): Promise<void> {
 export async function resetDevHome(isInspected: boolean): Promise<string[]> {
   const earlier = () => ownerOf({ service: NUCLEUS, number: undefined });
   if (earlier() !== undefined) say(`waiting for an earlier agent of ${home()} to end (pid ${earlier()?.pid})`);
-  while (earlier() !== undefined) await Bun.sleep(POLL_MS);
+  await holdsWithin(Infinity, () => earlier() === undefined);
   rmSync(logsDirectory(), { recursive: true });
   // With the default heartbeat, the agent would treat a process at a breakpoint as hung.
   const heartbeat = isInspected ? 'heartbeat = "5m"\n' : "";

@@ -1,4 +1,4 @@
-import { SECOND } from "../../lib/base/mod.ts";
+import { pollWithin, SECOND } from "../../lib/base/mod.ts";
 import { AS_AGENT } from "./host_facts.ts";
 import type { HostShell } from "./host_shell.ts";
 import { AGENT_BINARY } from "./layout.ts";
@@ -25,11 +25,13 @@ export async function runDoctor(
   code=0; found=$(${AS_AGENT} ${AGENT_BINARY} doctor ${isJson ? "--json" : ""}) && break || code=$?
 done
 [ -n "$found" ]; printf '%s\\n%s' $code "$found"`;
-  for (const endMs = performance.now() + SETTLE_MS_MAX;; await Bun.sleep(SETTLE_POLL_MS)) {
+  const run = async (): Promise<DoctorResult> => {
     const [code, ...lines] = (await shell.runAsRoot(script)).split("\n");
-    const isSettling = hasJoined && warningChecks(lines, isJson).some((name) => SETTLING_CHECKS.includes(name));
-    if (!isSettling || performance.now() >= endMs) return { hasPassed: code === "0", lines };
-  }
+    return { hasPassed: code === "0", lines };
+  };
+  const isSettled = ({ lines }: DoctorResult): boolean =>
+    !hasJoined || !warningChecks(lines, isJson).some((name) => SETTLING_CHECKS.includes(name));
+  return await pollWithin(SETTLE_MS_MAX, run, isSettled, { intervalMs: SETTLE_POLL_MS });
 }
 
 function warningChecks(lines: readonly string[], isJson: boolean): string[] {

@@ -1,5 +1,5 @@
 import { isatty } from "node:tty";
-import { errorCode, MS, SECOND, toCellError } from "../../lib/base/mod.ts";
+import { errorCode, holdsWithin, MS, SECOND, toCellError } from "../../lib/base/mod.ts";
 import { EXIT } from "../cli/exit_code.ts";
 import { OutcomeError } from "../cli/negative_outcome_error.ts";
 import { ProcessTree } from "../cli/process_tree.ts";
@@ -57,7 +57,7 @@ export async function runLocked(
   else hold.lost.addEventListener("abort", end, { once: true });
   await child.exited;
   if (!hold.lost.aborted) killAfter(REST_MS_MAX);
-  while (tree.scan() > 0) await Bun.sleep(POLL_MS);
+  await holdsWithin(Infinity, () => tree.scan() === 0);
   clearTimeout(killing);
   if (hold.lost.aborted) {
     const why = toCellError(hold.lost.reason).message;

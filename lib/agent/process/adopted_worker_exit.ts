@@ -1,4 +1,4 @@
-import { MS } from "../../base/mod.ts";
+import { MS, pollWithin } from "../../base/mod.ts";
 import { dialUnix } from "../../net/mod.ts";
 import { createClient } from "../../rpc/mod.ts";
 import { reapChild } from "../../host/sys/mod.ts";
@@ -20,12 +20,11 @@ export async function waitForAdoptedExit(
   workerPid: number,
   socket: string,
 ): Promise<ExitStatus> {
-  for (;;) {
-    const status = statusOf(launcher);
-    if (status !== "running") return status;
-    await connectionLost(socket, workerPid);
-    await Bun.sleep(POLL_MS);
-  }
+  const status = await pollWithin(Infinity, () => statusOf(launcher), async (found) => {
+    if (found === "running") await connectionLost(socket, workerPid);
+    return found !== "running";
+  }, { intervalMs: POLL_MS });
+  return status as ExitStatus;
 }
 
 /** How a process ended that may or may not be a child. */

@@ -1,4 +1,4 @@
-import { MS, SECOND } from "../../base/mod.ts";
+import { holdsWithin, MS, SECOND } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { allPids, commandOf } from "../../host/sys/mod.ts";
 import { holdsLostLock, isRunning } from "./process_scan.ts";
@@ -20,8 +20,7 @@ export async function evictStaleAgents(home: string): Promise<void> {
     pid !== process.pid && commandOf(pid).includes(NUCLEUS) && holdsLostLock(pid, home, `${NUCLEUS}.lock`)
   ).map(identityOf);
   for (const { pid } of former) send(pid, "SIGHUP");
-  const startedAt = performance.now();
-  while (former.some(isThere) && performance.now() - startedAt < GIVING_WAY_MS_MAX) await Bun.sleep(POLL_MS);
+  await holdsWithin(GIVING_WAY_MS_MAX, () => !former.some(isThere), { intervalMs: POLL_MS });
 }
 
 function isThere({ pid, startTicks }: ProcessIdentity): boolean {

@@ -1,4 +1,4 @@
-import { MS } from "../../base/mod.ts";
+import { holdsWithin, MS } from "../../base/mod.ts";
 import { commandOf, ProcessTree, reapChild, treeRootOf } from "../../host/sys/mod.ts";
 import { EXIT_MS_MAX } from "../core/mod.ts";
 import { timeoutsOf } from "./release_timeouts.ts";
@@ -73,10 +73,12 @@ export async function awaitDrain(worker: Pick<WorkerProcess, "pid" | "startTicks
   // Signal only a worker whose lock file was lost. Any other worker without an instance lock is already draining.
   if (worker.hasLostName) askToEnd(worker);
   const killAtMs = performance.now() + timeoutsOf(commandOf(worker.pid).at(-1)).drainTimeoutMs + EXIT_MS_MAX;
-  while (!isPidReused(worker) && (reapChild(worker.pid) === "running" || isRunning(worker.pid, worker.startTicks))) {
-    if (performance.now() > killAtMs) killGroup(worker);
-    await Bun.sleep(POLL_MS);
-  }
+  await holdsWithin(Infinity, () => {
+    const isAlive = !isPidReused(worker) &&
+      (reapChild(worker.pid) === "running" || isRunning(worker.pid, worker.startTicks));
+    if (isAlive && performance.now() > killAtMs) killGroup(worker);
+    return !isAlive;
+  }, { intervalMs: POLL_MS });
   killGroup(worker);
 }
 

@@ -1,5 +1,5 @@
 import { constants } from "node:os";
-import { MS } from "../../base/mod.ts";
+import { holdsWithin, MS } from "../../base/mod.ts";
 import {
   InstanceProcessTree,
   removeSandbox,
@@ -176,7 +176,7 @@ export class WorkerProcesses {
 
   /** Resolves when `endRest` says that the worker is gone. */
   async untilGone(): Promise<void> {
-    while (!this.endRest()) await Bun.sleep(POLL_MS);
+    await holdsWithin(Infinity, () => this.endRest(), { intervalMs: POLL_MS });
   }
 
   /** How the worker has ended, by the status of the launcher. */

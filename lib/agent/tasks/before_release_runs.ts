@@ -1,4 +1,4 @@
-import { SECOND, toCellError } from "../../base/mod.ts";
+import { retryWithin, SECOND, toCellError } from "../../base/mod.ts";
 import { formatInstanceId } from "../../host/home/mod.ts";
 import { LogFile } from "../../host/logs/mod.ts";
 import { beforeReleaseOf, packageManifest } from "../../project/package/mod.ts";
@@ -84,15 +84,14 @@ export class BeforeReleaseRuns {
     if (failure !== undefined && isCut) return host.tell(service, "info", `before_release ${INTERRUPTED}`);
     const headline = failure && `before_release has failed: ${failure}`;
     host.tell(service, headline ? "error" : "info", headline ?? "before_release has succeeded");
-    for (;;) {
+    const store = async (): Promise<void> => {
       const current = this.deployed.get(service)?.releases.find((one) => isSame(one, release));
-      try {
-        return current && host.settle(service, current, headline && headline + lastLines(output.tail));
-      } catch (error) {
-        host.tell(service, "error", `storing the outcome of before_release: ${toCellError(error).message}`);
-        await Bun.sleep(STORE_RETRY_MS);
-      }
-    }
+      if (current !== undefined) host.settle(service, current, headline && headline + lastLines(output.tail));
+    };
+    await retryWithin(Infinity, store, (error) => {
+      host.tell(service, "error", `storing the outcome of before_release: ${toCellError(error).message}`);
+      return true;
+    }, { intervalMs: STORE_RETRY_MS });
   }
 }
 

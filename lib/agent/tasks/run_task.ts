@@ -1,6 +1,6 @@
 import { existsSync, realpathSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { CellError, MS, succeeds } from "../../base/mod.ts";
+import { CellError, holdsWithin, MS, succeeds } from "../../base/mod.ts";
 import { dataDirectory, markDescendants, markSandboxed, ownersOf, ownFolder, PermitFile } from "../../host/home/mod.ts";
 import { bootMs, dieAt, TreeWatcher } from "../../host/sys/mod.ts";
 import {
@@ -62,7 +62,7 @@ export async function runTask(runtime: Runtime, scriptCommand: readonly string[]
   const exitCode = await child.exited;
   clearInterval(polling);
   send("SIGKILL");
-  while (!tree.kill()) await Bun.sleep(POLL_MS);
+  await holdsWithin(Infinity, () => tree.kill(), { intervalMs: POLL_MS });
   watcher.removeGroup(child.pid);
   await drained;
   if (exitCode === 0) handOverFiles?.();

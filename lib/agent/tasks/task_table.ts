@@ -1,4 +1,4 @@
-import { CellError, MINUTE, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, MINUTE, MS, retryWithin, SECOND, toCellError } from "../../base/mod.ts";
 import { checkDataDisk, INSTANCE_NUMBER_MAX } from "../../host/home/mod.ts";
 import { dataSettings, packageManifest } from "../../project/package/mod.ts";
 import type { ReleaseCode } from "../state/mod.ts";
@@ -96,14 +96,14 @@ export class Tasks {
   }
 
   async #sync(service: string, fence: number): Promise<void> {
-    for (const untilMs = performance.now() + COPY_MS_MAX;; await Bun.sleep(1 * SECOND)) {
-      try {
-        return await this.options.leases()!.sync(service, fence);
-      } catch (error) {
-        if (this.fenceOf(service) === fence && performance.now() < untilMs) continue;
-        const message = `the command has ended, but the copies may lack its writes: ${toCellError(error).message}`;
-        throw new CellError("UNAVAILABLE", message, { retryable: false });
-      }
+    const hasLease = (): boolean => this.fenceOf(service) === fence;
+    try {
+      await retryWithin(COPY_MS_MAX, () => this.options.leases()!.sync(service, fence), hasLease, {
+        intervalMs: SECOND,
+      });
+    } catch (error) {
+      const message = `the command has ended, but the copies may lack its writes: ${toCellError(error).message}`;
+      throw new CellError("UNAVAILABLE", message, { retryable: false });
     }
   }
 

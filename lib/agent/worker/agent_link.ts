@@ -9,7 +9,7 @@ import {
   type RegistrationAnswer,
   type Sampling,
 } from "../../service/agent_api/mod.ts";
-import { assert, CellError, type Code, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { assert, CellError, type Code, holdsWithin, SECOND, toCellError } from "../../base/mod.ts";
 import { NUCLEUS, runDirectory } from "../../host/home/mod.ts";
 import { dialUnix } from "../../net/mod.ts";
 import { createClient, type RpcClient } from "../../rpc/mod.ts";
@@ -20,8 +20,6 @@ import type { WorkerArguments } from "./worker_arguments.ts";
 const ANSWER_MS_MAX = 5 * SECOND;
 /** The heartbeat interval until the agent sets another. */
 const HEARTBEAT_MS = 5 * SECOND;
-/** The retry interval of a worker that cannot start without the agent. */
-const POLL_MS = 20 * MS;
 /** The error codes that mean that the agent is absent, as opposed to rejecting the request. */
 const ABSENT: ReadonlySet<Code> = new Set(["UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED"]);
 
@@ -120,19 +118,22 @@ export class AgentLink {
 
   /** Calls the agent, retrying while it is absent. Throws the agent's error, or UNAVAILABLE after `patienceMs`. */
   async #callWithRetries(method: "awaitTurn" | "takeName" | "register", patienceMs: number): Promise<unknown> {
-    for (const startedAt = performance.now();; await Bun.sleep(POLL_MS)) {
+    let answer: unknown;
+    const isAnswered = await holdsWithin(patienceMs, async () => {
       const client = await this.#connect();
+      if (client === undefined) return false;
       try {
-        if (client !== undefined) return await client.call(method, [this.#registration()]);
+        answer = await client.call(method, [this.#registration()]);
+        return true;
       } catch (thrown) {
         const error = toCellError(thrown);
         if (!ABSENT.has(error.code)) throw error;
         this.close();
+        return false;
       }
-      if (performance.now() - startedAt >= patienceMs) {
-        throw new CellError("UNAVAILABLE", `starting ${this.worker.instance}: the nucleus does not answer`);
-      }
-    }
+    });
+    if (isAnswered) return answer;
+    throw new CellError("UNAVAILABLE", `starting ${this.worker.instance}: the nucleus does not answer`);
   }
 
   async #connect(): Promise<RpcClient | undefined> {

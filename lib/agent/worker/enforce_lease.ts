@@ -1,4 +1,4 @@
-import { CellError, MS, SECOND } from "../../base/mod.ts";
+import { CellError, holdsWithin, MS, SECOND } from "../../base/mod.ts";
 import { PermitFile } from "../../host/home/mod.ts";
 import { bootMs, dieAt } from "../../host/sys/mod.ts";
 
@@ -49,7 +49,7 @@ export async function enforceLease(
     if (permit !== undefined) untilMs = permit.fence === fence ? permit.untilMs : 0;
     return untilMs - bootMs();
   };
-  while (!file.tryLock()) await Bun.sleep(WAIT_MS);
+  await holdsWithin(Infinity, () => file.tryLock(), { intervalMs: WAIT_MS });
   // Check twice, in case the first read overlapped a write.
   if (leftMs() <= DRAIN_BEFORE_MS && leftMs() <= DRAIN_BEFORE_MS) throw noLease(service);
   dieAt(untilMs);

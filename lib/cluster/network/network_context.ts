@@ -1,4 +1,4 @@
-import { ANY_HOSTS, CellError, formatAddress, MS, Notifier, SECOND } from "../../base/mod.ts";
+import { ANY_HOSTS, CellError, formatAddress, holdsWithin, MS, Notifier, SECOND } from "../../base/mod.ts";
 import type { GossipNode } from "../gossip/mod.ts";
 import type { NodeSettings } from "../../host/home/mod.ts";
 import {
@@ -172,15 +172,12 @@ export class NetworkContext {
   async untilHasAddress(): Promise<void> {
     const { settings: { network } } = this.options;
     if (!ANY_HOSTS.has(network.host)) return;
-    for (
-      let waitedMs = 0;
-      isLoopbackOnly(this.addresses) && waitedMs < ADDRESS_MS_MAX;
-      waitedMs += ADDRESS_POLL_MS
-    ) {
-      await Bun.sleep(ADDRESS_POLL_MS);
+    await holdsWithin(ADDRESS_MS_MAX, () => {
+      if (!isLoopbackOnly(this.addresses)) return true;
       const found = ownAddresses(network);
       if (!isLoopbackOnly(found)) this.setAddresses(found);
-    }
+      return !isLoopbackOnly(this.addresses);
+    }, { intervalMs: ADDRESS_POLL_MS });
   }
 
   /** Takes new addresses of this machine, and tells the other nodes. */

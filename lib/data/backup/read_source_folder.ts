@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { CellError, GIB, MS, SECOND } from "../../base/mod.ts";
+import { CellError, GIB, holdsWithin, MS, SECOND } from "../../base/mod.ts";
 import { type ByteRange, tryLockShared } from "../../host/sys/file_events/mod.ts";
 import { openCapture } from "../capture/mod.ts";
 import { FileTable } from "../changes/mod.ts";
@@ -22,8 +22,8 @@ export async function* readSourceFolder(folder: string): AsyncGenerator<Frame, v
     // Take a shared lock to block writers. The database has no WAL from which to read new commits, so every commit
     // would restart the read.
     const { fd } = locks.use(openToRead(join(folder, path)));
-    for (const untilMs = performance.now() + LOCK_MS_MAX; !tryLockShared(fd, READ_LOCK); await Bun.sleep(1 * MS)) {
-      if (performance.now() > untilMs) throw unreadable(join(folder, path), "a program keeps the database locked");
+    if (!await holdsWithin(LOCK_MS_MAX, () => tryLockShared(fd, READ_LOCK), { intervalMs: 1 * MS })) {
+      throw unreadable(join(folder, path), "a program keeps the database locked");
     }
   }
   using capture = openCapture(folder, { exclude: () => [], onChange: () => {} });

@@ -1,12 +1,11 @@
 import { join } from "node:path";
-import { CellError, type Code, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, type Code, retryWithin, SECOND, toCellError } from "../../base/mod.ts";
 import { localSecret, NUCLEUS, runDirectory } from "../../host/home/mod.ts";
 import { dialUnix } from "../../net/mod.ts";
 import { createClient, outsideCalls, type RpcClient } from "../../rpc/mod.ts";
 import { PROCESS_SCHEMA } from "../../service/agent_api/mod.ts";
 import { dialLocal } from "../../shm/mod.ts";
 
-const RETRY_MS = 20 * MS;
 /**
  * How long a worker may block while it waits for its writes to be replicated. It allows for a slow copy to leave the
  * in-sync set. A worker that blocks much longer misses its heartbeats and its lease.
@@ -27,13 +26,11 @@ export class AgentConnection {
 
   /** Repeats an idempotent call until an agent answers. Throws that agent's error. */
   async call(method: string, args: readonly unknown[]): Promise<unknown> {
-    for (;; await Bun.sleep(RETRY_MS)) {
-      try {
-        return await (this.#client ?? await this.connect()).call(method, args);
-      } catch (error) {
-        if (!PASSING.has(toCellError(error).code)) throw error;
-      }
-    }
+    return await retryWithin(
+      Infinity,
+      async () => await (this.#client ?? await this.connect()).call(method, args),
+      (error) => PASSING.has(toCellError(error).code),
+    );
   }
 
   /** Makes a blocking call. Throws UNAVAILABLE while the agent is absent, because connecting needs the event loop. */
@@ -46,8 +43,7 @@ export class AgentConnection {
   /** Resolves when the agent is connected. A lost connection is reopened at once, because `callSync` cannot connect. */
   connect(): Promise<RpcClient> {
     return this.#connecting ??= outsideCalls(async () => {
-      let client: RpcClient | undefined;
-      while ((client = await this.#dial().catch(() => undefined)) === undefined) await Bun.sleep(RETRY_MS);
+      const client = await retryWithin(Infinity, () => this.#dial(), () => true);
       void client.closed.then(() => {
         this.#client = this.#connecting = undefined;
         void this.connect();

@@ -1,5 +1,5 @@
 import { closeSync, existsSync, openSync } from "node:fs";
-import { CellError, MINUTE, MS } from "../../base/mod.ts";
+import { CellError, holdsWithin, MINUTE, MS } from "../../base/mod.ts";
 import { tryLockExclusive } from "../../host/sys/mod.ts";
 
 /** The maximum wait for the lock. Another command may be calling several slow macros. */
@@ -16,11 +16,8 @@ export async function lockProjects(projects: readonly string[]): Promise<Disposa
   // Lock in sorted order, to avoid deadlocks.
   for (const project of projects.filter((path) => existsSync(path)).sort()) {
     const fd = locks.adopt(openSync(project, "r"), closeSync);
-    while (!tryLockExclusive(fd)) {
-      if (performance.now() > deadlineMs) {
-        throw new CellError("DEADLINE_EXCEEDED", `another command has been expanding ${project} for a minute. End it`);
-      }
-      await Bun.sleep(RETRY_MS);
+    if (!await holdsWithin(deadlineMs - performance.now(), () => tryLockExclusive(fd), { intervalMs: RETRY_MS })) {
+      throw new CellError("DEADLINE_EXCEEDED", `another command has been expanding ${project} for a minute. End it`);
     }
   }
   return locks.move();

@@ -1,6 +1,6 @@
 import { closeSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, MS, SECOND } from "../../base/mod.ts";
+import { CellError, MS, pollWithin, SECOND } from "../../base/mod.ts";
 import { openLocked, registryDirectory } from "../../host/home/mod.ts";
 
 /**
@@ -15,17 +15,15 @@ const RETRY_MS = 5 * MS;
  */
 export async function underRegistryLock<T>(change: () => T): Promise<T> {
   const path = join(registryDirectory(), ".lock");
-  const endMs = performance.now() + WAIT_MS_MAX;
-  while (performance.now() < endMs) {
-    const lock = openLocked(path, "create");
-    if (typeof lock === "number") {
-      try {
-        return change();
-      } finally {
-        closeSync(lock);
-      }
+  const lock = await pollWithin(WAIT_MS_MAX, () => openLocked(path, "create"), (fd) => typeof fd === "number", {
+    intervalMs: RETRY_MS,
+  });
+  if (typeof lock === "number") {
+    try {
+      return change();
+    } finally {
+      closeSync(lock);
     }
-    await Bun.sleep(RETRY_MS);
   }
   throw new CellError("ABORTED", `locking ${path}: another process has held it for ${WAIT_MS_MAX / SECOND} s`);
 }

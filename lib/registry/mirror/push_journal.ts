@@ -1,6 +1,6 @@
 import { closeSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, MINUTE, MS } from "../../base/mod.ts";
+import { CellError, MINUTE, MS, pollWithin } from "../../base/mod.ts";
 import { openLocked, registryDirectory, writeJson } from "../../host/home/mod.ts";
 import { readJsonFile, refreshHistory, storeHistory } from "../authors/mod.ts";
 import { compareHistories, type History, parseHistory, type PublicKey, recordText } from "../core/mod.ts";
@@ -36,10 +36,10 @@ export class PushJournal implements Disposable {
   /** Waits until no other process of this home pushes. Throws ABORTED after 15 minutes. */
   static async open(): Promise<PushJournal> {
     const path = join(registryDirectory(), ".pushing.lock");
-    for (const endMs = performance.now() + WAIT_MS_MAX; performance.now() < endMs; await Bun.sleep(RETRY_MS)) {
-      const lock = openLocked(path, "create");
-      if (typeof lock === "number") return new PushJournal(lock);
-    }
+    const lock = await pollWithin(WAIT_MS_MAX, () => openLocked(path, "create"), (fd) => typeof fd === "number", {
+      intervalMs: RETRY_MS,
+    });
+    if (typeof lock === "number") return new PushJournal(lock);
     throw new CellError("ABORTED", `locking ${path}: another process has pushed for ${WAIT_MS_MAX / MINUTE} minutes`);
   }
 

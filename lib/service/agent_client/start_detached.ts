@@ -1,6 +1,6 @@
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, KIB, MS } from "../../base/mod.ts";
+import { CellError, KIB, MS, retryWithin } from "../../base/mod.ts";
 import { home, logsDirectory, STAGE_VARIABLE } from "../../host/home/mod.ts";
 import { QUIET_ALLOCATOR } from "../../host/sys/mod.ts";
 import type { NodeStatus } from "../agent_api/mod.ts";
@@ -62,21 +62,21 @@ export function startDetached(command: readonly string[]): StartedAgent {
  */
 export async function waitForAgent(timeoutMs: number, started?: StartedAgent): Promise<NodeStatus> {
   const endMs = performance.now() + timeoutMs;
-  for (;;) {
-    const hasEnded = started?.hasEnded() === true;
-    try {
-      return await askStatus(Math.max(1, endMs - performance.now()));
-    } catch (error) {
-      if (!(error instanceof CellError) || !NO_ANSWER.includes(error.code)) throw error;
-      if (hasEnded && error.code === "UNAVAILABLE") {
-        throw new CellError("FAILED_PRECONDITION", `starting the nucleus: it ended. ${started!.output()}`);
-      }
-      if (performance.now() >= endMs) {
-        throw new CellError("DEADLINE_EXCEEDED", `the nucleus did not answer within ${timeoutMs} ms`, { cause: error });
-      }
-      await Bun.sleep(POLL_MS);
+  let hasEnded = false;
+  const ask = (): Promise<NodeStatus> => {
+    hasEnded = started?.hasEnded() === true;
+    return askStatus(Math.max(1, endMs - performance.now()));
+  };
+  return await retryWithin(Infinity, ask, (error) => {
+    if (!(error instanceof CellError) || !NO_ANSWER.includes(error.code)) return false;
+    if (hasEnded && error.code === "UNAVAILABLE") {
+      throw new CellError("FAILED_PRECONDITION", `starting the nucleus: it ended. ${started!.output()}`);
     }
-  }
+    if (performance.now() >= endMs) {
+      throw new CellError("DEADLINE_EXCEEDED", `the nucleus did not answer within ${timeoutMs} ms`, { cause: error });
+    }
+    return true;
+  }, { intervalMs: POLL_MS });
 }
 
 /**

@@ -1,11 +1,10 @@
 import { readlinkSync, statSync } from "node:fs";
-import { MS, orElse, SECOND } from "../../base/mod.ts";
+import { orElse, pollWithin, SECOND } from "../../base/mod.ts";
 import { home, NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import { allPids, commandOf, effectiveUserId, environmentOf, processEntry } from "../../host/sys/mod.ts";
 
 /** The maximum wait for a starting agent. A small board may need this long to read the binary from its SD card. */
 const BEGINNING_MS_MAX = 5 * SECOND;
-const POLL_MS = 20 * MS;
 /** The subcommands that run an agent. */
 const AGENT_COMMANDS: ReadonlySet<string> = new Set([NUCLEUS, "worker"]);
 
@@ -14,13 +13,8 @@ const AGENT_COMMANDS: ReadonlySet<string> = new Set([NUCLEUS, "worker"]);
  * false at once if no agent is starting.
  */
 export async function waitForStartingAgent(): Promise<boolean> {
-  const startedAt = performance.now();
-  while (performance.now() - startedAt < BEGINNING_MS_MAX) {
-    if (ownerOf({ service: NUCLEUS, number: undefined }) !== undefined) return true;
-    if (!allPids().some(isAgent)) return false;
-    await Bun.sleep(POLL_MS);
-  }
-  return false;
+  const hasName = (): boolean => ownerOf({ service: NUCLEUS, number: undefined }) !== undefined;
+  return await pollWithin(BEGINNING_MS_MAX, hasName, (isNamed) => isNamed || !allPids().some(isAgent));
 }
 
 /** Whether a process runs this program as the agent of this home, or may be about to. */

@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import { CellError, errorCode, MS, SECOND, succeeds } from "../../base/mod.ts";
+import { CellError, errorCode, holdsWithin, MS, SECOND, succeeds } from "../../base/mod.ts";
 import { type ProcessTree, type TreeWatcher } from "../../host/sys/mod.ts";
 import { findProgram, searchPath } from "./command_line.ts";
 
@@ -96,9 +96,9 @@ export class ChildProgram {
     this.askToStop();
     const isOver = (): boolean =>
       (this.#process.exitCode ?? this.#process.signalCode) !== null && !this.#isGroupAlive();
-    const hasEnded = await until(isOver, timeoutMs);
+    const hasEnded = await holdsWithin(timeoutMs, isOver);
     if (!hasEnded) succeeds(() => process.kill(-pid, "SIGKILL"));
-    await until(() => this.options.tree.kill(), KILLED_MS_MAX);
+    await holdsWithin(KILLED_MS_MAX, () => this.options.tree.kill());
     this.options.watcher.removeGroup(pid);
     process.off("exit", this.#onExit);
     return hasEnded;
@@ -127,13 +127,6 @@ export class ChildProgram {
     const how = signalCode === null ? `exited with code ${exitCode}` : `was killed by ${signalCode}`;
     return `the program ${this.#name} ${how}`;
   }
-}
-
-async function until(isDone: () => boolean, timeoutMs: number): Promise<boolean> {
-  for (const endsAtMs = performance.now() + timeoutMs; !isDone(); await Bun.sleep(POLL_MS)) {
-    if (performance.now() >= endsAtMs) return false;
-  }
-  return true;
 }
 
 /** Why a program that was found could not be started. */

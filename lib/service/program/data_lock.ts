@@ -1,6 +1,6 @@
 import { constants, mkdirSync, openSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, MS } from "../../base/mod.ts";
+import { CellError, holdsWithin, MS } from "../../base/mod.ts";
 import { HERE_SUFFIX } from "../../host/home/mod.ts";
 import { tryLockExclusive } from "../../host/sys/mod.ts";
 
@@ -18,10 +18,7 @@ export async function lockDataFolder(folder: string, untilMs: number, log: (line
   const fd = openSync(join(folder, LOCK_FILE), constants.O_RDONLY | constants.O_CREAT, 0o600);
   if (tryLockExclusive(fd)) return;
   log("waiting for the process before it, which still uses the data folder");
-  while (!tryLockExclusive(fd)) {
-    if (performance.now() >= untilMs) {
-      throw new CellError("FAILED_PRECONDITION", `another process still uses ${folder}`);
-    }
-    await Bun.sleep(POLL_MS);
+  if (!await holdsWithin(untilMs - performance.now(), () => tryLockExclusive(fd), { intervalMs: POLL_MS })) {
+    throw new CellError("FAILED_PRECONDITION", `another process still uses ${folder}`);
   }
 }

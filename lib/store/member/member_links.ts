@@ -1,4 +1,4 @@
-import { alignedDelayMs, answerWithin, CellError, MS, SECOND } from "../../base/mod.ts";
+import { alignedDelayMs, answerWithin, CellError, holdsWithin, SECOND } from "../../base/mod.ts";
 import { createClient, outsideCalls, type RpcClient } from "../../rpc/mod.ts";
 import type { Message } from "../../raft/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
@@ -16,8 +16,6 @@ const ANSWER_MS_MAX = 1 * SECOND;
 const IDENTIFY_MS_MAX = 2 * SECOND;
 /** An instance that has not answered `identify` for this long counts as absent. */
 const SILENT_MS = 4 * SECOND;
-/** The poll interval while waiting for a draining instance's remaining answers. */
-const DONE_POLL_MS = 20 * MS;
 
 /** An instance's answer to `identify`: its member id, store and leader. */
 export type Introduction = Awaited<ReturnType<typeof Api.identify>>;
@@ -213,6 +211,6 @@ export class MemberLinks {
  * Closes a client once its calls have finished. A draining instance waits for its clients, and still owes them answers.
  */
 async function closeWhenDone(client: RpcClient): Promise<void> {
-  while (client.inFlight > 0) await Bun.sleep(DONE_POLL_MS);
+  await holdsWithin(Infinity, () => client.inFlight === 0);
   await client.close();
 }

@@ -1,4 +1,4 @@
-import { CellError, MS, Notifier, SECOND } from "../../base/mod.ts";
+import { CellError, holdsWithin, Notifier, SECOND } from "../../base/mod.ts";
 import { type KeyValueStore, OWNER_SHARE } from "../kv/mod.ts";
 import type { Position } from "../../raft/mod.ts";
 import { clusterId, restoredFolders, successorGroupName, successorRevision } from "../identity/mod.ts";
@@ -19,8 +19,6 @@ import { ConflictingStores } from "./conflicting_stores.ts";
 export const RECOVERY_WAIT_MS = 12 * SECOND;
 /** The TTL above which a lease may outlast `RECOVERY_WAIT_MS`. */
 const LASTING_MS = RECOVERY_WAIT_MS / OWNER_SHARE;
-/** How often a restore checks whether the new store is open. */
-const POLL_MS = 20 * MS;
 
 /** A member of the cluster's store, as the services of the role see it. */
 export class StoreMember {
@@ -178,7 +176,7 @@ export class StoreMember {
     store.beginAnew(successorRevision(service, copied), isStranded && this.hasReplica ? LASTING_MS : Infinity);
     const group = successorGroupName(cluster, store.revision, succession);
     await this.#lifecycle.restore({ service, parent, group, store });
-    while (!this.hasReplica && !this.#isEnding && this.#lifecycle.failure === undefined) await Bun.sleep(POLL_MS);
+    await holdsWithin(Infinity, () => this.hasReplica || this.#isEnding || this.#lifecycle.failure !== undefined);
   }
 
   /** Reads the restored backup. Concurrent calls share one read, because reading locks the folders. */

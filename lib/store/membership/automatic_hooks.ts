@@ -1,5 +1,5 @@
 /** The steps with which commands provide a store automatically for a service with `[cell.data]`. */
-import { CellError, MS, SECOND } from "../../base/mod.ts";
+import { CellError, MS, pollWithin, SECOND } from "../../base/mod.ts";
 import type { Member as Node } from "../../service/agent_api/mod.ts";
 import type { AgentClient } from "../../service/agent_client/mod.ts";
 import { isAlone } from "../identity/mod.ts";
@@ -58,18 +58,15 @@ export async function settledMembers(
   service: string,
   list: () => Promise<MemberStatus[]>,
 ): Promise<MemberStatus[]> {
-  for (const untilMs = performance.now() + WAIT_MS_MAX;; await Bun.sleep(POLL_MS)) {
-    const members = await list();
+  return await pollWithin(WAIT_MS_MAX, list, async (members) => {
     const leader = members.find(({ role }) => role === "leader") ?? members[0]!;
     const nodes = storeNodesOf(await agent.fleet(), await agent.members(), leader.member);
     const isLearning = members.some(({ role }) => role === "learner");
-    if ((!isLearning && nextChange(members, nodes, () => 0) === undefined) || performance.now() > untilMs) {
-      return members;
-    }
+    if (!isLearning && nextChange(members, nodes, () => 0) === undefined) return true;
     const hosts = members.flatMap(({ member, is_reachable }) => is_reachable ? nodeOf(member, nodes)?.id ?? [] : []);
     // If a node refuses the query because this node may not manage it, assume that its store member does not manage
     // membership automatically.
     const answers = await Promise.all(hosts.map((node) => isAutomaticOn(node, service).catch(() => false)));
-    if (answers.includes(false)) return members;
-  }
+    return answers.includes(false);
+  }, { intervalMs: POLL_MS });
 }

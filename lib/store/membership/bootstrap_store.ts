@@ -1,4 +1,4 @@
-import { CellError, COMMAND_SERVICE, MS } from "../../base/mod.ts";
+import { CellError, COMMAND_SERVICE, holdsWithin, MS } from "../../base/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import { isAlone, nodeId, nodes } from "../identity/mod.ts";
 import { callerName, type StoreMember } from "../member/mod.ts";
@@ -31,7 +31,7 @@ export async function bootstrapStore(member: StoreMember, isAutomatic: boolean):
   else if (!isFound) member.found();
   // Do not wait: a member with a backup opens no replica while the others have no leader.
   if (isFound && member.hasBackup) return;
-  while (!member.hasReplica) await Bun.sleep(POLL_MS);
+  await holdsWithin(Infinity, () => member.hasReplica, { intervalMs: POLL_MS });
 }
 
 /**

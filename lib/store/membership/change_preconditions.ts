@@ -1,4 +1,4 @@
-import { CellError, MS } from "../../base/mod.ts";
+import { CellError, pollWithin } from "../../base/mod.ts";
 import { DEFAULTS, isVoter } from "../../raft/mod.ts";
 import type { StoreMember } from "../member/mod.ts";
 
@@ -9,7 +9,6 @@ import type { StoreMember } from "../member/mod.ts";
 const BEHIND_MAX = 10_000;
 /** The time that a new leader needs to learn the other members' match indexes. */
 const HEAR_MS = DEFAULTS.electionTimeoutMs;
-const POLL_MS = 20 * MS;
 
 /**
  * Throws FAILED_PRECONDITION unless a majority of the remaining voters answers. Otherwise the store could commit
@@ -41,15 +40,12 @@ export async function assertAbleToLead({ replica, links }: StoreMember, to: stri
   if (!isVoter(replica.status().configuration, to)) return;
   const refusal = (found: string) => new CellError("FAILED_PRECONDITION", `handing over leadership to ${to}: ${found}`);
   if ((await links.present([to])).length === 0) throw refusal("it does not answer");
-  const untilMs = performance.now() + HEAR_MS;
-  for (;;) {
+  const countMissing = (): number => {
     const { peers, lastIndex } = replica.status();
     const matchIndex = peers.find(({ id }) => id === to)?.matchIndex;
     // Only a leader tracks its peers' logs, so a missing index means that another member leads now.
-    if (matchIndex === undefined) return;
-    const missing = lastIndex - matchIndex;
-    if (missing <= BEHIND_MAX) return;
-    if (performance.now() > untilMs) throw refusal(`it still has to get ${missing} entries of the log`);
-    await Bun.sleep(POLL_MS);
-  }
+    return matchIndex === undefined ? 0 : lastIndex - matchIndex;
+  };
+  const missing = await pollWithin(HEAR_MS, countMissing, (count) => count <= BEHIND_MAX);
+  if (missing > BEHIND_MAX) throw refusal(`it still has to get ${missing} entries of the log`);
 }

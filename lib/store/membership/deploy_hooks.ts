@@ -1,6 +1,6 @@
 /** The steps of `cell deploy consensus` before and after it starts the members. */
 import { join } from "node:path";
-import { CellError, MINUTE, MS, SECOND } from "../../base/mod.ts";
+import { CellError, holdsWithin, MINUTE, MS, pollWithin, SECOND } from "../../base/mod.ts";
 import { dataDirectory } from "../../host/home/mod.ts";
 import { connectToAgent } from "../../service/agent_client/mod.ts";
 import { connectService } from "../../service/mod.ts";
@@ -42,14 +42,9 @@ export async function admitStore(service: string): Promise<boolean> {
   await using agent = await connectToAgent();
   const isRunning = async () => (await agent.discover(service)).length > 0;
   if (readStoreRecord(folderOf(service)) !== undefined) return hasMemberLog(folderOf(service)) && !await isRunning();
-  const untilMs = performance.now() + HEARD_MS_MAX;
-  while (bootstrapNode(await nodes() ?? [])?.isSelf === false && !await isRunning()) {
-    if (performance.now() > untilMs) {
-      await assertAuthority();
-      break;
-    }
-    await Bun.sleep(POLL_MS);
-  }
+  const mayStart = async (): Promise<boolean> =>
+    bootstrapNode(await nodes() ?? [])?.isSelf !== false || await isRunning();
+  if (!await holdsWithin(HEARD_MS_MAX, mayStart, { intervalMs: POLL_MS })) await assertAuthority();
   return false;
 }
 
@@ -79,26 +74,27 @@ async function found(service: string, foundOnAny: () => Promise<unknown>): Promi
   if (hasMemberLog(folderOf(service))) return false;
   const mayHaveHadStore = knownRevision(service) !== undefined || bootstrapNode(await nodes() ?? [])?.isPromoted;
   await using survey = new MemberSurvey(service);
-  for (;; await Bun.sleep(POLL_MS)) {
-    const reports = await survey.ask();
+  let isReplacing = false;
+  const reports = await pollWithin(Infinity, () => survey.ask(), async (reports) => {
     if (reports.some(awaitsRestore)) throw new CellError("FAILED_PRECONDITION", INTERRUPTED_RESTORE);
     const isAllBlank = reports.length > 0 && reports.every(isBlank);
-    if (!isAllBlank || !mayHaveHadStore || await isAlone()) {
-      const others = reports.filter((report) => !isBlank(report));
-      // Ask the member with the most advanced copy of the store's data to found the store. Any other member would found
-      // an empty store and ignore the backup.
-      const chosen = mostAdvanced(others) ?? others[0];
-      await (chosen?.connect().then((client) => client.call("found", [])) ?? foundOnAny());
-      return false;
-    }
-    if (!await hasHeardCluster()) continue;
-    await assertAuthority();
-    await assertNobodyAway();
-    // Restore an empty snapshot, so that the new store takes precedence over the earlier one. The members may be new
-    // machines that do not know of the earlier store.
-    await restoreOn(reports[0]!, emptySnapshot());
-    return true;
+    isReplacing = isAllBlank && mayHaveHadStore === true && !await isAlone();
+    return !isReplacing || await hasHeardCluster();
+  }, { intervalMs: POLL_MS });
+  if (!isReplacing) {
+    const others = reports.filter((report) => !isBlank(report));
+    // Ask the member with the most advanced copy of the store's data to found the store. Any other member would found
+    // an empty store and ignore the backup.
+    const chosen = mostAdvanced(others) ?? others[0];
+    await (chosen?.connect().then((client) => client.call("found", [])) ?? foundOnAny());
+    return false;
   }
+  await assertAuthority();
+  await assertNobodyAway();
+  // Restore an empty snapshot, so that the new store takes precedence over the earlier one. The members may be new
+  // machines that do not know of the earlier store.
+  await restoreOn(reports[0]!, emptySnapshot());
+  return true;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { CellError, MS, toCellError } from "../../base/mod.ts";
+import { CellError, holdsWithin, MS, retryWithin, toCellError } from "../../base/mod.ts";
 import { type Change, type Configuration, DEFAULTS, isVoter, membersOf, type RaftStatus } from "../../raft/mod.ts";
 import { answerByMs, callerName, type StoreMember } from "../member/mod.ts";
 import { assertAbleToLead, assertMajorityWithout } from "./change_preconditions.ts";
@@ -10,8 +10,6 @@ import type * as Api from "../role_api.ts";
 /** The phrase that marks a warning about unreachable members. */
 export const UNREACHED = "cannot be reached";
 
-/** How often to check whether a change is done. */
-const POLL_MS = 20 * MS;
 /** The time after which a leadership transfer is requested again. */
 const TRANSFER_MS = DEFAULTS.electionTimeoutMs * 1.2;
 /** The retry delay for a change that found no leader. */
@@ -223,11 +221,8 @@ export class GroupMembership {
   }
 
   async #until(isDone: () => boolean | Promise<boolean>, attempt: string): Promise<void> {
-    const untilMs = answerByMs();
-    while (!await isDone()) {
-      if (performance.now() > untilMs) throw new CellError("UNAVAILABLE", `${attempt}: ${this.member.diagnosis()}`);
-      await Bun.sleep(POLL_MS);
-    }
+    if (await holdsWithin(answerByMs() - performance.now(), isDone)) return;
+    throw new CellError("UNAVAILABLE", `${attempt}: ${this.member.diagnosis()}`);
   }
 
   /**
@@ -240,17 +235,18 @@ export class GroupMembership {
     act: (replica: Replica, isAgain: boolean) => Promise<void>,
   ): Promise<void> {
     const untilMs = callerName() === this.member.service ? 0 : answerByMs();
-    for (let isAgain = false;; isAgain = true) {
+    let attempts = 0;
+    const attempt = async (): Promise<void> => {
+      const isAgain = attempts++ > 0;
       const { replica, links } = this.member;
-      try {
-        if (replica.isLeader) return await act(replica, isAgain);
-        if (replica.leaderId === undefined) throw new CellError("UNAVAILABLE", this.member.diagnosis());
-        return void await links.call(replica.leaderId, method, argument);
-      } catch (error) {
-        if (toCellError(error).code !== "UNAVAILABLE" || performance.now() + RETRY_MS > untilMs) throw error;
-        await Bun.sleep(RETRY_MS);
-      }
-    }
+      if (replica.isLeader) return await act(replica, isAgain);
+      if (replica.leaderId === undefined) throw new CellError("UNAVAILABLE", this.member.diagnosis());
+      await links.call(replica.leaderId, method, argument);
+    };
+    // An error of `member.replica` means that this member has no log to wait with.
+    const isTransient = (error: unknown): boolean =>
+      toCellError(error).code === "UNAVAILABLE" && this.member.hasReplica;
+    await retryWithin(untilMs - RETRY_MS - performance.now(), attempt, isTransient, { intervalMs: RETRY_MS });
   }
 
   #outageWarnings(): string[] {

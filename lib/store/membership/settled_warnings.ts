@@ -1,4 +1,4 @@
-import { MS, SECOND } from "../../base/mod.ts";
+import { MS, pollWithin, SECOND } from "../../base/mod.ts";
 import type * as Api from "../role_api.ts";
 import { UNREACHED } from "./group_membership.ts";
 
@@ -18,17 +18,17 @@ interface SettlingStore {
 
 /** Waits until a store has `instances` voters that reach each other, or for `SETTLE_MS_MAX`. Gives its warnings. */
 export async function settledWarnings(store: SettlingStore, instances: number): Promise<string[]> {
-  const untilMs = performance.now() + SETTLE_MS_MAX;
-  for (; performance.now() < untilMs; await Bun.sleep(POLL_MS)) {
+  const readIfWhole = async (): Promise<string[] | undefined> => {
     // The call fails on a member that has not joined yet. The final `status` call reports a lasting failure.
     const members = await store.members().catch(() => []);
     const isWhole = members.length >= instances && members.some(({ role }) => role === "leader") &&
       members.every(({ role, is_reachable }) => role !== "learner" && is_reachable);
-    if (!isWhole) continue;
-    // The list comes from the leader, but any member may answer `status`, and may not have reached the newest member
-    // yet.
-    const { warnings } = await store.status();
-    if (!warnings.some((warning) => warning.includes(UNREACHED))) return warnings;
-  }
-  return (await store.status()).warnings;
+    return isWhole ? (await store.status()).warnings : undefined;
+  };
+  // The list comes from the leader, but any member may answer `status`, and may not have reached the newest member
+  // yet.
+  const isSettled = (warnings: string[] | undefined): boolean =>
+    warnings?.some((warning) => warning.includes(UNREACHED)) === false;
+  return await pollWithin(SETTLE_MS_MAX, readIfWhole, isSettled, { intervalMs: POLL_MS }) ??
+    (await store.status()).warnings;
 }

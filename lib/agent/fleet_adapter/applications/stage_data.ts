@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { CellError, MINUTE, MS, STAGE_CONDITION, stageSuffix } from "../../../base/mod.ts";
+import { CellError, holdsWithin, MINUTE, MS, STAGE_CONDITION, stageSuffix } from "../../../base/mod.ts";
 import { AppJournal, type Fleet, sha256OfText } from "../../../cluster/fleet/mod.ts";
 import { assertUserServiceName, copiesFolder, dataDirectory, home, isServiceName } from "../../../host/home/mod.ts";
 import { namesIfReadable } from "../../../host/sys/mod.ts";
@@ -47,8 +47,8 @@ export async function deleteStageData(
   const isInUse = (): boolean =>
     fleet.current(service) !== undefined || deployed.get(service) !== undefined ||
     core.service(service) !== undefined || tasks.has(service);
-  for (const untilMs = performance.now() + END_MS_MAX; isInUse(); await Bun.sleep(POLL_MS)) {
-    if (performance.now() > untilMs) throw refusal("its service is still deployed or running");
+  if (!await holdsWithin(END_MS_MAX, () => !isInUse(), { intervalMs: POLL_MS })) {
+    throw refusal("its service is still deployed or running");
   }
   await local.withLock(service, async () => {
     if (isInUse()) throw refusal("its service was deployed again");
