@@ -4,6 +4,7 @@
  *
  *     errors       `CellError` with gRPC's codes, `MalformedError`, `AmbiguousName`, `assert`, `errorCode` of a system call,
  *                  `didYouMean` for a misspelt name, `tolerating` for an expected failure, `certainlyNotStarted` for a call
+ *     reasons      `withReason` and `hasReason`, to decide without reading a message; `outageOf`; `amended` copies an error
  *     units        `SECOND`, `MIB`
  *     parsing      `parseDurationMs` ("2s"), `parseSizeBytes` ("64MB"), `parsePercentage`, `parseBoolean`, `parsePublicKey`
  *     bytes        `GrowableBuffer`, the buffer of frames; `ByteWriter` and `ByteReader` for records; `SpareBuffer`
@@ -62,6 +63,16 @@ export { CONTROLS, escapeControl } from "./control_characters.ts";
 export { decodeText, textEncodingOf, wrongByte } from "./decode_text.ts";
 export { parseDurationMs, TIMER_MS_MAX } from "./parse_duration.ts";
 export { errorCode, isDiskFull } from "./error_code.ts";
+export {
+  amended,
+  hasReason,
+  outageOf,
+  type Reason,
+  REASON_KINDS,
+  reasonOf,
+  unserved,
+  withReason,
+} from "./error_reason.ts";
 export { assert, CellError, certainlyNotStarted, type Code, CODES, toCellError } from "./errors.ts";
 export { ANY_HOSTS, formatAddress, ipText, isPrivateAddress, packIp, plainHost, PORT_MAX } from "./ip_text.ts";
 export { jsonText } from "./escaped_json_text.ts";

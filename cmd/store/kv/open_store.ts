@@ -1,4 +1,4 @@
-import { CellError, MS } from "../../../lib/base/mod.ts";
+import { CellError, MS, withReason } from "../../../lib/base/mod.ts";
 import { findRole, roleSchema } from "../../../lib/service/role/mod.ts";
 import { STORE_TIMEOUT_MS, StoreClient } from "../../../lib/store/client/mod.ts";
 import type { Program } from "../../cli/command.ts";
@@ -24,7 +24,7 @@ export async function openStore({ roles }: Pick<Program, "roles">, timeoutMs = S
       return await StoreClient.connect({ schema, timeoutMs });
     } catch (error) {
       if (!(error instanceof CellError) || error.code !== "NOT_FOUND") throw error;
-      if (!await isDeployedHere()) throw new CellError("NOT_FOUND", await describeNoStore(), { cause: error });
+      if (!await isDeployedHere()) throw await noStoreError(error);
       if (performance.now() > untilMs) throw error;
     }
     await Bun.sleep(POLL_MS);
@@ -32,15 +32,20 @@ export async function openStore({ roles }: Pick<Program, "roles">, timeoutMs = S
 }
 
 /**
- * Returns the message for a missing store. A node that is off may still have the store, since older nodes do not
+ * Returns the error for a missing store. A node that has left may still have the store, since older nodes do not
  * announce their roles.
  */
-async function describeNoStore(): Promise<string> {
+async function noStoreError(cause: CellError): Promise<CellError> {
   const advice = "`cell deploy consensus` makes one, with --instances 3 one of three members";
-  const off = (await knownNodes()).filter(({ state }) => state === "left").map(({ name }) => name);
-  if (off.length === 0) return `there is no store for keys: ${advice}`;
-  return `no store for keys answers. It may be on a node that is off: ${off.join(", ")}. ` +
+  const left = (await knownNodes()).filter(({ state }) => state === "left").map(({ name }) => name);
+  if (left.length === 0) {
+    return withReason(new CellError("NOT_FOUND", `there is no store for keys: ${advice}`, { cause }), {
+      kind: "no-store",
+    });
+  }
+  const message = `no store for keys answers. It may be on a node that is off: ${left.join(", ")}. ` +
     `If the cluster has no store yet, ${advice}`;
+  return new CellError("NOT_FOUND", message, { cause });
 }
 
 async function isDeployedHere(): Promise<boolean> {

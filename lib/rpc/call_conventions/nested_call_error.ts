@@ -1,4 +1,4 @@
-import { CellError } from "../../base/mod.ts";
+import { amended, type CellError } from "../../base/mod.ts";
 
 /** For each error of an outgoing call: whether that call was already retried. */
 const nested = new WeakMap<CellError, boolean>();
@@ -15,9 +15,9 @@ export function markNested(error: CellError, wasRetried: boolean): CellError {
  */
 export function passedOn(error: CellError): CellError {
   const wasRetried = nested.get(error);
-  const { code, message, retryable, data } = error;
+  const { retryable, data } = error;
   const asksForRest = typeof data === "object" && data !== null && "retryAfterMs" in data;
   if (wasRetried === undefined || !(wasRetried || asksForRest)) return error;
   const own = asksForRest ? Object.fromEntries(Object.entries(data).filter(([name]) => name !== "retryAfterMs")) : data;
-  return new CellError(code, message, { retryable: retryable && !wasRetried, data: own, cause: error });
+  return amended(error, { retryable: retryable && !wasRetried, data: own });
 }

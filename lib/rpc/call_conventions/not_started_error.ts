@@ -1,10 +1,10 @@
-import { CellError } from "../../base/mod.ts";
+import { amended, type CellError } from "../../base/mod.ts";
 
 /** Returns a copy of the error with `data.started === false`, which guarantees that the call was not executed. */
 export function notStarted(error: CellError): CellError {
-  const { code, message, retryable, data, cause } = error;
+  const { data, cause } = error;
   const fields = typeof data === "object" && data !== null ? data : {};
-  return new CellError(code, message, { retryable, data: { ...fields, started: false }, cause });
+  return amended(error, { data: { ...fields, started: false }, cause });
 }
 
 const refusals = new WeakSet<CellError>();
@@ -29,8 +29,8 @@ export function isOwnRefusal(error: CellError): boolean {
  * which the flag may be wrong.
  */
 export function maybeStarted(error: CellError): CellError {
-  const { code, message, retryable, data } = error;
+  const { data } = error;
   if (typeof data !== "object" || data === null || !("started" in data)) return error;
   const { started: _, ...rest } = data;
-  return new CellError(code, message, { retryable, data: rest, cause: error });
+  return amended(error, { data: rest });
 }

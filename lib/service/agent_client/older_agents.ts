@@ -1,10 +1,10 @@
-import { CellError } from "../../base/mod.ts";
+import { CellError, hasReason } from "../../base/mod.ts";
 import type { Change } from "../../schema/mod.ts";
 
 /** Whether an error says that the agent is of an earlier version, which lacks the method that was called. */
 export function isTooOld(error: unknown): boolean {
   if (!(error instanceof CellError)) return false;
-  return error.code === "UNIMPLEMENTED" || (error.code === "NOT_FOUND" && error.message.includes("has no method"));
+  return error.code === "UNIMPLEMENTED" || hasReason(error, "no-method");
 }
 
 /** The answer of an agent; undefined if it is too old to have the method. */

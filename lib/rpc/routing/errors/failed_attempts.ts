@@ -1,4 +1,4 @@
-import { CellError, certainlyNotStarted } from "../../../base/mod.ts";
+import { amended, type CellError, certainlyNotStarted } from "../../../base/mod.ts";
 
 /** The maximum number of instances that an error lists. */
 const NAMED_MAX = 8;
@@ -19,8 +19,8 @@ export function withFailedAttempts(error: CellError, failedAttempts: readonly Fa
   const tried = [...last].slice(0, NAMED_MAX).map(([instance, { code, message }]) => ({ instance, code, message }));
   const lines = tried.map(({ instance, code, message }) => `\n  tried ${instance}: ${code}: ${message}`);
   if (last.size > NAMED_MAX) lines.push(`\n  and ${last.size - NAMED_MAX} more`);
-  return new CellError(error.code, error.message + lines.join(""), {
-    retryable: error.retryable,
+  return amended(error, {
+    message: error.message + lines.join(""),
     data: { ...error.data as object, tried },
     cause: error.cause,
   });
