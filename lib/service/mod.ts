@@ -21,6 +21,7 @@
  *     runner/         runs a file as a service or as a script
  *     role/           built-in services
  *     agent_client/   connects to an agent, or starts one
+ *     findings/       what can be wrong, by code, and what follows from it
  *     inspect/        the processes of this machine, for `cell ps` and `cell top`
  *     watch/          `cell run --watch`, and the file watcher that `cell dev` shares
  */

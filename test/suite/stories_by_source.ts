@@ -117,6 +117,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   "lib/service": ["test/service", "test/agent"],
   "lib/service/agent_client": ["test/agent"],
   "lib/service/federation": ["test/dht/federation"],
+  "lib/service/findings": ["test/notify", "test/upgrade"],
   "lib/service/http": ["test/programs", "test/gateway/public"],
   "lib/service/program": ["test/programs"],
   "lib/service/publishing": ["test/events"],

@@ -33,6 +33,7 @@ export type * from "./data_api.ts";
 export type * from "./species_api.ts";
 export type * from "./apps_api.ts";
 export type * from "./exec_api.ts";
+export type * from "./findings_api.ts";
 export type * from "./fleet_api.ts";
 export type * from "./notify_api.ts";
 export * from "./preview_api.ts";

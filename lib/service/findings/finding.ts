@@ -1,0 +1,52 @@
+import type { Finding, Health } from "../agent_api/mod.ts";
+import { FINDING_RULES, type FindingCode, type FindingRule } from "./table.ts";
+
+/** A finding as its source creates it. It compiles only if its code has a row. */
+export interface KnownFinding extends Finding {
+  code: FindingCode;
+}
+
+/** The entry of `causedBy` for a finding that the outage of any node would explain. */
+export const ANY_NODE = "*";
+
+const SEVERITIES: readonly FindingRule["severity"][] = ["problem", "warning", "past", "note"];
+
+/**
+ * Returns the consequences of a finding. An unknown code has those that its sender gave it, or else is a warning. It
+ * never blocks an upgrade, because the node may have had the fault before a newer version could find it.
+ */
+export function ruleOf(
+  { code, severity, fails }: Pick<Finding, "code" | "severity" | "fails">,
+): Omit<FindingRule, "meaning" | "advice"> {
+  if (Object.hasOwn(FINDING_RULES, code)) return FINDING_RULES[code as FindingCode];
+  return {
+    group: "node",
+    severity: SEVERITIES.find((known) => known === severity) ?? "warning",
+    ...(fails === "node" || fails === "cluster") && { fails },
+  };
+}
+
+/** Adds the consequences to a finding, for readers without its row: older versions, and scripts. */
+export function withRule(finding: Finding): Finding {
+  const { severity, fails } = ruleOf(finding);
+  return { ...finding, severity, ...fails && { fails } };
+}
+
+/** The line of `cell health` for a finding. */
+export function lineOf(finding: Finding): string {
+  const { service, text } = finding;
+  return service === undefined || ruleOf(finding).namesService ? text : `${service}: ${text}`;
+}
+
+/** Whether `Health.problems` lists a node's finding. Its readers get the others from the node's status. */
+export function isInHealth(finding: Finding): boolean {
+  return ruleOf(finding).group !== "network";
+}
+
+/** The health of a node with these findings. */
+export function healthOf(findings: readonly Finding[]): Health {
+  return {
+    healthy: findings.every((finding) => ruleOf(finding).fails !== "node"),
+    problems: findings.filter(isInHealth).map(lineOf),
+  };
+}

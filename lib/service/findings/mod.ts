@@ -1,0 +1,17 @@
+/**
+ * A finding is something that is wrong, as a value: a code, what it concerns, and a sentence for people.
+ *
+ * **One table decides** (`table.ts`). `cell health`, the dashboard, notifications, metrics and the guard of an upgrade
+ * look up a finding's code with `ruleOf`, and none of them decides by its sentence. To add a warning, return a
+ * `KnownFinding` from its source, add a row, and run `make reference`.
+ *
+ * **Code, service and subject identify a finding.** So a subject must stay the same while the fault lasts, and figures
+ * belong in the text.
+ *
+ * **Versions differ.** A finding travels with its severity, which a reader uses only if it lacks the row. Agents and
+ * roles up to cfcee229 send sentences, and `older_sentences.ts` alone gives those their codes.
+ *
+ * Most sources import only types from here, so a worker does not load the table.
+ */
+export { ANY_NODE, healthOf, isInHealth, type KnownFinding, lineOf, ruleOf, withRule } from "./finding.ts";
+export { FINDING_RULES, type FindingCode, type FindingRule } from "./table.ts";

@@ -1,0 +1,522 @@
+/** What a code means, and what follows from it. */
+export interface FindingRule {
+  /** Who finds it. `scripts/reference/findings_page.ts` describes the groups. */
+  readonly group: "state" | "node" | "network" | "kept" | "cluster" | "dashboard";
+  /**
+   * A "problem" is red on the dashboard and pauses the heartbeat, and a "warning" is yellow. "past" is a warning about a
+   * fault that has ended, which is posted only if it recurs. A "note" is neither on the dashboard nor posted.
+   */
+  readonly severity: "problem" | "warning" | "past" | "note";
+  /**
+   * With "cluster" it fails `cell health --all`, and with "node" also plain `cell health`. Watchdogs reboot on the
+   * latter, so no further code may get "node".
+   */
+  readonly fails?: "node" | "cluster";
+  /** Whether an upgrade is rolled back if the node has it afterwards, and did not have it before. */
+  readonly blocksUpgrade?: true;
+  /** Whether notifications leave it out although the dashboard shows it. */
+  readonly isQuiet?: true;
+  /** Whether its text begins with the service or instance, and so needs no "SERVICE: " before it. */
+  readonly namesService?: true;
+  /** For the reference page, in Markdown: what has happened, and what to do. */
+  readonly meaning: string;
+  readonly advice: string;
+}
+
+/** The rule of each code. `make reference` writes `docs/reference/findings.md` from it. */
+export const FINDING_RULES = {
+  "service-starting": {
+    group: "state",
+    severity: "note",
+    fails: "node",
+    blocksUpgrade: true,
+    namesService: true,
+    meaning: "A service has fewer instances than it should, and the others are starting.",
+    advice: "Wait, or read `cell logs SERVICE`.",
+  },
+  "service-degraded": {
+    group: "state",
+    severity: "warning",
+    fails: "node",
+    blocksUpgrade: true,
+    namesService: true,
+    meaning: "Only some instances of a service work.",
+    advice: "`cell ps SERVICE` shows the others.",
+  },
+  "service-down": {
+    group: "state",
+    severity: "problem",
+    fails: "node",
+    blocksUpgrade: true,
+    namesService: true,
+    meaning: "No instance of a service works on a node.",
+    advice: "Read `cell logs SERVICE`. After a deploy, `cell rollback SERVICE` goes back.",
+  },
+  "instance-degraded": {
+    group: "state",
+    severity: "warning",
+    fails: "node",
+    blocksUpgrade: true,
+    namesService: true,
+    meaning: "An instance runs, and its agent finds it impaired.",
+    advice: "`cell ps SERVICE` gives the reason.",
+  },
+  "instance-down": {
+    group: "state",
+    severity: "problem",
+    fails: "node",
+    blocksUpgrade: true,
+    namesService: true,
+    meaning: "An instance has ended or hangs.",
+    advice: "Read `cell logs SERVICE`.",
+  },
+  "instance-crash-looping": {
+    group: "state",
+    severity: "problem",
+    fails: "node",
+    blocksUpgrade: true,
+    namesService: true,
+    meaning: "An instance ends soon after each start.",
+    advice: "Repair the error in `cell logs SERVICE`, or run `cell rollback SERVICE`.",
+  },
+
+  "health-check-failing": {
+    group: "node",
+    severity: "warning",
+    fails: "node",
+    blocksUpgrade: true,
+    namesService: true,
+    meaning: "A program fails its health check.",
+    advice: "Read `cell logs SERVICE`, and check what the program depends on.",
+  },
+  "network-off": {
+    group: "node",
+    severity: "problem",
+    fails: "node",
+    blocksUpgrade: true,
+    meaning: "The node's network could not start, or the node was removed from its cluster.",
+    advice: "Repair the cause and run `cell restart nucleus`. A removed node needs `cell join` with a new token.",
+  },
+  "setting-refused": {
+    group: "node",
+    severity: "warning",
+    fails: "cluster",
+    meaning: "The agent or a gateway will refuse `node.toml` at its next start, or cannot listen where the file says.",
+    advice: "Correct the file before the next reboot, then run `cell restart nucleus`.",
+  },
+  "disk-full": {
+    group: "node",
+    severity: "problem",
+    meaning: "A disk of the home has no room, so changes fail and log lines are lost.",
+    advice: "Delete files on that disk, or enlarge it.",
+  },
+  "disk-read-only": {
+    group: "node",
+    severity: "problem",
+    meaning: "The home's disk is read-only, so nothing can be deployed or started again.",
+    advice: "Read `dmesg`. A worn-out card has to be replaced.",
+  },
+  "sandbox-missing": {
+    group: "node",
+    severity: "warning",
+    namesService: true,
+    meaning: "Installed code runs without a sandbox, and can read the node's keys.",
+    advice: "`cell doctor` says what adds a sandbox. Then run `cell restart SERVICE`.",
+  },
+  "program-exposed": {
+    group: "node",
+    severity: "warning",
+    meaning: "Other machines reach a program without `[cell.access]`.",
+    advice: "Have the program listen at `$HOST`.",
+  },
+  "port-lost": {
+    group: "node",
+    severity: "warning",
+    blocksUpgrade: true,
+    meaning: "A port of a service has been closed since its last restart or deploy.",
+    advice: "Read `cell logs SERVICE`. If the port was taken, deploy with `--swap after`.",
+  },
+  "host-taken": {
+    group: "node",
+    severity: "warning",
+    meaning: "Two services claim the same host and path, and only one gets the requests.",
+    advice: "Change `[cell.http]` of one of them, and deploy it.",
+  },
+  "listener-closed": {
+    group: "node",
+    severity: "warning",
+    blocksUpgrade: true,
+    meaning: "The gateway cannot open one of its ports, and keeps trying.",
+    advice: "Free the port, or choose another address in `[gateway]` of `node.toml`.",
+  },
+  "proxy-without-tokens": {
+    group: "node",
+    severity: "warning",
+    blocksUpgrade: true,
+    meaning: "A proxy publishes the whole gateway, with all services and logs.",
+    advice: "Set `tokens = true` in `[gateway]` of `node.toml`, and restart the gateway.",
+  },
+  "certificate-missing": {
+    group: "node",
+    severity: "warning",
+    blocksUpgrade: true,
+    meaning: "A published host has no certificate.",
+    advice: "`cell domains` gives the reason. Check the host's DNS record and port 80.",
+  },
+  "certificate-not-renewed": {
+    group: "node",
+    severity: "warning",
+    blocksUpgrade: true,
+    meaning: "The renewal of a certificate has failed.",
+    advice: "Repair the cause that `cell domains` gives, then run `cell domains renew HOST`.",
+  },
+  "certificate-expiring": {
+    group: "node",
+    severity: "warning",
+    blocksUpgrade: true,
+    meaning: "A certificate of your own expires soon, or has expired.",
+    advice: "Replace it with `cell domains cert`.",
+  },
+  "certificates-not-shared": {
+    group: "node",
+    severity: "warning",
+    blocksUpgrade: true,
+    meaning: "Two public nodes share no certificates or challenges.",
+    advice: "Add each node to `managers` in the other's `node.toml`.",
+  },
+  "certificates-not-stored": {
+    group: "node",
+    severity: "warning",
+    blocksUpgrade: true,
+    meaning: "Certificates cannot be written, and a restart would lose them.",
+    advice: "Repair the disk or the permissions of the home.",
+  },
+  "store-no-majority": {
+    group: "node",
+    severity: "warning",
+    fails: "cluster",
+    blocksUpgrade: true,
+    meaning: "A member of the store reaches too few of the others.",
+    advice:
+      "Check `cell members` on the other nodes, and start those that are off. Use `cell consensus recover` only if they are gone for good.",
+  },
+  "store-replaced": {
+    group: "node",
+    severity: "warning",
+    fails: "cluster",
+    blocksUpgrade: true,
+    meaning: "A node has a store of its own, and clients use that of the cluster.",
+    advice: "`cell consensus status` on that node says how to save its keys and end it.",
+  },
+  "writes-failing": {
+    group: "node",
+    severity: "problem",
+    fails: "cluster",
+    blocksUpgrade: true,
+    meaning: "Too few copies of a service's data are in sync to accept writes.",
+    advice: "Bring back the nodes that `cell data status SERVICE` names.",
+  },
+  "copies-missing": {
+    group: "node",
+    severity: "warning",
+    blocksUpgrade: true,
+    meaning: "A service's data has fewer copies in sync than `copies` asks for.",
+    advice: "Bring back the named nodes, add a node, or lower `copies`.",
+  },
+  "single-copy-writes": {
+    group: "node",
+    severity: "note",
+    meaning: "With `min_copies = 1`, a service answers writes that only one node has.",
+    advice: "Raise `min_copies` if those writes must survive the loss of that node.",
+  },
+  "data-without-store": {
+    group: "node",
+    severity: "warning",
+    meaning: "A service has run without the store since a takeover, and cannot fail over.",
+    advice: "Repair the store: `cell consensus status` says how.",
+  },
+  "files-set-aside": {
+    group: "node",
+    severity: "warning",
+    meaning: "Files that differed from the owner's were moved to a folder of their own.",
+    advice: "Copy what you need, and delete that folder.",
+  },
+  "files-unprotected": {
+    group: "node",
+    severity: "warning",
+    meaning: "Cell cannot copy some files of a service, so the service does not fail over by itself.",
+    advice: "List the files that it may lose in `[cell.data] exclude`.",
+  },
+  "backup-failing": {
+    group: "node",
+    severity: "warning",
+    meaning: "The continuous backup of a service's data does not work.",
+    advice: "`cell data status SERVICE` gives the error. Check the backup's place and its credentials.",
+  },
+  "dead-letters": {
+    group: "node",
+    severity: "warning",
+    meaning: "A handler has given up on events.",
+    advice: "`cell events dead` lists them with their errors.",
+  },
+  "events-unreadable": {
+    group: "node",
+    severity: "problem",
+    meaning: "The node cannot read its stored events.",
+    advice: "Check the disk, and read `cell logs nucleus`.",
+  },
+  "schedule-failed": {
+    group: "node",
+    severity: "warning",
+    meaning: "The last run of a schedule has failed.",
+    advice: "`cell events dead` has the error.",
+  },
+  "schedule-overdue": {
+    group: "node",
+    severity: "warning",
+    meaning: "A run of a schedule is over two minutes late.",
+    advice: "`cell events` says what it waits for.",
+  },
+  "schedule-run-lost": {
+    group: "node",
+    severity: "warning",
+    meaning: "A node went silent during a run of a schedule.",
+    advice: "Bring the node back, or remove it with `cell members remove`.",
+  },
+
+  "key-copied": {
+    group: "network",
+    severity: "problem",
+    fails: "cluster",
+    meaning: "Two machines run with one node's key, as after cloning a card.",
+    advice: "Stop one of them, and let it join from an empty home.",
+  },
+  "authority-demoted": {
+    group: "network",
+    severity: "problem",
+    meaning: "The other nodes refuse this node, because the authority that admitted it was demoted.",
+    advice: "Run `cell leave`, then `cell join` with a new token.",
+  },
+  "clock-skewed": {
+    group: "network",
+    severity: "problem",
+    meaning: "Two nodes ignore each other, because their clocks differ too much.",
+    advice: "Compare `date -u` on both, and set the clock that is wrong.",
+  },
+  "node-renamed": {
+    group: "network",
+    severity: "warning",
+    meaning: "`node.toml` has another name than the one that the node joined with.",
+    advice: "Write the former name into `id` again.",
+  },
+
+  "rolling-out": {
+    group: "kept",
+    severity: "note",
+    fails: "cluster",
+    meaning: "A release is rolling out.",
+    advice: "Wait. `cell status --all` shows the progress.",
+  },
+  "canary-running": {
+    group: "kept",
+    severity: "note",
+    meaning: "A release runs as a canary.",
+    advice: "Complete the deploy, or run `cell rollback SERVICE`.",
+  },
+  "no-release": {
+    group: "kept",
+    severity: "warning",
+    fails: "cluster",
+    meaning: "The first release of a service has failed.",
+    advice: "Repair the error in `cell logs SERVICE`, and deploy again.",
+  },
+  "no-node-fits": {
+    group: "kept",
+    severity: "warning",
+    fails: "cluster",
+    meaning: "No node meets the conditions of a service.",
+    advice: "Change `where`, or give a node what the finding names.",
+  },
+  "replica-missing": {
+    group: "kept",
+    severity: "warning",
+    fails: "cluster",
+    meaning: "A node that should run a replica cannot be reached.",
+    advice: "Bring the node back, or wait until the cluster replaces it.",
+  },
+  "replica-skipped": {
+    group: "kept",
+    severity: "warning",
+    fails: "cluster",
+    meaning: "A node does not take the service's release.",
+    advice: "Repair the cause that the finding gives on that node.",
+  },
+  "replica-failed": {
+    group: "kept",
+    severity: "warning",
+    fails: "cluster",
+    meaning: "The service's release fails on a node.",
+    advice: "Read `cell logs SERVICE --on NODE`.",
+  },
+  "replica-starting": {
+    group: "kept",
+    severity: "warning",
+    fails: "cluster",
+    meaning: "A replica waits or starts.",
+    advice: "Wait, or read `cell logs SERVICE --on NODE`.",
+  },
+  "data-moving": {
+    group: "kept",
+    severity: "warning",
+    fails: "cluster",
+    meaning: "A service's data is being copied to its next node.",
+    advice: "Wait. `cell data status SERVICE` shows the copies.",
+  },
+  "files-awaited": {
+    group: "kept",
+    severity: "warning",
+    fails: "cluster",
+    meaning: "A service waits for a node that has its files.",
+    advice: "Bring that node back. Going on without it can lose writes.",
+  },
+  "files-forked": {
+    group: "kept",
+    severity: "warning",
+    fails: "cluster",
+    meaning: "Two sets of a service's files have taken writes.",
+    advice: "Copy what you need from the unused set, and move that set away.",
+  },
+  "secrets-not-merged": {
+    group: "kept",
+    severity: "warning",
+    fails: "cluster",
+    meaning: "A node could not bring a service's secrets up to date.",
+    advice: "Repair the cause that the finding gives, and check `cell secret ls SERVICE`.",
+  },
+  "kept-note": {
+    group: "kept",
+    severity: "note",
+    meaning: "Something happened that is no fault now, such as an undone release or a start without data.",
+    advice: "Check that the result is what you want.",
+  },
+
+  "node-failed": {
+    group: "cluster",
+    severity: "problem",
+    fails: "cluster",
+    meaning: "The cluster has no sign of life from a node.",
+    advice: "Check its power and network. If it is gone for good, run `cell members remove NODE`.",
+  },
+  "node-silent": {
+    group: "cluster",
+    severity: "warning",
+    fails: "cluster",
+    meaning: "A node's agent does not answer from here.",
+    advice: "Run `cell health` and `cell doctor` on that node.",
+  },
+  "node-drained": {
+    group: "cluster",
+    severity: "note",
+    meaning: "A drained node cannot be reached.",
+    advice: "Start it when its maintenance is over, or remove it.",
+  },
+  "node-unmanaged": {
+    group: "cluster",
+    severity: "note",
+    meaning: "A node refuses questions from this one.",
+    advice: "Ask on a node that is among its `managers`.",
+  },
+  "nodes-too-old": {
+    group: "cluster",
+    severity: "note",
+    meaning: "Some nodes are too old to run kept services.",
+    advice: "Upgrade them.",
+  },
+  "records-refused": {
+    group: "cluster",
+    severity: "note",
+    meaning: "This node has refused records about kept services.",
+    advice: "Read `cell logs nucleus`, and check the versions in `cell members`.",
+  },
+  "releases-mixed": {
+    group: "cluster",
+    severity: "note",
+    fails: "cluster",
+    namesService: true,
+    meaning: "A service that was deployed by hand has an older release on some nodes.",
+    advice: "Deploy it again. With `--keep`, nodes catch up by themselves.",
+  },
+  "agent-silent": {
+    group: "cluster",
+    severity: "problem",
+    fails: "node",
+    meaning: "This node's agent hangs, or does not run.",
+    advice: "Read `cell logs nucleus`, and start it with `cell up`.",
+  },
+
+  "instance-silent": {
+    group: "dashboard",
+    severity: "warning",
+    meaning: "An instance has not answered several polls.",
+    advice: "Look for blocking work with `cell top` and `cell logs SERVICE`.",
+  },
+  "instance-restarted": {
+    group: "dashboard",
+    severity: "past",
+    meaning: "An instance had to be started again in the last minute.",
+    advice: "`cell logs SERVICE` says why it ended.",
+  },
+  "service-lost": {
+    group: "dashboard",
+    severity: "problem",
+    meaning: "All instances of a service were on failed nodes.",
+    advice: "Bring a node back. With `--keep`, the cluster replaces such instances.",
+  },
+  "service-short": {
+    group: "dashboard",
+    severity: "problem",
+    meaning: "Fewer replicas of a kept service answer than it should have.",
+    advice: "`cell health --all` gives the cause.",
+  },
+  "service-stopped": {
+    group: "dashboard",
+    severity: "problem",
+    isQuiet: true,
+    meaning: "Requests need a service that is stopped.",
+    advice: "Run `cell restart SERVICE`.",
+  },
+  "calls-failing": {
+    group: "dashboard",
+    severity: "problem",
+    meaning: "An instance fails at least 5% of its calls.",
+    advice: "Read `cell logs SERVICE`. After a deploy, `cell rollback SERVICE` goes back.",
+  },
+  "some-calls-failing": {
+    group: "dashboard",
+    severity: "warning",
+    meaning: "An instance fails at least 1% of its calls.",
+    advice: "Read `cell logs SERVICE`.",
+  },
+  "calls-failed": {
+    group: "dashboard",
+    severity: "past",
+    meaning: "A service had failed calls a moment ago.",
+    advice: "Read `cell logs SERVICE`.",
+  },
+  "calls-refused": {
+    group: "dashboard",
+    severity: "warning",
+    meaning: "A service answers nearly all calls with an error.",
+    advice: "Check the callers' arguments, and the service's `[cell.access]`.",
+  },
+  "calls-slow": {
+    group: "dashboard",
+    severity: "warning",
+    isQuiet: true,
+    meaning: "Calls take far longer than usual.",
+    advice: "Look at the load in `cell top`, and at the dashboard's traces.",
+  },
+} satisfies Record<string, FindingRule>;
+
+/** The codes that this version knows. */
+export type FindingCode = keyof typeof FINDING_RULES;
