@@ -1,5 +1,5 @@
 import { Option } from "@commander-js/extra-typings";
-import { MS, SECOND, TIMER_MS_MAX, toCellError } from "../../lib/base/mod.ts";
+import { MS, SECOND, TIMER_MS_MAX, toCellError, UsageError } from "../../lib/base/mod.ts";
 import { type LoadResult, measureLoad } from "../../lib/rpc/load_generator/mod.ts";
 import { connectService } from "../../lib/service/mod.ts";
 import { isFailure, type TransportInUse } from "../../lib/rpc/routing/mod.ts";
@@ -12,7 +12,6 @@ import { priorityOption, routingOf, strategyOption } from "../options/routing_fl
 import { parseCalledName } from "../options/service_name.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { parseTransportOption, TRANSPORT_OPTION_TEXT } from "../options/transport_option.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { whichMethod, whichService } from "./missing_operand_errors.ts";
 
 const CALLERS_DEFAULT = [1, 8, 64, 512];

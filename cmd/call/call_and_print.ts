@@ -1,8 +1,7 @@
-import { CellError, jsonText } from "../../lib/base/mod.ts";
+import { CellError, Deadline, jsonText } from "../../lib/base/mod.ts";
 import { toJson } from "../../lib/schema/json/mod.ts";
 import type { AttemptReport, RemoteCallOptions, RemoteService, RoutingOptions } from "../../lib/rpc/routing/mod.ts";
 import { connectService } from "../../lib/service/mod.ts";
-import { Deadline } from "../options/deadline.ts";
 import { exitCodeOf, isAnswered } from "../cli/exit_code.ts";
 import { Invocation } from "./invocation.ts";
 import { compileAsUsual } from "../cli/jit_policy.ts";

@@ -1,6 +1,6 @@
+import { UsageError } from "../../lib/base/mod.ts";
 import { NUCLEUS, servedNames } from "../../lib/host/home/mod.ts";
 import { connectService } from "../../lib/service/mod.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { withoutProxyMethods } from "../../lib/service/proxy_protocol/mod.ts";
 
 /** The maximum number of names that an error lists. */
@@ -13,7 +13,7 @@ export async function whichService(): Promise<UsageError> {
     ? "Nothing is running here: start one with `cell run FILE`."
     : `Running are ${list(names)}.`;
   const elsewhere = names.includes(NUCLEUS)
-    ? await (await import("../cluster/service_elsewhere_hints.ts")).servicesElsewhere()
+    ? await (await import("../../lib/service/agent_client/mod.ts")).servicesElsewhere()
     : [];
   const others = elsewhere.filter((name) => !names.includes(name));
   return new UsageError(`which service? ${here}${others.length === 0 ? "" : ` On other nodes: ${list(others)}.`}`);

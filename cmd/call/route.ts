@@ -1,3 +1,4 @@
+import { UsageError } from "../../lib/base/mod.ts";
 import { connectService } from "../../lib/service/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
@@ -8,7 +9,6 @@ import { routingOf, strategyOption } from "../options/routing_flags.ts";
 import { parseCalledName } from "../options/service_name.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { stdoutWidth } from "../terminal/tty.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { watchFrames } from "../terminal/live_redraw.ts";
 import { whichService } from "./missing_operand_errors.ts";
 

@@ -1,8 +1,7 @@
 import { expect, test } from "bun:test";
-import { CellError } from "../../lib/base/mod.ts";
+import { CellError, UsageError } from "../../lib/base/mod.ts";
 import { EXIT, exitCodeOf, markAnswered } from "./exit_code.ts";
 import { EXIT_CODES_TEXT } from "./help.ts";
-import { UsageError } from "./usage_error.ts";
 
 test("each kind of failure has its exit code", () => {
   expect(exitCodeOf(new UsageError("x"))).toBe(EXIT.usage);

@@ -1,6 +1,11 @@
-import { AmbiguousName, CellError, certainlyNotStarted, type Code } from "../../lib/base/mod.ts";
-import { OutcomeError } from "./negative_outcome_error.ts";
-import { UsageError } from "./usage_error.ts";
+import {
+  AmbiguousName,
+  CellError,
+  certainlyNotStarted,
+  type Code,
+  OutcomeError,
+  UsageError,
+} from "../../lib/base/mod.ts";
 
 /** Every exit code of the binary; `cell help exit-codes` documents them. */
 export const EXIT = {

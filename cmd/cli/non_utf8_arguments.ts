@@ -1,7 +1,6 @@
 import { isUtf8 } from "node:buffer";
-import { wrongByte } from "../../lib/base/mod.ts";
+import { UsageError, wrongByte } from "../../lib/base/mod.ts";
 import { ownArgumentBytes } from "../../lib/host/sys/mod.ts";
-import { UsageError } from "./usage_error.ts";
 
 /**
  * Throws UsageError if one of the last `count` arguments is not UTF-8. The runtime replaces invalid bytes with U+FFFD,

@@ -1,9 +1,9 @@
 import { CommanderError } from "@commander-js/extra-typings";
+import { UsageError } from "../../lib/base/mod.ts";
 import type { AnyCommand } from "./command.ts";
 import { EXIT } from "./exit_code.ts";
 import { didYouMeanWord } from "./did_you_mean.ts";
 import { printLines } from "../terminal/stdout.ts";
-import { UsageError } from "./usage_error.ts";
 
 /** Parses the arguments and runs the command's action. Throws UsageError when they do not fit the command. */
 export async function parse(command: AnyCommand, args: readonly string[]): Promise<void> {

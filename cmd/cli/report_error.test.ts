@@ -1,10 +1,9 @@
 import { expect, test } from "bun:test";
-import { CellError } from "../../lib/base/mod.ts";
+import { CellError, UsageError } from "../../lib/base/mod.ts";
 import { maybeStarted } from "../../lib/rpc/call_conventions/mod.ts";
 import { serviceAway } from "../../lib/rpc/routing/mod.ts";
 import { markAnswered } from "./exit_code.ts";
 import { describeError } from "./report_error.ts";
-import { UsageError } from "./usage_error.ts";
 
 test("wrong usage points to the help of its command", () => {
   expect(describeError(new UsageError("no"), "call")).toEqual(["error: no", "See `cell call --help`."]);

@@ -1,13 +1,11 @@
-import { CellError, errorCode, jsonText } from "../../lib/base/mod.ts";
+import { CellError, errorCode, jsonText, OutcomeError, UsageError } from "../../lib/base/mod.ts";
 import { isServiceAway } from "../../lib/rpc/routing/mod.ts";
 import { toJson } from "../../lib/schema/json/mod.ts";
 import { effectiveUserId } from "../../lib/host/sys/mod.ts";
 import { describeUser } from "../../lib/host/file_trust/mod.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import { isAnswered } from "./exit_code.ts";
-import { OutcomeError } from "./negative_outcome_error.ts";
 import { say } from "../terminal/stderr.ts";
-import { UsageError } from "./usage_error.ts";
 
 /** The maximum length of an error's data on the terminal. */
 const DATA_CHARACTERS_MAX = 2000;

@@ -1,4 +1,4 @@
-import { CellError } from "../../lib/base/mod.ts";
+import { CellError, UsageError } from "../../lib/base/mod.ts";
 import { hostRole, type RoleEntry, roleSchema } from "../../lib/service/role/mod.ts";
 import { drainOnSignals } from "../../lib/service/mod.ts";
 import { type AnyCommand, createCommand } from "./command.ts";
@@ -6,7 +6,6 @@ import { addRoleOptions, roleVariables } from "../options/role_options.ts";
 import { announce, endWith } from "../run/banner_and_exit.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
-import { UsageError } from "./usage_error.ts";
 
 /** Creates the command `cell ROLE` with its `subcommands`, such as `cell consensus status`. */
 export function roleCommand(entry: RoleEntry, subcommands: readonly AnyCommand[]): AnyCommand {

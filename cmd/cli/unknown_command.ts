@@ -1,7 +1,7 @@
+import { UsageError } from "../../lib/base/mod.ts";
 import { servedNames } from "../../lib/host/home/mod.ts";
 import type { CommandEntry } from "./commands.ts";
 import { didYouMeanWord } from "./did_you_mean.ts";
-import { UsageError } from "./usage_error.ts";
 
 /** The options that are valid without a command. */
 const OPTIONS = ["--help", "--version"];

@@ -1,5 +1,5 @@
 import { CellError, SECOND } from "../../lib/base/mod.ts";
-import { isAbsent } from "../node/agent_status_probe.ts";
+import { isAbsent } from "../../lib/service/agent_client/mod.ts";
 
 const REFRESH_MS = 1 * SECOND;
 

@@ -1,7 +1,7 @@
 import { Option } from "@commander-js/extra-typings";
 import { type CatalogInstance } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { CellError, didYouMean } from "../../lib/base/mod.ts";
+import { type AgentClient, connectToAgent, findKept, whereaboutsOf } from "../../lib/service/agent_client/mod.ts";
+import { CellError, didYouMean, UsageError } from "../../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { parseKeyText } from "../dht/open_dht.ts";
@@ -11,12 +11,10 @@ import { locationText } from "./members.ts";
 import { pollValues, watchValues } from "./agent_watch_loops.ts";
 import { traceHome, traceSearch } from "./discover_debug_log.ts";
 import { isListed, parseObservedName } from "../options/service_name.ts";
-import { findKept, whereaboutsOf } from "../deploy/kept/fleet_queries.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { stdoutWidth } from "../terminal/tty.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { watchFrames } from "../terminal/live_redraw.ts";
 
 const COLUMNS: readonly Column[] = [

@@ -1,17 +1,14 @@
 import type { DrainProgress } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
-import { CellError } from "../../lib/base/mod.ts";
+import { type AgentClient, connectFleet, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import { CellError, nameList, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { nameList } from "../terminal/name_list.ts";
+import { askForAdvice } from "../terminal/advice_query.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { say } from "../terminal/stderr.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
 import { neededCopyWarnings } from "../deploy/kept/copy_warnings.ts";
-import { connectFleet } from "../deploy/kept/fleet_queries.ts";
 import { handOverEvents } from "../events/departing_node.ts";
 import { STORE } from "../store/kv/open_store.ts";
-import { askForAdvice } from "../deploy/advice_query.ts";
 import { onlyAuthorityWarnings } from "./absence_warnings.ts";
 
 const OFF_ADVICE = "\nA node that is off needs no drain: other nodes take its replicas after their replace_after. " +

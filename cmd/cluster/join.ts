@@ -1,16 +1,15 @@
 import { type ClusterStatus, type Member, shortNodeId } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { decodeText, KIB, MS, pollWithin, SECOND } from "../../lib/base/mod.ts";
+import { decodeText, KIB, MS, pollWithin, SECOND, UsageError } from "../../lib/base/mod.ts";
 import { NETWORK_DEFAULTS, nodeFile, readNodeFile } from "../../lib/host/home/mod.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
-import type { JoinArguments } from "./join_arguments.ts";
 import { locationOf, REGION, ZONE } from "../options/region_zone_options.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { ensureAgent } from "../node/start_agent.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
-import { UsageError } from "../cli/usage_error.ts";
+import type { JoinArguments } from "./join_arguments.ts";
 
 /** The timeout of a join. It allows for every address in the token to time out, followed by LAN discovery. */
 const JOIN_MS_MAX = 90 * SECOND;

@@ -1,7 +1,6 @@
-import { toCellError } from "../../lib/base/mod.ts";
+import { toCellError, UsageError } from "../../lib/base/mod.ts";
 import { meaningsOf, NODE_PORT } from "../../lib/host/home/mod.ts";
 import { formatToken, parseToken } from "../../lib/net/identity/mod.ts";
-import { UsageError } from "../cli/usage_error.ts";
 
 /** Matches a `cell join` prefix before the token, because users paste the whole command line. */
 const COMMAND = /^\s*(?:[$#>]\s*)?cell\s*join\s*(?=cell-)/i;

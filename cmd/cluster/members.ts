@@ -1,12 +1,12 @@
 import { Argument } from "@commander-js/extra-typings";
 import { findMember, type Member, shortNodeId } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { orElse, SECOND } from "../../lib/base/mod.ts";
+import { orElse, SECOND, UsageError } from "../../lib/base/mod.ts";
+import { keptOrWarn } from "../data/kept_or_warn.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { formatDuration, parseDuration } from "../options/duration.ts";
 import { lostFilesWarnings } from "../deploy/kept/file_warnings.ts";
-import { keptOrWarn } from "../deploy/kept/fleet_queries.ts";
 import { stayingEvents } from "../events/departing_node.ts";
 import { MEMBERS_SUBCOMMANDS } from "./members_subcommands.ts";
 import { networkNotes } from "../node/network_status_notes.ts";
@@ -16,7 +16,6 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { stdoutWidth } from "../terminal/tty.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
 import { watchFrames } from "../terminal/live_redraw.ts";
 

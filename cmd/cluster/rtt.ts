@@ -1,6 +1,6 @@
 import type { Coordinates, Member } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { CellError, toCellError } from "../../lib/base/mod.ts";
+import { CellError, toCellError, UsageError } from "../../lib/base/mod.ts";
 import { CoordinateSnapshot, type Estimate } from "../../lib/cluster/vivaldi_role/mod.ts";
 import { nearestOf } from "../../lib/vivaldi/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
@@ -10,7 +10,6 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { stdoutWidth } from "../terminal/tty.ts";
-import { UsageError } from "../cli/usage_error.ts";
 
 /** The output of `cell rtt --json` for two nodes. */
 export interface RoundTrip {

@@ -1,19 +1,17 @@
 import { Argument } from "@commander-js/extra-typings";
 import { type IssuedToken, type OpenToken, shortNodeId } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { SECOND } from "../../lib/base/mod.ts";
+import { type AgentClient, askFleet, connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { SECOND, UsageError } from "../../lib/base/mod.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { parseCount } from "../options/parse_count.ts";
 import { durationWithin, formatDuration } from "../options/duration.ts";
 import { ensureAgent } from "../node/start_agent.ts";
-import { askFleet } from "../deploy/kept/fleet_queries.ts";
 import { warn } from "../terminal/warn.ts";
 import { say } from "../terminal/stderr.ts";
 import { print, printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { isTerminal, STDOUT } from "../terminal/tty.ts";
-import { UsageError } from "../cli/usage_error.ts";
 
 const ACTIONS = ["create", "ls", "revoke"] as const;
 const USES_MAX = 10_000;

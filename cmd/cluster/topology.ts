@@ -1,12 +1,11 @@
 import { type CatalogInstance, type ClusterStatus, type Member, shortNodeId } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { counted } from "../../lib/base/mod.ts";
+import { counted, UsageError } from "../../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { formatLoad, styleHealth } from "./instance_health_format.ts";
 import { styleState } from "../terminal/state_color.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { UsageError } from "../cli/usage_error.ts";
 
 /** The output of `cell topology --json`. */
 export interface Topology {

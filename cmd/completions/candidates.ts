@@ -1,12 +1,11 @@
 import type { ServiceStatus } from "../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
-import { counted, SECOND } from "../../lib/base/mod.ts";
+import { counted, Deadline, SECOND } from "../../lib/base/mod.ts";
 import { assignableNames, readNames } from "../../lib/schema/json/mod.ts";
 import { describeMethod, type Method, type Schema } from "../../lib/schema/mod.ts";
 import type { StoreClient } from "../../lib/store/client/mod.ts";
 import type { AnyCommand, Program } from "../cli/command.ts";
 import { type CommandEntry, commandsOf, type Operand } from "../cli/commands.ts";
-import { Deadline } from "../options/deadline.ts";
 import { TOPICS } from "../cli/help.ts";
 import { MEMBERS_SUBCOMMANDS } from "../cluster/members_subcommands.ts";
 import { withoutProxyMethods } from "../../lib/service/proxy_protocol/mod.ts";

@@ -1,5 +1,4 @@
-import { CellError } from "../../lib/base/mod.ts";
-import { UsageError } from "../cli/usage_error.ts";
+import { CellError, UsageError } from "../../lib/base/mod.ts";
 import { say } from "../terminal/stderr.ts";
 
 /**

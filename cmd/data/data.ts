@@ -1,5 +1,6 @@
 import { counted, formatSize } from "../../lib/base/mod.ts";
 import type { OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
+import { type DataSurvey, noOwnerText, surveyData } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { formatDuration } from "../options/duration.ts";
 import { parseDeployedName } from "../options/service_name.ts";
@@ -7,7 +8,6 @@ import { stdoutStyle } from "../terminal/color.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { warn } from "../terminal/warn.ts";
-import { type DataSurvey, noOwnerText, surveyData } from "./data_nodes.ts";
 import { pullCommand } from "./pull.ts";
 import { pushCommand } from "./push.ts";
 import { restoreCommand } from "./restore.ts";

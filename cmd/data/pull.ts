@@ -1,15 +1,14 @@
 import { mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { CellError, toCellError, tolerating } from "../../lib/base/mod.ts";
+import { CellError, nameList, toCellError, tolerating } from "../../lib/base/mod.ts";
 import { type Frame, type Replayed, replayFrames } from "../../lib/data/backup/mod.ts";
 import { syncPath } from "../../lib/host/sys/mod.ts";
+import { connectToOwner } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../cli/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
-import { nameList } from "../terminal/name_list.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
-import { connectToOwner } from "./data_nodes.ts";
 import { stateText } from "./restore_report.ts";
 import { parsePastTime, TIME_FORMS } from "./restore_time.ts";
 

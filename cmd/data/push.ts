@@ -1,12 +1,11 @@
 import { readdirSync, realpathSync } from "node:fs";
-import { CellError, orElse } from "../../lib/base/mod.ts";
+import { CellError, nameList, orElse } from "../../lib/base/mod.ts";
 import { outwardLinks, readSourceFolder, truncatedDatabases } from "../../lib/data/backup/mod.ts";
+import { connectToOwner } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../cli/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
-import { nameList } from "../terminal/name_list.ts";
 import { warn } from "../terminal/warn.ts";
 import { confirm } from "./confirm.ts";
-import { connectToOwner } from "./data_nodes.ts";
 import { reportReplacement } from "./restore_report.ts";
 
 /** `cell data push` */

@@ -1,11 +1,10 @@
 import { CellError, MS, pollWithin } from "../../lib/base/mod.ts";
-import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToOwner } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../cli/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { confirm } from "./confirm.ts";
-import { connectToOwner } from "./data_nodes.ts";
 import { reportReplacement } from "./restore_report.ts";
 import { localTime, parsePastTime, TIME_FORMS } from "./restore_time.ts";
 

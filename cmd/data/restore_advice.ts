@@ -1,9 +1,7 @@
-import { CellError, toCellError } from "../../lib/base/mod.ts";
-import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { nameList } from "../terminal/name_list.ts";
+import { CellError, nameList, toCellError } from "../../lib/base/mod.ts";
+import { connectToAgent, surveyData } from "../../lib/service/agent_client/mod.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
-import { surveyData } from "./data_nodes.ts";
 
 /**
  * After a rollback, warns of database migrations that are newer than the restored release. Never throws, and does not

@@ -1,7 +1,6 @@
-import { counted, formatSize } from "../../lib/base/mod.ts";
+import { counted, formatSize, nameList } from "../../lib/base/mod.ts";
 import type { BackupStatus, ReplacedData } from "../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
-import { nameList } from "../terminal/name_list.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { localTime } from "./restore_time.ts";

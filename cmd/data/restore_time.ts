@@ -1,5 +1,4 @@
-import { parseDurationMs } from "../../lib/base/mod.ts";
-import { UsageError } from "../cli/usage_error.ts";
+import { parseDurationMs, UsageError } from "../../lib/base/mod.ts";
 
 const TIME = /^(?:(\d{4}-\d\d-\d\d)[T ])?(\d\d?)(:\d\d(?::\d\d(?:\.\d+)?)?) ?(Z|[+-]\d\d:?\d\d)?$/;
 

@@ -1,13 +1,11 @@
-import { CellError, MS, SECOND } from "../../lib/base/mod.ts";
-import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { CellError, MS, nameList, SECOND } from "../../lib/base/mod.ts";
+import { type AgentClient, connectToAgent, type DataSurvey, surveyData } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../cli/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
-import { nameList } from "../terminal/name_list.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 import { confirm } from "./confirm.ts";
-import { type DataSurvey, surveyData } from "./data_nodes.ts";
 
 /**
  * How long `cell data takeover` waits for the service to start on the new node. It allows for the lease of the data's

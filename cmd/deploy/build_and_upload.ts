@@ -7,7 +7,7 @@ import type {
   ScaledDeployRequest,
 } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
-import { CellError, MINUTE } from "../../lib/base/mod.ts";
+import { CellError, MINUTE, UsageError } from "../../lib/base/mod.ts";
 import { verifyPins } from "../../lib/project/macros/mod.ts";
 import {
   type BuildOptions,
@@ -37,7 +37,6 @@ import { callScalingRpc } from "./scaling_rpc.ts";
 import { selfCommand } from "../cli/self_exec_argv.ts";
 import { say } from "../terminal/stderr.ts";
 import { ignoredConfigWarning } from "./ignored_config_warning.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { readEnvironmentFile } from "../options/env_file.ts";
 import { warn } from "../terminal/warn.ts";
 import { warnUntrustedFiles } from "../project/warn_untrusted_files.ts";

@@ -5,11 +5,10 @@ import {
   type ServiceGuards,
   UNKNOWN_VALUE,
 } from "../../lib/service/agent_api/mod.ts";
-import { CellError } from "../../lib/base/mod.ts";
+import { CellError, nameList } from "../../lib/base/mod.ts";
 import type { RoleEntry } from "../../lib/service/role/mod.ts";
 import { negatedFlag } from "../options/role_options.ts";
 import { onNode } from "../options/on_node_option.ts";
-import { nameList } from "../terminal/name_list.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 

@@ -1,4 +1,5 @@
 import { Option } from "@commander-js/extra-typings";
+import { UsageError } from "../../lib/base/mod.ts";
 import { INSTANCES_MAX } from "../../lib/host/home/mod.ts";
 import { isAppFolder } from "../../lib/project/app/mod.ts";
 import { CELL_KEYS } from "../../lib/project/package/mod.ts";
@@ -12,7 +13,6 @@ import { assertKeepable, assertNoKeepOptions, type KeepOptions } from "./kept/ke
 import { addRoleOptions, withRoleVariables } from "../options/role_options.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import type { Release, SourceTarget } from "./pipeline.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { remoteSession } from "../remote/current_session.ts";
 
 interface DeployOptions extends ReleaseOptions, KeepOptions {

@@ -1,4 +1,4 @@
-import { MINUTE, parsePercentage } from "../../lib/base/mod.ts";
+import { MINUTE, parsePercentage, UsageError } from "../../lib/base/mod.ts";
 import { CELL_KEYS, type ServiceConfig } from "../../lib/project/package/mod.ts";
 import type { AnyCommand } from "../cli/command.ts";
 import { addKeyOptions } from "../options/key_options.ts";
@@ -6,7 +6,6 @@ import { parseInstances } from "../options/parse_count.ts";
 import { durationWithin } from "../options/duration.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
 import { collect } from "../options/repeatable.ts";
-import { UsageError } from "../cli/usage_error.ts";
 
 /** The options of `cell deploy` and `cell swap`. */
 export interface ReleaseOptions extends Pick<ServiceConfig, "minReplicas" | "maxReplicas" | "idleMs"> {

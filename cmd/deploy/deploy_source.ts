@@ -1,9 +1,8 @@
 import { existsSync } from "node:fs";
-import { orElse } from "../../lib/base/mod.ts";
+import { orElse, UsageError } from "../../lib/base/mod.ts";
 import { isServiceName, NUCLEUS } from "../../lib/host/home/mod.ts";
 import { serviceSource } from "../../lib/project/package/mod.ts";
 import type { RoleEntry } from "../../lib/service/role/mod.ts";
-import { UsageError } from "../cli/usage_error.ts";
 
 /** Parts of cell that look like roles and cannot be deployed, each with the command to type instead. */
 const BUILT_IN: ReadonlyMap<string, string> = new Map([

@@ -1,5 +1,5 @@
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
-import { askForAdvice } from "./advice_query.ts";
+import { askForAdvice } from "../terminal/advice_query.ts";
 
 /**
  * Returns the service's downtime in milliseconds while a release or a restart replaced its instances. Null if there was

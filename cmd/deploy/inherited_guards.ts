@@ -1,11 +1,16 @@
 import type { ServiceGuards } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import {
+  type AgentClient,
+  connectToAgent,
+  findKept,
+  unlessTooOld,
+  whereaboutsOf,
+} from "../../lib/service/agent_client/mod.ts";
 import { CellError, orElse, toCellError } from "../../lib/base/mod.ts";
 import { type BuiltPackage, packageManifest } from "../../lib/project/package/mod.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { unknownGuardsWarning } from "./change_summary.ts";
-import { findKept, whereaboutsOf } from "./kept/fleet_queries.ts";
 
 /** Finds the guards (access list and sandbox) that a source without a cell.toml inherits from the previous release. */
 export class InheritedGuards {

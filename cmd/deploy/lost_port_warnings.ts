@@ -1,6 +1,6 @@
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
+import { askForAdvice } from "../terminal/advice_query.ts";
 import { warn } from "../terminal/warn.ts";
-import { askForAdvice } from "./advice_query.ts";
 
 /** Warns if a service lost ports in its last change, or was restarted to regain them. */
 export async function warnOfPorts(agent: AgentClient, service: string): Promise<void> {

@@ -1,12 +1,10 @@
-import { CellError } from "../../lib/base/mod.ts";
+import { CellError, UsageError } from "../../lib/base/mod.ts";
 import { findMember, isIdOf, type KeptService } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent, requireKept } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { untilCopyFails } from "./kept/copy_failure.ts";
-import { requireKept } from "./kept/fleet_queries.ts";
 import { settleKept } from "./kept/follow_rollout.ts";
 import { upText } from "./kept/status_text.ts";
 

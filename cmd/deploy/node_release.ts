@@ -3,14 +3,12 @@
  * by the cluster.
  */
 import type { KeepAnswer, KeptRelease } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, keptNames, sayingWhere, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { CellError, counted, didYouMean } from "../../lib/base/mod.ts";
-import { sayingWhere } from "../cluster/service_elsewhere_hints.ts";
 import { onNode, onOption } from "../options/on_node_option.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
-import { keptNames } from "./kept/fleet_queries.ts";
 import { warnOfPorts } from "./lost_port_warnings.ts";
 import { warnOfUnchangedNodes } from "./other_deployments.ts";
 

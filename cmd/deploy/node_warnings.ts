@@ -1,6 +1,5 @@
-import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
-import { askNodes } from "../observe/ask_nodes.ts";
-import { nameList } from "../terminal/name_list.ts";
+import { nameList } from "../../lib/base/mod.ts";
+import { type AgentClient, askNodes } from "../../lib/service/agent_client/mod.ts";
 import { warn } from "../terminal/warn.ts";
 
 /**

@@ -1,11 +1,9 @@
 /** Warnings for a service that is deployed by hand on several nodes. Each node has variables, secrets and releases of its own. */
+import { nameList } from "../../lib/base/mod.ts";
 import type { DeployRequest, ServiceGuards } from "../../lib/service/agent_api/mod.ts";
-import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
-import { askNodes } from "../observe/ask_nodes.ts";
-import { nameList } from "../terminal/name_list.ts";
+import { type AgentClient, askNodes, whereaboutsOf } from "../../lib/service/agent_client/mod.ts";
 import { warn } from "../terminal/warn.ts";
 import { guardWarnings, VARIABLE_PREFIX } from "./change_summary.ts";
-import { whereaboutsOf } from "./kept/fleet_queries.ts";
 
 /** A service's variable names, secret names, access list and sandbox on one node. */
 interface Deployment {

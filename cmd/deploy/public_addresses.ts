@@ -3,10 +3,10 @@ import { isLocalName, SECOND } from "../../lib/base/mod.ts";
 import type { Domain, HttpSite, PublicGateway } from "../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { dayText, GO_PUBLIC, PublicNodes } from "../domains/public_nodes.ts";
+import { askForAdvice } from "../terminal/advice_query.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
-import { askForAdvice } from "./advice_query.ts";
 
 /**
  * The maximum wait for the other nodes to learn which service serves a host name. That usually takes a second or two.

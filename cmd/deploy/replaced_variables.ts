@@ -1,6 +1,6 @@
 /** Warns of variables and secrets that a service never sees, because Cell sets variables of the same names. */
+import { nameList } from "../../lib/base/mod.ts";
 import { programSettings, type ServiceConfig } from "../../lib/project/package/mod.ts";
-import { nameList } from "../terminal/name_list.ts";
 
 const OWN_ADDRESS: readonly string[] = ["HOST", "PORT"];
 

@@ -1,19 +1,17 @@
 import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent, runningAgent, sayingWhere } from "../../lib/service/agent_client/mod.ts";
 import { CellError, counted, MS, SECOND } from "../../lib/base/mod.ts";
 import { NUCLEUS, ownerOf } from "../../lib/host/home/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { meansCluster } from "./kept/fleet_queries.ts";
+import { meansCluster } from "../options/means_cluster.ts";
 import { restartKept } from "./kept/lifecycle_commands.ts";
 import { followProgress } from "./follow_progress.ts";
 import { downtimeNote, downtimeOf } from "./downtime_note.ts";
 import { warnOfNetwork, withNetwork } from "../node/network_status_notes.ts";
 import { ON_NODE, onNode } from "../options/on_node_option.ts";
 import { warnOfPorts } from "./lost_port_warnings.ts";
-import { runningAgent } from "../node/agent_status_probe.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
-import { sayingWhere } from "../cluster/service_elsewhere_hints.ts";
 
 /**
  * The time that the agent has to re-execute its binary and adopt the running workers. It allows for a board with a busy

@@ -1,17 +1,15 @@
-import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { SPECIES_PATTERN } from "../../lib/base/mod.ts";
+import { connectToAgent, sayingWhere, whereaboutsOf } from "../../lib/service/agent_client/mod.ts";
+import { SPECIES_PATTERN, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
+import { meansCluster } from "../options/means_cluster.ts";
 import { decommissionRole } from "./decommission_role.ts";
 import { confirmKeyRemoval } from "./kept/backup_key.ts";
-import { meansCluster, whereaboutsOf } from "./kept/fleet_queries.ts";
 import { removeKept } from "./kept/lifecycle_commands.ts";
 import { ON_NODE, onNode } from "../options/on_node_option.ts";
 import { parseDeployedName, parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { removalWarnings } from "../events/release_warnings.ts";
-import { UsageError } from "../cli/usage_error.ts";
-import { sayingWhere } from "../cluster/service_elsewhere_hints.ts";
 
 /** `cell rm` */
 export function command(program: Program): AnyCommand {

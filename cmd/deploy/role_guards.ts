@@ -2,11 +2,10 @@
  * Guards are the options that restrict access to a role, such as `--tokens`. A deploy keeps them, and replaces all
  * other options.
  */
-import { CellError } from "../../lib/base/mod.ts";
+import { CellError, nameList } from "../../lib/base/mod.ts";
 import type { DeployChange } from "../../lib/service/agent_api/mod.ts";
 import type { RoleEntry, RoleOption } from "../../lib/service/role/mod.ts";
 import { negatedFlag } from "../options/role_options.ts";
-import { nameList } from "../terminal/name_list.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { type NodePreview, VARIABLE_PREFIX } from "./change_summary.ts";

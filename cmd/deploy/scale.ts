@@ -1,11 +1,11 @@
 import { STOPPED_NOTE } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { counted } from "../../lib/base/mod.ts";
+import { type AgentClient, connectToAgent, sayingWhere } from "../../lib/service/agent_client/mod.ts";
+import { counted, UsageError } from "../../lib/base/mod.ts";
+import { meansCluster } from "../options/means_cluster.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { parseInstances } from "../options/parse_count.ts";
 import { decommissionRole } from "./decommission_role.ts";
-import { meansCluster } from "./kept/fleet_queries.ts";
 import { scaleKept } from "./kept/lifecycle_commands.ts";
 import { followProgress } from "./follow_progress.ts";
 import { ON_NODE, onNode, onOption } from "../options/on_node_option.ts";
@@ -14,8 +14,6 @@ import { boundsText, scalingLines } from "./scaling_explanation.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { UsageError } from "../cli/usage_error.ts";
-import { sayingWhere } from "../cluster/service_elsewhere_hints.ts";
 
 /** `cell scale` */
 export function command(program: Program): AnyCommand {

@@ -2,10 +2,10 @@ import type { ScaledDeployRequest, ScalingReport } from "../../lib/service/agent
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { hasLoadRule, isScaling } from "../../lib/service/scaling_rules/mod.ts";
 import { onOption } from "../options/on_node_option.ts";
+import { askForAdvice } from "../terminal/advice_query.ts";
 import { boundsText } from "./scaling_explanation.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
-import { askForAdvice } from "./advice_query.ts";
 
 /** Runs a deploy, and warns if the service will scale in a way that its author may not expect. */
 export async function withScalingWarnings<Answer>(

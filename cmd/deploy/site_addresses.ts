@@ -1,9 +1,9 @@
 import { SECOND } from "../../lib/base/mod.ts";
 import { type AgentClient, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { openService } from "../../lib/service/mod.ts";
+import { askForAdvice } from "../terminal/advice_query.ts";
 import { say } from "../terminal/stderr.ts";
 import { sayPublicAddresses } from "./public_addresses.ts";
-import { askForAdvice } from "./advice_query.ts";
 
 const GATEWAY = "gateway";
 const ANSWER_MS_MAX = 5 * SECOND;

@@ -1,9 +1,7 @@
-import { CellError, type Code, counted } from "../../lib/base/mod.ts";
+import { CellError, type Code, counted, nameList, nodesText, OutcomeError } from "../../lib/base/mod.ts";
 import type { Style } from "../terminal/color.ts";
 import { EXIT } from "../cli/exit_code.ts";
 import { locationText } from "../cluster/members.ts";
-import { nameList, nodesText } from "../terminal/name_list.ts";
-import { OutcomeError } from "../cli/negative_outcome_error.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 
 /** The result of a `--spread` deploy on one node. */

@@ -1,12 +1,10 @@
 import type { DeployChange, Member, ScaledDeployRequest, Spread } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { CellError, mapConcurrent, ONE_PER_NODE_TEXT } from "../../lib/base/mod.ts";
+import { type AgentClient, askNodes, connectToAgent, NODES_AT_ONCE_MAX } from "../../lib/service/agent_client/mod.ts";
+import { CellError, mapConcurrent, nameList, ONE_PER_NODE_TEXT, UsageError } from "../../lib/base/mod.ts";
 import { packageManifest } from "../../lib/project/package/mod.ts";
-import { askNodes, NODES_AT_ONCE_MAX } from "../observe/ask_nodes.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
 import type { ReleaseOptions } from "./deploy_options.ts";
 import { progressText } from "./follow_progress.ts";
-import { nameList } from "../terminal/name_list.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { deployPackage, previewPackage, sendPackage } from "./build_and_upload.ts";
 import type { NodePreview } from "./change_summary.ts";
@@ -21,7 +19,6 @@ import { ableMembers } from "./unfit_nodes.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
-import { UsageError } from "../cli/usage_error.ts";
 
 /** The parameters of a `--spread` deploy. */
 export interface Spreading {

@@ -1,12 +1,11 @@
-import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { connectToAgent, sayingWhere } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { meansCluster } from "./kept/fleet_queries.ts";
+import { meansCluster } from "../options/means_cluster.ts";
 import { stopKept } from "./kept/lifecycle_commands.ts";
 import { followProgress } from "./follow_progress.ts";
 import { ON_NODE, onNode } from "../options/on_node_option.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
-import { sayingWhere } from "../cluster/service_elsewhere_hints.ts";
 
 /** `cell stop` */
 export function command(): AnyCommand {

@@ -1,8 +1,7 @@
 import { CellError, unmetText } from "../../lib/base/mod.ts";
 import { conditionsOfPackage, packageManifest } from "../../lib/project/package/mod.ts";
 import type { DeployRequest, Member } from "../../lib/service/agent_api/mod.ts";
-import { unlessTooOld } from "../../lib/service/agent_client/mod.ts";
-import { askNodes } from "../observe/ask_nodes.ts";
+import { askNodes, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { say } from "../terminal/stderr.ts";
 
 /**

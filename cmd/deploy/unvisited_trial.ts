@@ -1,5 +1,4 @@
-import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
-import { askNodes } from "../observe/ask_nodes.ts";
+import { type AgentClient, askNodes } from "../../lib/service/agent_client/mod.ts";
 import { say } from "../terminal/stderr.ts";
 
 /**

@@ -1,6 +1,6 @@
 import { realpathSync, statSync } from "node:fs";
 import { constants } from "node:os";
-import { CellError, counted, didYouMean, orElse } from "../../lib/base/mod.ts";
+import { CellError, counted, didYouMean, orElse, UsageError } from "../../lib/base/mod.ts";
 import { home } from "../../lib/host/home/mod.ts";
 import { TreeWatcher } from "../../lib/host/sys/mod.ts";
 import { isAppFolder } from "../../lib/project/app/mod.ts";
@@ -10,7 +10,6 @@ import { shellText } from "../../lib/schema/json/mod.ts";
 import { DEV_VARIABLE } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import type { RoleEntry } from "../../lib/service/role/mod.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { wantedPort } from "../run/local_program.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";

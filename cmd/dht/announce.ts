@@ -1,13 +1,11 @@
 import { Option } from "@commander-js/extra-typings";
-import { counted, SECOND } from "../../lib/base/mod.ts";
+import { counted, OutcomeError, SECOND, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../cli/command.ts";
 import { parseCount } from "../options/parse_count.ts";
 import { EXIT } from "../cli/exit_code.ts";
 import { parseName } from "../store/kv/store_options.ts";
-import { OutcomeError } from "../cli/negative_outcome_error.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { bootstrapOption, given, parseTtl, withDht } from "./open_dht.ts";
 
 const INFO_HASH = "an info-hash of 40 hexadecimal digits; any other text stands for its SHA-1";

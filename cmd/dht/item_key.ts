@@ -1,5 +1,5 @@
 import { Option } from "@commander-js/extra-typings";
-import { UsageError } from "../cli/usage_error.ts";
+import { UsageError } from "../../lib/base/mod.ts";
 
 /** Creates `--plain-salt`, for the mutable items of other programs, whose salt is not the SHA-1 of a key. */
 export function plainSaltOption() {

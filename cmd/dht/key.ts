@@ -1,7 +1,6 @@
-import { formatPublicKey } from "../../lib/base/mod.ts";
+import { formatPublicKey, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createSubcommand } from "../cli/command.ts";
 import { printLines } from "../terminal/stdout.ts";
-import { UsageError } from "../cli/usage_error.ts";
 
 /** `cell dht key` */
 export function keyCommand(): AnyCommand {

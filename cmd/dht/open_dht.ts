@@ -8,6 +8,7 @@ import {
   MINUTE,
   parsePublicKey,
   SECOND,
+  UsageError,
 } from "../../lib/base/mod.ts";
 import type * as Api from "../../lib/dht/role_api.ts";
 import { findRole, roleSchema } from "../../lib/service/role/mod.ts";
@@ -16,7 +17,6 @@ import type { Program } from "../cli/command.ts";
 import { durationWithin } from "../options/duration.ts";
 import { markAnswered } from "../cli/exit_code.ts";
 import { say } from "../terminal/stderr.ts";
-import { UsageError } from "../cli/usage_error.ts";
 
 const DHT = "dht";
 /** The timeout of a call. It is long because rate limits slow down a value with many chunks in a small network. */

@@ -1,12 +1,11 @@
 import { Option } from "@commander-js/extra-typings";
-import { CellError, counted, KIB, SECOND } from "../../lib/base/mod.ts";
+import { CellError, counted, KIB, SECOND, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../cli/command.ts";
 import { valueOf } from "../store/kv/item_format.ts";
 import { conditionFailed, noKey, parseRevision } from "../store/kv/store_options.ts";
 import { readStdin } from "../terminal/read_bounded.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { isHash } from "./get.ts";
 import { itemHash, itemKey, plainSaltOption } from "./item_key.ts";
 import { bootstrapOption, given, keyOption, parseTtl, withDht } from "./open_dht.ts";

@@ -1,7 +1,6 @@
-import { CellError, mapConcurrent, MS, SECOND, toCellError } from "../../lib/base/mod.ts";
+import { CellError, mapConcurrent, MS, nameList, SECOND, toCellError } from "../../lib/base/mod.ts";
 import type { Domain, PublicNodeStatus } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
-import { nameList } from "../terminal/name_list.ts";
 
 const ANSWER_MS_MAX = 15 * SECOND;
 const NODES_AT_ONCE = 16;

@@ -1,8 +1,6 @@
 import type { EventParty, HandlerStatus, KeptService, ServiceStatus } from "../../lib/service/agent_api/mod.ts";
-import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, answeringMembers, askNodes, keptAtOnce } from "../../lib/service/agent_client/mod.ts";
 import { readParties } from "../../lib/service/mod.ts";
-import { keptAtOnce } from "../deploy/kept/fleet_queries.ts";
-import { answeringMembers, askNodes } from "../observe/ask_nodes.ts";
 
 /**
  * Why a handler is not processing its events. "removed" means that no release has the handler any more, or that it now

@@ -1,10 +1,9 @@
 /** Moves, or warns of, the stored events of a node that is drained, leaves, is removed or shuts down. */
 import { existsSync } from "node:fs";
-import { answerWithin, counted, SECOND, toCellError } from "../../lib/base/mod.ts";
+import { answerWithin, counted, nameList, SECOND, toCellError } from "../../lib/base/mod.ts";
 import { eventsFolder } from "../../lib/host/home/mod.ts";
 import type { EventTotals } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, isTooOld, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
-import { nameList } from "../terminal/name_list.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 

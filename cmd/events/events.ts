@@ -1,4 +1,4 @@
-import { CellError, didYouMean } from "../../lib/base/mod.ts";
+import { CellError, didYouMean, UsageError } from "../../lib/base/mod.ts";
 import { currentStage } from "../../lib/host/home/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { readParties } from "../../lib/service/mod.ts";
@@ -6,7 +6,6 @@ import { stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand, createSubcommand } from "../cli/command.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
 import { listDeadLetters, retryAll } from "./all_dead_letters.ts";
 import { askEvents } from "./agent_query.ts";

@@ -1,5 +1,5 @@
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { CellError, didYouMean, jsonText } from "../../lib/base/mod.ts";
+import { CellError, didYouMean, jsonText, UsageError } from "../../lib/base/mod.ts";
 import { currentStage, NUCLEUS } from "../../lib/host/home/mod.ts";
 import {
   assertEventName,
@@ -15,7 +15,6 @@ import { durationWithin } from "../options/duration.ts";
 import { say } from "../terminal/stderr.ts";
 import { stdinJson } from "../terminal/stdin_json.ts";
 import { printLines } from "../terminal/stdout.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
 import { eventOfArguments, eventOfJson } from "./parse_event.ts";
 import { isListed } from "../options/service_name.ts";

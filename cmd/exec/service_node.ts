@@ -1,9 +1,13 @@
-import { CellError, didYouMean, toCellError } from "../../lib/base/mod.ts";
+import { CellError, didYouMean, toCellError, UsageError } from "../../lib/base/mod.ts";
 import { findMember } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { UsageError } from "../cli/usage_error.ts";
-import { connectToOwner } from "../data/data_nodes.ts";
-import { findKept, keptNames, whereaboutsOf } from "../deploy/kept/fleet_queries.ts";
+import {
+  type AgentClient,
+  connectToAgent,
+  connectToOwner,
+  findKept,
+  keptNames,
+  whereaboutsOf,
+} from "../../lib/service/agent_client/mod.ts";
 
 /**
  * Connects to the agent of the node that has a service, or that owns its data. Throws UsageError if several nodes have

@@ -1,5 +1,5 @@
 import { Argument } from "@commander-js/extra-typings";
-import { SECOND } from "../../lib/base/mod.ts";
+import { SECOND, UsageError } from "../../lib/base/mod.ts";
 import type { TokenRecord } from "../../lib/gateway/mod.ts";
 import { currentStage, NUCLEUS } from "../../lib/host/home/mod.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
@@ -11,7 +11,6 @@ import { say } from "../terminal/stderr.ts";
 import { stdinLines } from "../terminal/stdin_lines.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
-import { UsageError } from "../cli/usage_error.ts";
 
 const ACTIONS = ["create", "add", "ls", "revoke"] as const;
 const RATE_DEFAULT = 1000;

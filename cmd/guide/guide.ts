@@ -1,9 +1,7 @@
 import { dirname } from "node:path";
-import { didYouMean } from "../../lib/base/mod.ts";
+import { didYouMean, OutcomeError, UsageError } from "../../lib/base/mod.ts";
 import { HELP_WIDTH } from "../cli/command.ts";
 import { EXIT } from "../cli/exit_code.ts";
-import { OutcomeError } from "../cli/negative_outcome_error.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { printLines } from "../terminal/stdout.ts";
 import { stdoutWidth } from "../terminal/tty.ts";

@@ -1,11 +1,14 @@
 import type { FleetNode, FleetStatus } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { CellError, SECOND } from "../../lib/base/mod.ts";
+import {
+  type AgentClient,
+  answeringMembers,
+  askFleet,
+  askNodes,
+  connectToAgent,
+} from "../../lib/service/agent_client/mod.ts";
+import { CellError, nameList, SECOND } from "../../lib/base/mod.ts";
 import { type Check, type Finding, ok, warn } from "../../lib/agent/doctor/mod.ts";
-import { answeringMembers, askNodes } from "../observe/ask_nodes.ts";
 import { MIXED_ADVICE, mixedReleases, mixedText } from "../observe/mixed_releases.ts";
-import { nameList } from "../terminal/name_list.ts";
-import { askFleet } from "../deploy/kept/fleet_queries.ts";
 import { refusedText, tooOldText } from "../observe/fleet_status_lines.ts";
 
 /** The timeout for the agent's answer. Another check reports an unresponsive agent. */

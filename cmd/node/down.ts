@@ -1,14 +1,13 @@
-import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent, isAbsent } from "../../lib/service/agent_client/mod.ts";
 import { abridged, answerWithin, CellError, counted, MS, SECOND } from "../../lib/base/mod.ts";
 import { type NameOwner, nameOwners, NUCLEUS } from "../../lib/host/home/mod.ts";
 import { extraDrainMs, isRunning, processEntry } from "../../lib/agent/process/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { keptOrWarn } from "../data/kept_or_warn.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
-import { isAbsent } from "./agent_status_probe.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { onlyDataWarnings } from "../cluster/absence_warnings.ts";
-import { keptOrWarn } from "../deploy/kept/fleet_queries.ts";
 import { stayingEvents } from "../events/departing_node.ts";
 
 /** The timeout of the whole shutdown, unless a service has a longer `drain_timeout` than the default. */

@@ -1,7 +1,7 @@
 import { MS, SECOND } from "../../lib/base/mod.ts";
 import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
+import { runningAgent } from "../../lib/service/agent_client/mod.ts";
 import { stderrStyle } from "../terminal/color.ts";
-import { runningAgent } from "./agent_status_probe.ts";
 import { say } from "../terminal/stderr.ts";
 
 /** The maximum wait for a new agent to start its network, which usually takes a fraction of this time. */

@@ -1,11 +1,9 @@
 import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
-import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { counted } from "../../lib/base/mod.ts";
+import { connectToAgent, keptNames } from "../../lib/service/agent_client/mod.ts";
+import { counted, nameList } from "../../lib/base/mod.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { formatDuration } from "../options/duration.ts";
-import { keptNames } from "../deploy/kept/fleet_queries.ts";
-import { nameList } from "../terminal/name_list.ts";
 import { warnOfNetwork, withNetwork } from "./network_status_notes.ts";
 import { locationOf, REGION, ZONE } from "../options/region_zone_options.ts";
 import { startAgent } from "./start_agent.ts";

@@ -1,8 +1,7 @@
-import { CellError, counted } from "../../lib/base/mod.ts";
+import { CellError, counted, UsageError } from "../../lib/base/mod.ts";
 import type { NotifyStatus, NotifyTarget, NotifyUrl } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, createSubcommand } from "../cli/command.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { readUnseen } from "../secret/read_secret_value.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";

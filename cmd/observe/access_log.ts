@@ -2,8 +2,7 @@
 import { CellError, didYouMean, jsonText, toCellError } from "../../lib/base/mod.ts";
 import { accessLogName, LINES_MAX, parseAccess } from "../../lib/host/logs/mod.ts";
 import type { LogQuery, RemoteLogLine } from "../../lib/service/agent_api/mod.ts";
-import { connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
-import { otherNodesWith } from "../cluster/service_elsewhere_hints.ts";
+import { connectToAgent, otherNodesWith, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { outputAbortSignal } from "../terminal/output_abort_signal.ts";
 import { say } from "../terminal/stderr.ts";

@@ -8,10 +8,14 @@ import {
   type NodeStatus,
   shortNodeId,
 } from "../../lib/service/agent_api/mod.ts";
-import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
-import { answeringMembers, askNodes, type NodeAnswer } from "./ask_nodes.ts";
+import {
+  type AgentClient,
+  answeringMembers,
+  askFleet,
+  askNodes,
+  type NodeAnswer,
+} from "../../lib/service/agent_client/mod.ts";
 import { MIXED_ADVICE, mixedReleases, mixedText } from "./mixed_releases.ts";
-import { askFleet } from "../deploy/kept/fleet_queries.ts";
 import { refusedText, tooOldText } from "./fleet_status_lines.ts";
 
 /** The result of `cell health --all`. Warnings do not make a cluster unhealthy. */

@@ -4,11 +4,16 @@ import type {
   InstanceStatus,
   ServiceStatus,
 } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import {
+  type AgentClient,
+  answeringMembers,
+  askNodes,
+  connectToAgent,
+  type NodeAnswer,
+} from "../../lib/service/agent_client/mod.ts";
 import { CellError } from "../../lib/base/mod.ts";
 import { compareInstances, NUCLEUS } from "../../lib/host/home/mod.ts";
 import { mergeProcesses, type ServiceProcess, takeSnapshot } from "../../lib/service/inspect/mod.ts";
-import { answeringMembers, askNodes, type NodeAnswer } from "./ask_nodes.ts";
 import { withSandboxes } from "./sandbox_columns.ts";
 
 /** A process and the node that it runs on. */

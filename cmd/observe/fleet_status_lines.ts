@@ -1,6 +1,6 @@
+import { nameCell, nameList } from "../../lib/base/mod.ts";
 import type { FleetNode, FleetStatus, KeptService } from "../../lib/service/agent_api/mod.ts";
 import type { Style } from "../terminal/color.ts";
-import { nameCell, nameList } from "../terminal/name_list.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { type ServiceWithSpecies, speciesLines } from "./species_status.ts";
 

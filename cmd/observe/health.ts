@@ -1,15 +1,12 @@
 import type { Health } from "../../lib/service/agent_api/mod.ts";
-import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { CellError, SECOND } from "../../lib/base/mod.ts";
+import { connectToAgent, isAbsent } from "../../lib/service/agent_client/mod.ts";
+import { CellError, Deadline, SECOND, UsageError } from "../../lib/base/mod.ts";
+import { keptOrWarn } from "../data/kept_or_warn.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
-import { Deadline } from "../options/deadline.ts";
 import { EXIT } from "../cli/exit_code.ts";
-import { isAbsent } from "../node/agent_status_probe.ts";
-import { keptOrWarn } from "../deploy/kept/fleet_queries.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { UsageError } from "../cli/usage_error.ts";
 
 /** The time after which an agent counts as hung. */
 const ANSWER_MS_MAX = 5 * SECOND;

@@ -1,4 +1,4 @@
-import { abridged, CellError, didYouMean, jsonText } from "../../lib/base/mod.ts";
+import { abridged, CellError, didYouMean, jsonText, UsageError } from "../../lib/base/mod.ts";
 import { INSTANCE_NUMBER_MAX, nameOwners, NUCLEUS } from "../../lib/host/home/mod.ts";
 import {
   ALL_SERVICES,
@@ -17,7 +17,6 @@ import { parseObservedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { StreamOutput } from "../terminal/stdout.ts";
 import { outputAbortSignal } from "../terminal/output_abort_signal.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import type { LogQuery } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import type { NodeLine } from "./merged_logs/line_order.ts";
@@ -127,7 +126,7 @@ async function printMerged(
       const name = query.instance === undefined ? query.service : `${query.service}@${query.instance}`;
       const text = `no node that answers has a log of ${name}`;
       const isKnown = query.instance === undefined && (!all || loggedServices().includes(query.service));
-      if (!query.follow) await (await import("../cluster/service_elsewhere_hints.ts")).assertNotAway(query.service);
+      if (!query.follow) await (await import("../../lib/service/agent_client/mod.ts")).assertNotAway(query.service);
       if (!query.follow && !isKnown) throw new CellError("NOT_FOUND", text);
       say(`note: ${text} yet`);
     }
@@ -146,7 +145,7 @@ async function nothingLogged(service: string): Promise<void> {
   const bare = own.find(({ number }) => number === undefined && service !== NUCLEUS);
   if (bare !== undefined) return say(`${service} prints into the terminal that runs it (pid ${bare.pid ?? "unknown"})`);
   if (own.length > 0) return say(`${service} has printed nothing yet`);
-  const { assertNotAway, otherNodesWith } = await import("../cluster/service_elsewhere_hints.ts");
+  const { assertNotAway, otherNodesWith } = await import("../../lib/service/agent_client/mod.ts");
   const elsewhere = await otherNodesWith(service);
   if (elsewhere.length > 0) {
     const commands = abridged(elsewhere.map((node) => `cell logs ${node}/${service}`), NODES_SHOWN_MAX).join(", ");

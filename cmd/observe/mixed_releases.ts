@@ -1,6 +1,6 @@
+import { nameList } from "../../lib/base/mod.ts";
 import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
-import type { NodeAnswer } from "./ask_nodes.ts";
-import { nameList } from "../terminal/name_list.ts";
+import type { NodeAnswer } from "../../lib/service/agent_client/mod.ts";
 
 /**
  * A service that was deployed by hand and runs different code on some nodes, such as nodes that were off during a

@@ -1,5 +1,5 @@
 import type { ServiceStatus } from "../../lib/service/agent_api/mod.ts";
-import { CellError, didYouMean } from "../../lib/base/mod.ts";
+import { CellError, didYouMean, UsageError } from "../../lib/base/mod.ts";
 import { NUCLEUS } from "../../lib/host/home/mod.ts";
 import {
   instanceSandboxes,
@@ -8,7 +8,6 @@ import {
   takeSnapshot,
   withMeasuredRates,
 } from "../../lib/service/inspect/mod.ts";
-import { sayUnanswered } from "./ask_nodes.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { EXIT } from "../cli/exit_code.ts";
@@ -18,8 +17,8 @@ import { isListed, parseObservedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { stdoutWidth } from "../terminal/tty.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { maskInstanceNumbers } from "../terminal/mask_instance_numbers.ts";
+import { sayUnanswered } from "./unanswered_nodes.ts";
 
 /** `cell ps` */
 export function command(): AnyCommand {
@@ -85,7 +84,7 @@ async function listCluster(
   if (!isComplete || failed.length > 0) process.exitCode = EXIT.failed;
   if (service !== undefined && shown.length === 0 && idle.length === 0 && isComplete) {
     const names = [...services.map(({ name }) => name), ...processes.map((process) => process.service)];
-    const { assertNotAway } = await import("../cluster/service_elsewhere_hints.ts");
+    const { assertNotAway } = await import("../../lib/service/agent_client/mod.ts");
     await assertNotAway(service);
     const near = didYouMean(service, new Set(names));
     throw new CellError("NOT_FOUND", `no service named ${service} runs or is deployed in the cluster.${near}`);
@@ -120,7 +119,7 @@ async function assertKnown(service: string, { processes, node }: Snapshot): Prom
   const deployed = node?.services.map(({ name }) => name) ?? [];
   if (deployed.includes(service)) return;
   const near = didYouMean(service, new Set([...deployed, ...processes.map((process) => process.service)]));
-  const { assertNotAway, otherNodesWith, runsOn } = await import("../cluster/service_elsewhere_hints.ts");
+  const { assertNotAway, otherNodesWith, runsOn } = await import("../../lib/service/agent_client/mod.ts");
   const elsewhere = node === null ? [] : await otherNodesWith(service);
   if (node !== null && elsewhere.length === 0) await assertNotAway(service);
   const advice = elsewhere.length === 0 ? near : runsOn(elsewhere, "--all");

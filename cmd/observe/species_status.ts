@@ -6,7 +6,7 @@ import type { KeptService, SpeciesUse } from "../../lib/service/agent_api/mod.ts
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { SECOND } from "../../lib/base/mod.ts";
 import { formatDuration } from "../options/duration.ts";
-import { askForAdvice } from "../deploy/advice_query.ts";
+import { askForAdvice } from "../terminal/advice_query.ts";
 import type { Style } from "../terminal/color.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 

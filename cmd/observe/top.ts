@@ -1,4 +1,4 @@
-import { SECOND } from "../../lib/base/mod.ts";
+import { SECOND, UsageError } from "../../lib/base/mod.ts";
 import { NUCLEUS } from "../../lib/host/home/mod.ts";
 import {
   readProcesses,
@@ -17,7 +17,6 @@ import { hasCursor, isTerminal, STDOUT, stdoutWidth } from "../terminal/tty.ts";
 import { openScreen, SIGNAL_EXIT_CODES, type TerminalEvent } from "../terminal/terminal_events.ts";
 import { topFrame } from "./top_frame.ts";
 import { keysIn, startState, type TopState, withKey, withSnapshot } from "./top_state.ts";
-import { UsageError } from "../cli/usage_error.ts";
 
 const REFRESH_MS = 1 * SECOND;
 

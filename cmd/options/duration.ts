@@ -1,6 +1,5 @@
-import { DAY, HOUR, MINUTE, parseDurationMs, SECOND, TIMER_MS_MAX } from "../../lib/base/mod.ts";
+import { DAY, HOUR, MINUTE, parseDurationMs, SECOND, TIMER_MS_MAX, UsageError } from "../../lib/base/mod.ts";
 import { durationReading } from "../../lib/host/toml/mod.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
 
 /** Parses a duration such as `500ms`, `2s` or `1h30m` into milliseconds, up to the longest timer delay. */

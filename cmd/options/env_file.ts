@@ -1,5 +1,4 @@
-import { CellError, decodeText, MIB } from "../../lib/base/mod.ts";
-import { UsageError } from "../cli/usage_error.ts";
+import { CellError, decodeText, MIB, UsageError } from "../../lib/base/mod.ts";
 import { readBoundedFile } from "../terminal/read_bounded.ts";
 
 /**

@@ -1,8 +1,7 @@
 import { Option } from "@commander-js/extra-typings";
-import { toCellError } from "../../lib/base/mod.ts";
+import { toCellError, UsageError } from "../../lib/base/mod.ts";
 import { durationReading, type KeyGroup, parseValue } from "../../lib/host/toml/mod.ts";
 import type { AnyCommand } from "../cli/command.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
 
 /**

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
+import { UsageError } from "../../lib/base/mod.ts";
 import { parseCount, parseInstances } from "./parse_count.ts";
-import { UsageError } from "../cli/usage_error.ts";
 
 test("a count is a whole number within its bounds", () => {
   expect(parseInstances("0")).toBe(0);

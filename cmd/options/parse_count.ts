@@ -1,5 +1,5 @@
+import { UsageError } from "../../lib/base/mod.ts";
 import { INSTANCES_MAX } from "../../lib/host/home/mod.ts";
-import { UsageError } from "../cli/usage_error.ts";
 
 /** Parses a whole number. Throws a UsageError that names the bounds; `parse` adds the option's name. */
 export function parseCount(text: string, min: number, max: number): number {

@@ -1,6 +1,6 @@
 import { Option } from "@commander-js/extra-typings";
+import { UsageError } from "../../lib/base/mod.ts";
 import { type RoutingOptions, routingProblem, strategyNamed } from "../../lib/rpc/routing/mod.ts";
-import { UsageError } from "../cli/usage_error.ts";
 
 /** `--strategy`, for commands that call a service. */
 export function strategyOption(): Option<"--strategy <name>", undefined, undefined, RoutingOptions["strategy"]> {

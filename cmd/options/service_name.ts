@@ -1,7 +1,6 @@
-import { CellError, serviceInStage, stagedName } from "../../lib/base/mod.ts";
+import { CellError, serviceInStage, stagedName, UsageError } from "../../lib/base/mod.ts";
 import { assertServiceName, currentStage, NUCLEUS, ownStage, parseInstanceId } from "../../lib/host/home/mod.ts";
 import { parseForeignName } from "../../lib/service/federation/mod.ts";
-import { UsageError } from "../cli/usage_error.ts";
 
 /** Validates and returns a service name. Throws a UsageError that states the naming rule. */
 export function parseServiceName(name: string): string {

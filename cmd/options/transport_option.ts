@@ -1,4 +1,4 @@
-import { CellError } from "../../lib/base/mod.ts";
+import { CellError, UsageError } from "../../lib/base/mod.ts";
 import {
   parseTransport,
   TRANSPORT_VARIABLE,
@@ -6,7 +6,6 @@ import {
   type TransportInUse,
 } from "../../lib/rpc/routing/mod.ts";
 import { isAnswered } from "../cli/exit_code.ts";
-import { UsageError } from "../cli/usage_error.ts";
 
 /** The help text of `--transport`. */
 export const TRANSPORT_OPTION_TEXT = "uds (Unix socket), shm, quic, tls or auto";

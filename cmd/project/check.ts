@@ -1,4 +1,4 @@
-import { counted, orElse } from "../../lib/base/mod.ts";
+import { counted, orElse, UsageError } from "../../lib/base/mod.ts";
 import { expand, pinsFit, reportLines, verifyPins } from "../../lib/project/macros/mod.ts";
 import { checkFiles } from "../../lib/project/mod.ts";
 import { serviceSource, sourceEntry } from "../../lib/project/package/mod.ts";
@@ -10,7 +10,6 @@ import { dependenciesToCheck } from "../registry/install_dependencies.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { problemLines } from "./problem_lines.ts";
 import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
 

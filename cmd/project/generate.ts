@@ -1,6 +1,6 @@
 import { Option } from "@commander-js/extra-typings";
 import { basename, extname } from "node:path";
-import { CellError, counted, didYouMean, jsonText, plainName } from "../../lib/base/mod.ts";
+import { CellError, counted, didYouMean, jsonText, plainName, UsageError } from "../../lib/base/mod.ts";
 import {
   generateClient,
   type GeneratedClient,
@@ -17,7 +17,6 @@ import { readReference } from "./read_schema_reference.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { printData } from "../terminal/stdout.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
 import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
 import { currentStage } from "../../lib/host/home/mod.ts";

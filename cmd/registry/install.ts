@@ -1,3 +1,4 @@
+import { UsageError } from "../../lib/base/mod.ts";
 import type { DeployPreview } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { parseHosts } from "../../lib/project/package/mod.ts";
@@ -7,7 +8,6 @@ import { collect } from "../options/repeatable.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
 import { mirrorOption } from "./mirror_option.ts";
 import { parsePublishedName } from "./published_name.ts";

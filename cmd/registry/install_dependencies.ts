@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { CellError, tolerating } from "../../lib/base/mod.ts";
+import { CellError, tolerating, UsageError } from "../../lib/base/mod.ts";
 import { ownStage, serviceNameOf } from "../../lib/host/home/mod.ts";
 import {
   configFile,
@@ -17,7 +17,6 @@ import type { DeployPreview } from "../../lib/service/agent_api/mod.ts";
 import { assertKeepsProduction, assertShared } from "../deploy/stage/stage_dependencies.ts";
 import { onNode, onOption } from "../options/on_node_option.ts";
 import { say } from "../terminal/stderr.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
 
 type Options = Omit<DependencyOptions, "warn" | "deploy"> & {

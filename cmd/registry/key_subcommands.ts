@@ -1,10 +1,9 @@
-import { CellError } from "../../lib/base/mod.ts";
+import { CellError, UsageError } from "../../lib/base/mod.ts";
 import * as registry from "../../lib/registry/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
 import { amend, type AmendOptions } from "./signed_history_update.ts";
 import { parsePublicKey } from "./parse_public_key.ts";

@@ -1,6 +1,5 @@
-import { toCellError } from "../../lib/base/mod.ts";
+import { toCellError, UsageError } from "../../lib/base/mod.ts";
 import { authorityOf, isUsableKey, type PublicKey } from "../../lib/registry/mod.ts";
-import { UsageError } from "../cli/usage_error.ts";
 
 /** Parses a public key into the form that records use. Throws `UsageError` unless the key can verify signatures. */
 export function parsePublicKey(text: string): PublicKey {

@@ -1,9 +1,8 @@
-import { counted } from "../../lib/base/mod.ts";
+import { counted, OutcomeError } from "../../lib/base/mod.ts";
 import { verifyPins } from "../../lib/project/macros/mod.ts";
 import { runBuildCommand, sourceEntry } from "../../lib/project/package/mod.ts";
 import { type AnyCommand, createSubcommand } from "../cli/command.ts";
 import { EXIT } from "../cli/exit_code.ts";
-import { OutcomeError } from "../cli/negative_outcome_error.ts";
 import { selfCommand } from "../cli/self_exec_argv.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";

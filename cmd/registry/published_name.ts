@@ -1,5 +1,5 @@
+import { UsageError } from "../../lib/base/mod.ts";
 import { parseServiceName } from "../options/service_name.ts";
-import { UsageError } from "../cli/usage_error.ts";
 
 /** Validates and returns NAME, AUTHOR/NAME or KEY/NAME. Throws UsageError for a path, a version or an invalid name. */
 export function parsePublishedName(text: string): string {

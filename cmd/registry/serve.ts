@@ -1,9 +1,8 @@
-import { PORT_MAX } from "../../lib/base/mod.ts";
+import { PORT_MAX, UsageError } from "../../lib/base/mod.ts";
 import { isHost, NETWORK_DEFAULTS, nodeFile, readNodeFile } from "../../lib/host/home/mod.ts";
 import { type AnyCommand, createSubcommand } from "../cli/command.ts";
 import { parseCount } from "../options/parse_count.ts";
 import { say } from "../terminal/stderr.ts";
-import { UsageError } from "../cli/usage_error.ts";
 
 const PORT = 9046;
 

@@ -1,5 +1,5 @@
 import { writeFileSync } from "node:fs";
-import { counted } from "../../lib/base/mod.ts";
+import { counted, OutcomeError } from "../../lib/base/mod.ts";
 import {
   type Amendment,
   existingSigner,
@@ -10,7 +10,6 @@ import {
   SignaturesMissing,
 } from "../../lib/registry/mod.ts";
 import { EXIT } from "../cli/exit_code.ts";
-import { OutcomeError } from "../cli/negative_outcome_error.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";

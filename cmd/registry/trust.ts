@@ -1,10 +1,9 @@
-import { publicKeyIn } from "../../lib/base/mod.ts";
+import { publicKeyIn, UsageError } from "../../lib/base/mod.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createSubcommand } from "../cli/command.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { mirrorOption } from "./mirror_option.ts";
 
 const COLUMNS: readonly Column[] = ["NAME", "AUTHORITY", "MIRRORS"].map((title) => ({ title, align: "left" }));

@@ -1,10 +1,9 @@
 import { existsSync } from "node:fs";
-import { CellError } from "../../lib/base/mod.ts";
+import { CellError, UsageError } from "../../lib/base/mod.ts";
 import type { GitMirror } from "../../lib/registry/mod.ts";
 import { type AnyCommand, createSubcommand } from "../cli/command.ts";
 import { selfCommand } from "../cli/self_exec_argv.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { warn } from "../terminal/warn.ts";
 import { mirrorOption } from "./mirror_option.ts";
 import { parsePublishedName } from "./published_name.ts";

@@ -1,4 +1,4 @@
-import { UsageError } from "../cli/usage_error.ts";
+import { UsageError } from "../../lib/base/mod.ts";
 
 /** A command line without its `--remote`. */
 export interface RemoteOption {

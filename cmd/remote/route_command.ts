@@ -3,6 +3,7 @@
  * whether the command runs on the server (`run_on_server.ts`) or on this machine (`run_on_client.ts`).
  * docs/internals/decisions has the reasons.
  */
+import { UsageError } from "../../lib/base/mod.ts";
 import { home } from "../../lib/host/home/mod.ts";
 import { execute } from "../../lib/host/sys/mod.ts";
 import type { Program } from "../cli/command.ts";
@@ -10,7 +11,6 @@ import { commandsOf } from "../cli/commands.ts";
 import { exitWithError } from "../cli/exit_with_error.ts";
 import { selfCommand } from "../cli/self_exec_argv.ts";
 import { signalExitCode } from "../cli/signal_relay.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { setRemoteSession } from "./current_session.ts";
 import { checkedHost, takeRemoteOption } from "./remote_option.ts";
 import { useServerNode } from "./run_on_client.ts";

@@ -1,7 +1,5 @@
-import { answerWithin, CellError, SECOND } from "../../lib/base/mod.ts";
-import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { findKept, whereaboutsOf } from "../deploy/kept/fleet_queries.ts";
-import { nameList } from "../terminal/name_list.ts";
+import { answerWithin, CellError, nameList, SECOND } from "../../lib/base/mod.ts";
+import { connectToAgent, findKept, whereaboutsOf } from "../../lib/service/agent_client/mod.ts";
 
 /** The timeout for asking the agent. It is short because `cell run` also works without an agent. */
 const ANSWER_MS_MAX = 2 * SECOND;

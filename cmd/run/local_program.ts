@@ -1,11 +1,10 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { PORT_MAX } from "../../lib/base/mod.ts";
+import { PORT_MAX, UsageError } from "../../lib/base/mod.ts";
 import { dataDirectory } from "../../lib/host/home/mod.ts";
 import { TreeWatcher } from "../../lib/host/sys/mod.ts";
 import { ownsDataFolder, programSettings, releaseSettings, type ServiceConfig } from "../../lib/project/package/mod.ts";
 import type { ProgramOptions } from "../../lib/service/program/mod.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { say } from "../terminal/stderr.ts";
 import { assertNotDeployed } from "./deployed_name.ts";
 

@@ -1,13 +1,12 @@
 import { existsSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { orElse } from "../../lib/base/mod.ts";
+import { orElse, UsageError } from "../../lib/base/mod.ts";
 import { serviceNameOf } from "../../lib/host/home/mod.ts";
 import { findTomlFile } from "../../lib/host/toml/mod.ts";
 import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { HAS_DEBUGGER } from "../cli/debugger_variables.ts";
 import { reportError } from "../cli/report_error.ts";
 import { selfCommand } from "../cli/self_exec_argv.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";

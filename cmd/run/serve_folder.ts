@@ -1,4 +1,5 @@
 import { constants } from "node:os";
+import { UsageError } from "../../lib/base/mod.ts";
 import { assertUserServiceName, claimName, markDescendants } from "../../lib/host/home/mod.ts";
 import {
   commandWarnings,
@@ -10,7 +11,6 @@ import {
 import { drainOnSignals, registerEvents, setCallerRouting, setOwnService } from "../../lib/service/mod.ts";
 import { serveProgram } from "../../lib/service/program/mod.ts";
 import { programEvents, programSchema } from "../../lib/service/proxy_protocol/mod.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { announce, endWith } from "./banner_and_exit.ts";

@@ -1,10 +1,9 @@
-import { CellError, decodeText, KIB } from "../../lib/base/mod.ts";
+import { CellError, decodeText, KIB, UsageError } from "../../lib/base/mod.ts";
 import { parseEnvironment } from "../../lib/project/package/mod.ts";
 import { ENV_FILE_BYTES_MAX } from "../options/env_file.ts";
 import { readBoundedFile, readStdin } from "../terminal/read_bounded.ts";
 import { prompt, say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
-import { UsageError } from "../cli/usage_error.ts";
 
 /** The maximum size of the input. A variable has at most 128 KiB, which takes twice as much in UTF-16. */
 const INPUT_BYTES_MAX = 256 * KIB;

@@ -1,17 +1,16 @@
 import type { SecretSetting, SecretStatus } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
-import { CellError } from "../../lib/base/mod.ts";
+import { type AgentClient, connectFleet, findKept, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import { CellError, nameList, UsageError } from "../../lib/base/mod.ts";
+import { meansCluster } from "../options/means_cluster.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { type AnyCommand, createCommand, createSubcommand } from "../cli/command.ts";
 import { confirmKeyChange } from "../data/key_change.ts";
 import { formatDuration } from "../options/duration.ts";
-import { connectFleet, findKept, meansCluster } from "../deploy/kept/fleet_queries.ts";
 import { settleRelease } from "../deploy/kept/follow_rollout.ts";
 import { upText } from "../deploy/kept/status_text.ts";
 import { requireReleases, settleOnNode, type SettleOptions, tooOldFor } from "../deploy/node_release.ts";
 import { replacedSecretWarnings } from "../deploy/replaced_variables.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
-import { nameList } from "../terminal/name_list.ts";
 import { collect } from "../options/repeatable.ts";
 import { isListed, parseDeployedName } from "../options/service_name.ts";
 import { ensureAgent } from "../node/start_agent.ts";
@@ -19,7 +18,6 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { warn } from "../terminal/warn.ts";
-import { UsageError } from "../cli/usage_error.ts";
 import { readSecret, readSecretsFiles } from "./read_secret_value.ts";
 
 const COLUMNS: readonly Column[] = ["NAME", "SET", "BY", "READERS", "NOTE"].map((title) => ({ title, align: "left" }));

@@ -1,9 +1,8 @@
 import { CellError, formatAddress, isPrivateAddress, MINUTE, MS, SECOND, toCellError } from "../../lib/base/mod.ts";
 import type { ClusterStatus } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, askFleet, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import type { Program } from "../cli/command.ts";
 import { exitWithError } from "../cli/exit_with_error.ts";
-import { askFleet } from "../deploy/kept/fleet_queries.ts";
 import { useServerNode } from "../remote/run_on_client.ts";
 import { openSession } from "../remote/session.ts";
 import { THIS_MACHINE } from "../remote/ssh.ts";

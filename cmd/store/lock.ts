@@ -1,16 +1,14 @@
 import { hostname } from "node:os";
-import { SECOND } from "../../lib/base/mod.ts";
+import { OutcomeError, SECOND, UsageError } from "../../lib/base/mod.ts";
 import { type HeldLock, type StoreClient, takeLock } from "../../lib/store/client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { formatDuration, parseDuration } from "../options/duration.ts";
 import { EXIT } from "../cli/exit_code.ts";
 import { withStore } from "./kv/open_store.ts";
 import { parseName } from "./kv/store_options.ts";
-import { OutcomeError } from "../cli/negative_outcome_error.ts";
 import { runLocked } from "./run_locked.ts";
 import { signalExitCode, SignalRelay } from "../cli/signal_relay.ts";
 import { say } from "../terminal/stderr.ts";
-import { UsageError } from "../cli/usage_error.ts";
 
 const TTL_MS = 15 * SECOND;
 /**

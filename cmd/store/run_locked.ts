@@ -1,7 +1,6 @@
 import { isatty } from "node:tty";
-import { errorCode, holdsWithin, MS, SECOND, toCellError } from "../../lib/base/mod.ts";
+import { errorCode, holdsWithin, MS, OutcomeError, SECOND, toCellError } from "../../lib/base/mod.ts";
 import { EXIT } from "../cli/exit_code.ts";
-import { OutcomeError } from "../cli/negative_outcome_error.ts";
 import { ProcessTree } from "../cli/process_tree.ts";
 import { signalExitCode, type SignalRelay } from "../cli/signal_relay.ts";
 import { remoteSession } from "../remote/current_session.ts";

@@ -1,7 +1,6 @@
 import { CellError, KIB, MINUTE, MS } from "../../lib/base/mod.ts";
 import type { Member, UpgradeStatus } from "../../lib/service/agent_api/mod.ts";
-import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { askNodes } from "../observe/ask_nodes.ts";
+import { askNodes, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import type { Binary } from "../setup/find_binary.ts";
 
 /** The timeout for an agent's upgrade status. Before its first answer, the agent hashes its binary, perhaps from a busy SD card. */

@@ -1,9 +1,14 @@
 import { lacksCopies, newProblems } from "../../lib/agent/upgrade/mod.ts";
 import { CellError, MINUTE, SECOND, toCellError } from "../../lib/base/mod.ts";
 import type { Member, UpgradeStatus } from "../../lib/service/agent_api/mod.ts";
-import { connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
+import {
+  answeringMembers,
+  askNodes,
+  connectToAgent,
+  type NodeAnswer,
+  unlessTooOld,
+} from "../../lib/service/agent_client/mod.ts";
 import type { Program } from "../cli/command.ts";
-import { answeringMembers, askNodes, type NodeAnswer } from "../observe/ask_nodes.ts";
 import { withStore } from "../store/kv/open_store.ts";
 import { say } from "../terminal/stderr.ts";
 import { type Target, upgradeOverSsh } from "./over_ssh.ts";

@@ -3,15 +3,16 @@
  * helper.
  *
  *     errors       `CellError` with gRPC's codes, `MalformedError`, `AmbiguousName`, `assert`, `errorCode` of a system call,
+ *                  `UsageError` and `OutcomeError`, which decide the exit code of a command,
  *                  `didYouMean` for a misspelt name, `tolerating` for an expected failure, `certainlyNotStarted` for a call
  *     reasons      `withReason` and `hasReason`, to decide without reading a message; `outageOf`; `amended` copies an error
  *     units        `SECOND`, `MIB`
  *     parsing      `parseDurationMs` ("2s"), `parseSizeBytes` ("64MB"), `parsePercentage`, `parseBoolean`, `parsePublicKey`
  *     bytes        `GrowableBuffer`, the buffer of frames; `ByteWriter` and `ByteReader` for records; `SpareBuffer`
  *     text         `decodeText` for users' files; `escapeControl` and `jsonText` for terminals; `compareText`, `hashText`,
- *                  `ipText`; `counted`, `shortened`, `abridged` and `formatSize` for messages
+ *                  `ipText`; `counted`, `shortened`, `abridged`, `nameList` and `formatSize` for messages
  *     waiting      `holdsWithin`, `pollWithin` and `retryWithin` for a condition; `DeadlineTimer`, `Notifier`,
- *                  `answerWithin`, `KeyedMutex`, `mapConcurrent`, `backoffMs`, `periodicYield`
+ *                  `answerWithin`, `Deadline`, `KeyedMutex`, `mapConcurrent`, `backoffMs`, `periodicYield`
  *     limits       `TokenBucket`, `KeyedBuckets`, `ConnectionQuota`, `LineQuota`, `setBounded`, `validateOptions`
  *     collections  `MinHeap`, `sum`
  *     names        the patterns of the names of services, stages and nodes; the labels of nodes, and conditions on them;
@@ -23,11 +24,15 @@
  *
  *     sim/      the deterministic simulator: virtual time, machines and a lossy network
  */
+export { Deadline } from "./deadline.ts";
 export { DeadlineTimer } from "./deadline_timer.ts";
 export { AmbiguousName } from "./ambiguous_name_error.ts";
 export { alignedDelayMs, repeatAligned } from "./aligned_timers.ts";
 export { answerWithin } from "./answer_within_timeout.ts";
+export { OutcomeError } from "./negative_outcome_error.ts";
+export { UsageError } from "./usage_error.ts";
 export { holdsWithin, pollWithin, retryWithin } from "./wait_for_condition.ts";
+export { nameCell, nameList, nodesText } from "./name_list.ts";
 export { periodicYield, YIELD_INTERVAL_MS } from "./periodic_yield.ts";
 export { Notifier } from "./notifier.ts";
 export { ByteReader } from "./byte_reader.ts";

@@ -1,15 +1,11 @@
-import { CellError, toCellError } from "../../../lib/base/mod.ts";
+import { CellError, nameList, OutcomeError, toCellError } from "../../../lib/base/mod.ts";
 import { dataSettings } from "../../../lib/project/package/mod.ts";
-import type { AgentClient } from "../../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectFleet, isAbsent } from "../../../lib/service/agent_client/mod.ts";
 import { EXIT } from "../../cli/exit_code.ts";
-import { OutcomeError } from "../../cli/negative_outcome_error.ts";
 import { sayNextRuns } from "../../events/schedules.ts";
-import { isAbsent } from "../../node/agent_status_probe.ts";
 import { remoteSession } from "../../remote/current_session.ts";
-import { nameList } from "../../terminal/name_list.ts";
 import { say } from "../../terminal/stderr.ts";
 import { printJson } from "../../terminal/stdout.ts";
-import { connectFleet } from "../kept/fleet_queries.ts";
 import { removeKept } from "../kept/lifecycle_commands.ts";
 import { assertSecretsSet } from "../missing_secrets.ts";
 import { sayPreviews } from "../pipeline.ts";

@@ -1,8 +1,7 @@
-import { CellError, CLUSTER_SERVICES } from "../../../lib/base/mod.ts";
+import { CellError, CLUSTER_SERVICES, nameList } from "../../../lib/base/mod.ts";
 import type { Change } from "../../../lib/schema/mod.ts";
 import type { ServiceImports } from "../../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../../lib/service/agent_client/mod.ts";
-import { nameList } from "../../terminal/name_list.ts";
 import { warn } from "../../terminal/warn.ts";
 
 /**

@@ -1,7 +1,6 @@
-import { counted } from "../../../lib/base/mod.ts";
+import { counted, nameList } from "../../../lib/base/mod.ts";
 import type { AppMember } from "../../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../../lib/service/agent_client/mod.ts";
-import { nameList } from "../../terminal/name_list.ts";
 import { say } from "../../terminal/stderr.ts";
 import { warn } from "../../terminal/warn.ts";
 import type { AppOptions, AppPreview } from "./preview_app.ts";

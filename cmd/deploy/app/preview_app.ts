@@ -1,4 +1,4 @@
-import { CellError, mapConcurrent, serviceInStage } from "../../../lib/base/mod.ts";
+import { CellError, mapConcurrent, nameList, serviceInStage } from "../../../lib/base/mod.ts";
 import { type AppPlan, planDeploy, type ServiceLinks } from "../../../lib/project/app/mod.ts";
 import { type BuiltPackage, packageManifest, programSettings } from "../../../lib/project/package/mod.ts";
 import { NO_EVENTS } from "../../../lib/schema/mod.ts";
@@ -11,7 +11,6 @@ import type {
 } from "../../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../../lib/service/agent_client/mod.ts";
 import { checkEvents } from "../../events/deploy_compatibility_check.ts";
-import { nameList } from "../../terminal/name_list.ts";
 import { warn } from "../../terminal/warn.ts";
 import { refusalOf, requestOf } from "../build_and_upload.ts";
 import type { NodePreview } from "../change_summary.ts";

@@ -1,9 +1,8 @@
-import { CellError } from "../../../lib/base/mod.ts";
+import { CellError, nameList } from "../../../lib/base/mod.ts";
 import type { ServiceLinks } from "../../../lib/project/app/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../../lib/project/package/mod.ts";
 import type { AgentClient } from "../../../lib/service/agent_client/mod.ts";
 import { removalWarnings } from "../../events/release_warnings.ts";
-import { nameList } from "../../terminal/name_list.ts";
 import { warn } from "../../terminal/warn.ts";
 
 /**

@@ -1,14 +1,12 @@
-import { CellError, counted } from "../../../lib/base/mod.ts";
+import { CellError, counted, nameList, OutcomeError } from "../../../lib/base/mod.ts";
 import { readAppName } from "../../../lib/project/app/mod.ts";
 import type { AppMember } from "../../../lib/service/agent_api/mod.ts";
+import { connectFleet } from "../../../lib/service/agent_client/mod.ts";
 import { EXIT } from "../../cli/exit_code.ts";
-import { OutcomeError } from "../../cli/negative_outcome_error.ts";
-import { nameList } from "../../terminal/name_list.ts";
 import { say } from "../../terminal/stderr.ts";
 import { printJson } from "../../terminal/stdout.ts";
 import { warn } from "../../terminal/warn.ts";
 import { lossWarnings } from "../change_summary.ts";
-import { connectFleet } from "../kept/fleet_queries.ts";
 import { lockApp } from "./app_lock.ts";
 import { membersOf, scopedName } from "./app_scope.ts";
 import { restoreSteps, reverseSteps } from "./restore_steps.ts";

@@ -1,6 +1,13 @@
 import type { DeployChange, DeployPreview, KeepRequest, KeptService } from "../../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, unlessTooOld } from "../../../lib/service/agent_client/mod.ts";
-import { CellError, COPIES_TEXT, orElse, toCellError } from "../../../lib/base/mod.ts";
+import {
+  type AgentClient,
+  connectFleet,
+  connectToAgent,
+  findKept,
+  isAbsent,
+  unlessTooOld,
+} from "../../../lib/service/agent_client/mod.ts";
+import { CellError, COPIES_TEXT, orElse, OutcomeError, toCellError, UsageError } from "../../../lib/base/mod.ts";
 import {
   BACKUP_KEY_SECRET,
   beforeReleaseOf,
@@ -10,23 +17,20 @@ import {
   type ServiceConfig,
   serviceIdentity,
 } from "../../../lib/project/package/mod.ts";
+import { meansCluster } from "../../options/means_cluster.ts";
 import { stderrStyle } from "../../terminal/color.ts";
 import type { ReleaseOptions } from "../deploy_options.ts";
 import { warnOfNodes } from "../node_warnings.ts";
 import { warnOfTakeoverLosses } from "../other_deployments.ts";
 import type { Prepared, Release, SourceTarget } from "../pipeline.ts";
 import { namingBreaks, sendPackage } from "../build_and_upload.ts";
-import { isAbsent } from "../../node/agent_status_probe.ts";
 import { withScalingWarnings } from "../scaling_warnings.ts";
 import { ableMembers } from "../unfit_nodes.ts";
 import { sayIfUnvisited } from "../unvisited_trial.ts";
 import { say } from "../../terminal/stderr.ts";
-import { OutcomeError } from "../../cli/negative_outcome_error.ts";
-import { UsageError } from "../../cli/usage_error.ts";
 import { warn } from "../../terminal/warn.ts";
 import { assertKeyCanBeShown, withBackupKey } from "./backup_key.ts";
 import { droppedTableWarning, fewNodesWarnings } from "./copy_warnings.ts";
-import { connectFleet, findKept, meansCluster } from "./fleet_queries.ts";
 import { warnOfFiles, warnOfSeparateFiles, warnOfUnmigratedFiles } from "./file_warnings.ts";
 import { settleRelease } from "./follow_rollout.ts";
 import { type KeepOptions, sizeOf } from "./keep_options.ts";

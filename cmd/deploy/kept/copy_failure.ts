@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { SECOND } from "../../../lib/base/mod.ts";
-import { surveyData } from "../../data/data_nodes.ts";
+import { surveyData } from "../../../lib/service/agent_client/mod.ts";
 
 const POLL_MS = 2 * SECOND;
 /** The number of polls that must find a new failed attempt. A lost connection causes a few failures, too. */

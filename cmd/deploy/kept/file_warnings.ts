@@ -1,10 +1,9 @@
 /** Warnings for commands that separate a service from its data files. */
+import { nameList } from "../../../lib/base/mod.ts";
 import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
-import type { AgentClient } from "../../../lib/service/agent_client/mod.ts";
-import { nameList } from "../../terminal/name_list.ts";
+import { type AgentClient, whereaboutsOf } from "../../../lib/service/agent_client/mod.ts";
 import { warn } from "../../terminal/warn.ts";
 import { neededCopyWarnings } from "./copy_warnings.ts";
-import { whereaboutsOf } from "./fleet_queries.ts";
 
 /** After a change of a kept service: warns of files that it leaves behind, and of replicas that start without its files. */
 export async function warnOfFiles(agent: AgentClient, service: string, before: KeptService | null): Promise<void> {

@@ -1,9 +1,7 @@
 import type { KeepAnswer, KeptService } from "../../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../../lib/service/agent_client/mod.ts";
-import { CellError } from "../../../lib/base/mod.ts";
+import { CellError, nameList, OutcomeError } from "../../../lib/base/mod.ts";
 import { EXIT } from "../../cli/exit_code.ts";
-import { nameList } from "../../terminal/name_list.ts";
-import { OutcomeError } from "../../cli/negative_outcome_error.ts";
 import { ProgressLine } from "../../terminal/progress_line.ts";
 import { say } from "../../terminal/stderr.ts";
 import { printJson } from "../../terminal/stdout.ts";

@@ -1,7 +1,7 @@
+import { UsageError } from "../../../lib/base/mod.ts";
 import type { KeepRequest } from "../../../lib/service/agent_api/mod.ts";
 import type { ClusterConfig } from "../../../lib/project/package/mod.ts";
 import type { ReleaseOptions } from "../deploy_options.ts";
-import { UsageError } from "../../cli/usage_error.ts";
 
 /**
  * The options of `cell deploy` that control how the cluster places a service's replicas, such as `--keep` and

@@ -1,6 +1,5 @@
-import { formatPercentage } from "../../../lib/base/mod.ts";
+import { formatPercentage, nameList, nodesText } from "../../../lib/base/mod.ts";
 import type { HolderState, KeepRequest, KeptHolder, KeptService } from "../../../lib/service/agent_api/mod.ts";
-import { nameList, nodesText } from "../../terminal/name_list.ts";
 
 /** Formats the replica count: `2 of 3 up`, or `3 up, 2 wanted` while surplus instances are still running. */
 export function upText({ up, wanted }: KeptService): string {

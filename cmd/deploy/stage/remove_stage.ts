@@ -1,15 +1,13 @@
-import { CellError, counted, mapConcurrent, sum, toCellError, tolerating } from "../../../lib/base/mod.ts";
+import { CellError, counted, mapConcurrent, nameList, sum, toCellError, tolerating } from "../../../lib/base/mod.ts";
 import { appFolderAround, readApp, readAppName } from "../../../lib/project/app/mod.ts";
-import { type AgentClient, connectToAgent, unlessTooOld } from "../../../lib/service/agent_client/mod.ts";
+import { type AgentClient, connectFleet, connectToAgent, unlessTooOld } from "../../../lib/service/agent_client/mod.ts";
 import { deletePrefix } from "../../../lib/store/client/mod.ts";
 import type { Program } from "../../cli/command.ts";
 import { isListed } from "../../options/service_name.ts";
 import { openStore } from "../../store/kv/open_store.ts";
-import { nameList } from "../../terminal/name_list.ts";
 import { say } from "../../terminal/stderr.ts";
 import { lockApp } from "../app/mod.ts";
 import { confirmKeyRemoval } from "../kept/backup_key.ts";
-import { connectFleet } from "../kept/fleet_queries.ts";
 import { followRollout } from "../kept/follow_rollout.ts";
 import { removeKept } from "../kept/lifecycle_commands.ts";
 import { warn } from "../../terminal/warn.ts";

@@ -1,8 +1,8 @@
 import { dirname, resolve } from "node:path";
+import { UsageError } from "../../../lib/base/mod.ts";
 import { currentStage, stageVariables } from "../../../lib/host/home/mod.ts";
 import { appFolderAround, readApp } from "../../../lib/project/app/mod.ts";
 import type { BuildStage } from "../../../lib/project/package/mod.ts";
-import { UsageError } from "../../cli/usage_error.ts";
 import type { DeploySource } from "../deploy_source.ts";
 
 /**

@@ -1,9 +1,8 @@
 import { CellError } from "../../../lib/base/mod.ts";
 import { packageManifest } from "../../../lib/project/package/mod.ts";
 import type { KeptService } from "../../../lib/service/agent_api/mod.ts";
-import type { AgentClient } from "../../../lib/service/agent_client/mod.ts";
+import { type AgentClient, whereaboutsOf } from "../../../lib/service/agent_client/mod.ts";
 import { warn } from "../../terminal/warn.ts";
-import { whereaboutsOf } from "../kept/fleet_queries.ts";
 
 /**
  * Throws ALREADY_EXISTS if deploying the package `sha256` would move an existing service into a stage or out of one.

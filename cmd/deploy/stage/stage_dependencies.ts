@@ -1,6 +1,5 @@
 /** A service from the registry is installed once, under its plain name. So production and all stages use the same one. */
-import { CellError, plainName, type Stage } from "../../../lib/base/mod.ts";
-import { nameList } from "../../terminal/name_list.ts";
+import { CellError, nameList, plainName, type Stage } from "../../../lib/base/mod.ts";
 
 type Named = { readonly name: string };
 

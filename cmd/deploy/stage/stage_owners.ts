@@ -1,7 +1,5 @@
-import { plainName } from "../../../lib/base/mod.ts";
+import { nameList, plainName, UsageError } from "../../../lib/base/mod.ts";
 import type { AppMember } from "../../../lib/service/agent_api/mod.ts";
-import { UsageError } from "../../cli/usage_error.ts";
-import { nameList } from "../../terminal/name_list.ts";
 
 /**
  * An application whose stage is to be removed. `services` are the names of the services in its folder, without the

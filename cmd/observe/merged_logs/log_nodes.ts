@@ -1,12 +1,8 @@
-import { orElse, toCellError } from "../../../lib/base/mod.ts";
+import { Deadline, orElse, toCellError } from "../../../lib/base/mod.ts";
 import { nodeFile, nodeIdOfHost, NUCLEUS, readNodeFile } from "../../../lib/host/home/mod.ts";
 import { ALL_SERVICES } from "../../../lib/host/logs/mod.ts";
 import { findMember } from "../../../lib/service/agent_api/mod.ts";
-import { connectToAgent } from "../../../lib/service/agent_client/mod.ts";
-import { findKept } from "../../deploy/kept/fleet_queries.ts";
-import { isAbsent } from "../../node/agent_status_probe.ts";
-import { Deadline } from "../../options/deadline.ts";
-import { ANSWER_MS_MAX } from "../ask_nodes.ts";
+import { ANSWER_MS_MAX, connectToAgent, findKept, isAbsent } from "../../../lib/service/agent_client/mod.ts";
 import type { LogNode } from "./node_logs.ts";
 
 /** The nodes that `cell logs` reads from. */

@@ -1,6 +1,6 @@
 import { CellError, mapConcurrent, MS, Notifier, SECOND } from "../../../lib/base/mod.ts";
 import type { LogQuery } from "../../../lib/service/agent_api/mod.ts";
-import { NODES_AT_ONCE_MAX } from "../ask_nodes.ts";
+import { NODES_AT_ONCE_MAX } from "../../../lib/service/agent_client/mod.ts";
 import { LineOrder, type NodeLine } from "./line_order.ts";
 import { type LogNode, NodeLogs } from "./node_logs.ts";
 

@@ -9,9 +9,8 @@ import {
   readLogs,
 } from "../../../lib/host/logs/mod.ts";
 import type { LogQuery, Member } from "../../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent } from "../../../lib/service/agent_client/mod.ts";
+import { type AgentClient, ANSWER_MS_MAX, connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import { say } from "../../terminal/stderr.ts";
-import { ANSWER_MS_MAX } from "../ask_nodes.ts";
 import type { NodeLine } from "./line_order.ts";
 import { LogCursor } from "./log_cursor.ts";
 

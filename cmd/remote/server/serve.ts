@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
+import { UsageError } from "../../../lib/base/mod.ts";
 import { eventsFolder } from "../../../lib/host/home/mod.ts";
 import { createServer, type RpcServer } from "../../../lib/rpc/mod.ts";
 import { connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import type { Program } from "../../cli/command.ts";
 import { SignalRelay } from "../../cli/signal_relay.ts";
-import { UsageError } from "../../cli/usage_error.ts";
 import { GREETING, HEARTBEAT_MS, type RunRequest, SERVER_COMMAND, SESSION_SCHEMA } from "../protocol.ts";
 import { enterAgentHome } from "./agent_home.ts";
 import { ChildCommand } from "./child_command.ts";

@@ -1,11 +1,10 @@
 import { CellError, toCellError } from "../../../lib/base/mod.ts";
 import type { Member as Node, NodeStatus } from "../../../lib/service/agent_api/mod.ts";
-import { connectToAgent } from "../../../lib/service/agent_client/mod.ts";
+import { askNodes, connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import { findRole } from "../../../lib/service/role/mod.ts";
 import type { StrandedStore } from "../../../lib/store/mod.ts";
 import type { Program } from "../../cli/command.ts";
 import { buildRelease, deployPackage, requestOf, sendPackage } from "../../deploy/build_and_upload.ts";
-import { askNodes } from "../../observe/ask_nodes.ts";
 import { say } from "../../terminal/stderr.ts";
 import { warn } from "../../terminal/warn.ts";
 import { STORE } from "../kv/open_store.ts";

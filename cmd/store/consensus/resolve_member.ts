@@ -1,8 +1,7 @@
 import { type Member, shortNodeId } from "../../../lib/service/agent_api/mod.ts";
-import { connectToAgent } from "../../../lib/service/agent_client/mod.ts";
+import { connectToAgent, isAbsent } from "../../../lib/service/agent_client/mod.ts";
 import { CellError } from "../../../lib/base/mod.ts";
 import type { MemberStatus, StoreClient } from "../../../lib/store/client/mod.ts";
-import { isAbsent } from "../../node/agent_status_probe.ts";
 
 /**
  * Resolves a member's name, or the name of a node with one member. Throws FAILED_PRECONDITION if the node has several.

@@ -1,9 +1,8 @@
-import { counted } from "../../../lib/base/mod.ts";
+import { counted, UsageError } from "../../../lib/base/mod.ts";
 import { deletePrefix } from "../../../lib/store/client/mod.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
 import { say } from "../../terminal/stderr.ts";
 import { printJson } from "../../terminal/stdout.ts";
-import { UsageError } from "../../cli/usage_error.ts";
 import { withStore } from "./open_store.ts";
 import { selectedKeys } from "./key_selection.ts";
 import { noKey, parseName, timeoutOption } from "./store_options.ts";

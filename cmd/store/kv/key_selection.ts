@@ -1,4 +1,4 @@
-import { UsageError } from "../../cli/usage_error.ts";
+import { UsageError } from "../../../lib/base/mod.ts";
 
 /**
  * Returns the keys that a command selects: one key or a prefix. Throws UsageError unless exactly one of them is given.

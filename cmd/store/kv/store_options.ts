@@ -1,9 +1,8 @@
 import { Option } from "@commander-js/extra-typings";
+import { OutcomeError, UsageError } from "../../../lib/base/mod.ts";
 import { parseCount } from "../../options/parse_count.ts";
 import { parseDuration } from "../../options/duration.ts";
 import { EXIT } from "../../cli/exit_code.ts";
-import { OutcomeError } from "../../cli/negative_outcome_error.ts";
-import { UsageError } from "../../cli/usage_error.ts";
 
 /** Creates the `--consistency` option, which chooses between linearizable and stale reads. */
 export function consistencyOption() {

@@ -1,4 +1,4 @@
-import { decodeText, MIB } from "../../../lib/base/mod.ts";
+import { decodeText, MIB, UsageError } from "../../../lib/base/mod.ts";
 import { fromJson, parseLongJson } from "../../../lib/schema/json/mod.ts";
 import { findRole, roleSchema } from "../../../lib/service/role/mod.ts";
 import {
@@ -11,7 +11,6 @@ import {
 import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
 import { readStdin } from "../../terminal/read_bounded.ts";
 import { printData, printJson } from "../../terminal/stdout.ts";
-import { UsageError } from "../../cli/usage_error.ts";
 import { onOneLine } from "../../terminal/escape_controls.ts";
 import { itemJson, valueText } from "./item_format.ts";
 import { decideInCommand, ordersByNumber, warnOfTextOrder } from "./numeric_conditions.ts";

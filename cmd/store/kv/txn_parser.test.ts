@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { UsageError } from "../../cli/usage_error.ts";
+import { UsageError } from "../../../lib/base/mod.ts";
 import { depthCheck, readTxnText } from "./txn_parser.ts";
 
 test("a transaction is read line by line", () => {

@@ -1,8 +1,7 @@
-import { CellError, textEncodingOf } from "../../../lib/base/mod.ts";
+import { CellError, textEncodingOf, UsageError } from "../../../lib/base/mod.ts";
 import { NestingGauge } from "../../../lib/schema/json/mod.ts";
 import type { Condition, CountingOperation, Operation } from "../../../lib/store/client/mod.ts";
 import { OPERATIONS_MAX } from "../../../lib/store/kv/mod.ts";
-import { UsageError } from "../../cli/usage_error.ts";
 
 /** A transaction parsed from the user's input. */
 export interface WrittenTxn {

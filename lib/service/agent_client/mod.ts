@@ -6,10 +6,26 @@
  * no way to the other machine, and every method that is meant for others works there as it does here. Turned down: a
  * parameter for the node on every method, which the agent would have to pass on one by one.
  *
+ * The questions that many commands ask are here too: about kept services (`fleet_queries.ts`), about where a service
+ * runs (`service_elsewhere_hints.ts`), and one question to many nodes (`ask_nodes.ts`). None of them prints.
+ *
  * This part loads neither the agent's database nor its supervisor.
  */
+export { isAbsent, runningAgent } from "./agent_status_probe.ts";
+export { ANSWER_MS_MAX, answeringMembers, askNodes, type NodeAnswer, NODES_AT_ONCE_MAX } from "./ask_nodes.ts";
 export { type AgentClient, connectToAgent } from "./connect_to_agent.ts";
 export { AgentBackedRole } from "./agent_backed_role.ts";
+export { connectToOwner, type DataSurvey, noOwnerText, surveyData } from "./data_nodes.ts";
+export {
+  askFleet,
+  connectFleet,
+  findKept,
+  keptAtOnce,
+  keptNames,
+  requireKept,
+  whereaboutsOf,
+} from "./fleet_queries.ts";
+export { assertNotAway, otherNodesWith, runsOn, sayingWhere, servicesElsewhere } from "./service_elsewhere_hints.ts";
 export { startDetached, waitForAgent } from "./start_detached.ts";
 export { LOCK_VARIABLE, PROCESS_TITLE, setProcessTitle } from "./process_title.ts";
 export { isTooOld, unlessTooOld } from "./older_agents.ts";

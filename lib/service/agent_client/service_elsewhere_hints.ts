@@ -1,6 +1,6 @@
-import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { CellError, SECOND } from "../../lib/base/mod.ts";
-import { whereaboutsOf } from "../deploy/kept/fleet_queries.ts";
+import { CellError, SECOND } from "../../base/mod.ts";
+import { connectToAgent } from "./connect_to_agent.ts";
+import { whereaboutsOf } from "./fleet_queries.ts";
 
 /** The timeout for asking the agent where a service runs. */
 const ANSWER_MS_MAX = 2 * SECOND;

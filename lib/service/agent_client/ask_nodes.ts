@@ -1,8 +1,6 @@
-import type { Member } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { CellError, mapConcurrent, SECOND, toCellError } from "../../lib/base/mod.ts";
-import { Deadline } from "../options/deadline.ts";
-import { say } from "../terminal/stderr.ts";
+import type { Member } from "../agent_api/mod.ts";
+import { CellError, Deadline, mapConcurrent, SECOND, toCellError } from "../../base/mod.ts";
+import { type AgentClient, connectToAgent } from "./connect_to_agent.ts";
 
 /** The default timeout for a node's answer. */
 export const ANSWER_MS_MAX = 5 * SECOND;
@@ -30,16 +28,6 @@ export function askNodes<T>(
   connect: (node: string) => Promise<AgentClient> = (node) => connectToAgent({ node, timeoutMs }),
 ): Promise<NodeAnswer<T>[]> {
   return mapConcurrent(members, NODES_AT_ONCE_MAX, (member) => askOne(member, ask, timeoutMs, connect));
-}
-
-/** Prints on stderr which nodes did not answer and why. Returns true if all answered. */
-export function sayUnanswered(answers: readonly NodeAnswer<unknown>[]): boolean {
-  const failed = answers.filter(({ error }) => error !== undefined);
-  for (const { member, error } of failed) {
-    const what = error!.code === "PERMISSION_DENIED" ? "refuses to be managed from here" : "does not answer";
-    say(`node ${member.name} ${what}: ${error!.message}`);
-  }
-  return failed.length === 0;
 }
 
 async function askOne<T>(

@@ -1,6 +1,6 @@
-import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
-import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { CellError, SECOND } from "../../lib/base/mod.ts";
+import type { NodeStatus } from "../agent_api/mod.ts";
+import { CellError, SECOND } from "../../base/mod.ts";
+import { connectToAgent } from "./connect_to_agent.ts";
 
 /** The time after which an agent counts as hung. Even with hundreds of services it answers within milliseconds. */
 const STATUS_MS_MAX = 10 * SECOND;

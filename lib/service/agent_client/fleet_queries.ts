@@ -1,17 +1,13 @@
-import type { FleetStatus, KeptService, Whereabouts } from "../../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, isTooOld, unlessTooOld } from "../../../lib/service/agent_client/mod.ts";
-import { answerWithin, CellError, didYouMean, MS, SECOND, toCellError } from "../../../lib/base/mod.ts";
-import { UsageError } from "../../cli/usage_error.ts";
-import { Deadline } from "../../options/deadline.ts";
-import { warn } from "../../terminal/warn.ts";
+import type { FleetStatus, KeptService, Whereabouts } from "../agent_api/mod.ts";
+import { answerWithin, CellError, didYouMean, MS } from "../../base/mod.ts";
+import { type AgentClient, connectToAgent } from "./connect_to_agent.ts";
+import { isTooOld, unlessTooOld } from "./older_agents.ts";
 
 /**
  * The timeout for listing the cluster-managed services when the list only improves a message. It is short, because a
  * newly started agent listens to gossip for seconds before it answers.
  */
 const HINT_MS_MAX = 300 * MS;
-/** The timeout for listing them when a command checks their data. A newly started agent needs seconds to answer. */
-const CHECK_MS_MAX = 10 * SECOND;
 
 /**
  * Returns the cluster-managed (kept) service of this name. Null if there is none, or if the agent is too old for kept
@@ -19,19 +15,6 @@ const CHECK_MS_MAX = 10 * SECOND;
  */
 export async function findKept(agent: AgentClient, service: string): Promise<KeptService | null> {
   return await unlessTooOld(agent.kept(service)) ?? null;
-}
-
-/**
- * Whether a command about `service` applies to all nodes, because the cluster manages the service. Throws UsageError
- * for such a service with `--on`: the command would act on all nodes although the user named one.
- */
-export async function meansCluster(agent: AgentClient, service: string, on: string | undefined): Promise<boolean> {
-  if (await findKept(agent, service) === null) return false;
-  if (on === undefined) return true;
-  throw new UsageError(
-    `${service} is kept by the cluster, so this is done on all nodes: leave out --on. ` +
-      `To take it off one node: cell move ${service} ${on} NODE, or cell drain ${on}`,
-  );
 }
 
 /**
@@ -69,24 +52,6 @@ export async function askFleet(agent: AgentClient): Promise<FleetStatus> {
  */
 export async function keptAtOnce(agent: AgentClient): Promise<KeptService[]> {
   return (await answerWithin(agent.fleet().catch(() => undefined), HINT_MS_MAX))?.services ?? [];
-}
-
-/**
- * Returns the kept services for a command that checks their data. If the agent does not list them in time, it warns and
- * returns none, so that the command still works on a broken node.
- */
-export async function keptOrWarn(
-  agent: AgentClient,
-  timeoutMs: number = CHECK_MS_MAX,
-  onWarning: (line: string) => void = (line) => warn([line]),
-): Promise<KeptService[]> {
-  try {
-    const fleet = await new Deadline(timeoutMs).within(unlessTooOld(agent.fleet()), "listing them");
-    return fleet?.services ?? [];
-  } catch (error) {
-    onWarning(`the data of kept services was not checked: ${toCellError(error).message}`);
-    return [];
-  }
 }
 
 /** Returns the names of the cluster-managed (kept) services, or none if the agent does not answer promptly. */

@@ -1,7 +1,8 @@
-import { CellError, mapConcurrent, SECOND, toCellError } from "../../lib/base/mod.ts";
-import type { KeptService, NodeDataStatus } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
-import { requireKept } from "../deploy/kept/fleet_queries.ts";
+import { CellError, mapConcurrent, SECOND, toCellError } from "../../base/mod.ts";
+import type { KeptService, NodeDataStatus } from "../agent_api/mod.ts";
+import { type AgentClient, connectToAgent } from "./connect_to_agent.ts";
+import { requireKept } from "./fleet_queries.ts";
+import { unlessTooOld } from "./older_agents.ts";
 
 const ANSWER_MS_MAX = 10 * SECOND;
 const NODES_AT_ONCE = 16;

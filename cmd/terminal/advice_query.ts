@@ -1,6 +1,6 @@
 import { toCellError } from "../../lib/base/mod.ts";
+import { warn } from "./warn.ts";
 import { unlessTooOld } from "../../lib/service/agent_client/mod.ts";
-import { warn } from "../terminal/warn.ts";
 
 /**
  * Awaits a query that is needed only for advice. On failure it prints the warning "could not find out `question`" and

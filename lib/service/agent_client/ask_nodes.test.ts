@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
-import type { Member } from "../../lib/service/agent_api/mod.ts";
-import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
+import type { Member } from "../agent_api/mod.ts";
 import { askNodes, NODES_AT_ONCE_MAX } from "./ask_nodes.ts";
+import type { AgentClient } from "./connect_to_agent.ts";
 
 function member(index: number): Member {
   return {

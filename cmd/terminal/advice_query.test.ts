@@ -1,7 +1,7 @@
 import { expect, spyOn, test } from "bun:test";
 import { CellError } from "../../lib/base/mod.ts";
-import * as warnings from "../terminal/warn.ts";
 import { askForAdvice } from "./advice_query.ts";
+import * as warnings from "./warn.ts";
 
 test("a failed query is a warning, unless the agent is too old or lacks the service", async () => {
   using warn = spyOn(warnings, "warn").mockImplementation(() => {});

@@ -1,4 +1,6 @@
-import { answerWithin, CellError, formatExactDuration } from "../../lib/base/mod.ts";
+import { answerWithin } from "./answer_within_timeout.ts";
+import { CellError } from "./errors.ts";
+import { formatExactDuration } from "./format_exact_duration.ts";
 
 /** A deadline that several steps share, so that `--timeout` bounds the whole command and not each step. */
 export class Deadline {
