@@ -6,7 +6,7 @@
  * the store which callers are untrusted. Every other method is answered by the part that does its work, such as
  * `lib/agent/fleet_adapter` or `lib/agent/tasks`. `lib/agent/daemon` puts them together.
  */
-export { AgentService } from "./agent_service.ts";
+export { type AgentProcess, AgentService } from "./agent_service.ts";
 export { RegistryInstallService } from "./registry_install_service.ts";
 export { ScalingService } from "./scaling_service.ts";
 export { ServiceTrustService } from "./service_trust_service.ts";

@@ -16,4 +16,4 @@
  */
 export { ClusterScope } from "./cluster_scope.ts";
 export { assertNotNear, assertRulesFit } from "./rule_checks.ts";
-export { ScaledServices } from "./scaled_services.ts";
+export { ScaledServices, type ScalingOptions } from "./scaled_services.ts";

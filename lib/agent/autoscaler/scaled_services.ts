@@ -28,6 +28,16 @@ export interface ScalingHost {
   now(): number;
 }
 
+/** What autoscaling needs from the rest of the agent. */
+export interface ScalingOptions {
+  /** Returns the scope in which kept services are scaled. */
+  clusterScope(): Scope;
+  /** Returns the number of events that are queued for a service on this node. */
+  waitingEventsOf(service: string): number;
+  readonly heartbeatMs: number;
+  log(line: string): void;
+}
+
 /**
  * A worker that is older than this when it registers was started by a previous agent, so it does not count as fresh.
  */
@@ -38,10 +48,7 @@ const ABSENT: ScalingView = { target: 0, ceiling: Infinity, isChanging: false, i
 
 /** The autoscalers of this node, one for each service with a target, and their common timer. */
 export class ScaledServices {
-  /** Returns the number of events that are queued for a service on this node. */
-  waitingEventsOf: (service: string) => number = () => 0;
   readonly #node: Scope;
-  #cluster: Scope | undefined;
   readonly #autoscalers = new Map<string, { readonly scope: Scope; readonly autoscaler: Autoscaler }>();
   readonly #workers = new Map<string, WorkerSamples>();
   #headroom: NodeHeadroom | undefined;
@@ -50,15 +57,9 @@ export class ScaledServices {
 
   constructor(
     private readonly host: ScalingHost,
-    private readonly heartbeatMs: number,
-    private readonly log: (line: string) => void,
+    private readonly options: ScalingOptions,
   ) {
     this.#node = new NodeScope(host.deployed);
-  }
-
-  /** Sets the scope in which kept services are scaled. */
-  join(cluster: Scope): void {
-    this.#cluster = cluster;
   }
 
   /**
@@ -66,7 +67,8 @@ export class ScaledServices {
    * changed.
    */
   review(service?: string): void {
-    const all = () => new Set([...this.#autoscalers.keys(), ...this.#node.names(), ...this.#cluster?.names() ?? []]);
+    const all = () =>
+      new Set([...this.#autoscalers.keys(), ...this.#node.names(), ...this.options.clusterScope().names()]);
     for (const name of service === undefined ? all() : [service]) this.#review(name);
     this.host.pages.recall(service);
     if (this.#autoscalers.size > 0) {
@@ -96,7 +98,7 @@ export class ScaledServices {
   onHeartbeat(service: string, pid: number, load: InstanceLoad): "known" | "outdated" {
     const workers = this.#workers.get(service);
     const meter = this.#autoscalers.get(service)?.autoscaler.meter;
-    const sample = meter === undefined ? undefined : workers?.standIn(pid, load, this.heartbeatMs);
+    const sample = meter === undefined ? undefined : workers?.standIn(pid, load, this.options.heartbeatMs);
     if (sample !== undefined) meter!.report(String(pid), sample);
     return workers?.isOutdated(pid, this.#samplingOf(service)) === true ? "outdated" : "known";
   }
@@ -198,7 +200,7 @@ export class ScaledServices {
       try {
         this.#tick(service, scope, autoscaler);
       } catch (error) {
-        this.log(`error: scaling ${service}: ${toCellError(error).message}`);
+        this.options.log(`error: scaling ${service}: ${toCellError(error).message}`);
       }
     }
   }
@@ -217,7 +219,7 @@ export class ScaledServices {
     });
     const whole = this.#policyOf(service, settings);
     const policy = whole.isFixed ? whole : { ...whole, min: Math.max(0, whole.min - awaited) };
-    autoscaler.meter.waitingEvents = this.waitingEventsOf(service);
+    autoscaler.meter.waitingEvents = this.options.waitingEventsOf(service);
     const outcome = autoscaler.tick({
       policy,
       instances: serving.map(({ pid, release, isStale, upMs }) => (
@@ -262,10 +264,11 @@ export class ScaledServices {
   }
 
   #scopeOf(service: string): Scope {
-    return this.#cluster?.settingsOf(service) === undefined ? this.#node : this.#cluster;
+    const cluster = this.options.clusterScope();
+    return cluster.settingsOf(service) === undefined ? this.#node : cluster;
   }
 
   #tell(service: string, { from, to, reason }: Decision): void {
-    this.log(`${service}: scaling from ${from} to ${to}: ${reason}`);
+    this.options.log(`${service}: scaling from ${from} to ${to}: ${reason}`);
   }
 }

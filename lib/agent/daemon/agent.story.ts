@@ -3,13 +3,13 @@ import { chmodSync, existsSync, mkdtempSync, rmSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "../../../test/harness/until.ts";
-import { AGENT_SCHEMA, type InstanceStatus } from "../../service/agent_api/mod.ts";
+import type { InstanceStatus } from "../../service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import { nameOwners } from "../../host/home/mod.ts";
-import { hostRole } from "../../service/role/mod.ts";
 import { RELEASE, SETTINGS } from "../state/testing/sample_state.ts";
-import { Agent } from "./agent.ts";
+import type { Agent } from "./agent.ts";
+import { hostAgent } from "./host_agent.ts";
 import { FOLLOWERS_MAX } from "../supervisor/progress_followers.ts";
 
 const SPECIES = "0123456789abcdef";
@@ -19,33 +19,27 @@ class TestAgent implements AsyncDisposable {
   readonly lines: string[] = [];
   readonly folder = mkdtempSync(join(tmpdir(), "cell-test-"));
   readonly #saved = process.env["CELL_HOME"];
-  readonly agent: Agent;
+  agent!: Agent;
   #end: (() => Promise<void>) | undefined;
   #disposed: Promise<void> | undefined;
   client!: AgentClient;
 
-  private constructor(versionCommand: readonly string[]) {
-    this.agent = new Agent({
-      version: "1.2.3",
-      log: (line) => this.lines.push(line),
-      workerCommand: ["sh", "-c", "sleep 1000 & wait", "worker"],
-      bridgeCommand: ["/nonexistent"],
-      command: ["/nonexistent"],
-      versionCommand,
-      roles: [],
-      memoryBytes: Infinity,
-    });
-  }
-
   static async start(versionCommand: readonly string[] = ["/nonexistent", "--version"]): Promise<TestAgent> {
-    const test = new TestAgent(versionCommand);
+    const test = new TestAgent();
     process.env["CELL_HOME"] = join(test.folder, "home");
     try {
-      const hosted = await hostRole(test.agent, {
-        schema: AGENT_SCHEMA,
+      const { agent, service } = await hostAgent({
+        version: "1.2.3",
         log: (line) => test.lines.push(line),
+        workerCommand: ["sh", "-c", "sleep 1000 & wait", "worker"],
+        bridgeCommand: ["/nonexistent"],
+        command: ["/nonexistent"],
+        versionCommand,
+        roles: [],
+        memoryBytes: Infinity,
       });
-      test.#end = () => hosted.drain();
+      test.agent = agent;
+      test.#end = () => service.drain();
       test.client = await connectToAgent();
       return test;
     } catch (error) {
@@ -56,7 +50,7 @@ class TestAgent implements AsyncDisposable {
 
   /** Deploys without a package: what runs is sh. */
   create(name: string, replicas: number): void {
-    const { store, supervisor } = this.agent.services;
+    const { store, supervisor } = this.agent.parts.services;
     store.create(name, { ...SETTINGS, replicas, maxReplicas: 4 }, { ...RELEASE, species: SPECIES });
     supervisor.reload(name);
   }
@@ -108,7 +102,7 @@ test("a change that cannot be stored is an error and changes nothing that runs",
   test.create("hello", 2);
   const before = await everything(test);
   const full = new CellError("RESOURCE_EXHAUSTED", "writing state.db: no space left on device");
-  const { store } = test.agent.services;
+  const { store } = test.agent.parts.services;
   store.configure =
     store.adjust =
     store.remove =
@@ -200,7 +194,7 @@ test("whoever follows or wakes a service is told when the agent goes down", asyn
   await using test = await TestAgent.start();
   test.create("hello", 1);
   test.create("sleeper", 0);
-  const { followers, activations } = test.agent.services.supervisor;
+  const { followers, activations } = test.agent.parts.services.supervisor;
   const following = (async () => {
     for await (const _ of test.client.follow("hello"));
   })().catch((error: unknown) => error);
@@ -218,7 +212,7 @@ test("a service is removed however many follow what becomes of it", async () => 
   test.create("other", 1);
   const standing = { progress: { phase: "starting", up: 0, wanted: 1 }, isSettled: false, failure: undefined } as const;
   for (let count = 0; count < FOLLOWERS_MAX; count++) {
-    await test.agent.services.supervisor.followers.follow("other", () => standing).next();
+    await test.agent.parts.services.supervisor.followers.follow("other", () => standing).next();
   }
   await test.client.remove("hello");
   expect((await test.client.status()).services.map(({ name }) => name)).toEqual(["other"]);
@@ -240,7 +234,7 @@ test("logs that cannot be removed, or be read, end neither the agent nor what it
 test("a promotion whose outcome cannot be read is tried again", async () => {
   await using test = await TestAgent.start();
   test.create("hello", 1);
-  const { store, supervisor } = test.agent.services;
+  const { store, supervisor } = test.agent.parts.services;
   store.addCandidate("hello", { ...RELEASE, package: "b".repeat(64), species: SPECIES, parallel: false, observeMs: 0 });
   supervisor.reload("hello");
   const read = store.service.bind(store);

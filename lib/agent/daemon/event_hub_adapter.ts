@@ -51,7 +51,6 @@ export class EventHubAdapter {
     private readonly nodeId: string,
     private readonly log: (line: string) => void,
   ) {
-    local.supervisor.scaled.waitingEventsOf = (service) => this.#opened?.hub.reporter.demandFor(service) ?? 0;
     const open = () => this.#open();
     cluster.answer({
       askEvents: async (caller, question, argument) =>
@@ -66,6 +65,11 @@ export class EventHubAdapter {
   begin(): void {
     if (existsSync(eventsFolder())) void this.#open().then(({ stored }) => stored.handOverAfterDrain());
     this.scheduleRefresh();
+  }
+
+  /** Returns the number of events that are queued for a service on this node. */
+  waitingFor(service: string): number {
+    return this.#opened?.hub.reporter.demandFor(service) ?? 0;
   }
 
   /** Schedules a refresh of the event hub. Call it after each change in the supervisor. */

@@ -1,12 +1,16 @@
 /**
  * The agent's own process: its start, signals, shutdown and upgrade.
  *
- * **The agent is a service.** `runNodeAgent` hosts `Agent` as a role (`lib/service/role`). `Agent` opens the state,
- * adopts the workers that run, and puts the other parts together. `PeerAgentAdapter` connects it with `lib/cluster`,
- * and `EventHubAdapter` with `lib/events`. `domains_adapter.ts` and `notify_adapter.ts` connect it with the
- * certificates and the notifications of `lib/gateway`. The agent also deploys the gateway that `node.toml` asks for
+ * **The agent is a service.** `hostAgent` serves it as a role (`lib/service/role`). `Agent.start` opens the state, and
+ * `AgentParts` puts the other parts together. `PeerAgentAdapter` connects the agent with `lib/cluster`, and
+ * `EventHubAdapter` with `lib/events`. `domains_adapter.ts` and `notify_adapter.ts` connect it with the certificates
+ * and the notifications of `lib/gateway`. The agent also deploys the gateway that `node.toml` asks for
  * (`gateway_autodeploy.ts`), and signs an author's weekly `alive` record for the registry
  * (`publisher_keepalive_timer.ts`).
+ *
+ * **The parts have one order.** `phases.ts` declares it, with the reason for each place. `Lifecycle` follows it upward to
+ * start and to resume, and downward to pause for an upgrade, to stop, and to give way to another agent. A new part is
+ * built in `AgentParts`, and listed in a phase after those that it relies on.
  *
  * **Parts answer the methods.** Each method has one part, unless a second one lists it in `overrides`; anything else is an error
  * at the start. `lazy_part.ts` stands for a part whose code the first call loads.

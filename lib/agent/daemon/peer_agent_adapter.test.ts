@@ -13,7 +13,7 @@ function world() {
       return Promise.reject(new Error(`${name} was called`));
     }]),
   );
-  const node = new PeerAgentAdapter(undefined as never, [part], () => {});
+  const node = new PeerAgentAdapter(undefined as never, { handlers: () => [part], onRecord: () => {}, log: () => {} });
   const [there, here] = memoryLinks();
   node.acceptAgent(there);
   return { called, client: createClient(here, { schema: AGENT_SCHEMA, service: "nucleus" }) };

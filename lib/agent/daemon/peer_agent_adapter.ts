@@ -12,18 +12,24 @@ import type { LocalServices } from "../services/mod.ts";
 
 const HEALTHS: { readonly [state: string]: Health } = { up: "up", degraded: "degraded" };
 
+/** The dependencies of `PeerAgentAdapter`. */
+export interface PeerAgentOptions {
+  /** Returns the objects that handle the agent's RPC methods. */
+  handlers(): readonly object[];
+  /** See `LocalNode.onRecord`. */
+  onRecord(bytes: Uint8Array): void;
+  log(line: string): void;
+}
+
 /** The interface of this agent to the agents of other nodes. */
 export class PeerAgentAdapter implements LocalNode {
-  /** Set before the network is turned on. */
-  fleet: LocalNode["fleet"];
   #server: RpcServer | undefined;
 
-  /** `parts` are the objects that handle the agent's RPC methods. The list is complete before the first connection. */
-  constructor(
-    private readonly services: LocalServices,
-    private readonly parts: readonly object[],
-    private readonly log: (line: string) => void,
-  ) {}
+  constructor(private readonly services: LocalServices, private readonly options: PeerAgentOptions) {}
+
+  onRecord(bytes: Uint8Array): void {
+    this.options.onRecord(bytes);
+  }
 
   /** Lets other agents find and wake the services of this node. */
   answerOn(cluster: Cluster): void {
@@ -70,7 +76,7 @@ export class PeerAgentAdapter implements LocalNode {
   }
 
   #serve(): RpcServer {
-    const handlers = roleHandlers(AGENT_SCHEMA, this.parts);
+    const handlers = roleHandlers(AGENT_SCHEMA, this.options.handlers());
     for (const method of Object.keys(handlers)) {
       if (!METHOD_LISTS.remote.includes(method)) handlers[method] = { fn: () => Promise.reject(notForOthers(method)) };
     }
@@ -79,7 +85,7 @@ export class PeerAgentAdapter implements LocalNode {
       handlers,
       instance: NUCLEUS,
       log: ({ level, message }) => {
-        if (level !== "debug") this.log(`${level}: ${message}`);
+        if (level !== "debug") this.options.log(`${level}: ${message}`);
       },
     });
   }

@@ -1,10 +1,7 @@
-import { AGENT_SCHEMA } from "../../service/agent_api/mod.ts";
 import { CellError, toCellError } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
-import { hostRole } from "../../service/role/mod.ts";
-import type { RunningService } from "../../service/mod.ts";
 import { releaseSignals, withholdLowPorts } from "../../host/sys/mod.ts";
-import { Agent } from "./agent.ts";
+import { hostAgent, type HostedAgent } from "./host_agent.ts";
 import type { AgentOptions } from "./agent_options.ts";
 import { startPublisherKeepalive } from "./publisher_keepalive_timer.ts";
 import { ENDING_SIGNALS, takeClaim } from "./binary_upgrade.ts";
@@ -19,9 +16,8 @@ const SIGNAL_EXIT_CODES = { SIGINT: 130, SIGTERM: 143 } as const;
  */
 export async function runNodeAgent(options: AgentOptions): Promise<void> {
   withholdLowPorts(false);
-  const agent = new Agent(options);
   // Install the signal handlers before starting the agent, so that a signal during the start is not lost.
-  let hosted: Promise<RunningService> | undefined;
+  let hosted: Promise<HostedAgent> | undefined;
   let isEnding = false;
   const tell = (error: unknown) => options.log(`error: ${toCellError(error).message}`);
   const end = (signal: keyof typeof SIGNAL_EXIT_CODES) => {
@@ -30,18 +26,16 @@ export async function runNodeAgent(options: AgentOptions): Promise<void> {
       process.exit(SIGNAL_EXIT_CODES[signal]);
     }
     isEnding = true;
-    void hosted?.then((role) => role.drain()).catch(tell);
+    void hosted?.then(({ service }) => service.drain()).catch(tell);
   };
-  const upgrade = () => void agent.upgrade().catch(tell);
+  const upgrade = () => void hosted?.then(({ agent }) => agent.upgrade()).catch(tell);
   process.on("SIGTERM", end);
   process.on("SIGINT", end);
   process.on("SIGHUP", upgrade);
   releaseSignals(ENDING_SIGNALS);
   try {
-    const claim = takeClaim();
-    const { log } = options;
-    hosted = hostRole(agent, { schema: AGENT_SCHEMA, log, ...(claim === undefined ? {} : { claim }) });
-    const service = await hosted;
+    hosted = hostAgent(options, takeClaim());
+    const { service } = await hosted;
     using _alive = startPublisherKeepalive(options);
     await service.stopped;
     if (service.lost !== undefined) throw service.lost;

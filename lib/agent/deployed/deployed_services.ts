@@ -11,8 +11,6 @@ const NUMBERS_KEPT = 8;
 export class DeployedServices {
   /** Grows with every change of a service. */
   revision = 0;
-  /** Called after a service was reloaded from the store. */
-  onChange: (name: string) => void = () => {};
   readonly #services = new Map<string, StoredService>();
   /** Why the last change of each service was undone. The next change clears it. */
   readonly #failures = new Map<string, CellError>();
@@ -27,8 +25,15 @@ export class DeployedServices {
    */
   readonly #keptNumbers = new Map<string, Map<number, number>>();
 
-  /** Services for which `isOff` is true are left alone as if they were not deployed. */
-  constructor(private readonly store: StateStore, isOff: (service: StoredService) => boolean) {
+  /**
+   * Services for which `isOff` is true are left alone as if they were not deployed. `onChange` is called after a service
+   * was reloaded from the store.
+   */
+  constructor(
+    private readonly store: StateStore,
+    isOff: (service: StoredService) => boolean,
+    private readonly onChange: (name: string) => void,
+  ) {
     for (const service of store.services()) if (!isOff(service)) this.#put(service);
   }
 

@@ -54,141 +54,117 @@ export class FleetWiring {
   readonly editor: DesiredStateEditor;
   readonly leases: DataLeases;
   readonly takeover: TakeoverSettings;
+  readonly artifacts: FleetArtifacts;
+  readonly sealed: LocalSealedSettings;
+  readonly sites: SitesService;
+  readonly scope: ClusterScope;
   /** The objects that handle the agent's fleet methods. */
-  readonly parts: readonly object[];
+  readonly handlers: readonly object[];
+  readonly #driver: Fleet;
+  readonly #executor: OrderExecutor;
   readonly #standIns: StandInSockets;
-  #artifacts: FleetArtifacts | undefined;
+  readonly #monitor: SpeciesMonitor;
+  readonly #species: SpeciesService;
 
   constructor(private readonly options: FleetWiringOptions) {
-    const { local, node, cluster, settings, heldBack, log } = options;
-    const artifacts = {
-      prepare: (...args: Parameters<FleetArtifacts["prepare"]>) => this.artifacts.prepare(...args),
-      listedSecrets: (...args: Parameters<FleetArtifacts["listedSecrets"]>) => this.artifacts.listedSecrets(...args),
-      merge: (...args: Parameters<FleetArtifacts["merge"]>) => this.artifacts.merge(...args),
-      changesSecrets: (...args: Parameters<FleetArtifacts["changesSecrets"]>) => this.artifacts.changesSecrets(...args),
-      endWaiting: (...args: Parameters<FleetArtifacts["endWaiting"]>) => this.artifacts.endWaiting(...args),
-      obtain: (...args: Parameters<FleetArtifacts["obtain"]>) => this.artifacts.obtain(...args),
-      withVariablesOf: (...args: Parameters<FleetArtifacts["withVariablesOf"]>) =>
-        this.artifacts.withVariablesOf(...args),
-      retain: (...args: Parameters<FleetArtifacts["retain"]>) => this.artifacts.retain(...args),
-    };
+    const { local, cluster, settings, heldBack, log } = options;
+    const { scaled, deployed } = local.supervisor;
+    // The fleet drives these three. They call back into it only when it runs.
+    const artifacts = this.artifacts = this.#createArtifacts();
+    const host = this.#executor = this.#createExecutor();
     const leases = this.leases = new DataLeases({
       local,
       cluster,
       fleet: (): Fleet => this.fleet,
-      openSettings: (service, sealed) => this.artifacts.manager.settings.open(service, sealed),
+      openSettings: (service, sealed) => artifacts.manager.settings.open(service, sealed),
       log,
     });
-    const flush = async () => await this.fleet.session?.file.flush();
-    const standIns: StandInSockets = this.#standIns = new StandInSockets(
-      local,
-      (name, one) => species.wakeHere(name, one),
-      log,
-    );
-    const host = new OrderExecutor({
-      local,
-      artifacts,
-      heldBack,
-      flush,
-      outdatedSecrets: async (name, release) =>
-        (await this.editor.missedSecrets(name, release)).map(({ name }) => name),
-      onReloaded: (name) => {
-        standIns.review(name);
-        monitor.review(name);
-      },
-      onFiles: (name) => this.fleet.requestReconcile(name),
-      log,
-    });
-    const sealKey = () => this.artifacts.key.publicKey;
-    const { scaled, deployed } = local.supervisor;
-    const onDesiredState = (name?: string): void => {
-      scaled.review(name);
-      merger.review(name);
-      leases.review(name);
-      monitor.review(name);
-    };
-    const fleet = this.fleet = new Fleet({
-      path: recordsFile(),
-      cluster,
-      settings,
-      host,
-      artifacts,
-      leases,
-      sealKey,
-      onDesiredState,
-      onSites: () => sites.review(),
-      log,
-    });
-    const monitor: SpeciesMonitor = new SpeciesMonitor(local, cluster, fleet, standIns, log);
-    const species: SpeciesService = new SpeciesService(local, cluster, fleet, monitor, heldBack);
-    const sites: SitesService = new SitesService(local, fleet);
-    cluster.answer({
-      holdLoad: (caller, service, sha256, sealed) =>
-        this.artifacts.manager.hold({ service, package: sha256, settings: sealed || undefined }, caller.node),
-      keptPackage: (_caller, sha256) => this.artifacts.manager.servePackage(sha256),
-      keptChanges: (_caller, sha256, base) => this.artifacts.manager.servePackage(sha256, base),
-      sealedFile: (caller, id) => this.artifacts.manager.serveFile(id, caller.node),
-    });
-    const scope = new ClusterScope(fleet, deployed, () => cluster.network?.coordinates?.report().nodes ?? [], log);
-    scaled.join(scope);
+    const sealKey = (): Uint8Array => artifacts.key.publicKey;
+    const fleet = new Fleet({ path: recordsFile(), cluster, settings, host, artifacts, leases, sealKey, log });
+    this.fleet = this.#driver = fleet;
+
+    this.#standIns = new StandInSockets(local, (name, species) => this.#species.wakeHere(name, species), log);
+    this.#monitor = new SpeciesMonitor(local, cluster, fleet, this.#standIns, log);
+    this.#species = new SpeciesService(local, cluster, fleet, this.#monitor, heldBack);
+    this.sites = new SitesService(local, fleet);
+    this.sealed = new LocalSealedSettings({ fleet, artifacts });
+    this.takeover = new TakeoverSettings(local, cluster, { fleet, artifacts });
+    this.scope = new ClusterScope(fleet, deployed, () => cluster.network?.coordinates?.report().nodes ?? [], log);
     const deploys = new DeployChecks(
       local,
       cluster,
       fleet,
-      (service, sha256) => this.artifacts.manager.hold({ service, package: sha256, settings: undefined }),
+      (service, sha256) => artifacts.manager.hold({ service, package: sha256, settings: undefined }),
     );
-    const editor = this.editor = new DesiredStateEditor({ fleet, deploys, artifacts, leases });
-    const merger: SecretMerger = new SecretMerger(fleet, editor, log);
+    this.editor = new DesiredStateEditor({ fleet, deploys, artifacts, leases });
+    const merger = new SecretMerger(fleet, this.editor, log);
+    this.handlers = this.#createHandlers(deploys, merger);
+
+    for (const part of [scaled, merger, leases, this.#monitor]) {
+      fleet.subscribe({ onDesiredState: (service) => part.review(service) });
+    }
+    cluster.answer({
+      holdLoad: (caller, service, sha256, sealed) =>
+        artifacts.manager.hold({ service, package: sha256, settings: sealed || undefined }, caller.node),
+      keptPackage: (_caller, sha256) => artifacts.manager.servePackage(sha256),
+      keptChanges: (_caller, sha256, base) => artifacts.manager.servePackage(sha256, base),
+      sealedFile: (caller, id) => artifacts.manager.serveFile(id, caller.node),
+    });
+  }
+
+  #createExecutor(): OrderExecutor {
+    const { local, heldBack, log } = this.options;
+    return new OrderExecutor({
+      local,
+      artifacts: this.artifacts,
+      heldBack,
+      flush: async () => await this.fleet.session?.file.flush(),
+      outdatedSecrets: async (name, release) =>
+        (await this.editor.missedSecrets(name, release)).map(({ name }) => name),
+      onReloaded: (name) => {
+        this.#standIns.review(name);
+        this.#monitor.review(name);
+      },
+      onFiles: (name) => this.fleet.requestReconcile(name),
+      log,
+    });
+  }
+
+  #createHandlers(deploys: DeployChecks, merger: SecretMerger): object[] {
+    const { fleet, editor, options: { local, node, cluster, heldBack } } = this;
+    const { deployed } = local.supervisor;
     const service = new FleetService({
       merger,
-      fleet,
+      fleet: this.#driver,
       editor,
       deploys,
       members: () => cluster.overview.members(),
-      nearReasons: (name) => scope.nearReasons(name),
-      failureText: (name, reason) => host.failures.find(name, reason),
+      nearReasons: (name) => this.scope.nearReasons(name),
+      failureText: (name, reason) => this.#executor.failures.find(name, reason),
     });
-    const scaling = new ScalingService(local, { ownName: () => cluster.name, fleet, editor, deploys });
     const failover = new FailoverWait({
       fleet,
-      isHere: (name) => local.supervisor.deployed.get(name)?.stopped === false,
+      isHere: (name) => deployed.get(name)?.stopped === false,
       isElsewhere: (name) => cluster.network?.remoteNodes.hasInstance(name) === true,
     });
-    const isHeldBack = (name: string) => heldBack.has(name);
-    const isHere = (name: string) => deployed.get(name) !== undefined;
-    const routing = new LocalCommandRedirect({
-      node,
-      others: cluster,
-      fleet,
-      editor,
+    const isHeldBack = (name: string): boolean => heldBack.has(name);
+    const isHere = (name: string): boolean => deployed.get(name) !== undefined;
+    return [
+      new ScalingService(local, { ownName: () => cluster.name, fleet, editor, deploys }),
+      new LocalCommandRedirect({ node, others: cluster, fleet, editor, service, failover, isHeldBack, isHere }),
       service,
-      failover,
-      isHeldBack,
-      isHere,
-    });
-    this.takeover = new TakeoverSettings(local, cluster, this);
-    this.parts = [
-      scaling,
-      routing,
-      service,
-      sites,
+      this.sites,
       new RollbackService(local, fleet, service),
-      species,
+      this.#species,
       new AppsService(local, cluster, this),
       new SecretsService(local, this),
       new PreviewService(local, node, this),
     ];
-    local.sealed = new LocalSealedSettings(this);
-    local.sparedPackages = () => fleet.releaseArtifacts()?.map((one) => one.package);
   }
 
-  /**
-   * The store of packages and encrypted settings. Created on first use, so that a single machine without secrets or
-   * kept services needs no encryption key.
-   */
-  get artifacts(): FleetArtifacts {
+  #createArtifacts(): FleetArtifacts {
     const { local, cluster, log } = this.options;
-    return this.#artifacts ??= new FleetArtifacts({
+    return new FleetArtifacts({
       self: () => this.fleet.session?.core.self ?? { id: "", name: cluster.name },
       nodes: () =>
         this.fleet.nodes().flatMap((node) => node.spec === undefined ? [] : [{ ...node, sealKey: node.spec.sealKey }]),
@@ -225,14 +201,14 @@ export class FleetWiring {
   /** Starts the fleet. Call it once the cluster has determined whether its network is on. */
   async begin(): Promise<void> {
     const isUnread = this.fleet.releaseArtifacts() === undefined;
-    await this.fleet.begin();
+    await this.#driver.begin();
     if (isUnread && !this.options.local.isEnding) this.options.local.prune();
   }
 
   /** Stops the fleet, so that it gives the supervisor no more orders. */
   async end(): Promise<void> {
-    await this.fleet.end();
+    await this.#driver.end();
     await this.#standIns.end();
-    this.#artifacts?.manager.close();
+    this.artifacts.close();
   }
 }

@@ -2,16 +2,15 @@ import { expect, test } from "bun:test";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { until } from "../../../test/harness/until.ts";
-import { AGENT_SCHEMA } from "../../service/agent_api/mod.ts";
 import { connectToAgent } from "../../service/agent_client/mod.ts";
 import { MIB } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import { packRole } from "../../project/package/mod.ts";
-import { hostRole, type Role, type RoleEntry, type RoleHost, roleSchema } from "../../service/role/mod.ts";
+import { type Role, type RoleEntry, type RoleHost, roleSchema } from "../../service/role/mod.ts";
 import { finishSchema, type Param, type Schema } from "../../schema/mod.ts";
 import { connectService } from "../../service/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
-import { Agent } from "../daemon/agent.ts";
+import { hostAgent } from "../daemon/host_agent.ts";
 
 /** Says what it was given. */
 class Mirror implements Role {
@@ -46,7 +45,7 @@ function mirror(extra: Partial<RoleEntry> = {}): RoleEntry {
 /** An agent in this process on a board with little memory; `workerCommand` fails if anything is to have its own process. */
 async function smallAgent(roles: readonly RoleEntry[], lines: string[]) {
   const log = (line: string) => void lines.push(line);
-  const agent = new Agent({
+  const { service } = await hostAgent({
     version: "1.2.3",
     log,
     workerCommand: ["/nonexistent"],
@@ -56,7 +55,6 @@ async function smallAgent(roles: readonly RoleEntry[], lines: string[]) {
     roles,
     memoryBytes: 512 * MIB,
   });
-  const service = await hostRole(agent, { schema: AGENT_SCHEMA, log });
   return { [Symbol.asyncDispose]: () => service.drain() };
 }
 

@@ -2,23 +2,27 @@ import type { InstanceStatus, ServiceStatus } from "../../service/agent_api/mod.
 import { KeyedMutex, toCellError } from "../../base/mod.ts";
 import { prunePackages, trimOffered } from "../../project/package/mod.ts";
 import type { LocalRoles } from "./local_roles.ts";
-import { LocalSites } from "./local_sites.ts";
+import { type ClusterSites, LocalSites } from "./local_sites.ts";
 import { scalingModeOf } from "../deployed/mod.ts";
 import { neededReleases, type StateStore } from "../state/mod.ts";
 import { endingError, type Supervisor } from "../supervisor/mod.ts";
 import type { SealedPort } from "./sealed_port.ts";
 import { instanceStatus, serviceStatus } from "./service_status.ts";
 
+/** What the services of this node need from the rest of the agent. */
+export interface LocalServicesPorts {
+  sealed(): SealedPort;
+  clusterSites(): ClusterSites;
+  /** Returns the packages to keep although no local release needs them; undefined while that is not known. */
+  sparedPackages(): readonly string[] | undefined;
+  announce(): Promise<void>;
+  log(line: string): void;
+}
+
 /**
  * The services that are deployed on this node. Bundles their stored state and their supervisor, and serializes changes.
  */
 export class LocalServices {
-  /** Returns the packages to keep although no local release needs them; undefined while that is not known. */
-  sparedPackages: () => readonly string[] | undefined = () => [];
-  /** Resolves when the other nodes know the event handlers that are deployed here. */
-  announce: () => Promise<void> = () => Promise.resolve();
-  /** Access to the services' encrypted variables and secrets. Set before the agent answers calls. */
-  sealed!: SealedPort;
   readonly sites: LocalSites;
   readonly #changes = new KeyedMutex();
   #isEnding = false;
@@ -27,9 +31,19 @@ export class LocalServices {
     readonly store: StateStore,
     readonly supervisor: Supervisor,
     readonly roles: LocalRoles,
-    private readonly log: (line: string) => void,
+    private readonly ports: LocalServicesPorts,
   ) {
-    this.sites = new LocalSites(store);
+    this.sites = new LocalSites(store, ports.clusterSites);
+  }
+
+  /** Access to the services' encrypted variables and secrets. */
+  get sealed(): SealedPort {
+    return this.ports.sealed();
+  }
+
+  /** Resolves when the other nodes know the event handlers that are deployed here. */
+  announce(): Promise<void> {
+    return this.ports.announce();
   }
 
   get isEnding(): boolean {
@@ -59,7 +73,7 @@ export class LocalServices {
   /** Begins to remove packages that no release needs. A failure is logged: it must not fail the change that called this. */
   prune(): void {
     this.#prune().catch((error: unknown) =>
-      this.log(`warn: removing packages that nobody needs: ${toCellError(error).message}`)
+      this.ports.log(`warn: removing packages that nobody needs: ${toCellError(error).message}`)
     );
   }
 
@@ -84,15 +98,15 @@ export class LocalServices {
   }
 
   async #prune(): Promise<void> {
-    if (this.sparedPackages() === undefined) return;
+    if (this.ports.sparedPackages() === undefined) return;
     const neededBefore = this.#neededPackages();
     const offered = await trimOffered(new Set(neededBefore));
     // Look up the packages to keep again, because releases may have been added or removed during the `await`.
-    const spared = this.#isEnding ? undefined : this.sparedPackages();
+    const spared = this.#isEnding ? undefined : this.ports.sparedPackages();
     if (spared === undefined) return;
     this.sealed.prune();
     const kept = new Set([...neededBefore, ...this.#neededPackages(), ...spared, ...offered]);
-    for (const sha256 of await prunePackages(kept)) this.log(`removed the package ${sha256}`);
+    for (const sha256 of await prunePackages(kept)) this.ports.log(`removed the package ${sha256}`);
   }
 
   #neededPackages(): string[] {

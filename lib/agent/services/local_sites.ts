@@ -16,14 +16,12 @@ export interface ClusterSites {
 
 /** The hosts and paths that this node's services claim, and the check of a new claim. */
 export class LocalSites {
-  /** Access to the cluster's claims. Set before the agent answers calls. */
-  cluster: ClusterSites = { informed: () => Promise.resolve(), claims: () => undefined, areSiblings: () => false };
   /**
    * The HTTP hosts and paths that each service claims. Read on first use, because that opens every service's manifest.
    */
   #claims: Map<string, readonly SiteClaim[]> | undefined;
 
-  constructor(private readonly store: StateStore) {}
+  constructor(private readonly store: StateStore, private readonly cluster: () => ClusterSites) {}
 
   /** Returns the claims of all releases that are active or on trial. */
   claims(): SiteClaim[] {
@@ -42,7 +40,7 @@ export class LocalSites {
   }
 
   owners(): SiteOwners {
-    return new SiteOwners(this.cluster.claims() ?? this.claims());
+    return new SiteOwners(this.cluster().claims() ?? this.claims());
   }
 
   /**
@@ -57,12 +55,12 @@ export class LocalSites {
   ): Promise<void> {
     const claims = claimsOfPackage(service, sha256, origin).filter(({ host }) => host !== "");
     if (claims.length === 0) return;
-    await this.cluster.informed();
+    await this.cluster().informed();
     const owners = this.owners();
     const taken = claims.find((claim) => {
       const rival = owners.rivalOf(claim);
       if (rival === undefined) return false;
-      return !(takesFrom === "siblings" ? this.cluster.areSiblings(service, rival) : takesFrom.includes(rival));
+      return !(takesFrom === "siblings" ? this.cluster().areSiblings(service, rival) : takesFrom.includes(rival));
     });
     if (taken === undefined) return;
     const owner = owners.rivalOf(taken);

@@ -12,6 +12,7 @@ export { type ComparedManifest, comparedManifest, previewOf, type ServiceDescrip
 export { codeOf, deploy, previewDeploy, refuseTaken, retryBeforeRelease, staysStopped } from "./deploy_release.ts";
 export { LocalRoles, restartWhenUp, type RolesOptions, runsOtherProgram } from "./local_roles.ts";
 export { LocalServices } from "./local_services.ts";
+export type { ClusterSites } from "./local_sites.ts";
 export { changeSecrets, earlierRelease, historyOf, rollBack } from "./repeat_release.ts";
 export type { SealedPort, SecretValues } from "./sealed_port.ts";
 export { hasSingleRelease, singleInstanceError } from "./single_instance.ts";

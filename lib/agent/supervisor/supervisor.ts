@@ -18,7 +18,7 @@ import { LostPortDetector } from "./lost_port_detector.ts";
 import { OomGuard } from "./oom_guard.ts";
 import { ping, type Pong, ProcessManager, type ReleaseSandboxes, timeoutsOf } from "../process/mod.ts";
 import { RestartCounts } from "./restart_counts.ts";
-import { ScaledServices } from "../autoscaler/mod.ts";
+import { ScaledServices, type ScalingOptions } from "../autoscaler/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import { type ReleaseCode, type StateStore, type StoredService, survivingReleases } from "../state/mod.ts";
 import { TickTimer } from "./tick_timer.ts";
@@ -34,7 +34,7 @@ const STORE_RETRY_MS = 5 * SECOND;
 const KILLED_MS_MAX = 2 * SECOND;
 
 /** The dependencies and options of `Supervisor`. */
-export interface SupervisorOptions {
+export interface SupervisorOptions extends ScalingOptions {
   readonly store: StateStore;
   /** The roles that run inside this process. */
   readonly inProcessRoles: readonly RoleEntry[];
@@ -43,14 +43,14 @@ export interface SupervisorOptions {
   /** Returns the environment variables for a worker of a release. If it throws, the worker's start fails. */
   environmentOf?(service: string, release: ReleaseCode): Variables;
   leases?(): TaskLeases;
+  /** Called after a service was reloaded from the store. */
+  onReloaded(service: string): void;
   /** Called after an event concerning an instance of the service. */
   onEvent?(service: string): void;
   /** Called after effects were applied, when services or instances may have changed. */
   onApplied?(): void;
   readonly workerCommand: readonly string[];
   readonly sandboxes: ReleaseSandboxes | undefined;
-  readonly heartbeatMs: number;
-  log(line: string): void;
 }
 
 type EffectOf<Kind extends Effect["kind"]> = Extract<Effect, { kind: Kind }>;
@@ -86,14 +86,14 @@ export class Supervisor {
   constructor(private readonly options: SupervisorOptions) {
     const { store, inProcessRoles, isOff, workerCommand, heartbeatMs, log } = options;
     this.sandboxes = options.sandboxes;
-    this.deployed = new DeployedServices(store, isOff);
+    this.deployed = new DeployedServices(store, isOff, options.onReloaded);
     this.#restarts = new RestartCounts(store, log);
     const timing = { heartbeatMs, ...DEV_VARIABLE in process.env && { settleMs: 0 } };
     this.core = new SupervisorCore(timing, Math.random, () => this.#memory.startHeadroom());
     for (const { name } of this.deployed.all()) this.core.setRestarts(name, this.#restarts.read(name));
     this.pages = new HeartbeatPages(heartbeatMs, (id, pid, load, ageMs) => this.#onIdleHeartbeat(id, pid, load, ageMs));
     this.lostPorts = new LostPortDetector(this.core, this.deployed, (effects) => this.apply(effects));
-    this.scaled = new ScaledServices(this, heartbeatMs, log);
+    this.scaled = new ScaledServices(this, options);
     this.tasks = new Tasks({
       workerCommand,
       sandboxes: this.sandboxes,

@@ -37,14 +37,18 @@ export interface FleetOptions {
   readonly leases: LeasePort;
   /** This node's X25519 public key. */
   sealKey(): Uint8Array;
+  log(line: string): void;
+}
+
+/** Receives the changes of the fleet's records. */
+export interface FleetSubscriber {
   /**
    * Called when the releases, settings or secrets of a service change. Without an argument, any service may have
    * changed.
    */
-  onDesiredState(service?: string): void;
+  onDesiredState?(service?: string): void;
   /** Called when a site record is added or removed, or a new session begins. */
-  onSites(): void;
-  log(line: string): void;
+  onSites?(): void;
 }
 
 /** A node's gossiped message about a service, such as the autoscaler's load report. */
@@ -61,6 +65,7 @@ export interface HeardNote {
 export class Fleet {
   /** Notified after each step of the core. */
   readonly stepped = new Notifier();
+  readonly #subscribers: FleetSubscriber[] = [];
   readonly #ended = new AbortController();
   readonly #begun = Promise.withResolvers<void>();
   #session: FleetSession | undefined;
@@ -92,6 +97,11 @@ export class Fleet {
   /** Aborted when the agent ends. */
   get ended(): AbortSignal {
     return this.#ended.signal;
+  }
+
+  /** Reports changes from now on. Subscribers are called in the order in which they subscribed. */
+  subscribe(subscriber: FleetSubscriber): void {
+    this.#subscribers.push(subscriber);
   }
 
   /** Starts the fleet, and tracks the network's state from now on. Resolves when the records are loaded. */
@@ -306,7 +316,7 @@ export class Fleet {
     const before = this.#session;
     this.#session = undefined;
     this.#changed = undefined;
-    this.options.onDesiredState();
+    this.#tellDesiredState();
     await before?.stop();
     if (isWanted) {
       const identity = await cluster.identity();
@@ -315,9 +325,17 @@ export class Fleet {
       const link = cluster.network?.fleet;
       this.#session = new FleetSession({ ...this.#sessionOptions(), identity, link });
       [this.#isUsed, this.#isRetained, this.#failure] = [true, false, undefined];
-      this.options.onSites();
+      this.#tellSites();
     } else if (!this.ended.aborted) this.#resumeAll();
     this.stepped.notify();
+  }
+
+  #tellDesiredState(service?: string): void {
+    for (const subscriber of this.#subscribers) subscriber.onDesiredState?.(service);
+  }
+
+  #tellSites(): void {
+    for (const subscriber of this.#subscribers) subscriber.onSites?.();
   }
 
   #resumeAll(): void {
@@ -335,7 +353,7 @@ export class Fleet {
       leases,
       heldBack: host.heldBack(),
       onRecord: (record) => {
-        if (record.body.kind === "site") this.options.onSites();
+        if (record.body.kind === "site") this.#tellSites();
         if (record.body.kind === "code" || record.body.kind === "size" || record.body.kind === "secret") {
           this.#isRetained = false;
           this.#changed?.add(serviceOf(record));
@@ -358,7 +376,7 @@ export class Fleet {
     if (core?.spreader.isListening === false) {
       const changed = this.#changed ?? [undefined];
       this.#changed = new Set();
-      for (const service of changed) this.options.onDesiredState(service);
+      for (const service of changed) this.#tellDesiredState(service);
     }
     this.stepped.notify();
   }

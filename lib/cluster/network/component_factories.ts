@@ -118,7 +118,7 @@ export function joinGossip(
     onMember: (member) => onMember(context, member),
     onRevoked: (node) => onRevoked(node),
     onRemapped: (node) => onRemapped(context, node),
-    onRecord: (record) => context.options.node.fleet?.onRecord(record),
+    onRecord: (record) => context.options.node.onRecord?.(record),
     coordinates: {
       onRoundTrip: (node, rttMs, sample) => {
         context.transports.onPing(node, rttMs);

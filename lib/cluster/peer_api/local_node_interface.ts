@@ -13,7 +13,7 @@ export interface Condition {
 /** The parts of the local agent that the cluster uses. */
 export interface LocalNode {
   /** Receives the broadcast records of kept services, not yet verified. */
-  readonly fleet?: { onRecord(bytes: Uint8Array): void } | undefined;
+  onRecord?(bytes: Uint8Array): void;
   /** Whether a call of a service starts an instance here: it is deployed, and does not fail to start. */
   startsHere(service: string): boolean;
   /** Returns, as JSON, the API schema whose fingerprint is `species`, if such a service runs or is deployed here. */

@@ -10,27 +10,31 @@ import {
 } from "../../../cluster/fleet/mod.ts";
 import { hasProgram } from "../../../project/package/mod.ts";
 import type { HttpSite, SitesApi } from "../../../service/agent_api/mod.ts";
-import type { LocalServices } from "../../services/mod.ts";
+import type { ClusterSites, LocalServices } from "../../services/mod.ts";
 
 /** Publishes the HTTP hosts that this node's services claim, and answers queries for the hosts of all nodes. */
-export class SitesService implements SitesApi {
+export class SitesService implements SitesApi, ClusterSites {
   /** The value of `fleet.session` when this node last published the HTTP hosts that its services claim. */
   #published: unknown;
 
   constructor(private readonly local: LocalServices, private readonly fleet: Fleet) {
-    local.sites.cluster = {
-      informed: () => fleet.informed(),
-      claims: () => {
-        this.#publish();
-        const core = fleet.session?.core;
-        return core && this.#withoutYielded(recordedClaims(core.context, core.self.id));
-      },
-      areSiblings: (one, other) => this.#areSiblings(one, other),
-    };
-    local.supervisor.deployed.onChange = (name) => {
-      if (local.sites.reload(name)) this.review();
-    };
-    setInterval(() => this.review(), DAY).unref();
+    fleet.subscribe({ onSites: () => this.#review() });
+    setInterval(() => this.#review(), DAY).unref();
+  }
+
+  informed(): Promise<unknown> {
+    return this.fleet.informed();
+  }
+
+  claims(): SiteClaim[] | undefined {
+    this.#publish();
+    const core = this.fleet.session?.core;
+    return core && this.#withoutYielded(recordedClaims(core.context, core.self.id));
+  }
+
+  /** Reads the claims of a local service that has changed, and republishes them. */
+  reload(service: string): void {
+    if (this.local.sites.reload(service)) this.#review();
   }
 
   async sites(): Promise<HttpSite[]> {
@@ -46,7 +50,7 @@ export class SitesService implements SitesApi {
   }
 
   /** Schedules republishing the HTTP hosts that this node's services claim. */
-  review(): void {
+  #review(): void {
     this.#published = undefined;
     setImmediate(() => this.#publish());
   }
@@ -61,12 +65,12 @@ export class SitesService implements SitesApi {
     return claims.filter(({ service, host, path }) =>
       host === "" ||
       !bySite.get(host + path)!.some(({ service: other }) =>
-        other !== service && isStopped(service) && !isStopped(other) && this.#areSiblings(service, other)
+        other !== service && isStopped(service) && !isStopped(other) && this.areSiblings(service, other)
       )
     );
   }
 
-  #areSiblings(one: string, other: string): boolean {
+  areSiblings(one: string, other: string): boolean {
     const core = this.fleet.session?.core;
     return core !== undefined && new AppJournal(core, sha256OfText).areSiblings(one, other);
   }

@@ -53,16 +53,33 @@ export interface FleetArtifactsOptions extends Omit<ClusterPort, "self" | "other
 
 /**
  * Connects the fleet, which knows releases and conditions, with `lib/cluster/fleet/artifacts`, which transfers packages
- * and seals settings.
+ * and seals settings. The key is created on first use, so a single machine without secrets or kept services has none.
  */
 export class FleetArtifacts implements ArtifactsPort {
-  readonly key = SealKey.load(keysDirectory());
-  readonly manager: ArtifactManager;
+  #key: SealKey | undefined;
+  #manager: ArtifactManager | undefined;
 
-  constructor(private readonly options: FleetArtifactsOptions) {
-    const { nodes, current } = options;
+  constructor(private readonly options: FleetArtifactsOptions) {}
+
+  /** This node's encryption key. */
+  get key(): SealKey {
+    return this.#key ??= SealKey.load(keysDirectory());
+  }
+
+  /** The store of packages and encrypted settings. */
+  get manager(): ArtifactManager {
+    return this.#manager ??= this.#createManager();
+  }
+
+  /** Stops the transfers in the background. */
+  close(): void {
+    this.#manager?.close();
+  }
+
+  #createManager(): ArtifactManager {
+    const { nodes, current } = this.options;
     const dependencies = {
-      ...options,
+      ...this.options,
       self: () => this.self,
       others: () => nodes().filter(({ id, isLive }) => isLive && id !== this.self.id),
       readersOf: (service: string) => {
@@ -70,7 +87,7 @@ export class FleetArtifacts implements ArtifactsPort {
         return release === undefined ? [] : this.#readersOf(release);
       },
     };
-    this.manager = new ArtifactManager({
+    return new ArtifactManager({
       cluster: dependencies,
       packages: HOME_PACKAGE_STORE,
       folder: sealedFolder(),

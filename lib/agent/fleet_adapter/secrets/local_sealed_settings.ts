@@ -11,7 +11,7 @@ export const UNREADABLE: Variables = { "*": "" };
 
 /**
  * Encrypts service settings for this node alone. It avoids `parts.artifacts` until there are settings, because the
- * first access creates the node's encryption key.
+ * first use creates the node's encryption key.
  */
 export class LocalSealedSettings implements SealedPort {
   constructor(private readonly parts: { readonly fleet: Fleet; readonly artifacts: FleetArtifacts }) {}

@@ -1,0 +1,142 @@
+import { AuthorityService, Cluster, ClusterService } from "../../cluster/mod.ts";
+import { type Claim, keysDirectory, type NodeSettings } from "../../host/home/mod.ts";
+import { type AgentProcess, AgentService, RegistryInstallService, ServiceTrustService } from "../api/mod.ts";
+import { SyncService } from "../data_adapter/mod.ts";
+import { FleetWiring, heldBackOf } from "../fleet_adapter/mod.ts";
+import { ReleaseSandboxes } from "../process/mod.ts";
+import { LocalRoles, LocalServices } from "../services/mod.ts";
+import { BridgeProcesses, ReachRpcHandler } from "../socket_bridge/mod.ts";
+import type { StateStore } from "../state/mod.ts";
+import { Supervisor } from "../supervisor/mod.ts";
+import { ExecService } from "../tasks/mod.ts";
+import type { AgentOptions } from "./agent_options.ts";
+import { DomainsAdapter } from "./domains_adapter.ts";
+import { EventHubAdapter } from "./event_hub_adapter.ts";
+import { lazyPart } from "./lazy_part.ts";
+import { findInheritance, NodeWorkers } from "./node_workers.ts";
+import { NotifyAdapter } from "./notify_adapter.ts";
+import { PeerAgentAdapter } from "./peer_agent_adapter.ts";
+import { RoleRenewal } from "./role_renewal.ts";
+
+/** What the agent's parts are built from. */
+export interface AgentPartsOptions extends AgentOptions {
+  readonly agent: AgentProcess;
+  readonly claim: Claim;
+  readonly settings: NodeSettings;
+  readonly store: StateStore;
+  /** Resolves when the built-in roles run this binary. */
+  rolesRenewed(): Promise<void>;
+}
+
+/**
+ * Builds the agent's parts; `phases.ts` runs them. Each part gets all that it needs in its constructor. It reaches a
+ * part that is built after it through a function, which it must not call from its constructor.
+ */
+export class AgentParts {
+  readonly services: LocalServices;
+  readonly cluster: Cluster;
+  readonly kept: FleetWiring;
+  readonly events: EventHubAdapter;
+  readonly domains: DomainsAdapter;
+  readonly notify: NotifyAdapter;
+  readonly bridges: BridgeProcesses;
+  readonly workers: NodeWorkers;
+  readonly roleRenewal: RoleRenewal;
+  /** The objects that handle the agent's RPC methods. */
+  readonly handlers: readonly object[];
+
+  constructor(private readonly options: AgentPartsOptions) {
+    const { agent, claim, settings, store, log } = options;
+    const inherited = findInheritance();
+    const heldBack = heldBackOf(store.services(), inherited.workers.map(({ id }) => id.service));
+    const local = this.services = this.#createServices(heldBack);
+    const node = new AgentService(local, agent);
+    const cluster = this.cluster = this.#createCluster();
+    const { fleet, leases } = this.kept = new FleetWiring({ local, node, cluster, settings, heldBack, log });
+    this.events = new EventHubAdapter(local, cluster, fleet, settings.id, log);
+    this.domains = new DomainsAdapter({ local, cluster, fleet, settings, log });
+    this.notify = new NotifyAdapter(cluster, fleet, log);
+    this.bridges = new BridgeProcesses(options.bridgeCommand, log);
+    this.workers = new NodeWorkers(local.supervisor, leases, inherited, claim);
+    this.roleRenewal = new RoleRenewal(local, node, this.kept, settings.gateway, options);
+    this.handlers = this.#createHandlers(node);
+  }
+
+  #createServices(heldBack: ReadonlySet<string>): LocalServices {
+    const { store, settings, workerCommand, confineCommand, log } = this.options;
+    const roles = new LocalRoles(this.options);
+    const supervisor = new Supervisor({
+      store,
+      inProcessRoles: roles.inProcess,
+      isOff: (service) => roles.isOff(service) || heldBack.has(service.name),
+      environmentOf: (service, release) => this.kept.environmentOf(service, release),
+      leases: () => this.kept.leases,
+      clusterScope: () => this.kept.scope,
+      waitingEventsOf: (service) => this.events.waitingFor(service),
+      onReloaded: (service) => this.kept.sites.reload(service),
+      onEvent: (service) => this.kept.fleet.requestReconcile(service),
+      onApplied: () => this.events.scheduleRefresh(),
+      workerCommand,
+      sandboxes: confineCommand && new ReleaseSandboxes(confineCommand, log),
+      heartbeatMs: settings.heartbeatMs,
+      log,
+    });
+    return new LocalServices(store, supervisor, roles, {
+      sealed: () => this.kept.sealed,
+      clusterSites: () => this.kept.sites,
+      sparedPackages: () => this.kept.fleet.releaseArtifacts()?.map((release) => release.package),
+      announce: () => this.events.announce(),
+      log,
+    });
+  }
+
+  #createCluster(): Cluster {
+    const { claim, settings, version, log } = this.options;
+    const node = new PeerAgentAdapter(this.services, {
+      handlers: () => this.handlers,
+      onRecord: (bytes) => this.kept.fleet.onRecord(bytes),
+      log,
+    });
+    const tell = (isOnline: boolean): void => claim.setOnline(isOnline);
+    const cluster = new Cluster({ keys: keysDirectory(), settings, version, node, tell, log });
+    node.answerOn(cluster);
+    return cluster;
+  }
+
+  #createHandlers(node: AgentService): object[] {
+    const { services: local, cluster, events, kept: { fleet, leases }, options: { settings, log } } = this;
+    const { supervisor } = local;
+    let upgrades: Promise<object> | undefined;
+    return [
+      node,
+      new RegistryInstallService({ local, cluster, isKept: (service) => fleet.isKept(service) }),
+      ...this.kept.handlers,
+      this.domains,
+      this.notify.methods,
+      lazyPart("DataTransferApi", async () => (await leases.load()).transfers),
+      lazyPart("DataApi", () => leases.load()),
+      lazyPart("UpgradeApi", () => upgrades ??= this.#loadUpgrades(node)),
+      events,
+      events.methods,
+      events.storedMethods,
+      new ClusterService(cluster),
+      new ServiceTrustService(supervisor, cluster, settings.id),
+      new SyncService(supervisor, (service, fence) => leases.sync(service, fence)),
+      new ExecService(supervisor.tasks, supervisor.deployed, log),
+      new AuthorityService(cluster),
+      new ReachRpcHandler(this.bridges),
+    ];
+  }
+
+  async #loadUpgrades(node: AgentService): Promise<object> {
+    const { UpgradeService } = await import("../upgrade/mod.ts");
+    const { command: [binary = process.execPath], rolesRenewed } = this.options;
+    return new UpgradeService(binary, {
+      supervisor: this.services.supervisor,
+      follow: (service) => node.follow(service),
+      holdsLease: (service) => this.kept.leases.holds(service),
+      rememberedNodes: () => this.cluster.network?.authorities.remembered() ?? [],
+      rolesRenewed,
+    });
+  }
+}

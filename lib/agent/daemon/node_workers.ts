@@ -1,0 +1,55 @@
+import { answerWithin, SECOND } from "../../base/mod.ts";
+import { type Claim, home } from "../../host/home/mod.ts";
+import type { DataLeases } from "../data_adapter/mod.ts";
+import { extraDrainMs, reapInheritedChildren, sweepSandboxes } from "../process/mod.ts";
+import { findWorkers, type Supervisor } from "../supervisor/mod.ts";
+import { isResumed } from "./binary_upgrade.ts";
+import type { Part } from "./lifecycle.ts";
+
+/**
+ * The time limit of a shutdown, since container runtimes and service managers do not wait forever. It covers the
+ * default drain of 12 s.
+ */
+const SHUTDOWN_MS_MAX = 15 * SECOND;
+
+/** The workers and sandboxes that the previous agent has left. */
+export interface Inheritance extends ReturnType<typeof findWorkers> {
+  readonly sandboxes: ReturnType<typeof sweepSandboxes>;
+}
+
+/** Looks for what the previous agent has left, and removes the sandboxes that are no longer used. */
+export function findInheritance(): Inheritance {
+  return { sandboxes: sweepSandboxes(), ...findWorkers(home()) };
+}
+
+/** Adopts, starts and drains the workers of this node. */
+export class NodeWorkers implements Part {
+  constructor(
+    private readonly supervisor: Supervisor,
+    private readonly leases: DataLeases,
+    private readonly inherited: Inheritance,
+    private readonly claim: Claim,
+  ) {}
+
+  open(): void {
+    const { supervisor, inherited: { workers, sandboxes } } = this;
+    for (const worker of workers) supervisor.adopt(worker, sandboxes);
+    if (isResumed(this.claim)) void reapInheritedChildren(supervisor.processes.launcherPids());
+  }
+
+  start(): void {
+    this.supervisor.begin();
+  }
+
+  /** Drains all workers. The leases direct the drain, because releasing a lease needs the store, which is a worker too. */
+  async stop(): Promise<void> {
+    const { supervisor, inherited: { leaving } } = this;
+    const packages = supervisor.deployed.all().flatMap(({ releases }) => releases.map((release) => release.package));
+    const limitMs = SHUTDOWN_MS_MAX + extraDrainMs(packages);
+    await Promise.all([
+      this.leases.end((service) => supervisor.endEarly(service), () => supervisor.end(limitMs), limitMs),
+      answerWithin(Promise.all(leaving), limitMs),
+    ]);
+    if (leaving.length > 0) sweepSandboxes();
+  }
+}
