@@ -3,10 +3,10 @@ import { MS, SECOND, TIMER_MS_MAX, toCellError, UsageError } from "../../lib/bas
 import { type LoadResult, measureLoad } from "../../lib/rpc/load_generator/mod.ts";
 import { connectService } from "../../lib/service/mod.ts";
 import { isFailure, type TransportInUse } from "../../lib/rpc/routing/mod.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
+import { markAnswered } from "../command/exit_code.ts";
 import { BenchTable } from "./bench_table.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { durationWithin } from "../options/duration.ts";
-import { markAnswered } from "../cli/exit_code.ts";
 import { Invocation } from "./invocation.ts";
 import { priorityOption, routingOf, strategyOption } from "../options/routing_flags.ts";
 import { parseCalledName } from "../options/service_name.ts";

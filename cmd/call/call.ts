@@ -1,6 +1,6 @@
+import { type AnyCommand, createCommand } from "../command/command.ts";
 import { attemptReporter } from "./attempt_reporter.ts";
 import { callAndPrint } from "./call_and_print.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { parseDuration } from "../options/duration.ts";
 import { priorityOption, routingOf, strategyOption } from "../options/routing_flags.ts";
 import { parseCalledName } from "../options/service_name.ts";

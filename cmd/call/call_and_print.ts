@@ -2,9 +2,9 @@ import { CellError, Deadline, jsonText } from "../../lib/base/mod.ts";
 import { toJson } from "../../lib/schema/json/mod.ts";
 import type { AttemptReport, RemoteCallOptions, RemoteService, RoutingOptions } from "../../lib/rpc/routing/mod.ts";
 import { connectService } from "../../lib/service/mod.ts";
-import { exitCodeOf, isAnswered } from "../cli/exit_code.ts";
+import { exitCodeOf, isAnswered } from "../command/exit_code.ts";
+import { compileAsUsual } from "../process/jit_policy.ts";
 import { Invocation } from "./invocation.ts";
-import { compileAsUsual } from "../cli/jit_policy.ts";
 import { parseCalledName } from "../options/service_name.ts";
 import { printData, StreamOutput } from "../terminal/stdout.ts";
 

@@ -1,10 +1,10 @@
 import type { CellError } from "../../lib/base/mod.ts";
 import type { RemoteService } from "../../lib/rpc/routing/mod.ts";
 import { describeMethod } from "../../lib/schema/mod.ts";
+import { reportError } from "../command/report_error.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import { exampleCall } from "./example_call.ts";
 import { findMethod } from "./find_method.ts";
-import { reportError } from "../cli/report_error.ts";
 import { say } from "../terminal/stderr.ts";
 
 /** Reports a refused argument, with the method's signature and an example of a call. */

@@ -2,7 +2,7 @@ import { CellError, GrowableBuffer } from "../../lib/base/mod.ts";
 import { argumentsFromJson, FROM_PROGRAM, fromJson, readArguments } from "../../lib/schema/json/mod.ts";
 import { compileCodec, type Method, type Schema } from "../../lib/schema/mod.ts";
 import type { RemoteCallOptions, RemoteService } from "../../lib/rpc/routing/mod.ts";
-import { isAnswered, markAnswered } from "../cli/exit_code.ts";
+import { isAnswered, markAnswered } from "../command/exit_code.ts";
 import { findMethod } from "./find_method.ts";
 import { stdinJson } from "../terminal/stdin_json.ts";
 import { withoutProxyMethods } from "../../lib/service/proxy_protocol/mod.ts";

@@ -1,7 +1,7 @@
 import { UsageError } from "../../lib/base/mod.ts";
 import { connectService } from "../../lib/service/mod.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
 import { stdoutStyle } from "../terminal/color.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { Invocation } from "./invocation.ts";
 import { routeLines } from "./route_lines.ts";
 import { routeSamples } from "./route_sampler.ts";

@@ -1,5 +1,5 @@
 import type { CommandUnknownOpts } from "@commander-js/extra-typings";
-import type { AnyCommand, Program } from "./command.ts";
+import type { AnyCommand, Program } from "../command/command.ts";
 import {
   FOREGROUND,
   type Placement,
@@ -596,7 +596,7 @@ export const COMMANDS: readonly CommandEntry[] = [
     summary: "print tab completion for a shell",
     operands: ["shell"],
     remote: "local",
-    load: () => import("../completions/completions.ts"),
+    load: () => import("./completions/completions.ts"),
   },
 ];
 

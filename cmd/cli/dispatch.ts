@@ -1,13 +1,13 @@
-import type { Program } from "./command.ts";
-import { hideDebuggerFromChildren } from "./debugger_variables.ts";
-import { postponeCompiling } from "./jit_policy.ts";
+import type { Program } from "../command/command.ts";
+import { hideDebuggerFromChildren } from "../process/debugger_variables.ts";
+import { postponeCompiling } from "../process/jit_policy.ts";
 import { noteHome } from "./wrong_home_hint_loader.ts";
 
 /** The internal commands with which the binary starts itself. No help lists them. */
 const HIDDEN: Record<string, () => Promise<{ main(args: string[], program: Program): Promise<void> }>> = {
   __bridge: () => import("../hidden/bridge.ts"),
   __build: () => import("../hidden/build.ts"),
-  __complete: () => import("../hidden/complete.ts"),
+  __complete: () => import("./completions/complete.ts"),
   __confine: () => import("../hidden/confine.ts"),
   __expand: () => import("../hidden/expand.ts"),
   __macros: () => import("../hidden/macros.ts"),
@@ -16,7 +16,7 @@ const HIDDEN: Record<string, () => Promise<{ main(args: string[], program: Progr
   __trial: () => import("../hidden/trial.ts"),
   __upgrade: () => import("../hidden/upgrade.ts"),
   __worker: () => import("../hidden/worker.ts"),
-  "ssh-server": () => import("../remote/server/serve.ts"),
+  "ssh-server": () => import("../ssh_server/serve.ts"),
 };
 
 /** The hidden commands whose process keeps running after their `main` returns. */
@@ -46,7 +46,7 @@ async function run(program: Program, name: string | undefined, args: string[]): 
   // Refuse arguments that are not valid UTF-8. `cell run` is exempt, so that a script gets its arguments as under any
   // other runtime.
   if (name !== "run" && args.some((word) => word.includes("\uFFFD"))) {
-    (await import("./non_utf8_arguments.ts")).refuseNonUtf8Arguments(args.length + 1);
+    (await import("../process/non_utf8_arguments.ts")).refuseNonUtf8Arguments(args.length + 1);
   }
   if (name === "call") postponeCompiling();
   // Run `cell call` and `cell run` without the argument parser if they have no options. Loading the parser takes a

@@ -1,5 +1,5 @@
+import { HELP_WIDTH } from "../command/command.ts";
 import type { Style } from "../terminal/color.ts";
-import { HELP_WIDTH } from "./command.ts";
 import { type CommandEntry, COMMANDS } from "./commands.ts";
 
 const GROUPS = ["Services", "Node", "Cluster", "Development"] as const;

@@ -1,4 +1,4 @@
-import type { Program } from "./command.ts";
+import type { Program } from "../command/command.ts";
 import { AGENT_BINARY, COMMAND_BINARY } from "../setup/layout.ts";
 
 /**
@@ -9,15 +9,17 @@ export async function runProgram(program: Program): Promise<void> {
   let [first, ...rest] = process.argv.slice(2);
   try {
     if (process.execPath === COMMAND_BINARY && !first?.startsWith("__") && await Bun.file(AGENT_BINARY).exists()) {
-      const { routeToSystemNode } = await import("../setup/system_node.ts");
+      const { routeToSystemNode } = await import("./system_node.ts");
       if (await routeToSystemNode(program, process.argv.slice(2)) === undefined) process.exit();
     }
     if (mayBeRemote(process.argv.slice(2))) {
-      const words = await (await import("../remote/route_command.ts")).routeCommand(program, process.argv.slice(2));
+      const words = await (await import("./remote_routing.ts")).routeCommand(program, process.argv.slice(2));
       [first, ...rest] = words ?? process.exit();
     }
     if (first === "--version" || first === "-V" || first === "-v") {
-      if (rest.includes("--json")) return await (await import("./version_json.ts")).printVersionJson(program.version);
+      if (rest.includes("--json")) {
+        return await (await import("../version/version_json.ts")).printVersionJson(program.version);
+      }
       const line = `cell ${program.version}\n`;
       // If the write fails, retry with `print`, which distinguishes a full disk from a closed pipe. Its module is
       // loaded only then.

@@ -1,7 +1,7 @@
 import { CommanderError } from "@commander-js/extra-typings";
 import { UsageError } from "../../lib/base/mod.ts";
-import type { AnyCommand } from "./command.ts";
-import { EXIT } from "./exit_code.ts";
+import type { AnyCommand } from "../command/command.ts";
+import { EXIT } from "../command/exit_code.ts";
 import { didYouMeanWord } from "./did_you_mean.ts";
 import { printLines } from "../terminal/stdout.ts";
 

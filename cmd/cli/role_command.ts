@@ -1,7 +1,7 @@
 import { CellError, UsageError } from "../../lib/base/mod.ts";
 import { hostRole, type RoleEntry, roleSchema } from "../../lib/service/role/mod.ts";
 import { drainOnSignals } from "../../lib/service/mod.ts";
-import { type AnyCommand, createCommand } from "./command.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
 import { addRoleOptions, roleVariables } from "../options/role_options.ts";
 import { announce, endWith } from "../run/banner_and_exit.ts";
 import { parseServiceName } from "../options/service_name.ts";

@@ -1,7 +1,7 @@
+import type { Program } from "../command/command.ts";
+import { EXIT } from "../command/exit_code.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
-import type { Program } from "./command.ts";
 import { type CommandEntry, commandsOf } from "./commands.ts";
-import { EXIT } from "./exit_code.ts";
 import { noteHome } from "./wrong_home_hint_loader.ts";
 import { say } from "../terminal/stderr.ts";
 import { printLines } from "../terminal/stdout.ts";

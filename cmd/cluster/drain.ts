@@ -1,7 +1,8 @@
 import type { DrainProgress } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectFleet, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { CellError, nameList, UsageError } from "../../lib/base/mod.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
+import { onlyAuthorityWarnings } from "../node/absence_warnings.ts";
 import { askForAdvice } from "../terminal/advice_query.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { say } from "../terminal/stderr.ts";
@@ -9,7 +10,6 @@ import { warn } from "../terminal/warn.ts";
 import { neededCopyWarnings } from "../deploy/kept/copy_warnings.ts";
 import { handOverEvents } from "../events/departing_node.ts";
 import { STORE } from "../store/kv/open_store.ts";
-import { onlyAuthorityWarnings } from "./absence_warnings.ts";
 
 const OFF_ADVICE = "\nA node that is off needs no drain: other nodes take its replicas after their replace_after. " +
   "cell status --all names the services that wait for its files.";

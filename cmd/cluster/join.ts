@@ -2,8 +2,8 @@ import { type ClusterStatus, type Member, shortNodeId } from "../../lib/service/
 import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { decodeText, KIB, MS, pollWithin, SECOND, UsageError } from "../../lib/base/mod.ts";
 import { NETWORK_DEFAULTS, nodeFile, readNodeFile } from "../../lib/host/home/mod.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
 import { stderrStyle } from "../terminal/color.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { locationOf, REGION, ZONE } from "../options/region_zone_options.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { ensureAgent } from "../node/start_agent.ts";

@@ -1,11 +1,11 @@
 import { CellError } from "../../lib/base/mod.ts";
 import { shortNodeId } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
+import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { keptOrWarn } from "../data/kept_or_warn.ts";
 import { decommissionRole } from "../deploy/decommission_role.ts";
-import { onlyAuthorityWarnings, onlyDataWarnings } from "./absence_warnings.ts";
 import { handOverEvents } from "../events/departing_node.ts";
+import { onlyAuthorityWarnings, onlyDataWarnings } from "../node/absence_warnings.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 

@@ -3,8 +3,8 @@ import { type AgentClient, connectToAgent } from "../../lib/service/agent_client
 import { CellError, toCellError, UsageError } from "../../lib/base/mod.ts";
 import { CoordinateSnapshot, type Estimate } from "../../lib/cluster/vivaldi_role/mod.ts";
 import { nearestOf } from "../../lib/vivaldi/mod.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
 import { stdoutStyle } from "../terminal/color.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { formatError, formatRtt } from "./rtt_format.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";

@@ -1,8 +1,8 @@
 import { type CatalogInstance, type ClusterStatus, type Member, shortNodeId } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { counted, UsageError } from "../../lib/base/mod.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { formatLoad, styleHealth } from "./instance_health_format.ts";
 import { styleState } from "../terminal/state_color.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";

@@ -1,7 +1,7 @@
 import { counted, formatSize } from "../../lib/base/mod.ts";
 import type { OwnedDataStatus } from "../../lib/service/agent_api/mod.ts";
 import { type DataSurvey, noOwnerText, surveyData } from "../../lib/service/agent_client/mod.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
 import { formatDuration } from "../options/duration.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { stdoutStyle } from "../terminal/color.ts";

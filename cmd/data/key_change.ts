@@ -2,7 +2,7 @@ import { CellError } from "../../lib/base/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../lib/project/package/mod.ts";
 import type { SecretSetting } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, findKept, surveyData } from "../../lib/service/agent_client/mod.ts";
-import { confirm } from "./confirm.ts";
+import { confirm } from "../terminal/confirm.ts";
 
 /**
  * Asks before a change of secrets deletes or replaces the key of a service's backup. It does not ask if the data's

@@ -4,7 +4,7 @@ import { CellError, nameList, toCellError, tolerating } from "../../lib/base/mod
 import { type Frame, type Replayed, replayFrames } from "../../lib/data/backup/mod.ts";
 import { syncPath } from "../../lib/host/sys/mod.ts";
 import { connectToOwner } from "../../lib/service/agent_client/mod.ts";
-import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";

@@ -2,10 +2,10 @@ import { readdirSync, realpathSync } from "node:fs";
 import { CellError, nameList, orElse } from "../../lib/base/mod.ts";
 import { outwardLinks, readSourceFolder, truncatedDatabases } from "../../lib/data/backup/mod.ts";
 import { connectToOwner } from "../../lib/service/agent_client/mod.ts";
-import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
+import { confirm } from "../terminal/confirm.ts";
 import { warn } from "../terminal/warn.ts";
-import { confirm } from "./confirm.ts";
 import { reportReplacement } from "./restore_report.ts";
 
 /** `cell data push` */

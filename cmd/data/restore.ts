@@ -1,10 +1,10 @@
 import { CellError, MS, pollWithin } from "../../lib/base/mod.ts";
 import { type AgentClient, connectToOwner } from "../../lib/service/agent_client/mod.ts";
-import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
+import { confirm } from "../terminal/confirm.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
-import { confirm } from "./confirm.ts";
 import { reportReplacement } from "./restore_report.ts";
 import { localTime, parsePastTime, TIME_FORMS } from "./restore_time.ts";
 

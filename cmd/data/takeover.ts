@@ -1,11 +1,11 @@
 import { CellError, MS, nameList, SECOND } from "../../lib/base/mod.ts";
 import { type AgentClient, connectToAgent, type DataSurvey, surveyData } from "../../lib/service/agent_client/mod.ts";
-import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
+import { confirm } from "../terminal/confirm.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
-import { confirm } from "./confirm.ts";
 
 /**
  * How long `cell data takeover` waits for the service to start on the new node. It allows for the lease of the data's

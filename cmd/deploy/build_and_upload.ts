@@ -25,8 +25,10 @@ import {
 import { type RoleEntry, roleSchema } from "../../lib/service/role/mod.ts";
 import type { Change } from "../../lib/schema/mod.ts";
 import { findAbove } from "../../lib/host/file_trust/mod.ts";
-import { schemaChangeLine } from "../project/schema_change_line.ts";
+import { selfCommand } from "../process/self_exec_argv.ts";
 import { stderrStyle } from "../terminal/color.ts";
+import { schemaChangeLine } from "../terminal/schema_change_line.ts";
+import { warnUntrustedFiles } from "../terminal/warn_untrusted_files.ts";
 import type { ReleaseOptions } from "./deploy_options.ts";
 import type { DeploySource } from "./deploy_source.ts";
 import { assertKnowsEvents } from "../events/agent_query.ts";
@@ -34,12 +36,10 @@ import { ProgressLine } from "../terminal/progress_line.ts";
 import { dependenciesOfSource } from "../registry/install_dependencies.ts";
 import { replacedVariableWarnings } from "./replaced_variables.ts";
 import { callScalingRpc } from "./scaling_rpc.ts";
-import { selfCommand } from "../cli/self_exec_argv.ts";
 import { say } from "../terminal/stderr.ts";
 import { ignoredConfigWarning } from "./ignored_config_warning.ts";
 import { readEnvironmentFile } from "../options/env_file.ts";
 import { warn } from "../terminal/warn.ts";
-import { warnUntrustedFiles } from "../project/warn_untrusted_files.ts";
 import { stageVariables } from "../../lib/host/home/mod.ts";
 
 /** The default observation time of a canary. It is longer than for other releases, because a canary gets few calls. */

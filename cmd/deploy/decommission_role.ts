@@ -1,6 +1,6 @@
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { CellError, toCellError } from "../../lib/base/mod.ts";
-import type { Program } from "../cli/command.ts";
+import type { Program } from "../command/command.ts";
 import { onNode, onOption } from "../options/on_node_option.ts";
 
 /**

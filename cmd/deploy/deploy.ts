@@ -3,7 +3,7 @@ import { UsageError } from "../../lib/base/mod.ts";
 import { INSTANCES_MAX } from "../../lib/host/home/mod.ts";
 import { isAppFolder } from "../../lib/project/app/mod.ts";
 import { CELL_KEYS } from "../../lib/project/package/mod.ts";
-import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
+import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { assertAppOptions } from "../options/app_options.ts";
 import { addKeyOptions } from "../options/key_options.ts";
 import { parseCount } from "../options/parse_count.ts";

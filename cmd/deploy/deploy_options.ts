@@ -1,6 +1,6 @@
 import { MINUTE, parsePercentage, UsageError } from "../../lib/base/mod.ts";
 import { CELL_KEYS, type ServiceConfig } from "../../lib/project/package/mod.ts";
-import type { AnyCommand } from "../cli/command.ts";
+import type { AnyCommand } from "../command/command.ts";
 import { addKeyOptions } from "../options/key_options.ts";
 import { parseInstances } from "../options/parse_count.ts";
 import { durationWithin } from "../options/duration.ts";

@@ -1,7 +1,7 @@
 import { CellError, UsageError } from "../../lib/base/mod.ts";
 import { findMember, isIdOf, type KeptService } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, requireKept } from "../../lib/service/agent_client/mod.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { untilCopyFails } from "./kept/copy_failure.ts";

@@ -1,6 +1,6 @@
 import { connectToAgent, sayingWhere, whereaboutsOf } from "../../lib/service/agent_client/mod.ts";
 import { SPECIES_PATTERN, UsageError } from "../../lib/base/mod.ts";
-import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
+import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { meansCluster } from "../options/means_cluster.ts";
 import { decommissionRole } from "./decommission_role.ts";
 import { confirmKeyRemoval } from "./kept/backup_key.ts";

@@ -1,9 +1,9 @@
 import { STOPPED_NOTE } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, sayingWhere } from "../../lib/service/agent_client/mod.ts";
 import { counted, UsageError } from "../../lib/base/mod.ts";
+import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { meansCluster } from "../options/means_cluster.ts";
 import { stdoutStyle } from "../terminal/color.ts";
-import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
 import { parseInstances } from "../options/parse_count.ts";
 import { decommissionRole } from "./decommission_role.ts";
 import { scaleKept } from "./kept/lifecycle_commands.ts";

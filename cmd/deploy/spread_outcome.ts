@@ -1,6 +1,6 @@
 import { CellError, type Code, counted, nameList, nodesText, OutcomeError } from "../../lib/base/mod.ts";
+import { EXIT } from "../command/exit_code.ts";
 import type { Style } from "../terminal/color.ts";
-import { EXIT } from "../cli/exit_code.ts";
 import { locationText } from "../cluster/members.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 

@@ -1,5 +1,5 @@
 import { connectToAgent, sayingWhere } from "../../lib/service/agent_client/mod.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
 import { meansCluster } from "../options/means_cluster.ts";
 import { stopKept } from "./kept/lifecycle_commands.ts";
 import { followProgress } from "./follow_progress.ts";

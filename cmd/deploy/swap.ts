@@ -1,4 +1,4 @@
-import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
 import { addReleaseOptions, type ReleaseOptions } from "./deploy_options.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 

@@ -6,7 +6,7 @@
  * Turned down: one `cell run --watch` for each service. It packs nothing and has no sandbox, so a service could work here and
  * fail when it is deployed.
  */
-import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
+import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { parseServiceName } from "../options/service_name.ts";
 
 /** `cell dev` */

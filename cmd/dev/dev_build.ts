@@ -4,7 +4,7 @@ import { buildPackage, type BuiltPackage, type ServiceSource } from "../../lib/p
 import type { Schema } from "../../lib/schema/mod.ts";
 import type { ReadResult } from "../../lib/schema/typescript/mod.ts";
 import { readSourceSchema } from "../../lib/service/mod.ts";
-import { selfCommand } from "../cli/self_exec_argv.ts";
+import { selfCommand } from "../process/self_exec_argv.ts";
 import { dependenciesOfSource } from "../registry/install_dependencies.ts";
 import { expandInChild } from "../run/expand_in_child.ts";
 import { devConfig } from "./dev_config.ts";

@@ -1,5 +1,5 @@
 import { ALL_SERVICES, followLogs } from "../../lib/host/logs/mod.ts";
-import { describeError } from "../cli/report_error.ts";
+import { describeError } from "../command/report_error.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
 import { StreamOutput } from "../terminal/stdout.ts";

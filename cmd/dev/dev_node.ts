@@ -7,8 +7,8 @@ import { lastLines } from "../../lib/host/logs/mod.ts";
 import { tryLockExclusive } from "../../lib/host/sys/mod.ts";
 import { roleOf } from "../../lib/project/package/mod.ts";
 import { PROCESS_TITLE, waitForAgent } from "../../lib/service/agent_client/mod.ts";
-import { selfCommand } from "../cli/self_exec_argv.ts";
 import { DETACHED, WITH_PARENT } from "../node/nucleus.ts";
+import { selfCommand } from "../process/self_exec_argv.ts";
 import { say } from "../terminal/stderr.ts";
 
 const START_MS_MAX = 60 * SECOND;

@@ -1,8 +1,8 @@
 import { Option } from "@commander-js/extra-typings";
 import { counted, OutcomeError, SECOND, UsageError } from "../../lib/base/mod.ts";
-import { type AnyCommand, createSubcommand, type Program } from "../cli/command.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../command/command.ts";
+import { EXIT } from "../command/exit_code.ts";
 import { parseCount } from "../options/parse_count.ts";
-import { EXIT } from "../cli/exit_code.ts";
 import { parseName } from "../store/kv/store_options.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";

@@ -1,7 +1,7 @@
 import { Option } from "@commander-js/extra-typings";
 import { CellError, jsonText, MINUTE, SECOND } from "../../lib/base/mod.ts";
 import type { Found } from "../../lib/dht/role_api.ts";
-import { type AnyCommand, createSubcommand, type Program } from "../cli/command.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../command/command.ts";
 import { durationWithin } from "../options/duration.ts";
 import { valueText } from "../store/kv/item_format.ts";
 import { noKey } from "../store/kv/store_options.ts";

@@ -1,5 +1,5 @@
 import { counted } from "../../lib/base/mod.ts";
-import { type AnyCommand, createSubcommand, type Program } from "../cli/command.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../command/command.ts";
 import { say } from "../terminal/stderr.ts";
 import { withDht } from "./open_dht.ts";
 

@@ -1,5 +1,5 @@
 import { formatPublicKey, UsageError } from "../../lib/base/mod.ts";
-import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { printLines } from "../terminal/stdout.ts";
 
 /** `cell dht key` */

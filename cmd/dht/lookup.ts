@@ -1,6 +1,6 @@
 import { jsonText } from "../../lib/base/mod.ts";
 import type { Step } from "../../lib/dht/role_api.ts";
-import { type AnyCommand, createSubcommand, type Program } from "../cli/command.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../command/command.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, table } from "../terminal/table.ts";

@@ -13,9 +13,9 @@ import {
 import type * as Api from "../../lib/dht/role_api.ts";
 import { findRole, roleSchema } from "../../lib/service/role/mod.ts";
 import { connectService } from "../../lib/service/mod.ts";
-import type { Program } from "../cli/command.ts";
+import type { Program } from "../command/command.ts";
+import { markAnswered } from "../command/exit_code.ts";
 import { durationWithin } from "../options/duration.ts";
-import { markAnswered } from "../cli/exit_code.ts";
 import { say } from "../terminal/stderr.ts";
 
 const DHT = "dht";

@@ -1,6 +1,6 @@
 import { Option } from "@commander-js/extra-typings";
 import { CellError, counted, KIB, SECOND, UsageError } from "../../lib/base/mod.ts";
-import { type AnyCommand, createSubcommand, type Program } from "../cli/command.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../command/command.ts";
 import { valueOf } from "../store/kv/item_format.ts";
 import { conditionFailed, noKey, parseRevision } from "../store/kv/store_options.ts";
 import { readStdin } from "../terminal/read_bounded.ts";

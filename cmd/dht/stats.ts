@@ -1,6 +1,6 @@
 import { formatSize } from "../../lib/base/mod.ts";
 import type { Bar, SocketStats, Stats } from "../../lib/dht/role_api.ts";
-import { type AnyCommand, createSubcommand, type Program } from "../cli/command.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../command/command.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { bootstrapOption, withDht } from "./open_dht.ts";
 

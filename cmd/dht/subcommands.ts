@@ -1,5 +1,5 @@
 import { UsageError } from "../../lib/base/mod.ts";
-import type { AnyCommand, Program } from "../cli/command.ts";
+import type { AnyCommand, Program } from "../command/command.ts";
 import { announceCommand, peersCommand } from "./announce.ts";
 import { getCommand, watchCommand } from "./get.ts";
 import { joinCommand } from "./join.ts";

@@ -1,7 +1,7 @@
 import { CellError, DAY, didYouMean, MINUTE, SECOND, UsageError, wildcardOf } from "../../lib/base/mod.ts";
 import { parseHosts } from "../../lib/project/package/mod.ts";
 import type { CertificatePem, Domain } from "../../lib/service/agent_api/mod.ts";
-import { type AnyCommand, createCommand, createSubcommand } from "../cli/command.ts";
+import { type AnyCommand, createCommand, createSubcommand } from "../command/command.ts";
 import { formatDuration } from "../options/duration.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";

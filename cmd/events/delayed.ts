@@ -1,7 +1,7 @@
 import { sum } from "../../lib/base/mod.ts";
 import type { DelayedStatus } from "../../lib/service/agent_api/mod.ts";
 import { withoutEvents } from "../../lib/service/mod.ts";
-import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { formatDuration } from "../options/duration.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";

@@ -10,7 +10,7 @@ import {
   PUBLISHING,
   readParties,
 } from "../../lib/service/mod.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
 import { durationWithin } from "../options/duration.ts";
 import { say } from "../terminal/stderr.ts";
 import { stdinJson } from "../terminal/stdin_json.ts";

@@ -1,6 +1,6 @@
 import { nextOccurrenceMs, type ServiceEvents } from "../../lib/schema/mod.ts";
 import type { ScheduleStatus } from "../../lib/service/agent_api/mod.ts";
-import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { askEvents } from "./agent_query.ts";

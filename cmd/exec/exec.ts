@@ -1,9 +1,9 @@
 import { CellError, toCellError } from "../../lib/base/mod.ts";
 import type { ExecControl, ExecRequest, TerminalSize } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, isTooOld } from "../../lib/service/agent_client/mod.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { SignalRelay } from "../cli/signal_relay.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
+import { SignalRelay } from "../process/signal_relay.ts";
 import { programOutput } from "../terminal/stdout.ts";
 import { isTerminal, STDERR, STDOUT } from "../terminal/tty.ts";
 import { warn } from "../terminal/warn.ts";

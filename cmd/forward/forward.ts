@@ -1,7 +1,7 @@
 import { CellError, COMMAND_SERVICE, errorCode, PORT_MAX, TIMER_MS_MAX } from "../../lib/base/mod.ts";
 import { connectService, openService } from "../../lib/service/mod.ts";
 import { assertSpeaksTcp, ownUser, Tunnel } from "../../lib/service/tcp/mod.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
 import { parseCount } from "../options/parse_count.ts";
 import { parseCalledName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";

@@ -1,4 +1,4 @@
-import type { AnyCommand } from "../cli/command.ts";
+import type { AnyCommand } from "../command/command.ts";
 import { tokenCommand } from "./token.ts";
 
 /** The subcommands of `cell gateway`. */

@@ -1,7 +1,7 @@
 import { dirname } from "node:path";
 import { didYouMean, OutcomeError, UsageError } from "../../lib/base/mod.ts";
-import { HELP_WIDTH } from "../cli/command.ts";
-import { EXIT } from "../cli/exit_code.ts";
+import { HELP_WIDTH } from "../command/command.ts";
+import { EXIT } from "../command/exit_code.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { printLines } from "../terminal/stdout.ts";
 import { stdoutWidth } from "../terminal/tty.ts";

@@ -1,10 +1,8 @@
-import { type Code, toCellError } from "../../lib/base/mod.ts";
-import { expand, type ExpandReport } from "../../lib/project/macros/mod.ts";
-import { EXIT } from "../cli/exit_code.ts";
+import { toCellError } from "../../lib/base/mod.ts";
+import { expand } from "../../lib/project/macros/mod.ts";
+import { EXIT } from "../command/exit_code.ts";
+import type { ExpandOutcome } from "../run/expand_in_child.ts";
 import { printJson } from "../terminal/stdout.ts";
-
-/** The output of `cell __expand`. */
-export type ExpandOutcome = { report: ExpandReport } | { code: Code; message: string };
 
 /**
  * `cell __expand FILE`: expands a file's macros for `cell run`. It exits when its stdin closes, which happens when the

@@ -19,11 +19,11 @@ import {
 } from "../../lib/agent/upgrade/mod.ts";
 import { CellError, toCellError } from "../../lib/base/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
-import type { Program } from "../cli/command.ts";
-import { EXIT } from "../cli/exit_code.ts";
-import { sourceCommitTimeMs } from "../cli/source_commit.ts" with { type: "macro" };
-import { enterAgentHome } from "../remote/server/agent_home.ts";
+import { sourceCommitTimeMs } from "../version/source_commit.ts" with { type: "macro" };
+import type { Program } from "../command/command.ts";
+import { EXIT } from "../command/exit_code.ts";
 import { COMMAND_BINARY } from "../setup/layout.ts";
+import { enterAgentHome } from "../ssh_server/agent_home.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import type { SshOutcome } from "../upgrade/over_ssh.ts";

@@ -1,7 +1,7 @@
 import { runWorker } from "../../lib/agent/worker/mod.ts";
 import type { Package } from "../../lib/project/package/mod.ts";
 import { DEV_VARIABLE } from "../../lib/service/agent_api/mod.ts";
-import type { Program } from "../cli/command.ts";
+import type { Program } from "../command/command.ts";
 
 /**
  * `cell __worker SERVICE NUMBER RELEASE PACKAGE`: runs one instance of a deployed service. The agent starts it. With
@@ -17,6 +17,6 @@ export async function main(args: string[], { roles }: Program): Promise<void> {
   if (args[0] !== "--task" && args[0] !== "--script") return await runWorker({ ...runtime, args, roles, prepare });
   const { runScript, runTask } = await import("../../lib/agent/tasks/mod.ts");
   if (args[0] === "--script") return await runScript(args.slice(1), runtime);
-  const { selfCommand } = await import("../cli/self_exec_argv.ts");
+  const { selfCommand } = await import("../process/self_exec_argv.ts");
   process.exit(await runTask(runtime, selfCommand("__worker", "--script")));
 }

@@ -1,6 +1,6 @@
 import { counted, formatSize } from "../../lib/base/mod.ts";
 import { writeBackup } from "../../lib/agent/backup/mod.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { remoteSession } from "../remote/current_session.ts";

@@ -1,7 +1,7 @@
 import { examineMachine, type FindingStatus } from "../../lib/agent/doctor/mod.ts";
+import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
+import { EXIT } from "../command/exit_code.ts";
 import { stdoutStyle } from "../terminal/color.ts";
-import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
-import { EXIT } from "../cli/exit_code.ts";
 import { fleetChecks } from "./doctor_fleet_checks.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 

@@ -2,13 +2,13 @@ import { type AgentClient, connectToAgent, isAbsent } from "../../lib/service/ag
 import { abridged, answerWithin, CellError, counted, MS, SECOND } from "../../lib/base/mod.ts";
 import { type NameOwner, nameOwners, NUCLEUS } from "../../lib/host/home/mod.ts";
 import { extraDrainMs, isRunning, processEntry } from "../../lib/agent/process/mod.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
 import { keptOrWarn } from "../data/kept_or_warn.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
-import { onlyDataWarnings } from "../cluster/absence_warnings.ts";
 import { stayingEvents } from "../events/departing_node.ts";
+import { onlyDataWarnings } from "./absence_warnings.ts";
 
 /** The timeout of the whole shutdown, unless a service has a longer `drain_timeout` than the default. */
 const DOWN_MS_MAX = 30 * SECOND;

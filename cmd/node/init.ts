@@ -1,6 +1,6 @@
 import { initHome, keysDirectory } from "../../lib/host/home/mod.ts";
 import { runningAgent } from "../../lib/service/agent_client/mod.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
 import { locationOf, REGION, sayUnread, ZONE } from "../options/region_zone_options.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";

@@ -4,8 +4,8 @@ import { setProcessTitle } from "../../lib/service/agent_client/mod.ts";
 import { NUCLEUS } from "../../lib/host/home/mod.ts";
 import { LogFile } from "../../lib/host/logs/mod.ts";
 import { TreeWatcher } from "../../lib/host/sys/mod.ts";
-import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
-import { selfCommand } from "../cli/self_exec_argv.ts";
+import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
+import { selfCommand } from "../process/self_exec_argv.ts";
 import { say } from "../terminal/stderr.ts";
 
 /** The flag with which `cell up` starts the agent in the background. */

@@ -1,6 +1,6 @@
 import { restoreBackup } from "../../lib/agent/backup/mod.ts";
 import { counted, nameList } from "../../lib/base/mod.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";

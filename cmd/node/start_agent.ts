@@ -2,9 +2,9 @@ import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
 import { runningAgent, startDetached, waitForAgent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, SECOND } from "../../lib/base/mod.ts";
 import { initHome } from "../../lib/host/home/mod.ts";
+import { selfCommand } from "../process/self_exec_argv.ts";
 import { DETACHED } from "./nucleus.ts";
 import { type NodeLocation, sayUnread } from "../options/region_zone_options.ts";
-import { selfCommand } from "../cli/self_exec_argv.ts";
 import { AGENT_BINARY, AGENT_HOME, UNIT } from "../setup/layout.ts";
 import { say } from "../terminal/stderr.ts";
 

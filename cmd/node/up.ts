@@ -1,10 +1,10 @@
 import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent, keptNames } from "../../lib/service/agent_client/mod.ts";
 import { counted, nameList } from "../../lib/base/mod.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
+import { warnOfNetwork, withNetwork } from "../observe/network_status_notes.ts";
 import { stderrStyle } from "../terminal/color.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { formatDuration } from "../options/duration.ts";
-import { warnOfNetwork, withNetwork } from "./network_status_notes.ts";
 import { locationOf, REGION, ZONE } from "../options/region_zone_options.ts";
 import { startAgent } from "./start_agent.ts";
 import { say } from "../terminal/stderr.ts";

@@ -1,12 +1,12 @@
 import { CellError, counted, UsageError } from "../../lib/base/mod.ts";
 import type { NotifyStatus, NotifyTarget, NotifyUrl } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
-import { type AnyCommand, createCommand, createSubcommand } from "../cli/command.ts";
-import { readUnseen } from "../secret/read_secret_value.ts";
+import { type AnyCommand, createCommand, createSubcommand } from "../command/command.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
+import { readUnseen } from "../terminal/unseen_input.ts";
 import { warn } from "../terminal/warn.ts";
 
 const NO_URL = "no URL is set: cell notify add URL";

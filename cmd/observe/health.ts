@@ -1,10 +1,10 @@
 import type { Health } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent, isAbsent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, Deadline, SECOND, UsageError } from "../../lib/base/mod.ts";
+import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
+import { EXIT } from "../command/exit_code.ts";
 import { keptOrWarn } from "../data/kept_or_warn.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
-import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
-import { EXIT } from "../cli/exit_code.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 

@@ -9,8 +9,8 @@ import {
   type LogLine,
   readLogs,
 } from "../../lib/host/logs/mod.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { parseCount } from "../options/parse_count.ts";
 import { durationWithin } from "../options/duration.ts";
 import { parseObservedName } from "../options/service_name.ts";

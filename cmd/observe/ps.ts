@@ -8,9 +8,9 @@ import {
   takeSnapshot,
   withMeasuredRates,
 } from "../../lib/service/inspect/mod.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
+import { EXIT } from "../command/exit_code.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { EXIT } from "../cli/exit_code.ts";
 import { clusterTable, processTable } from "./process_table.ts";
 import { gapNotes, withSandboxes } from "./sandbox_columns.ts";
 import { isListed, parseObservedName } from "../options/service_name.ts";

@@ -1,12 +1,12 @@
 import { nameList } from "../../lib/base/mod.ts";
 import type { NodeStatus, ServiceStatus } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, askFleet, connectToAgent, keptNames } from "../../lib/service/agent_client/mod.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { formatDuration } from "../options/duration.ts";
+import { networkNotes } from "./network_status_notes.ts";
 import { withSpecies } from "./species_status.ts";
 import { fleetLines } from "./fleet_status_lines.ts";
-import { networkNotes } from "../node/network_status_notes.ts";
 import { styleState } from "../terminal/state_color.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";

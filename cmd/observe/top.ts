@@ -8,15 +8,16 @@ import {
   withMeasuredRates,
   withRecentFigures,
 } from "../../lib/service/inspect/mod.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
 import { stdoutStyle } from "../terminal/color.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { EventQueue } from "../terminal/event_queue.ts";
 import { isListed, parseObservedName } from "../options/service_name.ts";
+import { keysIn } from "../terminal/key_presses.ts";
 import { printLines } from "../terminal/stdout.ts";
 import { hasCursor, isTerminal, STDOUT, stdoutWidth } from "../terminal/tty.ts";
 import { openScreen, SIGNAL_EXIT_CODES, type TerminalEvent } from "../terminal/terminal_events.ts";
 import { topFrame } from "./top_frame.ts";
-import { keysIn, startState, type TopState, withKey, withSnapshot } from "./top_state.ts";
+import { startState, type TopState, withKey, withSnapshot } from "./top_state.ts";
 
 const REFRESH_MS = 1 * SECOND;
 

@@ -37,9 +37,6 @@ const SCROLLS: { [key: string]: number } = {
   "\x1b[6~": PAGE_ROWS,
 };
 const CTRL_C = "\x03";
-const ESCAPE = "\x1b";
-/** Matches one key press. Arrow keys and keys such as Page Up send several characters. */
-const KEY = new RegExp(`${ESCAPE}(?:\\[[0-9;]*[A-Za-z~]|O[A-Za-z])|[\\s\\S]`, "g");
 
 /** Returns the initial state. */
 export function startState(snapshot: Snapshot): TopState {
@@ -70,9 +67,4 @@ export function sorted(processes: readonly ServiceProcess[], sort: Sort): readon
   if (sort === "name") return processes;
   const field = ({ cpu: "cpuShare", memory: "memoryBytes", calls: "callsPerSecond" } as const)[sort];
   return [...processes].sort((a, b) => (b[field] ?? -1) - (a[field] ?? -1));
-}
-
-/** Splits terminal input into key presses. An escape sequence is one key press. */
-export function keysIn(text: string): string[] {
-  return text.match(KEY) ?? [];
 }

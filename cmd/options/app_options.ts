@@ -1,5 +1,5 @@
 import { UsageError } from "../../lib/base/mod.ts";
-import type { AnyCommand } from "../cli/command.ts";
+import type { AnyCommand } from "../command/command.ts";
 
 const GLOBAL_OPTIONS = ["stage", "remote"];
 

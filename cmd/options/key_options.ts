@@ -1,7 +1,7 @@
 import { Option } from "@commander-js/extra-typings";
 import { toCellError, UsageError } from "../../lib/base/mod.ts";
 import { durationReading, type KeyGroup, parseValue } from "../../lib/host/toml/mod.ts";
-import type { AnyCommand } from "../cli/command.ts";
+import type { AnyCommand } from "../command/command.ts";
 import { warn } from "../terminal/warn.ts";
 
 /**

@@ -2,7 +2,7 @@ import { resolve } from "node:path";
 import { Option } from "@commander-js/extra-typings";
 import { UsageError } from "../../lib/base/mod.ts";
 import type { RoleEntry, RoleOption } from "../../lib/service/role/mod.ts";
-import type { AnyCommand } from "../cli/command.ts";
+import type { AnyCommand } from "../command/command.ts";
 import type { ReleaseOptions } from "../deploy/deploy_options.ts";
 import { remoteSession } from "../remote/current_session.ts";
 

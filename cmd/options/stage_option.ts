@@ -1,7 +1,7 @@
 /** `--stage` sets CELL_STAGE, so the option and the variable are one mechanism, and child processes stay in the stage. */
 import { assertStageName, toCellError, UsageError } from "../../lib/base/mod.ts";
 import { currentStage, STAGE_VARIABLE } from "../../lib/host/home/mod.ts";
-import type { AnyCommand } from "../cli/command.ts";
+import type { AnyCommand } from "../command/command.ts";
 
 /** The commands that accept `--stage`, which concern services, events or keys. Nodes and the cluster have no stages. */
 const STAGED_COMMANDS: readonly string[] = [

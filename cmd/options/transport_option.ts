@@ -5,7 +5,7 @@ import {
   type TransportChoice,
   type TransportInUse,
 } from "../../lib/rpc/routing/mod.ts";
-import { isAnswered } from "../cli/exit_code.ts";
+import { isAnswered } from "../command/exit_code.ts";
 
 /** The help text of `--transport`. */
 export const TRANSPORT_OPTION_TEXT = "uds (Unix socket), shm, quic, tls or auto";

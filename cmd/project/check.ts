@@ -3,15 +3,15 @@ import { expand, pinsFit, reportLines, verifyPins } from "../../lib/project/macr
 import { checkFiles } from "../../lib/project/mod.ts";
 import { serviceSource, sourceEntry } from "../../lib/project/package/mod.ts";
 import { isAppFolder } from "../../lib/project/app/mod.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
+import { EXIT } from "../command/exit_code.ts";
 import { stderrStyle, stdoutStyle, type Style } from "../terminal/color.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { EXIT } from "../cli/exit_code.ts";
 import { dependenciesToCheck } from "../registry/install_dependencies.ts";
+import { problemLines } from "../terminal/problem_lines.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
-import { problemLines } from "./problem_lines.ts";
-import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
+import { warnUntrustedFiles } from "../terminal/warn_untrusted_files.ts";
 
 /** `cell check` */
 export function command(): AnyCommand {

@@ -1,15 +1,15 @@
 import { counted } from "../../lib/base/mod.ts";
 import { isFile } from "../../lib/project/mod.ts";
 import { compareSchemas } from "../../lib/schema/mod.ts";
-import { schemaChangeLine } from "./schema_change_line.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
+import { EXIT } from "../command/exit_code.ts";
 import { stdoutStyle } from "../terminal/color.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { EXIT } from "../cli/exit_code.ts";
+import { schemaChangeLine } from "../terminal/schema_change_line.ts";
+import { warnUntrustedFiles } from "../terminal/warn_untrusted_files.ts";
 import { readReference } from "./read_schema_reference.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
-import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
 
 /** `cell diff` */
 export function command(): AnyCommand {

@@ -1,11 +1,11 @@
 import { statSync } from "node:fs";
 import { CellError } from "../../lib/base/mod.ts";
 import { expand, reportLines } from "../../lib/project/macros/mod.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
-import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
+import { warnUntrustedFiles } from "../terminal/warn_untrusted_files.ts";
 
 /** `cell expand` */
 export function command(): AnyCommand {

@@ -11,14 +11,14 @@ import {
 } from "../../lib/project/codegen/mod.ts";
 import { isFile } from "../../lib/project/mod.ts";
 import type { Schema } from "../../lib/schema/mod.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
+import { warnUntrustedFiles } from "../terminal/warn_untrusted_files.ts";
 import { ClientFile } from "./generated_client_file.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
 import { readReference } from "./read_schema_reference.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { printData } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
-import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
 import { currentStage } from "../../lib/host/home/mod.ts";
 
 const NAMES = LANGUAGES.map(({ name }) => name);

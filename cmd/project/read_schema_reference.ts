@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { verifyPins } from "../../lib/project/macros/mod.ts";
 import { sourceEntry } from "../../lib/project/package/mod.ts";
 import { isFile, schemaOf, type SchemaSource } from "../../lib/project/mod.ts";
-import { selfCommand } from "../cli/self_exec_argv.ts";
+import { selfCommand } from "../process/self_exec_argv.ts";
 import { warn } from "../terminal/warn.ts";
 
 /**

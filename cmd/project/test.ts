@@ -4,14 +4,14 @@ import { answerWithin, SECOND, TIMER_MS_MAX } from "../../lib/base/mod.ts";
 import { isAppFolder } from "../../lib/project/app/mod.ts";
 import { configIn, macroFailuresOfTests } from "../../lib/project/package/mod.ts";
 import { testCommand } from "../../lib/project/mod.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
+import { EXIT } from "../command/exit_code.ts";
 import { durationWithin } from "../options/duration.ts";
-import { EXIT } from "../cli/exit_code.ts";
-import { ProcessTree } from "../cli/process_tree.ts";
-import { selfCommand } from "../cli/self_exec_argv.ts";
-import { signalExitCode, SignalRelay } from "../cli/signal_relay.ts";
+import { ProcessTree } from "../process/process_tree.ts";
+import { selfCommand } from "../process/self_exec_argv.ts";
+import { signalExitCode, SignalRelay } from "../process/signal_relay.ts";
 import { say } from "../terminal/stderr.ts";
-import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
+import { warnUntrustedFiles } from "../terminal/warn_untrusted_files.ts";
 
 /** If the tests still run after this time, the command checks whether a macro has failed. */
 const MACRO_CHECK_AFTER_MS = 3 * SECOND;

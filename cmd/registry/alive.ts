@@ -1,4 +1,4 @@
-import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { mirrorOption } from "./mirror_option.ts";
 
 /** `cell registry alive` */

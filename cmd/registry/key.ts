@@ -1,4 +1,4 @@
-import { type AnyCommand, createSubcommand, type HelpParts } from "../cli/command.ts";
+import { type AnyCommand, createSubcommand, type HelpParts } from "../command/command.ts";
 import { parseCount } from "../options/parse_count.ts";
 import { mirrorOption } from "./mirror_option.ts";
 

@@ -1,10 +1,10 @@
 import { counted, OutcomeError } from "../../lib/base/mod.ts";
 import { verifyPins } from "../../lib/project/macros/mod.ts";
 import { runBuildCommand, sourceEntry } from "../../lib/project/package/mod.ts";
-import { type AnyCommand, createSubcommand } from "../cli/command.ts";
-import { EXIT } from "../cli/exit_code.ts";
-import { selfCommand } from "../cli/self_exec_argv.ts";
+import { type AnyCommand, createSubcommand } from "../command/command.ts";
+import { EXIT } from "../command/exit_code.ts";
 import { parseDeployedName } from "../options/service_name.ts";
+import { selfCommand } from "../process/self_exec_argv.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";

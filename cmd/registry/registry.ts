@@ -1,4 +1,4 @@
-import { type AnyCommand, createCommand, HELP_WIDTH } from "../cli/command.ts";
+import { type AnyCommand, createCommand, HELP_WIDTH } from "../command/command.ts";
 import { aliveCommand } from "./alive.ts";
 import { installCommand } from "./install.ts";
 import { keyCommand } from "./key.ts";

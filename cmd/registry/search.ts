@@ -1,7 +1,7 @@
 import { CellError } from "../../lib/base/mod.ts";
 import type { SearchHit } from "../../lib/registry/mod.ts";
+import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { stdoutStyle } from "../terminal/color.ts";
-import { type AnyCommand, createSubcommand } from "../cli/command.ts";
 import { parseCount } from "../options/parse_count.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";

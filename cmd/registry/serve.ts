@@ -1,6 +1,6 @@
 import { PORT_MAX, UsageError } from "../../lib/base/mod.ts";
 import { isHost, NETWORK_DEFAULTS, nodeFile, readNodeFile } from "../../lib/host/home/mod.ts";
-import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { parseCount } from "../options/parse_count.ts";
 import { say } from "../terminal/stderr.ts";
 

@@ -9,7 +9,7 @@ import {
   recordText,
   SignaturesMissing,
 } from "../../lib/registry/mod.ts";
-import { EXIT } from "../cli/exit_code.ts";
+import { EXIT } from "../command/exit_code.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";

@@ -1,6 +1,6 @@
 import { publicKeyIn, UsageError } from "../../lib/base/mod.ts";
+import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { stdoutStyle } from "../terminal/color.ts";
-import { type AnyCommand, createSubcommand } from "../cli/command.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";

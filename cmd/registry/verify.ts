@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { CellError, UsageError } from "../../lib/base/mod.ts";
 import type { GitMirror } from "../../lib/registry/mod.ts";
-import { type AnyCommand, createSubcommand } from "../cli/command.ts";
-import { selfCommand } from "../cli/self_exec_argv.ts";
+import { type AnyCommand, createSubcommand } from "../command/command.ts";
+import { selfCommand } from "../process/self_exec_argv.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 import { mirrorOption } from "./mirror_option.ts";

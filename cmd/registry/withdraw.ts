@@ -1,4 +1,4 @@
-import { type AnyCommand, createSubcommand } from "../cli/command.ts";
+import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { parseCount } from "../options/parse_count.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { mirrorOption } from "./mirror_option.ts";

@@ -1,7 +1,7 @@
 import { isatty } from "node:tty";
 import { errorCode } from "../../lib/base/mod.ts";
 import type { RpcClient } from "../../lib/rpc/mod.ts";
-import { signalExitCode, SignalRelay } from "../cli/signal_relay.ts";
+import { signalExitCode, SignalRelay } from "../process/signal_relay.ts";
 import { STDERR, STDOUT } from "../terminal/tty.ts";
 import { FORWARDED_VARIABLES, type RunOutput, type RunRequest } from "./protocol.ts";
 

@@ -1,6 +1,6 @@
 import { CellError, MIB } from "../../lib/base/mod.ts";
 import { createClient, type RpcClient } from "../../lib/rpc/mod.ts";
-import { EXIT } from "../cli/exit_code.ts";
+import { EXIT } from "../command/exit_code.ts";
 import { clientLink, GREETING, HEARTBEAT_MS, SERVER_COMMAND, SESSION_SCHEMA } from "./protocol.ts";
 import { Ssh } from "./ssh.ts";
 import { lossReason } from "../../lib/net/mod.ts";

@@ -2,9 +2,9 @@ import { counted } from "../../lib/base/mod.ts";
 import { describeMethod } from "../../lib/schema/mod.ts";
 import { endProcess, type RunningService } from "../../lib/service/mod.ts";
 import { withoutProxyMethods } from "../../lib/service/proxy_protocol/mod.ts";
+import { EXIT } from "../command/exit_code.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import { type ExampleFacts, firstExample } from "../call/example_call.ts";
-import { EXIT } from "../cli/exit_code.ts";
 import { say } from "../terminal/stderr.ts";
 
 /** The maximum number of methods that the banner lists. The rest are only counted. */

@@ -1,10 +1,12 @@
-import { CellError } from "../../lib/base/mod.ts";
-import { pinsFit, reportLines } from "../../lib/project/macros/mod.ts";
-import { EXIT } from "../cli/exit_code.ts";
-import type { ExpandOutcome } from "../hidden/expand.ts";
-import { selfCommand } from "../cli/self_exec_argv.ts";
+import { CellError, type Code } from "../../lib/base/mod.ts";
+import { type ExpandReport, pinsFit, reportLines } from "../../lib/project/macros/mod.ts";
+import { EXIT } from "../command/exit_code.ts";
+import { selfCommand } from "../process/self_exec_argv.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
+
+/** The output of `cell __expand`. */
+export type ExpandOutcome = { report: ExpandReport } | { code: Code; message: string };
 
 /**
  * Expands a file's macros unless the saved expansions (pins) are up to date, and returns whether it did. A child

@@ -1,5 +1,5 @@
 import { throwMacroFailure } from "../../lib/project/package/mod.ts";
-import { selfCommand } from "../cli/self_exec_argv.ts";
+import { selfCommand } from "../process/self_exec_argv.ts";
 
 /**
  * Rethrows the error of a file that failed to run. If the runtime dropped a macro's message, throws an error with that

@@ -3,15 +3,15 @@ import { dirname, resolve } from "node:path";
 import { orElse, UsageError } from "../../lib/base/mod.ts";
 import { serviceNameOf } from "../../lib/host/home/mod.ts";
 import { findTomlFile } from "../../lib/host/toml/mod.ts";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { HAS_DEBUGGER } from "../cli/debugger_variables.ts";
-import { reportError } from "../cli/report_error.ts";
-import { selfCommand } from "../cli/self_exec_argv.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
+import { reportError } from "../command/report_error.ts";
 import { parseServiceName } from "../options/service_name.ts";
+import { HAS_DEBUGGER } from "../process/debugger_variables.ts";
+import { selfCommand } from "../process/self_exec_argv.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
+import { warnUntrustedFiles } from "../terminal/warn_untrusted_files.ts";
 import { warnOfFurtherServices } from "./further_services.ts";
-import { warnUntrustedFiles } from "../project/warn_untrusted_files.ts";
 
 /** `cell run` */
 export function command(): AnyCommand {

@@ -1,9 +1,9 @@
 import type { SecretSetting, SecretStatus } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectFleet, findKept, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { CellError, nameList, UsageError } from "../../lib/base/mod.ts";
+import { type AnyCommand, createCommand, createSubcommand } from "../command/command.ts";
 import { meansCluster } from "../options/means_cluster.ts";
 import { stdoutStyle } from "../terminal/color.ts";
-import { type AnyCommand, createCommand, createSubcommand } from "../cli/command.ts";
 import { confirmKeyChange } from "../data/key_change.ts";
 import { formatDuration } from "../options/duration.ts";
 import { settleRelease } from "../deploy/kept/follow_rollout.ts";

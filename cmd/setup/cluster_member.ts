@@ -1,8 +1,7 @@
 import { CellError, formatAddress, isPrivateAddress, MINUTE, MS, SECOND, toCellError } from "../../lib/base/mod.ts";
 import type { ClusterStatus } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, askFleet, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
-import type { Program } from "../cli/command.ts";
-import { exitWithError } from "../cli/exit_with_error.ts";
+import { reportAndExit } from "../command/report_error.ts";
 import { useServerNode } from "../remote/run_on_client.ts";
 import { openSession } from "../remote/session.ts";
 import { THIS_MACHINE } from "../remote/ssh.ts";
@@ -39,8 +38,8 @@ export interface ClusterMember {
 }
 
 /** Connects to the agent of `host` as `--remote` does, for the rest of this process. */
-export async function connectToMember(host: string, program: Program, isDryRun: boolean): Promise<ClusterMember> {
-  useServerNode(await openSession(host, (error) => exitWithError(error, program, "setup")), host);
+export async function connectToMember(host: string, isDryRun: boolean): Promise<ClusterMember> {
+  useServerNode(await openSession(host, reportAndExit), host);
   const agent = await connectToAgent();
   const status = await agent.cluster();
   if (isOut(status)) throw new CellError("FAILED_PRECONDITION", `--join: ${host} is out of its cluster. Name a member`);

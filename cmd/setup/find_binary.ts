@@ -2,7 +2,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { CellError, KIB } from "../../lib/base/mod.ts";
 import { ownPlatform, platformsOf } from "../../lib/project/package/mod.ts";
-import { selfCommand } from "../cli/self_exec_argv.ts";
+import { selfCommand } from "../process/self_exec_argv.ts";
 
 /**
  * The number of leading bytes to search for the dynamic loader's name. Later in the file, every build mentions both C

@@ -1,6 +1,6 @@
 import { CellError } from "../../lib/base/mod.ts";
 import { Ssh, THIS_MACHINE } from "../remote/ssh.ts";
-import { askUnseen } from "../secret/read_secret_value.ts";
+import { askUnseen } from "../terminal/unseen_input.ts";
 
 /**
  * The fixed command that the host's login shell runs. It reads the script from the first line of stdin, and leaves the

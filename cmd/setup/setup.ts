@@ -5,8 +5,8 @@
  */
 import { Option } from "@commander-js/extra-typings";
 import { nodeFileText, nodeIdOfHost } from "../../lib/host/home/mod.ts";
-import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
-import { EXIT } from "../cli/exit_code.ts";
+import { type AnyCommand, createCommand } from "../command/command.ts";
+import { EXIT } from "../command/exit_code.ts";
 import { checkedHost } from "../remote/remote_option.ts";
 import { escapeControls } from "../terminal/escape_controls.ts";
 import { say } from "../terminal/stderr.ts";
@@ -48,7 +48,7 @@ interface Plan {
 }
 
 /** `cell setup` */
-export function command(program: Program): AnyCommand {
+export function command(): AnyCommand {
   return createCommand("setup", {
     description: "Install Cell as a systemd service: the binary, a user, its home and the unit. " +
       "It uses sudo where it has to, and a second run adds only what is missing.",
@@ -72,7 +72,7 @@ export function command(program: Program): AnyCommand {
       await carryOut(
         shell,
         facts,
-        options.remove ? removal(facts) : await installation(host, facts, options, program),
+        options.remove ? removal(facts) : await installation(host, facts, options),
         options,
       );
     });
@@ -82,14 +82,11 @@ async function installation(
   host: string | undefined,
   facts: HostFacts,
   options: SetupOptions,
-  program: Program,
 ): Promise<Plan> {
   const isPublic = options.public === true;
   const binary = findBinary(facts.platform, options.from);
   assertNothingInTheWay(facts, binary);
-  const member = options.join === undefined
-    ? undefined
-    : await connectToMember(options.join, program, options.dryRun === true);
+  const member = options.join === undefined ? undefined : await connectToMember(options.join, options.dryRun === true);
   const reached = host && await reachedAddress(host);
   const address = reached && isAdvertised(reached, facts, isPublic) ? reached : undefined;
   const text = facts.nodeFile ? `${facts.nodeFile}\n` : nodeFileText({ id: nodeIdOfHost(facts.hostname) });

@@ -1,13 +1,13 @@
 import { hostname } from "node:os";
 import { OutcomeError, SECOND, UsageError } from "../../lib/base/mod.ts";
 import { type HeldLock, type StoreClient, takeLock } from "../../lib/store/client/mod.ts";
-import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
+import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
+import { EXIT } from "../command/exit_code.ts";
 import { formatDuration, parseDuration } from "../options/duration.ts";
-import { EXIT } from "../cli/exit_code.ts";
+import { signalExitCode, SignalRelay } from "../process/signal_relay.ts";
 import { withStore } from "./kv/open_store.ts";
 import { parseName } from "./kv/store_options.ts";
 import { runLocked } from "./run_locked.ts";
-import { signalExitCode, SignalRelay } from "../cli/signal_relay.ts";
 import { say } from "../terminal/stderr.ts";
 
 const TTL_MS = 15 * SECOND;

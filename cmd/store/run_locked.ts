@@ -1,8 +1,8 @@
 import { isatty } from "node:tty";
 import { errorCode, holdsWithin, MS, OutcomeError, SECOND, toCellError } from "../../lib/base/mod.ts";
-import { EXIT } from "../cli/exit_code.ts";
-import { ProcessTree } from "../cli/process_tree.ts";
-import { signalExitCode, type SignalRelay } from "../cli/signal_relay.ts";
+import { EXIT } from "../command/exit_code.ts";
+import { ProcessTree } from "../process/process_tree.ts";
+import { signalExitCode, type SignalRelay } from "../process/signal_relay.ts";
 import { remoteSession } from "../remote/current_session.ts";
 
 /** The signals that a terminal sends to the whole foreground process group. The command has already received them. */

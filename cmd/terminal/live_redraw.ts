@@ -1,10 +1,10 @@
 import { jsonText } from "../../lib/base/mod.ts";
 import { stdoutStyle, type Style } from "./color.ts";
 import { EventQueue } from "./event_queue.ts";
+import { keysIn } from "./key_presses.ts";
 import { StreamOutput } from "./stdout.ts";
 import { hasCursor, isTerminal, STDOUT } from "./tty.ts";
 import { openScreen, SIGNAL_EXIT_CODES, type TerminalEvent } from "./terminal_events.ts";
-import { keysIn } from "../observe/top_state.ts";
 import { outputAbortSignal } from "./output_abort_signal.ts";
 import { cutToWidth } from "./escape_controls.ts";
 

@@ -1,6 +1,5 @@
 import { fstatSync, writeSync } from "node:fs";
 import { jsonText } from "../../lib/base/mod.ts";
-import { EXIT } from "../cli/exit_code.ts";
 import { isTerminal, STDOUT } from "./tty.ts";
 import { escapeControls, withStyles } from "./escape_controls.ts";
 
@@ -116,5 +115,5 @@ function dataForStdout(data: string | Uint8Array): string | Uint8Array {
 
 /** Exits if the error is EPIPE, which means that stdout has no reader any more. */
 function endIfClosed(error: unknown): void {
-  if (error instanceof Error && "code" in error && error.code === "EPIPE") process.exit(EXIT.ok);
+  if (error instanceof Error && "code" in error && error.code === "EPIPE") process.exit(0);
 }

@@ -1,8 +1,8 @@
 import { CellError, counted } from "../../lib/base/mod.ts";
-import { type AnyCommand, createCommand, type Program } from "../cli/command.ts";
-import { EXIT } from "../cli/exit_code.ts";
+import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
+import { EXIT } from "../command/exit_code.ts";
 import { checkedHost } from "../remote/remote_option.ts";
-import { runInSession } from "../remote/route_command.ts";
+import { runInSession } from "../remote/run_in_session.ts";
 import { TOO_OLD } from "../remote/session.ts";
 import { THIS_MACHINE } from "../remote/ssh.ts";
 import { type Binary, findBinary } from "../setup/find_binary.ts";
@@ -32,7 +32,7 @@ export function command(program: Program): AnyCommand {
     .action(async ({ from, remote, ssh = [], allowDowngrade = false, json }) => {
       const target = targetOf(from, allowDowngrade);
       for (const host of ssh.map((host) => checkedHost(host, "--ssh"))) await upgradeOverSsh(host, target);
-      if (remote !== undefined) await connect(program, checkedHost(remote, "--remote"), target);
+      if (remote !== undefined) await connect(checkedHost(remote, "--remote"), target);
       const results = await upgradeCluster(program, remote ?? THIS_MACHINE, target);
       if (json) await printJson(results);
       else await printLines(results.map(lineOf));
@@ -61,12 +61,12 @@ function targetOf(from: string | undefined, allowsDowngrade: boolean): Target {
 }
 
 /** Connects to `host`. If its Cell is too old for `--remote`, upgrades it over ssh first. */
-async function connect(program: Program, host: string, target: Target): Promise<void> {
+async function connect(host: string, target: Target): Promise<void> {
   try {
-    await runInSession(program, host, "client", ["upgrade"]);
+    await runInSession(host, "client", ["upgrade"]);
   } catch (error) {
     if (!(error instanceof CellError) || !error.message.includes(TOO_OLD)) throw error;
     await upgradeOverSsh(host, target);
-    await runInSession(program, host, "client", ["upgrade"]);
+    await runInSession(host, "client", ["upgrade"]);
   }
 }

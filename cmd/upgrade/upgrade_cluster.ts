@@ -8,7 +8,7 @@ import {
   type NodeAnswer,
   unlessTooOld,
 } from "../../lib/service/agent_client/mod.ts";
-import type { Program } from "../cli/command.ts";
+import type { Program } from "../command/command.ts";
 import { withStore } from "../store/kv/open_store.ts";
 import { say } from "../terminal/stderr.ts";
 import { type Target, upgradeOverSsh } from "./over_ssh.ts";

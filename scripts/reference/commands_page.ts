@@ -1,8 +1,8 @@
 /** The reference of commands, from the same parsers and texts as `--help`. */
 import { basename } from "node:path";
-import { type AnyCommand, helpPartsOf } from "../../cmd/cli/command.ts";
 import { type CommandEntry, commandsOf } from "../../cmd/cli/commands.ts";
 import { ENVIRONMENT_TEXT, EXIT_CODES_TEXT } from "../../cmd/cli/help.ts";
+import { type AnyCommand, helpPartsOf } from "../../cmd/command/command.ts";
 import { withStageOption } from "../../cmd/options/stage_option.ts";
 import { ROLES } from "../../cmd/roles.ts";
 import { version } from "../../package.json" with { type: "json" };

@@ -14,7 +14,7 @@ const STARTS = { "a worker": "cmd/hidden/worker.ts", "cell run FILE": "cmd/run/s
 const CHEAP_MODULES = ["bun", "node:fs", "node:module", "node:os", "node:path"];
 const HEAVY_FILES = [
   /^cmd\/guide\//,
-  /^cmd\/cli\/(?:commands|command|report_error)\.ts$/,
+  /^cmd\/(?:cli\/commands|command\/command|command\/report_error)\.ts$/,
   /^lib\/(?:service\/agent_client|cluster|project\/codegen|events|registry|agent(?!\/worker\/))\//,
   /^lib\/net\/(?:identity|quic|tls)\//,
 ];

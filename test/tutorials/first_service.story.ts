@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { EXIT } from "../../cmd/cli/exit_code.ts";
+import { EXIT } from "../../cmd/command/exit_code.ts";
 import { Reader } from "./fixtures/reader.ts";
 
 test("first-service.md does what it shows, and leaves no agent running", async () => {

@@ -5,9 +5,9 @@ import { type BuiltPackage, programSettings } from "../../../lib/project/package
 import type { Schema } from "../../../lib/schema/mod.ts";
 import type { AgentClient } from "../../../lib/service/agent_client/mod.ts";
 import { findPinnedSchema, liveSchema } from "../../../lib/service/mod.ts";
-import { problemLines } from "../../project/problem_lines.ts";
 import { dependenciesOfSource } from "../../registry/install_dependencies.ts";
 import { stderrStyle } from "../../terminal/color.ts";
+import { problemLines } from "../../terminal/problem_lines.ts";
 import { ProgressLine } from "../../terminal/progress_line.ts";
 import { say } from "../../terminal/stderr.ts";
 import { warn } from "../../terminal/warn.ts";

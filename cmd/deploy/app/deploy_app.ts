@@ -1,7 +1,7 @@
 import { CellError, nameList, OutcomeError, toCellError } from "../../../lib/base/mod.ts";
 import { dataSettings } from "../../../lib/project/package/mod.ts";
 import { type AgentClient, connectFleet, isAbsent } from "../../../lib/service/agent_client/mod.ts";
-import { EXIT } from "../../cli/exit_code.ts";
+import { EXIT } from "../../command/exit_code.ts";
 import { sayNextRuns } from "../../events/schedules.ts";
 import { remoteSession } from "../../remote/current_session.ts";
 import { say } from "../../terminal/stderr.ts";

@@ -2,7 +2,7 @@ import { CellError, counted, nameList, OutcomeError } from "../../../lib/base/mo
 import { readAppName } from "../../../lib/project/app/mod.ts";
 import type { AppMember } from "../../../lib/service/agent_api/mod.ts";
 import { connectFleet } from "../../../lib/service/agent_client/mod.ts";
-import { EXIT } from "../../cli/exit_code.ts";
+import { EXIT } from "../../command/exit_code.ts";
 import { say } from "../../terminal/stderr.ts";
 import { printJson } from "../../terminal/stdout.ts";
 import { warn } from "../../terminal/warn.ts";

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { CellError } from "../../../lib/base/mod.ts";
 import { BACKUP_KEY_SECRET, type BuiltPackage, dataSettings } from "../../../lib/project/package/mod.ts";
 import { type AgentClient, findKept } from "../../../lib/service/agent_client/mod.ts";
-import { confirm } from "../../data/confirm.ts";
+import { confirm } from "../../terminal/confirm.ts";
 import { say } from "../../terminal/stderr.ts";
 import { warn } from "../../terminal/warn.ts";
 import type { SettleOptions } from "../node_release.ts";

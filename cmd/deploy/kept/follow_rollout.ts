@@ -1,7 +1,7 @@
 import type { KeepAnswer, KeptService } from "../../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../../lib/service/agent_client/mod.ts";
 import { CellError, nameList, OutcomeError } from "../../../lib/base/mod.ts";
-import { EXIT } from "../../cli/exit_code.ts";
+import { EXIT } from "../../command/exit_code.ts";
 import { ProgressLine } from "../../terminal/progress_line.ts";
 import { say } from "../../terminal/stderr.ts";
 import { printJson } from "../../terminal/stdout.ts";

@@ -1,7 +1,7 @@
 /** `cell scale`, `stop`, `restart` and `rm` of a kept service: each records its change, and follows it on all nodes. */
 import { HOUR, nameList, OutcomeError } from "../../../lib/base/mod.ts";
 import { type AgentClient, unlessTooOld } from "../../../lib/service/agent_client/mod.ts";
-import { EXIT } from "../../cli/exit_code.ts";
+import { EXIT } from "../../command/exit_code.ts";
 import { say } from "../../terminal/stderr.ts";
 import { warn } from "../../terminal/warn.ts";
 import { warnOfFiles } from "./file_warnings.ts";

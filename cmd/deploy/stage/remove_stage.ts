@@ -2,7 +2,7 @@ import { CellError, counted, mapConcurrent, nameList, sum, toCellError, tolerati
 import { appFolderAround, readApp, readAppName } from "../../../lib/project/app/mod.ts";
 import { type AgentClient, connectFleet, connectToAgent, unlessTooOld } from "../../../lib/service/agent_client/mod.ts";
 import { deletePrefix } from "../../../lib/store/client/mod.ts";
-import type { Program } from "../../cli/command.ts";
+import type { Program } from "../../command/command.ts";
 import { isListed } from "../../options/service_name.ts";
 import { openStore } from "../../store/kv/open_store.ts";
 import { say } from "../../terminal/stderr.ts";

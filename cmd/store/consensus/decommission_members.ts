@@ -1,7 +1,7 @@
 import { OWN_STORE } from "../../../lib/service/agent_api/mod.ts";
 import { SECOND } from "../../../lib/base/mod.ts";
 import type { MemberStatus, StoreClient, StoreStatus } from "../../../lib/store/client/mod.ts";
-import type { Program } from "../../cli/command.ts";
+import type { Program } from "../../command/command.ts";
 import { withStore } from "../kv/open_store.ts";
 import { removeMember } from "./remove_member.ts";
 import { isOnNode } from "./resolve_member.ts";

@@ -1,6 +1,6 @@
 import { answerWithin, SECOND, toCellError } from "../../../lib/base/mod.ts";
 import type { MemberStatus } from "../../../lib/store/client/mod.ts";
-import type { Program } from "../../cli/command.ts";
+import type { Program } from "../../command/command.ts";
 import { withStore } from "../kv/open_store.ts";
 import { isOnNode } from "./resolve_member.ts";
 

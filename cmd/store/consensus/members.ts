@@ -1,6 +1,6 @@
 import type { MemberStatus } from "../../../lib/store/client/mod.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../../command/command.ts";
 import { stdoutStyle, type Style } from "../../terminal/color.ts";
-import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
 import { withStore } from "../kv/open_store.ts";
 import { printJson, printLines } from "../../terminal/stdout.ts";
 import { type Column, titledTable } from "../../terminal/table.ts";

@@ -3,7 +3,7 @@ import type { Member as Node, NodeStatus } from "../../../lib/service/agent_api/
 import { askNodes, connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import { findRole } from "../../../lib/service/role/mod.ts";
 import type { StrandedStore } from "../../../lib/store/mod.ts";
-import type { Program } from "../../cli/command.ts";
+import type { Program } from "../../command/command.ts";
 import { buildRelease, deployPackage, requestOf, sendPackage } from "../../deploy/build_and_upload.ts";
 import { say } from "../../terminal/stderr.ts";
 import { warn } from "../../terminal/warn.ts";

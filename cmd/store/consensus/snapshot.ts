@@ -1,7 +1,7 @@
 import { Argument } from "@commander-js/extra-typings";
 import { formatSize, SECOND } from "../../../lib/base/mod.ts";
 import { restoreSnapshot, saveSnapshot } from "../../../lib/store/client/mod.ts";
-import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../../command/command.ts";
 import { STORE, withStore } from "../kv/open_store.ts";
 import { consistencyOption } from "../kv/store_options.ts";
 import { say } from "../../terminal/stderr.ts";

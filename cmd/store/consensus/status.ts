@@ -1,7 +1,7 @@
 import { formatSize } from "../../../lib/base/mod.ts";
 import type { StoreStatus } from "../../../lib/store/client/mod.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../../command/command.ts";
 import { stdoutStyle, type Style } from "../../terminal/color.ts";
-import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
 import { withStore } from "../kv/open_store.ts";
 import { say } from "../../terminal/stderr.ts";
 import { printJson, printLines } from "../../terminal/stdout.ts";

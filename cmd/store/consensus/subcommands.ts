@@ -1,4 +1,4 @@
-import type { AnyCommand, Program } from "../../cli/command.ts";
+import type { AnyCommand, Program } from "../../command/command.ts";
 import { membersCommand } from "./members.ts";
 import { recoverCommand } from "./recover.ts";
 import { removeCommand } from "./remove.ts";

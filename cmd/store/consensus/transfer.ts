@@ -1,6 +1,6 @@
 import { CellError } from "../../../lib/base/mod.ts";
 import type { MemberStatus } from "../../../lib/store/client/mod.ts";
-import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../../command/command.ts";
 import { withStore } from "../kv/open_store.ts";
 import { say } from "../../terminal/stderr.ts";
 import { resolveMember } from "./resolve_member.ts";

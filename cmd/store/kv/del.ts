@@ -1,6 +1,6 @@
 import { counted, UsageError } from "../../../lib/base/mod.ts";
 import { deletePrefix } from "../../../lib/store/client/mod.ts";
-import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../../command/command.ts";
 import { say } from "../../terminal/stderr.ts";
 import { printJson } from "../../terminal/stdout.ts";
 import { withStore } from "./open_store.ts";

@@ -1,4 +1,4 @@
-import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../../command/command.ts";
 import { printData, printJson } from "../../terminal/stdout.ts";
 import { itemJson } from "./item_format.ts";
 import { withStore } from "./open_store.ts";

@@ -1,4 +1,4 @@
-import { type AnyCommand, createCommand, type Program } from "../../cli/command.ts";
+import { type AnyCommand, createCommand, type Program } from "../../command/command.ts";
 import { delCommand } from "./del.ts";
 import { getCommand } from "./get.ts";
 import { lsCommand } from "./ls.ts";

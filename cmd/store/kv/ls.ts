@@ -1,6 +1,6 @@
 import type { Range } from "../../../lib/store/client/mod.ts";
 import { jsonText } from "../../../lib/base/mod.ts";
-import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../../command/command.ts";
 import { say } from "../../terminal/stderr.ts";
 import { StreamOutput } from "../../terminal/stdout.ts";
 import { stdoutWidth } from "../../terminal/tty.ts";

@@ -2,8 +2,8 @@ import { CellError, MS, withReason } from "../../../lib/base/mod.ts";
 import { findRole, roleSchema } from "../../../lib/service/role/mod.ts";
 import { STORE_TIMEOUT_MS, StoreClient } from "../../../lib/store/client/mod.ts";
 import { runningAgent } from "../../../lib/service/agent_client/mod.ts";
-import type { Program } from "../../cli/command.ts";
-import { markAnswered } from "../../cli/exit_code.ts";
+import type { Program } from "../../command/command.ts";
+import { markAnswered } from "../../command/exit_code.ts";
 import { knownNodes } from "../consensus/resolve_member.ts";
 
 /** The service name of the store. */

@@ -2,7 +2,7 @@ import { Option } from "@commander-js/extra-typings";
 import { MIB, MINUTE, SECOND, toCellError } from "../../../lib/base/mod.ts";
 import { type Condition, isSilence, type StoreClient, type Value } from "../../../lib/store/client/mod.ts";
 import { VALUE_BYTES_MAX } from "../../../lib/store/kv/mod.ts";
-import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../../command/command.ts";
 import { parseCount } from "../../options/parse_count.ts";
 import { durationWithin } from "../../options/duration.ts";
 import { readStdin } from "../../terminal/read_bounded.ts";

@@ -1,8 +1,8 @@
 import { Option } from "@commander-js/extra-typings";
 import { OutcomeError, UsageError } from "../../../lib/base/mod.ts";
+import { EXIT } from "../../command/exit_code.ts";
 import { parseCount } from "../../options/parse_count.ts";
 import { parseDuration } from "../../options/duration.ts";
-import { EXIT } from "../../cli/exit_code.ts";
 
 /** Creates the `--consistency` option, which chooses between linearizable and stale reads. */
 export function consistencyOption() {

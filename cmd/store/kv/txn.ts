@@ -8,7 +8,7 @@ import {
   type StoreClient,
   type txn as txnMethod,
 } from "../../../lib/store/client/mod.ts";
-import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../../command/command.ts";
 import { readStdin } from "../../terminal/read_bounded.ts";
 import { printData, printJson } from "../../terminal/stdout.ts";
 import { onOneLine } from "../../terminal/escape_controls.ts";

@@ -1,6 +1,6 @@
 import { jsonText } from "../../../lib/base/mod.ts";
 import { type Change, watchKeys } from "../../../lib/store/client/mod.ts";
-import { type AnyCommand, createSubcommand, type Program } from "../../cli/command.ts";
+import { type AnyCommand, createSubcommand, type Program } from "../../command/command.ts";
 import { StreamOutput } from "../../terminal/stdout.ts";
 import { outputAbortSignal } from "../../terminal/output_abort_signal.ts";
 import { onOneLine } from "../../terminal/escape_controls.ts";

@@ -1,15 +1,15 @@
-import type { ServiceStatus } from "../../lib/service/agent_api/mod.ts";
-import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
-import { counted, Deadline, SECOND } from "../../lib/base/mod.ts";
-import { assignableNames, readNames } from "../../lib/schema/json/mod.ts";
-import { describeMethod, type Method, type Schema } from "../../lib/schema/mod.ts";
-import type { StoreClient } from "../../lib/store/client/mod.ts";
-import type { AnyCommand, Program } from "../cli/command.ts";
-import { type CommandEntry, commandsOf, type Operand } from "../cli/commands.ts";
-import { TOPICS } from "../cli/help.ts";
-import { MEMBERS_SUBCOMMANDS } from "../cluster/members_subcommands.ts";
-import { withoutProxyMethods } from "../../lib/service/proxy_protocol/mod.ts";
-import { withStageOption } from "../options/stage_option.ts";
+import type { ServiceStatus } from "../../../lib/service/agent_api/mod.ts";
+import type { AgentClient } from "../../../lib/service/agent_client/mod.ts";
+import { counted, Deadline, SECOND } from "../../../lib/base/mod.ts";
+import { assignableNames, readNames } from "../../../lib/schema/json/mod.ts";
+import { describeMethod, type Method, type Schema } from "../../../lib/schema/mod.ts";
+import type { StoreClient } from "../../../lib/store/client/mod.ts";
+import { type CommandEntry, commandsOf, type Operand } from "../commands.ts";
+import { TOPICS } from "../help.ts";
+import { MEMBERS_SUBCOMMANDS } from "../../cluster/members_subcommands.ts";
+import { withoutProxyMethods } from "../../../lib/service/proxy_protocol/mod.ts";
+import type { AnyCommand, Program } from "../../command/command.ts";
+import { withStageOption } from "../../options/stage_option.ts";
 
 /** The timeout of a lookup during tab completion. Candidates that take longer are omitted. */
 const ANSWER_TIMEOUT_MS = 3 * SECOND;
@@ -218,12 +218,12 @@ async function memberCompletion(action: string | undefined): Promise<{ candidate
 }
 
 async function guideCandidates(): Promise<Candidate[]> {
-  const { guidePages } = await import("../guide/pages.ts");
+  const { guidePages } = await import("../../guide/pages.ts");
   return guidePages().map(({ topic, title }) => ({ value: topic, about: title }));
 }
 
 async function eventCandidates(): Promise<Candidate[]> {
-  const { readParties } = await import("../../lib/service/mod.ts");
+  const { readParties } = await import("../../../lib/service/mod.ts");
   const parties = readParties(await ask((agent) => agent.eventParties()) ?? []);
   const names = parties.flatMap(({ handles }) => Object.values(handles).map(({ on }) => on));
   return [...new Set(names)].map((value) => ({ value }));
@@ -292,7 +292,7 @@ async function deployedServices(): Promise<ServiceStatus[]> {
 /** Queries the agent. Returns undefined if no agent answers in time. */
 async function ask<T>(question: (agent: AgentClient) => Promise<T>): Promise<T | undefined> {
   try {
-    const { connectToAgent } = await import("../../lib/service/agent_client/mod.ts");
+    const { connectToAgent } = await import("../../../lib/service/agent_client/mod.ts");
     const deadline = new Deadline(ANSWER_TIMEOUT_MS);
     const agent = await deadline.within(connectToAgent({ timeoutMs: ANSWER_TIMEOUT_MS }), "connecting");
     try {
@@ -319,7 +319,7 @@ async function memberCandidates(program: Program): Promise<Candidate[]> {
 /** Queries the store. Returns undefined if no store answers in time. */
 async function askStore<T>(program: Program, question: (store: StoreClient) => Promise<T>): Promise<T | undefined> {
   try {
-    const { openStore } = await import("../store/kv/open_store.ts");
+    const { openStore } = await import("../../store/kv/open_store.ts");
     const deadline = new Deadline(ANSWER_TIMEOUT_MS);
     await using store = await deadline.within(openStore(program), "connecting");
     return await deadline.within(question(store), "asking the store");
@@ -329,7 +329,7 @@ async function askStore<T>(program: Program, question: (store: StoreClient) => P
 }
 
 async function schemaOf(name: string | undefined): Promise<Schema | undefined> {
-  const { connectService } = await import("../../lib/service/mod.ts");
+  const { connectService } = await import("../../../lib/service/mod.ts");
   try {
     const deadline = new Deadline(ANSWER_TIMEOUT_MS);
     const service = await deadline.within(connectService(name ?? ""), "connecting");

@@ -8,15 +8,16 @@ import { dirname } from "node:path";
 import { CellError } from "../../lib/base/mod.ts";
 import { home, NUCLEUS, ownerOf, sudoCommand } from "../../lib/host/home/mod.ts";
 import { effectiveUserId, execute } from "../../lib/host/sys/mod.ts";
-import type { Program } from "../cli/command.ts";
-import { commandsOf } from "../cli/commands.ts";
+import { runInSession } from "../remote/run_in_session.ts";
+import { commandsOf } from "./commands.ts";
+import type { Program } from "../command/command.ts";
 import { SERVER_COMMAND } from "../remote/protocol.ts";
 import { takeRemoteOption } from "../remote/remote_option.ts";
-import { asksForHelp, runInSession } from "../remote/route_command.ts";
 import { THIS_MACHINE } from "../remote/ssh.ts";
-import { HostShell } from "./host_shell.ts";
-import { AGENT_BINARY, AGENT_HOME, COMMAND_BINARY, UNIT } from "./layout.ts";
-import { AWAIT_AGENT } from "./plan.ts";
+import { HostShell } from "../setup/host_shell.ts";
+import { AGENT_BINARY, AGENT_HOME, COMMAND_BINARY, UNIT } from "../setup/layout.ts";
+import { AWAIT_AGENT } from "../setup/plan.ts";
+import { asksForHelp } from "./remote_routing.ts";
 
 /**
  * Routes a command to the system's node. Returns the arguments that this process has to run, or undefined if the node
@@ -44,7 +45,7 @@ async function routeForRoot(program: Program, words: string[], owner: number): P
   if (place === "local") return words;
   if (typeof place === "object") throw new CellError("FAILED_PRECONDITION", refusalForRoot(name, owner));
   if (name === "up") await new HostShell().run(`systemctl start ${UNIT}${AWAIT_AGENT}`);
-  return await runInSession(program, THIS_MACHINE, place === "option" ? "client" : place, words);
+  return await runInSession(THIS_MACHINE, place === "option" ? "client" : place, words);
 }
 
 /** Why root cannot run the command `name`, and what to run instead. `owner` is the id of the agent's user. */

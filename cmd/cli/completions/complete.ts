@@ -1,9 +1,9 @@
-import { type ShellQuote, shellText } from "../../lib/schema/json/mod.ts";
-import type { Program } from "../cli/command.ts";
-import { type Candidate, complete } from "../completions/candidates.ts";
-import { printData } from "../terminal/stdout.ts";
-import { readTypedLine } from "../completions/typed_line_parser.ts";
-import { onOneLine } from "../terminal/escape_controls.ts";
+import { type ShellQuote, shellText } from "../../../lib/schema/json/mod.ts";
+import { type Candidate, complete } from "./candidates.ts";
+import { readTypedLine } from "./typed_line_parser.ts";
+import type { Program } from "../../command/command.ts";
+import { printData } from "../../terminal/stdout.ts";
+import { onOneLine } from "../../terminal/escape_controls.ts";
 
 /**
  * Answers the completion scripts of the shells. Prints `files` if file names are candidates too, or else `words`, and

@@ -1,9 +1,9 @@
 import { existsSync, realpathSync, statSync } from "node:fs";
 import { dirname } from "node:path";
-import { CellError, orElse } from "../../../lib/base/mod.ts";
-import { existingRunDirectory, home, NUCLEUS, ownerOf, systemHomes } from "../../../lib/host/home/mod.ts";
-import { effectiveUserId, execute } from "../../../lib/host/sys/mod.ts";
-import { selfCommand } from "../../cli/self_exec_argv.ts";
+import { CellError, orElse } from "../../lib/base/mod.ts";
+import { existingRunDirectory, home, NUCLEUS, ownerOf, systemHomes } from "../../lib/host/home/mod.ts";
+import { effectiveUserId, execute } from "../../lib/host/sys/mod.ts";
+import { selfCommand } from "../process/self_exec_argv.ts";
 
 /** The agent's home under the systemd unit that `cell setup` installs; see docs/operating/setup.md. */
 const UNIT_HOME = "/var/lib/cell";

@@ -1,6 +1,6 @@
 import { displayPath } from "../../lib/host/sys/mod.ts";
 import type { Problem } from "../../lib/project/mod.ts";
-import type { Style } from "../terminal/color.ts";
+import type { Style } from "./color.ts";
 
 /** Formats a problem with its position, hint and source excerpt, and an empty line. */
 export function problemLines(problem: Problem, style: Style): string[] {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import { lacksTools } from "../../lib/base/testing/mod.ts";
-import { COMMAND, CommandMachine } from "../../test/harness/mod.ts";
+import { lacksTools } from "../../../lib/base/testing/mod.ts";
+import { COMMAND, CommandMachine } from "../../../test/harness/mod.ts";
 
 const SERVICE = `export interface Order { sku: string; mood: "calm" | "wild"; to: { city: string } }
 /** Takes an order. */

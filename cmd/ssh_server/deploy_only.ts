@@ -1,10 +1,10 @@
-import { CellError } from "../../../lib/base/mod.ts";
-import { NUCLEUS } from "../../../lib/host/home/mod.ts";
-import { packageManifest, readArchive, roleOf } from "../../../lib/project/package/mod.ts";
-import type { AgentMethods, DeployRequest } from "../../../lib/service/agent_api/mod.ts";
-import { connectToAgent } from "../../../lib/service/agent_client/mod.ts";
-import type { RunRequest } from "../protocol.ts";
-import { isStageRemoval } from "../stage_removal.ts";
+import { CellError } from "../../lib/base/mod.ts";
+import { NUCLEUS } from "../../lib/host/home/mod.ts";
+import { packageManifest, readArchive, roleOf } from "../../lib/project/package/mod.ts";
+import type { AgentMethods, DeployRequest } from "../../lib/service/agent_api/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import type { RunRequest } from "../remote/protocol.ts";
+import { isStageRemoval } from "../remote/stage_removal.ts";
 
 type AgentMethod = keyof AgentMethods;
 

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { CellError, UsageError } from "../../lib/base/mod.ts";
+import { EXIT_CODES_TEXT } from "../cli/help.ts";
 import { EXIT, exitCodeOf, markAnswered } from "./exit_code.ts";
-import { EXIT_CODES_TEXT } from "./help.ts";
 
 test("each kind of failure has its exit code", () => {
   expect(exitCodeOf(new UsageError("x"))).toBe(EXIT.usage);

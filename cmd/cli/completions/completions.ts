@@ -1,6 +1,6 @@
 import { Argument } from "@commander-js/extra-typings";
-import { type AnyCommand, createCommand } from "../cli/command.ts";
-import { print } from "../terminal/stdout.ts";
+import { type AnyCommand, createCommand } from "../../command/command.ts";
+import { print } from "../../terminal/stdout.ts";
 
 /**
  * The completion script of each shell. The scripts ask the binary for candidates, so they stay valid when commands

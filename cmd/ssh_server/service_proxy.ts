@@ -1,12 +1,12 @@
-import { CellError, HOUR } from "../../../lib/base/mod.ts";
-import { NUCLEUS } from "../../../lib/host/home/mod.ts";
-import { tunnelLink } from "../../../lib/net/mod.ts";
-import { createServer, type Handler, outsideCalls, type RpcServer } from "../../../lib/rpc/mod.ts";
-import type { RemoteService } from "../../../lib/rpc/routing/mod.ts";
-import type { Schema } from "../../../lib/schema/mod.ts";
-import { AGENT_SCHEMA, agentCalls } from "../../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent } from "../../../lib/service/agent_client/mod.ts";
-import { liveSchema, openService } from "../../../lib/service/mod.ts";
+import { CellError, HOUR } from "../../lib/base/mod.ts";
+import { NUCLEUS } from "../../lib/host/home/mod.ts";
+import { tunnelLink } from "../../lib/net/mod.ts";
+import { createServer, type Handler, outsideCalls, type RpcServer } from "../../lib/rpc/mod.ts";
+import type { RemoteService } from "../../lib/rpc/routing/mod.ts";
+import type { Schema } from "../../lib/schema/mod.ts";
+import { AGENT_SCHEMA, agentCalls } from "../../lib/service/agent_api/mod.ts";
+import { type AgentClient, connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import { liveSchema, openService } from "../../lib/service/mod.ts";
 import type { DeployOnly } from "./deploy_only.ts";
 
 /** The proxy's call timeout. It is long because the client's own deadline applies first. */

@@ -1,10 +1,10 @@
 import { closeSync, createWriteStream } from "node:fs";
 import { PassThrough } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { answerWithin, SECOND, succeeds } from "../../../lib/base/mod.ts";
-import { makePipe, TreeWatcher } from "../../../lib/host/sys/mod.ts";
-import { selfCommand } from "../../cli/self_exec_argv.ts";
-import { FORWARDED_VARIABLES, type RunOutput, type RunRequest } from "../protocol.ts";
+import { answerWithin, SECOND, succeeds } from "../../lib/base/mod.ts";
+import { makePipe, TreeWatcher } from "../../lib/host/sys/mod.ts";
+import { selfCommand } from "../process/self_exec_argv.ts";
+import { FORWARDED_VARIABLES, type RunOutput, type RunRequest } from "../remote/protocol.ts";
 
 /** The grace period for a command to exit after SIGHUP. */
 const HANG_UP_MS_MAX = 5 * SECOND;

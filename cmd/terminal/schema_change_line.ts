@@ -1,5 +1,5 @@
 import type { Change } from "../../lib/schema/mod.ts";
-import type { Style } from "../terminal/color.ts";
+import type { Style } from "./color.ts";
 
 /** Formats a difference between two schemas as one line. */
 export function schemaChangeLine({ path, compatible, message }: Change, style: Style): string {

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { lacksTools } from "../../lib/base/testing/mod.ts";
-import { COMMAND, CommandMachine, until } from "../../test/harness/mod.ts";
-import { PtyCommand } from "../testing/pty_command.ts";
+import { lacksTools } from "../../../lib/base/testing/mod.ts";
+import { COMMAND, CommandMachine, until } from "../../../test/harness/mod.ts";
+import { PtyCommand } from "../../testing/pty_command.ts";
 
 /** What a service may call its values, by the option that takes them. All of it is text, in every shell. */
 const NAMES = {
@@ -15,7 +15,7 @@ const NAMES = {
 /** Sent to a terminal, it would clear the screen, and turn around what follows. */
 const STEERING = "x\x1b[2J\x9b2J\u202ey";
 const ODD_NAME = "größe $(touch ran)";
-const SAVED = join(import.meta.dir, "../testing/saved_completions");
+const SAVED = join(import.meta.dir, "../../testing/saved_completions");
 
 const ZSH = "PS1='$ '; autoload -U compinit; compinit -u -D\n";
 const FISH = "function fish_prompt; echo '$ '; end; set -g fish_greeting; set -g fish_autosuggestion_enabled 0\n";

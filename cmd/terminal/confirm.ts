@@ -1,5 +1,5 @@
 import { CellError, UsageError } from "../../lib/base/mod.ts";
-import { say } from "../terminal/stderr.ts";
+import { say } from "./stderr.ts";
 
 /**
  * Prints the consequences of a command, and asks for confirmation unless `--yes` was given. Throws unless the answer is

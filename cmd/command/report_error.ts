@@ -3,8 +3,8 @@ import { isServiceAway } from "../../lib/rpc/routing/mod.ts";
 import { toJson } from "../../lib/schema/json/mod.ts";
 import { effectiveUserId } from "../../lib/host/sys/mod.ts";
 import { describeUser } from "../../lib/host/file_trust/mod.ts";
+import { exitCodeOf, isAnswered } from "./exit_code.ts";
 import { stderrStyle } from "../terminal/color.ts";
-import { isAnswered } from "./exit_code.ts";
 import { say } from "../terminal/stderr.ts";
 
 /** The maximum length of an error's data on the terminal. */
@@ -18,6 +18,12 @@ export function reportError(error: unknown, command?: string): void {
   for (const line of describeError(error, command)) {
     say(line.startsWith("error: ") ? style.red("error:") + line.slice("error:".length) : style.dim(line));
   }
+}
+
+/** Reports an error, and ends the process with the error's exit code. */
+export function reportAndExit(error: unknown, command?: string): never {
+  reportError(error, command);
+  process.exit(exitCodeOf(error));
 }
 
 /** The lines that `reportError` prints, without colours. */

@@ -1,15 +1,15 @@
 import { existsSync } from "node:fs";
-import { UsageError } from "../../../lib/base/mod.ts";
-import { eventsFolder } from "../../../lib/host/home/mod.ts";
-import { createServer, type RpcServer } from "../../../lib/rpc/mod.ts";
-import { connectToAgent } from "../../../lib/service/agent_client/mod.ts";
-import type { Program } from "../../cli/command.ts";
-import { SignalRelay } from "../../cli/signal_relay.ts";
-import { GREETING, HEARTBEAT_MS, type RunRequest, SERVER_COMMAND, SESSION_SCHEMA } from "../protocol.ts";
+import { UsageError } from "../../lib/base/mod.ts";
+import { eventsFolder } from "../../lib/host/home/mod.ts";
+import { createServer, type RpcServer } from "../../lib/rpc/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
+import type { Program } from "../command/command.ts";
+import { SignalRelay } from "../process/signal_relay.ts";
 import { enterAgentHome } from "./agent_home.ts";
 import { ChildCommand } from "./child_command.ts";
 import { DeployOnly } from "./deploy_only.ts";
 import { handlersOf, proxyOf, serveBytes } from "./service_proxy.ts";
+import { GREETING, HEARTBEAT_MS, type RunRequest, SERVER_COMMAND, SESSION_SCHEMA } from "../remote/protocol.ts";
 
 /** The number of missed heartbeats after which the server exits. A build on the client may delay several. */
 const MISSED_HEARTBEATS_MAX = 30;
@@ -50,11 +50,11 @@ export async function main(args: string[], { roles }: Program): Promise<void> {
        */
       async foundStore() {
         await using agent = await connectToAgent();
-        const node = await (await import("../../deploy/kept/data_store.ts")).foundStore(agent);
+        const node = await (await import("../deploy/kept/data_store.ts")).foundStore(agent);
         return node ?? "";
       },
       async *backup(keys: boolean, data: boolean) {
-        yield* (await import("../backup_transfer.ts")).sendBackup(keys, data);
+        yield* (await import("../remote/backup_transfer.ts")).sendBackup(keys, data);
       },
       /** Runs a `cell` command. The methods `signal` and `resize` act on the most recently started command. */
       run(request: RunRequest, input: AsyncIterable<Uint8Array>) {

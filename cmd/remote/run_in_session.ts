@@ -1,0 +1,49 @@
+/**
+ * Implements `--remote HOST`. Each command uses one ssh connection to `cell ssh-server`. `placement.ts` determines
+ * whether the command runs on the server (`run_on_server.ts`) or on this machine (`run_on_client.ts`).
+ * docs/internals/decisions has the reasons.
+ */
+import { home } from "../../lib/host/home/mod.ts";
+import { reportAndExit } from "../command/report_error.ts";
+import { refuseNonUtf8Arguments } from "../process/non_utf8_arguments.ts";
+import { signalExitCode } from "../process/signal_relay.ts";
+import { setRemoteSession } from "./current_session.ts";
+import { useServerNode } from "./run_on_client.ts";
+import { runOnServer } from "./run_on_server.ts";
+import { openSession } from "./session.ts";
+import { THIS_MACHINE } from "./ssh.ts";
+import { withAppOfFolder } from "./stage_removal.ts";
+
+/**
+ * Connects to the node of `host` for one command. Returns the arguments that this process has to run, or undefined if
+ * the server has run the command.
+ */
+export async function runInSession(
+  host: string,
+  place: "server" | "server-stdin" | "client",
+  words: string[],
+  hostVariable?: string,
+): Promise<string[] | undefined> {
+  if (words.some((word) => word.includes("\uFFFD"))) refuseNonUtf8Arguments(process.argv.length - 2);
+  const sent = await withAppOfFolder(words);
+  exitOnUnhandledSignals();
+  const client = await openSession(host, reportAndExit);
+  const run = (): Promise<void> => runOnServer(client, sent, place === "server-stdin" || words.includes("-", 1));
+  if (place !== "client") return void await run();
+  const hostOption = host === hostVariable || host === THIS_MACHINE ? undefined : host;
+  setRemoteSession({ client, ownHome: home(), hostOption, hostVariable, runOnServer: run });
+  useServerNode(client, host);
+  return words;
+}
+
+/**
+ * Exits normally on unhandled signals. Their default action would skip the exit handlers, which stop ssh and remove the
+ * temporary home.
+ */
+function exitOnUnhandledSignals(): void {
+  for (const signal of ["SIGHUP", "SIGINT", "SIGQUIT", "SIGTERM"] as const) {
+    process.on(signal, () => {
+      if (process.listenerCount(signal) === 1) process.exit(signalExitCode(signal));
+    });
+  }
+}
