@@ -1,8 +1,8 @@
 import { CellError, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
-import type { StoreClient } from "../../store/client/mod.ts";
+import { AGENT_KEY_PREFIX, connectAsAgent, JsonRecords, STORE_TIMEOUT_MS } from "../../store/client/mod.ts";
 import { handlerParts, type HandlerRegistry } from "../core/mod.ts";
 import { askPeer, type EventCluster, type Questions, RECORD_COPY, type RecordCopy } from "../peers/mod.ts";
-import { type ScheduleRecord } from "../schedule_core/mod.ts";
+import type { ScheduleRecord } from "../schedule_core/mod.ts";
 import type { ScheduleFile } from "./schedule_file.ts";
 
 const REQUEST_MS_MAX = 4 * SECOND;
@@ -44,7 +44,7 @@ export interface Reading {
  */
 export class SharedRecords {
   readonly #startedMs = performance.now();
-  #connecting: Promise<{ client: StoreClient; prefix: string }> | undefined;
+  readonly #store = new JsonRecords<RecordCopy>(connectAsAgent, REQUEST_MS_MAX);
   #storelessSinceMs: number | undefined;
 
   constructor(
@@ -70,9 +70,8 @@ export class SharedRecords {
   /** Deletes a schedule's record from this node's cache and from the Raft store. Throws like `read`. */
   async delete(handler: string): Promise<void> {
     try {
-      const { client, prefix } = await connect();
-      await using store = client;
-      await store.ask("delete", { key: keyOf(prefix, handler) });
+      using store = new JsonRecords(connectAsAgent, STORE_TIMEOUT_MS);
+      await store.delete(keyOf(handler));
     } catch (error) {
       if (toCellError(error).code !== "NOT_FOUND") throw error;
     }
@@ -85,27 +84,20 @@ export class SharedRecords {
   }
 
   close(): void {
-    // Ignore a connection error: `read` has already thrown it.
-    void this.#connecting?.then(({ client }) => client.close(), () => {});
-    this.#connecting = undefined;
+    this.#store.close();
   }
 
   async #readStore(handler: string): Promise<Reading> {
-    const { client, prefix } = await (this.#connecting ??= connect());
-    const key = keyOf(prefix, handler);
-    const item = await client.ask("read", { key }, REQUEST_MS_MAX);
-    const stored = item === null ? await this.#newestCopy(handler) : parseCopy(key, handler, item.value);
+    const key = keyOf(handler);
+    const { record: found, revision } = await this.#store.read(key, (value) => parseCopy(key, handler, value));
+    const stored = found ?? await this.#newestCopy(handler);
     const own = this.file.confirmedCopyOf(handler);
     // Prefer this node's copy if it is newer, which happens after the Raft store was restored from a snapshot.
     const copy = own && own.version > (stored?.version ?? 0) ? own : stored;
-    if (copy !== undefined) this.file.put({ ...copy, isInStore: true }, item !== null);
+    if (copy !== undefined) this.file.put({ ...copy, isInStore: true }, found !== undefined);
     const swap = async (record: ScheduleRecord): Promise<boolean> => {
       const next = { handler, version: (copy?.version ?? 0) + 1, isInStore: true, record };
-      const { succeeded } = await client.ask("txn", {
-        if: [{ key, mod_revision: item?.mod_revision ?? 0 }],
-        then: [{ op: "write", key, value: JSON.stringify(next) }],
-      }, REQUEST_MS_MAX);
-      if (!succeeded) return false;
+      if (await this.#store.swap(key, revision, next) === undefined) return false;
       this.file.put(next, true);
       this.#spread(this.#peersOf(handler), next);
       return true;
@@ -173,14 +165,8 @@ export class SharedRecords {
   }
 }
 
-async function connect(): Promise<{ client: StoreClient; prefix: string }> {
-  const { connectStore, KEY_PREFIX } = await import("../../cluster/fleet/exactly_one/mod.ts");
-  return { client: await connectStore(), prefix: KEY_PREFIX };
-}
-
-/** Returns a record's store key. It shares the prefix of the lease keys, so that one access rule covers both. */
-function keyOf(prefix: string, handler: string): string {
-  return prefix + handlerParts(handler).handler.replace(".", "/schedules/");
+function keyOf(handler: string): string {
+  return AGENT_KEY_PREFIX + handlerParts(handler).handler.replace(".", "/schedules/");
 }
 
 /** Parses the store's record of a handler's schedule. Throws DATA_LOSS if it is unusable. */

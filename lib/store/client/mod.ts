@@ -21,12 +21,17 @@
  * **Counters** (counter_transaction.ts). The store has no arithmetic. A client reads the number, and writes the sum on
  * condition that the key is unchanged; otherwise it retries.
  *
+ * **The agent's records** (`JsonRecords`), of data owners and of schedules, change by compare-and-swap. They need no
+ * session: a repeated swap fails its condition, and the agent then reads the record again.
+ *
  * **A lease is given up early** (`RenewingLease`). Its owner may rely on four fifths of the TTL, counted from its last
  * successful request. After three fifths without a renewal, the owner is signalled to stop, which leaves it one fifth
  * to do so.
  */
+export { AGENT_KEY_PREFIX, connectAsAgent, STORE } from "./agent_connection.ts";
 export { type CountingOperation, runCounterTransaction } from "./counter_transaction.ts";
 export { deletePrefix } from "./delete_prefix.ts";
+export { JsonRecords } from "./json_records.ts";
 export { restoreSnapshot, saveSnapshot } from "./snapshot_file.ts";
 export { isSilence, STORE_TIMEOUT_MS, StoreClient } from "./store_client.ts";
 export { type HeldLock, takeLock } from "./store_lock.ts";

@@ -1,10 +1,10 @@
 import { answerWithin, CellError, Notifier, SECOND, toCellError } from "../../../base/mod.ts";
 import { PermitFile } from "../../../host/home/mod.ts";
 import { outsideCalls } from "../../../rpc/mod.ts";
-import { isSilence, type StoreClient } from "../../../store/client/mod.ts";
+import { AGENT_KEY_PREFIX, connectAsAgent, isSilence, STORE, type StoreClient } from "../../../store/client/mod.ts";
 import { bootMs } from "../../../host/sys/mod.ts";
 import { WorkerPermitFile } from "./worker_permit_file.ts";
-import { askStore, connectStore, KEY_PREFIX, replyWithoutStore, STORE } from "./lease_store_requests.ts";
+import { askStore, replyWithoutStore } from "./lease_store_requests.ts";
 import { LeaseRenewer, type StoreReply, type StoreRequest } from "./lease_renewer.ts";
 
 /** How long an exiting agent waits for the store to revoke its leases. The next agent releases any that remain. */
@@ -220,7 +220,7 @@ export class LeaseManager {
   }
 
   #connected(): Promise<StoreClient> {
-    return this.#client ??= outsideCalls(connectStore).catch((error) => {
+    return this.#client ??= outsideCalls(connectAsAgent).catch((error) => {
       this.#client = undefined;
       throw error;
     });
@@ -239,7 +239,7 @@ export class LeaseManager {
       return `no majority of the Raft store answers, so nothing takes over${why}`;
     }
     if (error.code !== "PERMISSION_DENIED") return error.message;
-    const advice = `cell call consensus set_rule prefix=${KEY_PREFIX} caller=nucleus access=write`;
+    const advice = `cell call consensus set_rule prefix=${AGENT_KEY_PREFIX} caller=nucleus access=write`;
     return `the Raft store refuses: ${error.message}. If its rules keep the agents out: ${advice}`;
   }
 }

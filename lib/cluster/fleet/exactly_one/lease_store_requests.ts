@@ -1,19 +1,6 @@
 import { SECOND, toCellError } from "../../../base/mod.ts";
-import { NUCLEUS } from "../../../host/home/mod.ts";
-import type { Schema } from "../../../schema/mod.ts";
-import { isSilence, type Item, StoreClient } from "../../../store/client/mod.ts";
+import { AGENT_KEY_PREFIX, isSilence, type Item, type StoreClient } from "../../../store/client/mod.ts";
 import { LEASE_MS, type OwnerKey, REQUEST_MS_MAX, type StoreReply, type StoreRequest } from "./lease_renewer.ts";
-
-/** The service name of the Raft store. */
-export const STORE = "consensus";
-/** The prefix of the store keys of all `exactly-one` services. */
-export const KEY_PREFIX = "cell/exactly-one/";
-
-/** A client of the cluster's store. Throws NOT_FOUND if no node has one, and UNAVAILABLE if its nodes are away. */
-export async function connectStore(): Promise<StoreClient> {
-  const schema = (await import("../../../store/role_schema.json")).default as unknown as Schema;
-  return await StoreClient.connect({ schema: { ...schema, name: STORE }, callerService: NUCLEUS });
-}
 
 /**
  * Sends a `LeaseRenewer` request to the store. Every call is safe to repeat. A lease counts as this node's only if the
@@ -24,7 +11,7 @@ export async function askStore(
   request: StoreRequest,
   { service, node }: { readonly service: string; readonly node: string },
 ): Promise<StoreReply> {
-  const key = KEY_PREFIX + service;
+  const key = AGENT_KEY_PREFIX + service;
   const readKey = async () => ownerKeyOf(await client.ask("read", { key }, REQUEST_MS_MAX));
   switch (request.kind) {
     case "look":

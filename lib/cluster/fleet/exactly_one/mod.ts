@@ -24,4 +24,3 @@
  * the worker; a queue of waiting nodes.
  */
 export { LeaseManager } from "./lease_manager.ts";
-export { connectStore, KEY_PREFIX } from "./lease_store_requests.ts";

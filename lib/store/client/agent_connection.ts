@@ -1,0 +1,14 @@
+import { NUCLEUS } from "../../host/home/mod.ts";
+import type { Schema } from "../../schema/mod.ts";
+import { StoreClient } from "./store_client.ts";
+
+/** The service name of the cluster's store. */
+export const STORE = "consensus";
+/** The prefix of all keys that agents write, so that one access rule covers their leases and their records. */
+export const AGENT_KEY_PREFIX = "cell/exactly-one/";
+
+/** Connects the agent to the cluster's store. Throws NOT_FOUND if no node has one, and UNAVAILABLE if its nodes are away. */
+export async function connectAsAgent(): Promise<StoreClient> {
+  const schema = (await import("../role_schema.json")).default as unknown as Schema;
+  return await StoreClient.connect({ schema: { ...schema, name: STORE }, callerService: NUCLEUS });
+}
