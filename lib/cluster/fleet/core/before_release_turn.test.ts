@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { BEFORE_RELEASE_CONDITION } from "../../../base/mod.ts";
-import { BEFORE_RELEASE_REASONS, beforeReleaseTurn } from "./before_release_turn.ts";
+import { beforeReleaseTurn } from "./before_release_turn.ts";
 import { type Attempt, EMPTY_STATUS, type NodeStatus, type Release } from "./record_types.ts";
 import type { Report } from "./service_plan.ts";
 import { DEFAULT_SIZING, nextSize } from "./service_record_edits.ts";
@@ -8,8 +8,8 @@ import { DEFAULT_SIZING, nextSize } from "./service_record_edits.ts";
 const OLD: Release = { id: "1", number: 1, package: "a", species: "", settings: undefined, again: 0, createdAtMs: 0 };
 const NEW: Release = { ...OLD, id: "2", number: 2, package: "b" };
 
-const attempt = (state: Attempt["state"], reason = ""): Partial<NodeStatus> => ({
-  attempt: { release: NEW.id, state, reason },
+const attempt = (state: Attempt["state"], hook?: Attempt["hook"]): Partial<NodeStatus> => ({
+  attempt: { release: NEW.id, state, reason: "", hook },
 });
 
 /** The turns of bob and cat, given the status of ann. */
@@ -42,13 +42,13 @@ test("only the first node that is able runs the command", () => {
 });
 
 test("a run stays with its node when the order changes, and begins again when the node is lost", () => {
-  const running = attempt("starting", BEFORE_RELEASE_REASONS.due);
+  const running = attempt("starting", "due");
   expect(turns(running, { live: ["bob", "ann", "cat"] })).toBe("awaited awaited");
   expect(turns(running, { live: ["bob", "cat"] })).toBe("due awaited");
 });
 
 test("a success counts after its node is lost", () => {
-  for (const status of [attempt("starting", BEFORE_RELEASE_REASONS.done), { release: NEW.id, up: 1 }]) {
+  for (const status of [attempt("starting", "done"), { release: NEW.id, up: 1 }]) {
     expect(turns(status, { live: ["bob", "cat"] })).toBe("done done");
   }
 });

@@ -1,32 +1,11 @@
 /**
  * Chooses the one node that runs a release's `before_release` hook for the cluster: the first node of the roll-out that
- * is able to. Nodes report the hook's progress in the existing field `Attempt.reason`, so their status records need no
- * new format.
+ * is able to. Nodes report the hook's progress in `Attempt.hook`.
  */
 import { BEFORE_RELEASE_CONDITION } from "../../../base/mod.ts";
-import type { Attempt, Release } from "./record_types.ts";
+import type { Release } from "./record_types.ts";
 import { attemptOf, type Plan, type Report } from "./service_plan.ts";
 import type { LocalState, Order } from "./supervisor_interface.ts";
-
-/**
- * The status text for each state of the `before_release` hook (`Order.beforeRelease`). A node publishes the text in
- * `Attempt.reason` while it starts a new release.
- */
-export const BEFORE_RELEASE_REASONS = {
-  due: "before_release runs",
-  awaited: "it waits for before_release on another node",
-  done: "before_release has succeeded",
-} as const;
-
-/**
- * The `Attempt` that a node publishes for a stopped service whose `before_release` hook has not run yet. Its release id
- * matches no real release, so it does not block the roll-out.
- */
-export const BEFORE_RELEASE_OWED: Attempt = {
-  release: "ffffffffffffffff",
-  state: "standby",
-  reason: "before_release has not run",
-};
 
 /**
  * Returns whether a release's `before_release` is due on node `self`, awaited from another node, or done; undefined if
@@ -40,8 +19,8 @@ export function beforeReleaseTurn(
   const { trial, releases, size, reports } = plan;
   const attemptOn = (node: string) => attemptOf(reports.get(node), release);
   const runners = [...reports.keys()].filter((node) => {
-    const { state, reason = "" } = attemptOn(node) ?? {};
-    return reason === BEFORE_RELEASE_REASONS.due || (state === "failed" && reason.startsWith("before_release"));
+    const hook = attemptOn(node)?.hook;
+    return hook === "due" || hook === "failed";
   });
   // A release that only changes secrets does not run the `before_release` hook again, unless the release that it
   // replaces has the same code and was still on trial.
@@ -54,7 +33,7 @@ export function beforeReleaseTurn(
   // does not show success, because the hook is then postponed until the service starts.
   const showsSuccess = ({ node, status }: Report): boolean =>
     status.attempt?.release === release.id
-      ? status.attempt.reason === BEFORE_RELEASE_REASONS.done
+      ? status.attempt.hook === "done"
       : node.id !== self && status.release === release.id &&
         (status.up > 0 || (status.isSettled && !size.isStopped && status.size === size.id));
   if (reports.values().some(showsSuccess)) return "done";
@@ -72,6 +51,6 @@ function isOwed({ releases, reports }: Pick<Plan, "releases" | "reports">, relea
   const holders = [...reports.values()].map(({ status }) => status).filter((status) =>
     status.isHeld && releases.some((one) => one.id === status.release && one.package === release.package)
   );
-  return holders.some(({ attempt }) => attempt?.release === BEFORE_RELEASE_OWED.release) &&
+  return holders.some(({ attempt }) => attempt?.hook === "owed") &&
     holders.every(({ attempt, up }) => attempt !== undefined && up === 0);
 }

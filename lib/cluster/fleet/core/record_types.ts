@@ -166,8 +166,21 @@ export interface Attempt {
    * except for the lease.
    */
   readonly state: "starting" | "standby" | "skipped" | "failed";
+  /** Why the attempt is in this state, for people. Empty if there is nothing to say beyond `hook`. */
   readonly reason: string;
+  /**
+   * The progress of the release's `before_release`. While the attempt is starting, the hook is "due" on this node,
+   * "awaited" from another node, or "done". The codec sets "failed" if the hook is why the attempt has failed. For
+   * "owed", see `HOOK_OWED`.
+   */
+  readonly hook?: "due" | "awaited" | "done" | "failed" | "owed" | undefined;
 }
+
+/**
+ * What a node reports for a stopped service whose `before_release` has not run yet. It names no release, so it blocks
+ * no roll-out.
+ */
+export const HOOK_OWED: Attempt = { release: NO_VERSION, state: "standby", reason: "", hook: "owed" };
 
 /** A node's report on its copy of a service's data. Placement uses it, but only the store decides ownership. */
 export interface CopyHint {

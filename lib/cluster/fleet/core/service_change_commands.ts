@@ -29,7 +29,8 @@ import { canaryOf } from "./canary.ts";
 import { runningSpeciesOf, type Succession, survivorsOf } from "./old_species.ts";
 import { replicaNodesOf } from "./record_endorser.ts";
 import { filesAtTargetText, unfitOf, waitText } from "./service_status_report.ts";
-import { MOVES_MAX, RELEASES_KEPT } from "./record_body_codec.ts";
+import { RELEASES_KEPT } from "./record_body_codec.ts";
+import { MOVES_MAX } from "./size_codec.ts";
 import { knowsSpecies, type MemberNode, obeys, obeysAll, unfitness } from "./fleet_membership.ts";
 import {
   DEFAULT_SIZING,

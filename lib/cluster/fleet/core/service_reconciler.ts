@@ -1,5 +1,5 @@
 import { isOnePerNode, MS, SECOND, unmetCondition } from "../../../base/mod.ts";
-import { BEFORE_RELEASE_OWED, BEFORE_RELEASE_REASONS, beforeReleaseTurn } from "./before_release_turn.ts";
+import { beforeReleaseTurn } from "./before_release_turn.ts";
 import { type Canary, canaryOf, isCanaryStopped, lacksBaseline, observeMsOf } from "./canary.ts";
 import { oldSpeciesOf } from "./old_species.ts";
 import { moveTargetOf } from "./copy_placement.ts";
@@ -7,7 +7,7 @@ import { isMoveSource, isSingle, isTakenOff, isWaitingForFiles } from "./data_pl
 import { PendingAction } from "./pending_action_retry.ts";
 import { ExactlyOneFailureBackoff } from "./exactly_one_failure_backoff.ts";
 import type { Ending, FleetLeases, LocalState, Order, SupervisorPort } from "./supervisor_interface.ts";
-import { type Attempt, EMPTY_STATUS, NO_VERSION, type NodeStatus, type Release } from "./record_types.ts";
+import { type Attempt, EMPTY_STATUS, HOOK_OWED, NO_VERSION, type NodeStatus, type Release } from "./record_types.ts";
 import type { Sha256 } from "./placement.ts";
 import { RollingRestartTracker } from "./rolling_restart_tracker.ts";
 import { RolloutTracker } from "./rollout_tracker.ts";
@@ -303,12 +303,12 @@ export class ServiceReconciler {
       ? { state: "standby", reason: this.options.leases.problem(this.service) ?? "" }
       : isRunning
       ? undefined
-      : { state: "starting", reason: order.beforeRelease ? BEFORE_RELEASE_REASONS[order.beforeRelease] : "" };
+      : { state: "starting", reason: "", hook: order.beforeRelease };
     const nowMs = this.options.steadyMs();
     if (!order.isStopped) this.#leaseBackoff.note(plan, action.failure, nowMs);
     const state = action.failure ?? this.#leaseBackoff.recall(plan, nowMs) ?? progress;
     const hasApplied = isDone || state !== undefined;
-    const owed = isPending ? BEFORE_RELEASE_OWED : undefined;
+    const owed = isPending ? HOOK_OWED : undefined;
     const told = { attempt: state ? { ...state, release: release.id } : owed, restarts: this.#restarts.done };
     return this.#status(input, { ...before, ...told, size: hasApplied ? size.id : before.size });
   }

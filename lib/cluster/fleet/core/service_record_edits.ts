@@ -10,7 +10,8 @@ import {
   type Sizing,
   type VersionId,
 } from "./record_types.ts";
-import { MOVES_MAX, RELEASES_KEPT } from "./record_body_codec.ts";
+import { RELEASES_KEPT } from "./record_body_codec.ts";
+import { MOVES_MAX } from "./size_codec.ts";
 import type { Plan } from "./service_plan.ts";
 
 /** The default replica count and placement settings of a new service. */

@@ -18,6 +18,7 @@ import {
   unmetCondition,
   unmetText,
 } from "../../../base/mod.ts";
+import { attemptText } from "./attempt_codec.ts";
 import { canaryOf, isCanaryStopped } from "./canary.ts";
 import { oldSpeciesOf } from "./old_species.ts";
 import { copyWaitText, hasUsableCopy } from "./copy_placement.ts";
@@ -226,7 +227,7 @@ function stateOf(node: MemberNode, plan: Plan, tracker: RolloutTracker, nowMs: n
   if (attempt !== undefined && report!.status.size === size.id) {
     return attempt.state === "standby"
       ? [isLate ? "skipped" : "waiting", attempt.reason]
-      : [attempt.state, attempt.reason];
+      : [attempt.state, attemptText(attempt)];
   }
   if (!hasPassed(report, release) || report!.status.size !== size.id) {
     const isSilent = plan.silent?.has(node.id) ||

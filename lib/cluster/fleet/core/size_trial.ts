@@ -5,7 +5,7 @@
  * settings.
  */
 import { isSingle } from "./data_placement.ts";
-import { MOVES_MAX } from "./record_body_codec.ts";
+import { MOVES_MAX } from "./size_codec.ts";
 import {
   type Lineage,
   type Move,
