@@ -44,6 +44,55 @@ test("a message has ntfy's template and the URL's login, and a heartbeat is a GE
   expect(seen).toEqual([["POST", "yes", "{{.message}}", `Basic ${btoa("me:p@ss")}`], ["GET", null, null, null]]);
 });
 
+async function errorsFor(body: () => string | ReadableStream): Promise<(string | null)[]> {
+  using server = serve(() => new Response(body()));
+  const kinds = ["heartbeat", "messages"] as const;
+  return await Promise.all(
+    kinds.map(async (kind) => (await callWebhook({ kind, url: server.url.href }, ["hi"])).error),
+  );
+}
+
+test.each([
+  ["OK (not found)\n", "not found"],
+  ["OK (rate limited)", "rate limited"],
+  ["channel_not_found", "not found"],
+  ["Error: /secret is disabled", "an error"],
+  ["Webhook message delivery failed with error: 413", "an error"],
+  ['{"ok":false,"msg":"Monitor secret not found or not active."}', "not found"],
+  ['{"success":false}', "an error"],
+  ['{"status":"error"}', "an error"],
+  ['{"errcode":93000,"errmsg":"invalid webhook url"}', "an error"],
+  ['{"code":19001,"msg":"invalid token"}', "an error"],
+  ['{"error":"invalid_token"}', "an error"],
+  ['{"errors":[{"message":"secret"}]}', "an error"],
+])("status 200 with %j is a failure, and is not quoted", async (body, explanation) => {
+  for (const error of await errorsFor(() => body)) {
+    expect(error).toMatch(new RegExp(`^HTTP 200, but .*${explanation}`));
+    expect(error).not.toContain("secret");
+  }
+});
+
+test.each([
+  "",
+  "OK",
+  "1",
+  "{",
+  "errors: 0",
+  "Problem: file not found",
+  '{"ok":true,"error":"deprecated"}',
+  '{"errcode":0,"errmsg":"ok"}',
+  '{"code":200,"status":1,"error":null,"errors":[]}',
+  '{"event":"message","message":"Problem: error: not found"}',
+])("status 200 with %j is a success", async (body) => {
+  expect(await errorsFor(() => body)).toEqual([null, null]);
+});
+
+test("a body that never ends is judged by its beginning", async () => {
+  const unended = (text: string) => () => new ReadableStream({ start: (body) => body.enqueue(Buffer.from(text)) });
+  expect(await errorsFor(unended("x".repeat(100_000)))).toEqual([null, null]);
+  expect((await errorsFor(unended("OK (not found)")))[0]).toContain("not found");
+});
+
 test("a redirect is not followed", async () => {
   using server = serve(({ url }) => url.endsWith("/next") ? new Response() : Response.redirect("/next", 307));
   expect((await callWebhook({ kind: "messages", url: server.url.href }, ["hi"])).error).toStartWith("HTTP 307");

@@ -3,6 +3,7 @@ import { unescape } from "node:querystring";
 import { CellError, errorCode, parseRetryAfterMs, SECOND } from "../../base/mod.ts";
 import type { Destination, Outcome } from "./core/mod.ts";
 import { BODY_HEADERS, bodyOf } from "./message_body.ts";
+import { refusalIn } from "./refusal_in_body.ts";
 
 const REQUEST_MS_MAX = 10 * SECOND;
 const URL_LENGTH_MAX = 2048;
@@ -59,16 +60,19 @@ export async function callWebhook(
   try {
     const post = kind === "messages" && { method: "POST", body: bodyOf(lines) };
     const response = await fetch(target, { ...post, headers, signal, redirect: "manual", keepalive: false });
-    await response.body?.cancel();
-    return outcomeOf(response);
+    return await outcomeOf(response);
   } catch (error) {
     const why = signal.aborted ? `within ${REQUEST_MS_MAX / SECOND} s` : `(${errorCode(error) ?? "network error"})`;
     return { error: `no answer ${why}`, isAnswered: false };
   }
 }
 
-function outcomeOf({ ok, status, headers }: Response): Outcome {
-  if (ok) return { error: null, isAnswered: true };
+async function outcomeOf({ ok, status, headers, body }: Response): Promise<Outcome> {
+  if (ok) {
+    const refusal = body === null ? undefined : await refusalIn(body);
+    return { error: refusal === undefined ? null : `HTTP ${status}, but ${refusal}`, isAnswered: true };
+  }
+  await body?.cancel();
   return {
     error: `HTTP ${status}${status < 400 ? ", a redirect: add the URL that it leads to" : ""}`,
     isAnswered: true,
