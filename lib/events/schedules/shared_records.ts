@@ -31,8 +31,8 @@ export function hasValidVersion({ version }: RecordCopy): boolean {
 export interface Reading {
   readonly record: ScheduleRecord | undefined;
   /**
-   * Writes a new record. Returns false if another node has changed it since the read. If it throws, the write may still
-   * have happened.
+   * Writes a new record. Returns false if another node has changed it since the read, or the store's connection was
+   * closed. If it throws, the write may still have happened.
    */
   swap(record: ScheduleRecord): Promise<boolean>;
 }
@@ -45,6 +45,8 @@ export interface Reading {
 export class SharedRecords {
   readonly #startedMs = performance.now();
   readonly #store = new JsonRecords<RecordCopy>(connectAsAgent, REQUEST_MS_MAX);
+  /** Counts the calls of `close`, so that the swap of an earlier reading does not connect again. */
+  #closings = 0;
   #storelessSinceMs: number | undefined;
 
   constructor(
@@ -84,11 +86,13 @@ export class SharedRecords {
   }
 
   close(): void {
+    this.#closings++;
     this.#store.close();
   }
 
   async #readStore(handler: string): Promise<Reading> {
     const key = keyOf(handler);
+    const closings = this.#closings;
     const { record: found, revision } = await this.#store.read(key, (value) => parseCopy(key, handler, value));
     const stored = found ?? await this.#newestCopy(handler);
     const own = this.file.confirmedCopyOf(handler);
@@ -97,7 +101,7 @@ export class SharedRecords {
     if (copy !== undefined) this.file.put({ ...copy, isInStore: true }, found !== undefined);
     const swap = async (record: ScheduleRecord): Promise<boolean> => {
       const next = { handler, version: (copy?.version ?? 0) + 1, isInStore: true, record };
-      if (await this.#store.swap(key, revision, next) === undefined) return false;
+      if (closings !== this.#closings || await this.#store.swap(key, revision, next) === undefined) return false;
       this.file.put(next, true);
       this.#spread(this.#peersOf(handler), next);
       return true;
