@@ -29,6 +29,8 @@ export interface SealedPort {
   withSecrets(service: string, sealed: string | undefined, secrets: SecretValues): Promise<string | undefined>;
   /** The plain and the sealed variables of a release, without its secrets. */
   variablesOf(service: string, release: Pick<ReleaseCode, "env" | "marks">): Promise<ReleaseCode["env"]>;
+  /** Whether this node has the files of `sealed`. Otherwise reading them asks other nodes. */
+  has(sealed: string): boolean;
   /** The names of the secrets in `sealed`; none if its files are lost. */
   secretNames(service: string, sealed: string | undefined): Promise<string[]>;
   /** Removes old files that no release needs. */

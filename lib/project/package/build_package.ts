@@ -192,6 +192,7 @@ function store(
     ...(config.capsid === undefined ? {} : { capsid: config.capsid }),
     ...(swap === undefined ? {} : { swap }),
     ...(isDatabase && Math.max(minReplicas, maxReplicas) <= 1 && { isSingle: true }),
+    ...(config.secrets?.length ? { secrets: config.secrets.toSorted() } : {}),
     ...(config.settings === undefined ? {} : { settings: config.settings }),
     ...(code.tree === undefined ? {} : { tree: code.tree }),
   }, files);

@@ -69,3 +69,17 @@ test.each([
   expect([exit, stderr]).toEqual([2, expect.stringContaining(message)]);
   expect(stderr).not.toContain("Hunter");
 });
+
+test.each([["local", []], ["kept", ["--keep", "1"]]])(
+  "a %s service's required secret is missed",
+  async (name, args) => {
+    node.write(`${name}/cell.toml`, '[cell]\nsecrets = ["KEY", "MODE"]\n');
+    const file = node.write(`${name}/${name}.ts`, sourceOf("v1"));
+    await node.ok(["secret", "set", name, "--env-file", "-", "--new"], { stdin: "KEY=1\nMODE=2\n" });
+    await node.ok(["deploy", file, "--env", "MODE=plain", ...args]);
+    expect((await node.ok(["secret", "rm", name, "MODE"])).stderr).not.toContain("requires");
+    const line =
+      `${name}: its cell.toml requires the secret KEY, which is not set. Set it: cell secret set ${name} KEY`;
+    expect((await node.ok(["secret", "rm", name, "KEY"])).stderr).toContain(line);
+  },
+);

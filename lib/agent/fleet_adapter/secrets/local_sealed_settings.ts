@@ -38,7 +38,7 @@ export class LocalSealedSettings implements SealedPort {
    * a user can repair the service.
    */
   withSecrets(service: string, sealed: string | undefined, secrets: SecretValues): Promise<string | undefined> {
-    const isThere = sealed !== undefined && this.parts.artifacts.manager.settings.has(sealed);
+    const isThere = sealed !== undefined && this.has(sealed);
     return this.#seal({ service, before: setOf(service, isThere ? sealed : undefined), secrets });
   }
 
@@ -46,6 +46,10 @@ export class LocalSealedSettings implements SealedPort {
     if (marks.sealed === undefined) return env;
     const { settings } = this.parts.artifacts.manager;
     return { ...env, ...await settings.variablesOf(setOf(service, marks.sealed)).catch(() => undefined) ?? UNREADABLE };
+  }
+
+  has(sealed: string): boolean {
+    return this.parts.artifacts.manager.settings.has(sealed);
   }
 
   async secretNames(service: string, sealed: string | undefined): Promise<string[]> {

@@ -3,7 +3,8 @@ import { CellError, stageSuffix } from "../../../base/mod.ts";
 import type { Reader } from "../../../cluster/fleet/artifacts/mod.ts";
 import type { DesiredStateEditor, Fleet } from "../../../cluster/fleet/mod.ts";
 import { assertUserServiceName } from "../../../host/home/mod.ts";
-import { changeSecrets, type LocalServices, type SecretValues } from "../../services/mod.ts";
+import { changeSecrets, type LocalServices, missingSecrets, type SecretValues } from "../../services/mod.ts";
+import type { ReleaseCode } from "../../state/mod.ts";
 import type { FleetArtifacts } from "../orders/fleet_artifacts.ts";
 import { deployedByHand } from "../orders/takeover.ts";
 
@@ -33,7 +34,10 @@ export class SecretsService implements SecretsApi {
         `changing the secrets of ${service}: expected at least one, and each once`,
       );
     }
-    if (await deployedByHand(local, fleet, service) !== undefined) return await changeSecrets(local, service, secrets);
+    if (await deployedByHand(local, fleet, service) !== undefined) {
+      const answer = await changeSecrets(local, service, secrets);
+      return await this.#warned(answer, secrets, local.supervisor.deployed.get(service)?.releases.at(-1));
+    }
     const keepsNothing = await fleet.informed() === undefined && local.store.service(service) === undefined;
     if (!keepsNothing) return await this.#amend(service, secrets);
     await local.withLock(service, () => artifacts.manager.settings.setWaiting(service, secrets));
@@ -78,12 +82,29 @@ export class SecretsService implements SecretsApi {
   async #amend(service: string, secrets: SecretValues): Promise<KeepAnswer | null> {
     const { fleet, editor, artifacts } = this.parts;
     await fleet.opened(`changing a secret of ${service}`);
-    return await editor.amend(
+    const answer = await editor.amend(
       service,
       secrets.map(({ name }) => name),
       (current, atMs) =>
         artifacts.change(current, { before: current, secrets: secrets.map((one) => ({ ...one, atMs })) }),
       () => artifacts.manager.settings.setWaiting(service, secrets),
     );
+    const current = fleet.current(service);
+    if (answer === null || current === undefined || secrets.every(({ value }) => value !== undefined)) return answer;
+    // A node without a replica may lack the package. The change is made, so a failed download only costs the warning.
+    await artifacts.obtain({ ...current, settings: undefined }, { trustsStored: true }).catch(() => {});
+    return await this.#warned(answer, secrets, { ...current, env: {}, marks: { sealed: current.settings } });
+  }
+
+  /** Adds a warning for each of the `changed` secrets that the new release requires and now lacks. */
+  async #warned(
+    answer: KeepAnswer,
+    changed: SecretValues,
+    release: Pick<ReleaseCode, "package" | "env" | "marks"> | undefined,
+  ): Promise<KeepAnswer> {
+    const { service, warnings } = answer;
+    const missing = release === undefined ? [] : await missingSecrets(this.local.sealed, service, release);
+    const removed = missing.filter(({ name }) => changed.some((secret) => secret.name === name));
+    return { ...answer, warnings: [...warnings, ...removed.map(({ text }) => `${service}: ${text}`)] };
   }
 }

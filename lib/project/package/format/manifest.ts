@@ -86,6 +86,8 @@ export interface PackageManifest {
   swap?: "beside" | "after";
   /** Set if a node may run at most one instance, because the service stores its data in its folder. */
   isSingle?: true;
+  /** The names in `[cell] secrets`. Among `settings`, they would make each worker load the parser of those. */
+  secrets?: string[];
   /** The remaining keys of the `cell.toml`, which `releaseSettings` reads. Absent if there are none. */
   settings?: { readonly [path: string]: unknown };
   /** The layout of an unbundled package, which holds the original files. */
@@ -114,6 +116,7 @@ export function manifestText(manifest: PackageManifest): string {
     ...(swap === undefined ? {} : { swap }),
     ...(manifest.isSingle && { isSingle: true }),
     ...(manifest.capsid === undefined ? {} : { capsid: manifest.capsid }),
+    ...(manifest.secrets === undefined ? {} : { secrets: manifest.secrets }),
     ...(manifest.settings === undefined ? {} : { settings: sorted(manifest.settings) }),
     ...(tree === undefined
       ? {}
@@ -208,6 +211,7 @@ function checked(value: unknown, path: string): PackageManifest {
     // Ignore a value of `swap` that only a later version knows, so that the agent chooses how to replace the instances.
     ...(fields["swap"] === "beside" || fields["swap"] === "after" ? { swap: fields["swap"] } : {}),
     ...(fields["isSingle"] === true && { isSingle: true }),
+    ...(fields["secrets"] === undefined ? {} : { secrets: nameList(fields["secrets"], "secrets") }),
     ...(fields["settings"] === undefined ? {} : { settings: record(fields["settings"], "settings") }),
     ...(isTree ? { tree: parseTree(fields["tree"], Object.keys(files)) } : {}),
     files,
