@@ -31,6 +31,9 @@
  * **Applications** (`core/app_journal.ts`). Records store which application deployed a service, and the service's
  * previous state.
  *
+ * **Extensions** (`core/extensions.ts`) carry every further fact: nodes store and forward a type that they do not know.
+ * Older facts travel in fields that were meant for something else, and only the codecs (`core/*_codec.ts`) see that.
+ *
  * **A roll-out** (`core/rollout_waves.ts`) updates the chosen nodes in waves of 1, 2, 4. Each node reads the statuses
  * of the nodes in earlier waves. A single "failed" status reverts every node to the previous release. The writer or its
  * deputy then signs the outcome into the code record (`core/record_endorser.ts`), and later failures undo nothing.

@@ -71,6 +71,13 @@ export async function buildReleasedBinaries(...commits: readonly ReleasedCommit[
   for (const commit of commits) if (whyNoReleasedBinary(commit) === undefined) await releasedBinary(commit);
 }
 
+/** Writes the sources of `commit` into `folder`. */
+export function unpackRelease(commit: ReleasedCommit, folder: string): void {
+  const archive = join(folder, "source.tar");
+  run(ROOT, ["git", "archive", `--output=${archive}`, HASHES[commit]]);
+  run(folder, ["tar", "-xf", archive]);
+}
+
 function binaryOf(commit: ReleasedCommit): string {
   return join(ROOT, "dist/released", HASHES[commit].slice(0, 12), "cell");
 }
@@ -79,9 +86,7 @@ function binaryOf(commit: ReleasedCommit): string {
 function build(commit: ReleasedCommit, binary: string): void {
   const source = mkdtempSync(join(dirname(binary), "source-"));
   try {
-    const archive = join(source, "source.tar");
-    run(ROOT, ["git", "archive", `--output=${archive}`, HASHES[commit]]);
-    run(source, ["tar", "-xf", archive]);
+    unpackRelease(commit, source);
     if (isInstalledHere(source)) symlinkSync(join(ROOT, "node_modules"), join(source, "node_modules"));
     else run(source, ["npm", "ci", "--no-audit", "--no-fund", "--loglevel=error"]);
     run(source, ["node_modules/.bin/bun", "scripts/build.ts", "dist/cell"]);

@@ -6,6 +6,7 @@ import { type ByteReader, type ByteWriter, MalformedError, SERVICE_NAME } from "
 import {
   type AppRecord,
   type Conflict,
+  type ExtensionRecord,
   NO_VERSION,
   type SecretRecord,
   type SecretValue,
@@ -18,12 +19,17 @@ import { readSizing, writeSizing } from "./size_codec.ts";
 const SECRET_CHANGE = "secret";
 const SITE_CHANGE = "site";
 const APP_CHANGE = "app";
+const EXTENSION_CHANGE = "extension";
 const SECRET_PHASES = ["rolling", "undone", "done"] as const;
 const HOST_BYTES_MAX = 253;
 const PATH_BYTES_MAX = 200;
+const EXTENSION_TYPE_PATTERN = /^[a-z][a-z0-9-]{0,31}$/;
+const EXTENSION_KEY_PATTERN = /^[ -~]{0,128}$/;
+/** The maximum size of an extension's payload. With the longest type and key, the record fits into a broadcast. */
+export const EXTENSION_PAYLOAD_BYTES_MAX = 512;
 
 /** A body whose kind on the wire is that of a conflict. */
-type ConflictOnWire = Conflict | SecretRecord | SiteRecord | AppRecord;
+type ConflictOnWire = Conflict | SecretRecord | SiteRecord | AppRecord | ExtensionRecord;
 
 /** Writes a conflict, or a record that travels as one. */
 export function writeConflict(writer: ByteWriter, body: ConflictOnWire): void {
@@ -34,6 +40,8 @@ export function writeConflict(writer: ByteWriter, body: ConflictOnWire): void {
       return writeApp(writer, body);
     case "site":
       return writeSite(writer, body);
+    case "extension":
+      return writeExtension(writer, body);
     default:
       writer.hex(body.winner).ascii(body.node).ascii(body.change).uint48(body.atMs);
   }
@@ -45,6 +53,7 @@ export function readConflict(reader: ByteReader, kind: Conflict["kind"]): Confli
   const atMs = reader.uint48("the time");
   if (kind === "size-conflict" && change === SITE_CHANGE) return readSite(reader, serviceName(node), atMs);
   if (kind === "size-conflict" && change === APP_CHANGE) return readApp(reader, serviceName(node), atMs);
+  if (kind === "size-conflict" && change === EXTENSION_CHANGE) return readExtension(reader, node, atMs);
   if (kind !== "code-conflict" || change !== SECRET_CHANGE) return { kind, winner, node, change, atMs };
   const phase = readChoice(reader, SECRET_PHASES, "the phase");
   const { hasEarlier } = readFlags(reader, ["hasEarlier"]);
@@ -57,6 +66,25 @@ export function readConflict(reader: ByteReader, kind: Conflict["kind"]): Confli
 function serviceName(word: string): string {
   if (!SERVICE_NAME.test(word)) throw new MalformedError("a record has no valid name of a service");
   return word;
+}
+
+/** Whether all fields of an extension are within their bounds. Nothing else about it is checked, whatever its type. */
+export function isWithinBounds({ type, version, key, payload }: ExtensionRecord): boolean {
+  return EXTENSION_TYPE_PATTERN.test(type) && version === (version & 0xff) && EXTENSION_KEY_PATTERN.test(key) &&
+    payload.length <= EXTENSION_PAYLOAD_BYTES_MAX;
+}
+
+function writeExtension(writer: ByteWriter, { type, version, key, atMs, payload }: ExtensionRecord): void {
+  writer.hex(NO_VERSION).ascii(type).ascii(EXTENSION_CHANGE).uint48(atMs).uint8(version).ascii(key).raw(payload);
+}
+
+/** The payload is the whole rest, so a node that refreshes the record of a later version of Cell loses nothing. */
+function readExtension(reader: ByteReader, type: string, atMs: number): ExtensionRecord {
+  const [version, key] = [reader.uint8("the version"), readWord(reader)];
+  const payload = reader.view(reader.left, "the payload");
+  const extension = { kind: "extension", type, version, key, atMs, payload } as const;
+  if (!isWithinBounds(extension)) throw new MalformedError("an extension has an invalid type, or is too long");
+  return extension;
 }
 
 function writeApp(writer: ByteWriter, record: AppRecord): void {

@@ -1,5 +1,6 @@
 import { type Labels, MINUTE, programsIn, SECOND } from "../../../base/mod.ts";
 import { RecordEndorser } from "./record_endorser.ts";
+import { Extensions } from "./extensions.ts";
 import { DowngradeDetector } from "./node_downgrade_detector.ts";
 import { EMPTY_STATUS, type NodeSpec, type NodeStatus, type RecordBody, type Signed } from "./record_types.ts";
 import { isReplaceAfterChosen } from "./data_placement.ts";
@@ -7,7 +8,7 @@ import { hasEarlierRelease, markOutcome } from "./secret_changes.ts";
 import { reportOf, type ServiceStatusReport } from "./service_status_report.ts";
 import { RecordStore, REFRESH_MS, type StoredEntry, UNHELD_REFRESH_MS } from "./record_store.ts";
 import { type FleetWire, RecordSpreader } from "./record_spreader.ts";
-import { type FleetMember, type MemberNode, membershipOf } from "./fleet_membership.ts";
+import { type FleetMember, type MemberNode, membershipOf, obeys } from "./fleet_membership.ts";
 import { desiredStateOf, type Plan, type PlanContext, planOf } from "./service_plan.ts";
 import { fitsIntoRecord, hasAuthor, isRecordSubject, isSameBody, serviceOf } from "./signed_record.ts";
 import { type ReconcilerOptions, ServiceReconciler, unheldStatus } from "./service_reconciler.ts";
@@ -61,6 +62,7 @@ export interface FleetCoreOptions extends Omit<ReconcilerOptions, "requestReconc
 export class FleetCore {
   readonly records: RecordStore;
   readonly spreader: RecordSpreader;
+  readonly extensions: Extensions;
   readonly #reconcilers = new Map<string, ServiceReconciler>();
   readonly #endorser: RecordEndorser;
   readonly #suspectOwners: SuspectOwnerWatch;
@@ -83,6 +85,8 @@ export class FleetCore {
     const onWritten = (record: Signed) => this.spreader.tell(record);
     this.#endorser = new RecordEndorser(keys.self);
     this.records = new RecordStore({ keys, sha256, wallMs, store, onChange, onWritten }, options.stored);
+    const isManager = (id: string) => obeys(this.self, { id, name: this.records.nameOf(id) });
+    this.extensions = new Extensions(this.records, { self: keys.self, sha256, wallMs, isManager });
     this.#suspectOwners = new SuspectOwnerWatch(this.records, options);
     const hasOthers = options.hasJoined ||
       this.records.table.group("node", "").some(({ writer }) => writer !== keys.self);
@@ -335,7 +339,7 @@ export class FleetCore {
     const { kind } = record.body;
     if (replaced !== undefined) this.#endorser.onReplaced(replaced, record);
     if (kind === "node") [this.#membership, this.#isAllDue] = [undefined, true];
-    else if (kind !== "note" && kind !== "site" && kind !== "app") this.#due.add(serviceOf(record));
+    else if (kind !== "note" && serviceOf(record) !== "") this.#due.add(serviceOf(record));
     if (hasAuthor(kind) && this.#programsOf(record.subject).length > 0) this.#programsAtMs = -Infinity;
     this.options.onRecord(record);
     this.options.wake();
@@ -361,5 +365,7 @@ export class FleetCore {
     this.#sweepAtMs = nowMs + SWEEP_MS;
     this.distrust(new Set(this.names().flatMap((name) => this.records.table.get("code", name)?.writer ?? [])));
     this.#publishSpec();
+    // A node that was restored from a backup first has to hear what it has stated since.
+    if (!this.spreader.isListening) this.extensions.refresh();
   }
 }

@@ -57,6 +57,9 @@ const NODE_NAME_BYTES_MAX = 63;
 /** A canary's share is encoded in millionths. */
 const SHARE_STEPS = 1_000_000;
 
+/** The kinds that have a number on the wire. The others travel as conflicts: see conflict_codec.ts. */
+export type WireKind = Exclude<RecordBody["kind"], "secret" | "site" | "app" | "extension">;
+
 /** Writes the fields of a body. Texts that are too long are cut. */
 export function writeBody(writer: ByteWriter, body: RecordBody): void {
   switch (body.kind) {
@@ -76,7 +79,7 @@ export function writeBody(writer: ByteWriter, body: RecordBody): void {
 }
 
 /** Reads the fields of a body. A later version may append more, which are passed over. Throws `MalformedError`. */
-export function readBody(reader: ByteReader, kind: Exclude<RecordBody["kind"], "secret" | "site" | "app">): RecordBody {
+export function readBody(reader: ByteReader, kind: WireKind): RecordBody {
   switch (kind) {
     case "code":
       return readCode(reader);

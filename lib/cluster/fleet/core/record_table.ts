@@ -37,7 +37,7 @@ export class RecordTable {
   }
 
   /** Returns all nodes' records of one kind for a service. */
-  group<Kind extends "node" | "holding" | "note" | "secret" | "site" | "app">(
+  group<Kind extends "node" | "holding" | "note" | "secret" | "site" | "app" | "extension">(
     kind: Kind,
     subject: string,
   ): Signed<BodyOf<Kind>>[] {

@@ -383,6 +383,23 @@ export interface AppRecord {
   readonly sizing: Sizing | undefined;
 }
 
+/**
+ * A node's statement of a named type, which other nodes store and forward even if they do not know the type. The
+ * subject is one of the writer's slots. See extensions.ts.
+ */
+export interface ExtensionRecord {
+  readonly kind: "extension";
+  readonly type: string;
+  /** The version of the payload's format, from 0 to 255. Each type counts for itself. */
+  readonly version: number;
+  /** What the statement is about, such as a service. A node has one statement for each type and key. */
+  readonly key: string;
+  /** When the writer made the statement. Unlike the record's clock, it stays when the record is refreshed. */
+  readonly atMs: number;
+  /** Empty if the statement is withdrawn. */
+  readonly payload: Uint8Array;
+}
+
 /** The content of a record. */
 export type RecordBody =
   | CodeRecord
@@ -393,7 +410,8 @@ export type RecordBody =
   | Note
   | SecretRecord
   | SiteRecord
-  | AppRecord;
+  | AppRecord
+  | ExtensionRecord;
 
 /** A node that has written or signed a record. */
 export interface Author {

@@ -1,13 +1,16 @@
 import { ByteReader, ByteWriter, compareBytes, MalformedError } from "../../../base/mod.ts";
 import type { Sha256 } from "./placement.ts";
 import type { RecordBody, Signed, SiteClaim } from "./record_types.ts";
-import { readBody, writeBody } from "./record_body_codec.ts";
+import { readBody, type WireKind, writeBody } from "./record_body_codec.ts";
 
 /**
  * The maximum size of a signed record. With the byte for the broadcast kind, it fits the 900 bytes of a gossip
  * broadcast.
  */
 export const RECORD_BYTES_MAX = 899;
+
+/** The number of extensions that one node can have: one for each kept service, and less than 1 MiB in all. */
+export const EXTENSION_SLOTS = 1024;
 
 const FORMAT = 1;
 const SIGNATURE_BYTES = 64;
@@ -23,6 +26,7 @@ const HEAD_BYTES_MAX = 2 + 1 + SUBJECT_BYTES_MAX + 6 + WRITER_BYTES + 1 + NAME_B
 const NODE_HEAD_BYTES = 2 + 1 + 6;
 const SERVICE_PATTERN = /^[a-z](?:[a-z0-9-]*[a-z0-9])?$/;
 const SITE_SUBJECT_PATTERN = /^site-[0-9a-f]{32}$/;
+const SLOT_SUBJECT_PATTERN = /^slot-([0-9a-f]{32})-(0|[1-9][0-9]*)$/;
 /** The record kinds. A kind's index is its number on the wire. */
 const KINDS = ["code", "size", "node", "holding", "code-conflict", "size-conflict", "note"] as const;
 /** The domain separator that prefixes the signed bytes, so that the signature is valid for nothing else. */
@@ -80,11 +84,20 @@ export function siteSubject({ service, host, path }: SiteClaim, writer: string, 
   return `site-${sha256(`${service}/${writer}/${host}${path}`).toHex().slice(0, 32)}`;
 }
 
+/** Returns the record subject for one of a node's `EXTENSION_SLOTS`. */
+export function slotSubject(writer: string, slot: number): string {
+  return `slot-${writer}-${slot}`;
+}
+
 /**
- * Whether a record's subject is forged: a `SiteRecord` whose subject does not match its content and writer, or another
- * kind of record with a site's subject. Either could replace another node's claim to an HTTP host.
+ * Whether a record's subject is forged: a `SiteRecord` whose subject does not match its content and writer, an
+ * extension outside its writer's slots, or another kind of record with such a subject. Each could replace the record
+ * of another node.
  */
 export function hasForeignSubject({ subject, body, writer }: Signed, sha256: Sha256): boolean {
+  const [, owner, slot] = SLOT_SUBJECT_PATTERN.exec(subject) ?? [];
+  if (body.kind === "extension") return owner !== writer || Number(slot) >= EXTENSION_SLOTS;
+  if (owner !== undefined && wireKindOf(body.kind) === wireKindOf("extension")) return true;
   return body.kind === "site" ? subject !== siteSubject(body, writer, sha256) : SITE_SUBJECT_PATTERN.test(subject);
 }
 
@@ -122,17 +135,19 @@ export function keyOf(kind: RecordBody["kind"], subject: string, writer: string)
   return isPersonal(kind) ? `${kind} ${subject} ${writer}` : `${wireKindOf(kind)} ${subject}`;
 }
 
-/** The service that a record is about. It is empty for sites and applications, whose records are all read together. */
+/** The service that a record is about. It is empty for the kinds whose records are all read together. */
 export function serviceOf({ body, subject }: Signed): string {
-  return body.kind === "secret" ? body.service : body.kind === "site" || body.kind === "app" ? "" : subject;
+  if (body.kind === "secret") return body.service;
+  return body.kind === "site" || body.kind === "app" || body.kind === "extension" ? "" : subject;
 }
 
 /**
  * Returns the kind under which a record is encoded. Newer kinds pose as conflict records, because earlier versions of
  * Cell reject unknown kinds.
  */
-function wireKindOf(kind: RecordBody["kind"]): (typeof KINDS)[number] {
-  return kind === "secret" ? "code-conflict" : kind === "site" || kind === "app" ? "size-conflict" : kind;
+function wireKindOf(kind: RecordBody["kind"]): WireKind {
+  if (kind === "secret") return "code-conflict";
+  return kind === "site" || kind === "app" || kind === "extension" ? "size-conflict" : kind;
 }
 
 /** Above 0 if `one` replaces `other`: by the clock, then by the bytes. */

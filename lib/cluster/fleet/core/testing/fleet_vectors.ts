@@ -1,11 +1,12 @@
 import { recordPayload } from "../../../gossip/broadcast_payload.ts";
 import { vectorWorld } from "../../../../net/identity/testing/mod.ts";
 import type { RecordBody } from "../mod.ts";
-import { hasAuthor, signRecord } from "../signed_record.ts";
+import { hasAuthor, signRecord, slotSubject } from "../signed_record.ts";
 import { placementVectors, scoresDigest } from "./placement_cases.ts";
 import {
   SAMPLE_CODE,
   SAMPLE_CONFLICT,
+  SAMPLE_EXTENSION,
   SAMPLE_NODE_SPEC,
   SAMPLE_NODE_STATUS,
   SAMPLE_SECRET,
@@ -31,14 +32,21 @@ export const VECTOR_BODIES: readonly RecordBody[] = [
   { kind: "note", bytes: Uint8Array.of(1, 2, 3) },
   SAMPLE_SECRET,
   { ...SAMPLE_CODE, canary: 0.05, releases: [{ ...NEWEST!, beside: [OLDER[0]!.number] }, ...OLDER] },
+  SAMPLE_EXTENSION,
+  { ...SAMPLE_EXTENSION, payload: new Uint8Array() },
 ];
+
+function subjectOf({ kind }: RecordBody, writer: string): string {
+  if (kind === "extension") return slotSubject(writer, 7);
+  return kind === "node" ? "" : kind === "secret" ? `secret-${"ab".repeat(16)}` : "hello";
+}
 
 /** The text of docs/vectors/fleet.json. */
 export async function fleetDocument(): Promise<string> {
   const { bob: identity } = await vectorWorld();
   const records = VECTOR_BODIES.map((body) => {
     const draft = {
-      subject: body.kind === "node" ? "" : body.kind === "secret" ? `secret-${"ab".repeat(16)}` : "hello",
+      subject: subjectOf(body, identity.nodeId),
       clock: SAMPLE_TIME_MS,
       author: hasAuthor(body.kind) ? { id: identity.nodeId, name: "bob" } : undefined,
       body,

@@ -4,7 +4,7 @@ import { encodeRules } from "../../../../service/scaling_rules/mod.ts";
 import { sha256OfText } from "../../sha256_of_text.ts";
 import { type Author, NO_VERSION, type RecordBody, type Signed, type SizeRecord } from "../mod.ts";
 import type { BodyOf } from "../record_table.ts";
-import { hasAuthor, RECORD_BYTES_MAX, signRecord, siteSubject } from "../signed_record.ts";
+import { hasAuthor, RECORD_BYTES_MAX, signRecord, siteSubject, slotSubject } from "../signed_record.ts";
 import * as samples from "./sample_records.ts";
 
 /** The node that signs odd records, and the service that they are about. */
@@ -66,6 +66,7 @@ const BODIES: { readonly [Kind in RecordBody["kind"]]: (random: Random, writer: 
     ...{ kind: "app", service: writer.service, app: "shop", isPending: random.withProbability(0.5) } as const,
     ...{ life: 0, deploy: 1, step: 0, release: 1, sizing: sizeOf(random, writer) },
   }),
+  extension: () => samples.SAMPLE_EXTENSION,
 };
 
 /** Returns one correctly signed record of each kind. Most have odd values, and some cannot be decoded. */
@@ -120,6 +121,7 @@ function withDamagedBytes(body: RecordBody, writer: OddWriter, random: Random): 
 
 function subjectOf(body: RecordBody, { id, service }: OddWriter): string {
   if (body.kind === "site") return siteSubject(body, id, sha256OfText);
+  if (body.kind === "extension") return slotSubject(id, 0);
   if (body.kind === "secret") return `secret-${service}`;
   if (body.kind !== "app") return body.kind === "node" ? "" : service;
   return `app-${sha256OfText(`${body.service}/${body.isPending ? "pending" : "finished"}`).toHex().slice(0, 32)}`;

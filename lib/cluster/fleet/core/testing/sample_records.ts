@@ -1,6 +1,7 @@
 import {
   type CodeRecord,
   type Conflict,
+  type ExtensionRecord,
   NO_VERSION,
   type NodeSpec,
   type NodeStatus,
@@ -94,6 +95,15 @@ export const SAMPLE_CONFLICT: Conflict = {
   node: "bob",
   change: "release 2",
   atMs: SAMPLE_TIME_MS - 1,
+};
+
+export const SAMPLE_EXTENSION: ExtensionRecord = {
+  kind: "extension",
+  type: "example",
+  version: 1,
+  key: "hello",
+  atMs: SAMPLE_TIME_MS - 1,
+  payload: Uint8Array.of(1, 2, 3),
 };
 
 export const SAMPLE_SECRET: SecretRecord = {
