@@ -19,4 +19,5 @@ exec scripts/deno.sh check \
   lib/events/core/mod.ts lib/events/schedule_core/mod.ts \
   lib/dht/core/mod.ts lib/gateway/notify/core/mod.ts \
   lib/agent/core/mod.ts \
+  lib/agent/ownership/mod.ts \
   lib/agent/autoscaler/core/mod.ts

@@ -34,7 +34,8 @@
  *     health/         the problems of disk, sandbox, programs, store and gateway that `cell health` reports
  *     services/       deploys services on this node, and reports their status
  *     api/            the handlers of the agent's RPC methods
- *     data_adapter/   ties the copies of services' data to the leases
+ *     ownership/      decides, without I/O, whether this node may run a service and own its data
+ *     data_adapter/   ties that decision to the copies on disk, the store and the other nodes
  *     fleet_adapter/  ties the fleet to the supervisor
  *     upgrade/        replaces the binary, and rolls the node back if that fails
  *     daemon/         the agent's own process, which puts the other parts together

@@ -41,6 +41,7 @@ const PURE = [
   "lib/dht/core",
   "lib/gateway/notify/core",
   "lib/agent/core",
+  "lib/agent/ownership",
   "lib/agent/autoscaler/core",
 ];
 

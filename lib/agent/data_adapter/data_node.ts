@@ -1,6 +1,5 @@
 import { join } from "node:path";
-import { CellError, hasCopies, orElse } from "../../base/mod.ts";
-import type { LeaseManager } from "../../cluster/fleet/exactly_one/mod.ts";
+import { CellError, orElse } from "../../base/mod.ts";
 import { finishReplacement } from "../../data/backup/mod.ts";
 import type { Capture } from "../../data/capture/mod.ts";
 import { FolderCopy } from "../../data/copy/mod.ts";
@@ -11,8 +10,9 @@ import { type DataSettings, dataSettings, packageManifest } from "../../project/
 import { currentCall, outsideCalls } from "../../rpc/mod.ts";
 import type { DataApi, NodeDataStatus } from "../../service/agent_api/mod.ts";
 import { hasFullDisk } from "../health/mod.ts";
+import type { Copy, Ownership } from "../ownership/mod.ts";
 import { CopyPeers } from "./copy_peers.ts";
-import { DataHolds } from "./data_holds.ts";
+import { holdData } from "./data_holds.ts";
 import type { DataOptions } from "./data_leases.ts";
 import { dataWarnings, type LocalCopy, nodeDataStatus } from "./data_status.ts";
 import { RaftRecords } from "./raft_records.ts";
@@ -44,18 +44,11 @@ export interface OwnedData extends Pick<OwnerRecord, "dataId" | "epoch"> {
 export class DataNode implements DataApi {
   readonly peers: CopyPeers;
   readonly transfers: Transfers;
-  readonly holds: DataHolds;
-  readonly #copies = new Map<string, LocalCopy>();
+  readonly #copies = new Map<string, LocalCopy & Copy>();
   readonly #records = new RaftRecords();
 
-  /** `onChange` is called when a replica may need to request or release its lease. */
-  constructor(
-    private readonly options: DataOptions,
-    private readonly leases: LeaseManager,
-    private readonly onChange: (service: string) => void,
-  ) {
+  constructor(private readonly options: DataOptions, private readonly ownership: Ownership) {
     this.transfers = new Transfers(options);
-    this.holds = new DataHolds(options.fleet, this.transfers, onChange);
     this.peers = new CopyPeers(
       options.cluster,
       (service) => (this.#copies.get(service) ?? this.#required(service)).replica.follower,
@@ -67,17 +60,8 @@ export class DataNode implements DataApi {
     for (const service of namesIfReadable(copiesFolder()).filter(isServiceName)) this.add(service);
   }
 
-  replica(service: string): Replica | undefined {
-    return this.#copies.get(service)?.replica;
-  }
-
-  /**
-   * Returns the fencing token of a data copy that runs without the Raft store after a forced takeover; otherwise
-   * undefined.
-   */
-  forcedFence(service: string): number | undefined {
-    const state = this.#copies.get(service)?.disk.state;
-    return state?.isForced ? state.fence : undefined;
+  get copies(): ReadonlyMap<string, Copy> {
+    return this.#copies;
   }
 
   /** See `RaftRecords.isLeaseFree`. */
@@ -102,42 +86,40 @@ export class DataNode implements DataApi {
     });
     const ports = { ...this.#portsOf(service), disk, isDiskFull: () => hasFullDisk(folder), settings, log };
     const replica = new Replica(ports, hasLeasedWorker(service));
-    const backup = () => this.transfers.backupStatus(service);
-    const copy = { service, folder, disk, replica, settings, backup, nodeName: (id: string) => this.#nodeName(id) };
+    const copy: LocalCopy & Copy = {
+      service,
+      folder,
+      disk,
+      replica,
+      settings,
+      nodeName: ports.nodeName,
+      backup: () => this.transfers.backupStatus(service),
+      // One of the files is the copy's id.
+      hasFiles: () => namesIfReadable(folder).length > 1,
+      isReplacing: () => this.transfers.isReplacing(service),
+    };
     this.#copies.set(service, copy);
-    this.onChange(service);
+    this.ownership.review(service);
     void outsideCalls(() => this.options.fleet().loaded().then(() => replica.run()));
     return copy;
   }
 
   /** Ends the copy of a removed service, and deletes the store's record of its data. The caller then deletes the files. */
   async drop(service: string, timeoutMs: number): Promise<void> {
-    const replica = this.replica(service);
+    const replica = this.#copies.get(service)?.replica;
     await replica?.leave(timeoutMs);
     replica?.close();
     this.#copies.delete(service);
-    this.onChange(service);
+    this.ownership.review(service);
     this.options.fleet().requestReconcile(service);
     await this.#records.delete(service);
   }
 
-  /** Throws FAILED_PRECONDITION if a worker of this package would write to a copy without replicating its writes. */
+  /** Call it before a worker of this package starts. Throws like `Ownership.beforeUncopiedStart`. */
   beforeStart(service: string, sha256: string): void {
-    const { disk, replica, folder } = this.#copies.get(service) ?? {};
-    if (
-      disk?.state === undefined || disk.state.role === "detached" || dataSettings(packageManifest(sha256)) !== undefined
-    ) return;
-    if (replica!.owner !== undefined) {
-      const why = "its data is still being copied, and this release has no [cell.data]";
-      throw new CellError("FAILED_PRECONDITION", `${why}. If an older cell has deployed it: cell rollback ${service}`);
+    if (this.#copies.has(service) && dataSettings(packageManifest(sha256)) === undefined) {
+      this.ownership.beforeUncopiedStart(service);
     }
-    if (disk.state.role !== "released" && disk.isIntact() && namesIfReadable(folder!).length > 1) {
-      const advice =
-        `Deploy it with [cell.data], or on the node that owned the data. To start without files here, move ${folder} away`;
-      throw new CellError("FAILED_PRECONDITION", `this node has a copy of its data, which may be outdated. ${advice}`);
-    }
-    disk.detach();
-    replica!.wake();
   }
 
   async dataStatus(service: string): Promise<NodeDataStatus> {
@@ -146,7 +128,7 @@ export class DataNode implements DataApi {
   }
 
   holdData(service: string): AsyncGenerator<boolean, void, void> {
-    return this.holds.hold(service, this.#required(service).replica, currentCall()!.signal);
+    return holdData(this.#required(service), this.ownership, this.transfers, currentCall()!.signal);
   }
 
   takeOverData(service: string, epoch: number, fence: number): Promise<void> {
@@ -161,61 +143,27 @@ export class DataNode implements DataApi {
     return [...this.#copies.values()].flatMap((copy) => dataWarnings(copy).map((line) => `${copy.service}: ${line}`));
   }
 
-  /** Stops the workers of all services whose data this node owns, and replicates their last writes. */
-  async releaseAll(drain: (service: string) => void, timeoutMs: number): Promise<void> {
-    await Promise.all([...this.#copies.values()].map(({ service, replica }) => {
-      if (replica.owner !== undefined) drain(service);
-      return replica.leave(timeoutMs);
-    }));
-    await this.transfers.lastUploads;
-  }
-
   close(): void {
     for (const { replica } of this.#copies.values()) replica.close();
     this.#records.close();
   }
 
   #required(service: string): LocalCopy {
-    if (hasCopies(this.options.fleet().desiredState(service)?.size.where ?? [])) return this.add(service);
-    throw new CellError("NOT_FOUND", `the cluster keeps no service ${service} with [cell.data] in its cell.toml`);
+    this.ownership.assertCopied(service);
+    return this.add(service);
   }
 
   #portsOf(service: string): Omit<ReplicaPorts, "disk" | "isDiskFull" | "settings" | "log"> {
-    const { leases, options: { local: { supervisor }, fleet } } = this;
-    let [nodeId, published] = ["", ""];
+    const { supervisor } = this.options.local;
     return {
+      ...this.ownership.surroundingsOf(service),
       clock: CLOCK,
       store: this.#records.of(service),
-      // Fall back to the last known id: `fleet().session` is undefined while the agent starts or stops.
-      nodeId: () => nodeId = fleet().session?.core.self.id ?? nodeId,
-      nodeName: (id) => this.#nodeName(id),
       peer: (node) => this.peers.of(service, node),
-      wantedNodes: (count, current) =>
-        fleet().session?.core.spreader.isListening === false && fleet().desiredState(service)
-          ? fleet().copyNodes(service, count, current)
-          : current,
-      hasLiveCopy: (node) => {
-        const report = fleet().plan(service)?.reports.get(node);
-        return report?.isFresh === true && (report.status.copy?.state ?? "behind") !== "behind";
-      },
-      mayRunOn: (node) => fleet().mayRunOn(service, node),
-      fence: () => leases.fenceOf(service),
-      isLeaseIdle: () => leases.isIdle(service),
       isRunning: () =>
         supervisor.core.instances().some(({ id, pid }) => id.service === service && pid !== undefined) ||
         supervisor.tasks.has(service) || hasLeasedWorker(service),
       onOwner: (capture, record) => this.#onOwner(service, capture, record),
-      onChange: () => {
-        const replica = this.replica(service);
-        // A replica that `drop` has removed may still call this while it finishes its last operation.
-        if (replica === undefined) return;
-        const { hint, mayRun, wantsLease, problem, isPreparing, owner } = replica;
-        const state = JSON.stringify([hint, mayRun, wantsLease, problem, isPreparing, owner === undefined]);
-        if (state === published) return;
-        published = state;
-        this.onChange(service);
-        fleet().requestReconcile(service);
-      },
       randomId: () => crypto.randomUUID(),
     };
   }
@@ -225,7 +173,7 @@ export class DataNode implements DataApi {
     const ending = new AbortController();
     const replaceFiles = (work: () => Promise<void>): Promise<void> => replica.replaceFiles(work);
     const endBackup = this.transfers.onOwner({
-      mayPrune: () => !this.holds.has(service),
+      mayPrune: () => !this.ownership.isHeld(service),
       service,
       folder,
       capture,
@@ -251,10 +199,6 @@ export class DataNode implements DataApi {
       }
       return read.settings;
     };
-  }
-
-  #nodeName(id: string): string {
-    return this.options.fleet().nodes().find((node) => node.id === id)?.name ?? id.slice(0, 8);
   }
 }
 

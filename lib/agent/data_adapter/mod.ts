@@ -1,7 +1,7 @@
 /**
- * Connects `lib/data` with this agent. `DataLeases` mediates between the fleet and the leases, and is the only part
- * that is loaded on a node without replicated data. `DataNode` runs a `Replica` for each service of which this node has
- * or needs a copy.
+ * Connects `lib/data` and `../ownership`, which makes the decisions, with this agent. `DataLeases` is the only part that
+ * is loaded on a node without replicated data. `DataNode` runs a `Replica` for each service of which this node has or
+ * needs a copy.
  */
 export { DataLeases } from "./data_leases.ts";
 export { SyncService } from "./sync_service.ts";

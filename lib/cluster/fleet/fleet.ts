@@ -4,17 +4,15 @@ import type { Cluster } from "../lifecycle/mod.ts";
 import type { NodeSettings } from "../../host/home/mod.ts";
 import {
   absenceOf,
-  copyNodesOf,
   type DesiredState,
-  desiredStateOf,
   LISTEN_MS_MAX,
   type MemberNode,
   NOTE_BYTES_MAX,
   obeys,
+  type PlacementView,
   type Plan,
   serviceOf,
   type SupervisorPort,
-  unfitness,
 } from "./core/mod.ts";
 import { FleetSession, type SessionOptions } from "./core_io_session.ts";
 import { localNodeSpec } from "./local_node_spec.ts";
@@ -198,47 +196,25 @@ export class Fleet {
     return [...this.#session?.core.membership.values() ?? []];
   }
 
-  /**
-   * Returns the placement plan of a service that the cluster manages. Undefined for any other service, including one
-   * whose first release failed.
-   */
+  /** Undefined while the fleet is not in use on this node. */
+  get placement(): PlacementView | undefined {
+    return this.#session?.core.placement;
+  }
+
+  /** See `PlacementView.plan`. */
   plan(service: string): Plan | undefined {
-    const plan = this.#session?.changes.current(service);
-    return plan?.releases.length === 0 ? undefined : plan;
+    return this.placement?.plan(service);
   }
 
-  /**
-   * Returns the ids of the `count` nodes that should have a copy of a service's data, starting with this node, the
-   * owner. The choice follows `spread`, and otherwise prefers the nodes in `current`. A missing node stays listed for
-   * `replace_after`, and a drained node until another can replace it. The target of a move is added beyond `count`.
-   * Without a plan, the current nodes stay.
-   */
-  copyNodes(service: string, count: number, current: readonly string[]): string[] {
-    const [core, plan] = [this.#session?.core, this.plan(service)];
-    if (core === undefined) return [...current];
-    if (plan === undefined) return [...new Set([core.self.id, ...current])];
-    return copyNodesOf(plan, core.self, count, current, core.context);
-  }
-
-  /** The records of a kept service, without the cost of placing it; undefined for any other name. */
+  /** See `PlacementView.desiredState`. */
   desiredState(service: string): DesiredState | undefined {
-    const core = this.#session?.core;
-    const desiredState = core && desiredStateOf(service, core.records);
-    const isObeyed = desiredState?.authors.every((author) => obeys(core!.self, author));
-    return isObeyed && desiredState!.code.releases.length > 0 ? desiredState : undefined;
+    return this.placement?.desiredState(service);
   }
 
   /** Reports whether node `id` accepts all writers of a kept service's records as managers. */
   isObeyedBy(service: string, id: string): boolean {
     const node = this.#session?.core.membership.get(id);
     return node !== undefined && this.desiredState(service)?.authors.every((author) => obeys(node, author)) === true;
-  }
-
-  /** Reports whether placement may choose node `id` for a kept service. */
-  mayRunOn(service: string, id: string): boolean {
-    const [node, desired] = [this.#session?.core.membership.get(id), this.desiredState(service)];
-    return node !== undefined && desired !== undefined &&
-      unfitness(node, desired.size.where, desired.authors) === undefined;
   }
 
   /** Returns the artifacts of a kept service's newest release, if this node accepts its records. */

@@ -99,7 +99,7 @@ export function copyPlanOf(
   return { candidates, target, isMoving };
 }
 
-/** Returns the ids of the nodes that should have a copy of a service's data. `Fleet.copyNodes` has the rules. */
+/** Returns the ids of the nodes that should have a copy of a service's data. `PlacementView.copyNodes` has the rules. */
 export function copyNodesOf(
   { service, size, authors, copies }: Plan,
   owner: MemberNode,

@@ -4,6 +4,7 @@ import { Extensions } from "./extensions.ts";
 import { DowngradeDetector } from "./node_downgrade_detector.ts";
 import { EMPTY_STATUS, type NodeSpec, type NodeStatus, type RecordBody, type Signed } from "./record_types.ts";
 import { isReplaceAfterChosen } from "./data_placement.ts";
+import { PlacementView } from "./placement_view.ts";
 import { hasEarlierRelease, markOutcome } from "./secret_changes.ts";
 import { reportOf, type ServiceStatusReport } from "./service_status_report.ts";
 import { RecordStore, REFRESH_MS, type StoredEntry, UNHELD_REFRESH_MS } from "./record_store.ts";
@@ -63,6 +64,7 @@ export class FleetCore {
   readonly records: RecordStore;
   readonly spreader: RecordSpreader;
   readonly extensions: Extensions;
+  readonly placement: PlacementView = new PlacementView(this);
   readonly #reconcilers = new Map<string, ServiceReconciler>();
   readonly #endorser: RecordEndorser;
   readonly #suspectOwners: SuspectOwnerWatch;

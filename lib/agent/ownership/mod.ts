@@ -1,0 +1,25 @@
+/**
+ * Decides, without I/O, whether this node may run an `exactly-one` service and own its data. It joins three parts that
+ * know nothing of each other:
+ *
+ *     placement ──chosen──▶ replica ──wants the lease──▶ lease
+ *     (gossip)              (the store's record)         (the store's key)
+ *         ▲                   │   ▲                        │
+ *         └──hint, may run────┘   └─────────fence──────────┘
+ *
+ * Placement only proposes a node, and each side of a partition may propose its own. That node's replica wants the lease
+ * only if its copy is in sync. With the lease it claims the data, and only then may a worker start. A node gives way in
+ * the reverse order: the worker ends, the copies get the last writes, and the lease goes last. For a service without
+ * `[cell.data]`, placement asks for the lease directly.
+ *
+ * `decide` (`decision.ts`) has these rules as a function of plain facts, with one case for each `Mode`. `Ownership`
+ * collects the facts after each change, and passes the decision on. `../data_adapter` connects it to the agent.
+ *
+ * **Invariants**, checked in one simulation with the real `FleetCore`, `LeaseRenewer` and `Replica` (`testing/`). Only
+ * `cell data takeover` may break the first two.
+ * - No answered write is lost.
+ * - There are never two owners that answer.
+ * - The service returns when the faults end.
+ */
+export { type Hold, Ownership } from "./ownership.ts";
+export type { Copy, ServiceLeases } from "./ports.ts";

@@ -1,0 +1,192 @@
+import { CellError } from "../../base/mod.ts";
+import type { CopyHint, FleetLeases } from "../../cluster/fleet/core/mod.ts";
+import { decide, type Decision, type Mode, modeOf } from "./decision.ts";
+import type { Copy, OwnershipPorts } from "./ports.ts";
+import { type ReplicaSurroundings, surroundingsOf } from "./replica_surroundings.ts";
+
+/**
+ * A running command's request that this node own a service's data, which otherwise has no owner while the service is
+ * stopped. A hold grants nothing: the node must still get the data through the store and the lease.
+ */
+export interface Hold {
+  /** Lets the placement move a failing service away again, from the next `review` on. */
+  unpin(): void;
+  end(): void;
+}
+
+/** Joins placement, leases and replicas on one node. The fleet sees a lease as held only once a worker may run. */
+export class Ownership implements FleetLeases {
+  /** Whether the placement has chosen this node, by service. */
+  readonly #chosen = new Map<string, boolean>();
+  readonly #holds = new Set<{ readonly service: string; isPinned: boolean }>();
+  #isEnding = false;
+
+  constructor(private readonly ports: OwnershipPorts) {}
+
+  want(service: string, isWanted: boolean): void {
+    this.#chosen.set(service, isWanted);
+    this.#apply(service);
+  }
+
+  /** Decides anew about a service whose records or copy have changed, or about all services. */
+  review(service?: string): void {
+    for (const name of service === undefined ? this.#chosen.keys() : [service]) this.#apply(name);
+  }
+
+  /** Call it when a lease's fencing token or problem has changed. */
+  onLeaseChange(service: string): void {
+    this.#replica(service)?.wake();
+    this.ports.requestReconcile(service);
+  }
+
+  /** Returns the ports that tie a new replica to the placement and the lease. */
+  surroundingsOf(service: string): ReplicaSurroundings {
+    return surroundingsOf(service, this.ports, () => {
+      this.#apply(service);
+      this.ports.requestReconcile(service);
+    });
+  }
+
+  holds(service: string): boolean {
+    return this.fenceOf(service) !== undefined;
+  }
+
+  /** Returns the fencing token for a worker that starts now; undefined if no worker may start on this node. */
+  fenceOf(service: string): number | undefined {
+    return this.#decide(service).mayRun ? this.ports.leases.fenceOf(service) : undefined;
+  }
+
+  /** Returns the fencing token of a copy that runs without the store after a forced takeover. */
+  fenceWithoutStore(service: string): number | undefined {
+    const state = this.ports.copies().get(service)?.disk.state;
+    return state?.isForced ? state.fence : undefined;
+  }
+
+  /** Whether this node owns a service's data, and is not giving it up. */
+  owns(service: string): boolean {
+    const replica = this.#replica(service);
+    return replica?.owner !== undefined && replica.mayRun;
+  }
+
+  /** Whether the placement wants no instance here, and this node has no lease. False before the first plan. */
+  isUnwanted(service: string): boolean {
+    return this.#chosen.get(service) === false && this.ports.leases.isIdle(service);
+  }
+
+  problem(service: string): string | undefined {
+    const problem = this.#mode(service) === "copied" ? this.#replica(service)?.problem : undefined;
+    return problem === undefined
+      ? this.ports.leases.problem(service)
+      : `${problem}. If no other node takes over: cell data takeover ${service}`;
+  }
+
+  copyOf(service: string): CopyHint | undefined {
+    return this.#replica(service)?.hint;
+  }
+
+  isPreparing(service: string): boolean {
+    return this.#mode(service) === "copied" && (this.#replica(service)?.isPreparing ?? true);
+  }
+
+  /** Throws NOT_FOUND unless the records let this node have a copy of a service's data. */
+  assertCopied(service: string): void {
+    if (this.#mode(service) === "copied") return;
+    throw new CellError("NOT_FOUND", `the cluster keeps no service ${service} with [cell.data] in its cell.toml`);
+  }
+
+  /**
+   * Call it before a worker of a release without `[cell.data]` starts, whose writes are not replicated. Detaches this
+   * node's copy. Throws FAILED_PRECONDITION if the copy is in use, or may be outdated.
+   */
+  beforeUncopiedStart(service: string): void {
+    const copy = this.ports.copies().get(service);
+    const role = copy?.disk.state?.role;
+    if (copy === undefined || role === undefined || role === "detached") return;
+    if (copy.replica.owner !== undefined) {
+      const why = "its data is still being copied, and this release has no [cell.data]";
+      throw new CellError("FAILED_PRECONDITION", `${why}. If an older cell has deployed it: cell rollback ${service}`);
+    }
+    if (role !== "released" && copy.disk.isIntact() && copy.hasFiles()) {
+      const advice = "Deploy it with [cell.data], or on the node that owned the data. " +
+        `To start without files here, move ${copy.folder} away`;
+      throw new CellError("FAILED_PRECONDITION", `this node has a copy of its data, which may be outdated. ${advice}`);
+    }
+    copy.disk.detach();
+    copy.replica.wake();
+  }
+
+  /** See `DataGateApi.syncData`. */
+  sync(service: string, fence: number): Promise<void> {
+    return this.#replica(service)?.sync(fence) ??
+      Promise.reject(new CellError("FAILED_PRECONDITION", "this node has no copy of the data"));
+  }
+
+  /** Begins a hold. It is pinned if the service fails on all nodes. */
+  hold(service: string): Hold {
+    const reports = [...this.ports.placement()?.plan(service)?.reports.values() ?? []].filter(({ isFresh }) => isFresh);
+    const isPinned = reports.some(({ status }) => status.attempt?.state === "failed") &&
+      reports.every(({ status }) => status.up === 0);
+    const hold = { service, isPinned };
+    this.#holds.add(hold);
+    this.#apply(service);
+    return {
+      unpin: () => void (hold.isPinned = false),
+      end: () => {
+        this.#holds.delete(hold);
+        this.#apply(service);
+      },
+    };
+  }
+
+  /**
+   * Whether a running command needs this node to own the service's data. False once the placement moves the service
+   * away, unless files are being replaced or the hold is pinned: a failing service keeps moving between nodes, which
+   * would interrupt every command that repairs its data.
+   */
+  isHeld(service: string): boolean {
+    const holds = [...this.#holds].filter((hold) => hold.service === service);
+    if (holds.length === 0) return false;
+    if (this.ports.copies().get(service)?.isReplacing() || holds.some(({ isPinned }) => isPinned)) return true;
+    const placement = this.ports.placement();
+    return placement?.plan(service)?.shares.has(placement.selfId) === true;
+  }
+
+  /**
+   * Gives up all data for good, when the agent exits. `drain` stops a service's worker. Resolves when the copies have
+   * the last writes, or after `timeoutMs`.
+   */
+  async releaseAll(drain: (service: string) => void, timeoutMs: number): Promise<void> {
+    this.#isEnding = true;
+    await Promise.all([...this.ports.copies()].map(([service, { replica }]) => {
+      if (replica.owner !== undefined) drain(service);
+      return replica.leave(timeoutMs);
+    }));
+  }
+
+  #replica(service: string): Copy["replica"] | undefined {
+    return this.ports.copies().get(service)?.replica;
+  }
+
+  #mode(service: string): Mode {
+    const placement = this.ports.placement();
+    return placement === undefined ? "unknown" : modeOf(placement.desiredState(service));
+  }
+
+  #decide(service: string): Decision {
+    const replica = this.#replica(service);
+    return decide({
+      mode: this.#mode(service),
+      isChosen: this.#chosen.get(service),
+      isHeld: this.isHeld(service),
+      replica: replica &&
+        { wantsLease: replica.wantsLease, mayRun: replica.mayRun, isOwner: replica.owner !== undefined },
+    });
+  }
+
+  #apply(service: string): void {
+    const [{ placement, wantsLease }, replica] = [this.#decide(service), this.#replica(service)];
+    if (placement === "chosen" && replica === undefined) this.ports.addCopy(service);
+    if (placement !== undefined && !this.#isEnding) replica?.place(placement);
+    if (wantsLease !== undefined) this.ports.leases.want(service, wantsLease);
+  }
+}

@@ -1,0 +1,60 @@
+/** The parts that `Ownership` joins. They are declared by their shape, so that this folder imports no code with I/O. */
+import type { CopyHint, PlacementView } from "../../cluster/fleet/core/mod.ts";
+
+/** The argument of `Replica.place`. */
+export type Placement = "chosen" | "elsewhere" | "unused";
+
+/** This node's leases; see `LeaseManager`. */
+export interface ServiceLeases {
+  want(service: string, isWanted: boolean): void;
+  fenceOf(service: string): number | undefined;
+  isIdle(service: string): boolean;
+  problem(service: string): string | undefined;
+}
+
+/** This node's copy of a service's data. */
+export interface Copy {
+  /** The path of the data folder, for messages. */
+  readonly folder: string;
+  /** See `Replica`. */
+  readonly replica: {
+    readonly owner: object | undefined;
+    readonly wantsLease: boolean;
+    readonly mayRun: boolean;
+    readonly isPreparing: boolean;
+    readonly problem: string | undefined;
+    readonly hint: CopyHint | undefined;
+    place(placement: Placement): void;
+    wake(): void;
+    sync(fence: number): Promise<void>;
+    leave(timeoutMs: number): Promise<void>;
+  };
+  /** See `FolderCopy`. */
+  readonly disk: {
+    readonly state: {
+      readonly role: "follower" | "owner" | "released" | "detached";
+      readonly fence: number;
+      readonly isForced: boolean;
+    } | undefined;
+    isIntact(): boolean;
+    detach(): void;
+  };
+  /** Whether the folder has files of the service. */
+  hasFiles(): boolean;
+  /** Whether a command is replacing the files. */
+  isReplacing(): boolean;
+}
+
+/** The dependencies of `Ownership`. */
+export interface OwnershipPorts {
+  /** Call `Ownership.onLeaseChange` when a lease changes. */
+  readonly leases: ServiceLeases;
+  /** Undefined while the cluster's records are not loaded. Call `Ownership.review` when they change. */
+  placement(): PlacementView | undefined;
+  /** The copies by service. Call `Ownership.review` after adding or dropping one. */
+  copies(): ReadonlyMap<string, Copy>;
+  /** Asks for a copy to be added. That may happen later. */
+  addCopy(service: string): void;
+  /** See `FleetCore.requestReconcile`. */
+  requestReconcile(service: string): void;
+}

@@ -1,0 +1,42 @@
+import type { OwnershipPorts } from "./ports.ts";
+
+/** The part of `ReplicaPorts` through which a replica sees the placement and the lease. */
+export interface ReplicaSurroundings {
+  nodeId(): string;
+  nodeName(id: string): string;
+  wantedNodes(count: number, current: readonly string[]): readonly string[];
+  hasLiveCopy(node: string): boolean;
+  mayRunOn(node: string): boolean;
+  fence(): number | undefined;
+  isLeaseIdle(): boolean;
+  onChange(): void;
+}
+
+/** Returns the surroundings of a service's replica. `onChange` is called when the replica's state has changed. */
+export function surroundingsOf(service: string, ports: OwnershipPorts, onChange: () => void): ReplicaSurroundings {
+  const { leases, placement, copies } = ports;
+  let [nodeId, published] = ["", ""];
+  return {
+    // Fall back to the last known id, because there is no placement while the agent stops.
+    nodeId: () => nodeId = placement()?.selfId ?? nodeId,
+    nodeName: (id) => placement()?.nameOf(id) ?? id.slice(0, 8),
+    wantedNodes: (count, current) => placement()?.copyNodes(service, count, current) ?? current,
+    hasLiveCopy: (node) => {
+      const report = placement()?.plan(service)?.reports.get(node);
+      return report?.isFresh === true && (report.status.copy?.state ?? "behind") !== "behind";
+    },
+    mayRunOn: (node) => placement()?.mayRunOn(service, node) === true,
+    fence: () => leases.fenceOf(service),
+    isLeaseIdle: () => leases.isIdle(service),
+    onChange: () => {
+      const replica = copies().get(service)?.replica;
+      // A dropped replica may still call this while it finishes its last operation.
+      if (replica === undefined) return;
+      const { hint, mayRun, wantsLease, problem, isPreparing, owner } = replica;
+      const state = JSON.stringify([hint, mayRun, wantsLease, problem, isPreparing, owner === undefined]);
+      if (state === published) return;
+      published = state;
+      onChange();
+    },
+  };
+}

@@ -1,0 +1,48 @@
+import { copyNodesOf } from "./copy_placement.ts";
+import type { FleetCore } from "./fleet_core.ts";
+import { obeysAll, unfitness } from "./fleet_membership.ts";
+import { type DesiredState, desiredStateOf, type Plan } from "./service_plan.ts";
+
+/** Tells where kept services and their data belong, by the records that this node accepts. */
+export class PlacementView {
+  constructor(private readonly core: FleetCore) {}
+
+  get selfId(): string {
+    return this.core.self.id;
+  }
+
+  nameOf(id: string): string | undefined {
+    return this.core.membership.get(id)?.name;
+  }
+
+  /** The records of a kept service, without the cost of placing it; undefined for any other name. */
+  desiredState(service: string): DesiredState | undefined {
+    const desired = desiredStateOf(service, this.core.records);
+    return desired?.code.releases.length && obeysAll(this.core.self, desired.authors) ? desired : undefined;
+  }
+
+  /** The plan of a kept service. Undefined for any other service, including one whose first release failed. */
+  plan(service: string): Plan | undefined {
+    const plan = this.core.plan(service);
+    return plan?.releases.length && obeysAll(this.core.self, plan.authors) ? plan : undefined;
+  }
+
+  /** Whether placement may choose node `id` for a kept service. */
+  mayRunOn(service: string, id: string): boolean {
+    const [node, desired] = [this.core.membership.get(id), this.desiredState(service)];
+    return node !== undefined && desired !== undefined &&
+      unfitness(node, desired.size.where, desired.authors) === undefined;
+  }
+
+  /**
+   * Returns the ids of the `count` nodes that should have a copy of a service's data, starting with this node, the
+   * owner. The choice follows `spread`, and otherwise prefers the nodes in `current`. A missing node stays listed for
+   * `replace_after`, and a drained node until another can replace it. The target of a move is added beyond `count`.
+   * Without a plan, or before the other nodes' records have arrived, the current nodes stay.
+   */
+  copyNodes(service: string, count: number, current: readonly string[]): readonly string[] {
+    const { core } = this;
+    const plan = core.spreader.isListening ? undefined : this.plan(service);
+    return plan === undefined ? current : copyNodesOf(plan, core.self, count, current, core.context);
+  }
+}
