@@ -3,11 +3,11 @@
  * puts the pieces of four folders together.
  *
  * - `orders/`: `OrderExecutor` carries the fleet's orders out as local deploys, with packages and sealed settings from
- *   `FleetArtifacts`. `takeover.ts` remembers a deployment by hand until the kept release that replaces it has been
- *   rolled out. `DeployChecks` validates a deploy to the cluster, and `PreviewService` says what it would change.
+ *   `FleetArtifacts`. `orders/takeover.ts` remembers a deployment by hand until the kept release that replaces it has
+ *   been rolled out. `DeployChecks` validates a deploy to the cluster, and `PreviewService` says what it would change.
  *   `LocalCommandRedirect` sends methods such as `scale` and `stop` to the cluster when they name a kept service, and
- *   `FailoverWait` holds callers back while an `exactly-one` service moves to another node. `service_files.ts` says
- *   whether a service has files of its own, and `FirstFileWatcher` notices the first one.
+ *   `FailoverWait` holds callers back while an `exactly-one` service moves to another node. `orders/service_files.ts`
+ *   says whether a service has files of its own, and `FirstFileWatcher` notices the first one.
  * - `applications/`: the agent's methods for the history, the lock, the stages and the hosts of an application.
  * - `secrets/`: the methods of `cell secret`, and the sealed settings of services that were deployed by hand.
  * - `species/`: which API versions are still called, and the sockets that steer generated clients between them.
