@@ -1,4 +1,4 @@
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { chmodSync, existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,6 +7,8 @@ import type { InstanceStatus } from "../../service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
 import { CellError } from "../../base/mod.ts";
 import { nameOwners } from "../../host/home/mod.ts";
+import { DataLeases } from "../data_adapter/mod.ts";
+import { StateStore } from "../state/mod.ts";
 import { RELEASE, SETTINGS } from "../state/testing/sample_state.ts";
 import type { Agent } from "./agent.ts";
 import { hostAgent } from "./host_agent.ts";
@@ -248,6 +250,19 @@ test("a promotion whose outcome cannot be read is tried again", async () => {
   store.service = read;
   await until(async () => (await test.client.status()).services[0]?.releases[0]?.number === 2, "the promotion");
   await until(async () => (await test.client.instances()).length === 1, "the old release to be gone");
+});
+
+test.each([
+  ["built", () => spyOn(StateStore.prototype, "services")],
+  ["opened", () => spyOn(DataLeases.prototype, "prepare")],
+])("an agent whose parts cannot be %s closes its state", async (_, spy) => {
+  using close = spyOn(StateStore.prototype, "close");
+  using step = spy();
+  step.mockImplementation(() => {
+    throw new Error("the disk is gone");
+  });
+  await expect(TestAgent.start()).rejects.toThrow("the disk is gone");
+  expect(close).toHaveBeenCalledTimes(1);
 });
 
 test("an agent that ends leaves no process and no name", async () => {
