@@ -1,4 +1,4 @@
-import { CellError, MS, nameList, SECOND } from "../../lib/base/mod.ts";
+import { CellError, MS, nameList, pollWithin, SECOND } from "../../lib/base/mod.ts";
 import { type AgentClient, connectToAgent, type DataSurvey, surveyData } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
@@ -105,10 +105,10 @@ function consequencesOf(service: string, { nodes, silent }: DataSurvey): string 
 
 async function untilOwned(agent: AgentClient, service: string): Promise<void> {
   if ((await agent.kept(service))?.isStopped) return warn([`${service} is stopped. cell restart ${service} starts it`]);
-  for (const endMs = performance.now() + START_MS_MAX; performance.now() < endMs; await Bun.sleep(POLL_MS)) {
-    const { role, warnings } = await agent.dataStatus(service);
-    if (role === "owner") return warn(warnings);
-  }
+  const status = await pollWithin(START_MS_MAX, () => agent.dataStatus(service), ({ role }) => role === "owner", {
+    intervalMs: POLL_MS,
+  });
+  if (status.role === "owner") return warn(status.warnings);
   throw new CellError(
     "DEADLINE_EXCEEDED",
     `the takeover is recorded, and ${service} has not started yet. cell status --all says why`,

@@ -1,4 +1,4 @@
-import { CellError, mapConcurrent, MS, nameList, SECOND, toCellError } from "../../lib/base/mod.ts";
+import { CellError, holdsWithin, mapConcurrent, MS, nameList, SECOND, toCellError } from "../../lib/base/mod.ts";
 import type { Domain, PublicNodeStatus } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 
@@ -75,12 +75,11 @@ export class PublicNodes implements AsyncDisposable {
   /** Polls until `holds` is true for every node that answers. Returns false on timeout. */
   async until(holds: (status: PublicNodeStatus) => boolean, timeoutMs: number): Promise<boolean> {
     const all = this.nodes;
-    for (const endMs = performance.now() + timeoutMs;; await Bun.sleep(POLL_MS)) {
+    return await holdsWithin(timeoutMs, async () => {
       const answering = (await Promise.all(all.map(async (node) => await this.#refresh(node) ? [node] : []))).flat();
       if (answering.length > 0) this.nodes = answering;
-      if (answering.length > 0 && answering.every(({ status }) => holds(status))) return true;
-      if (performance.now() >= endMs) return false;
-    }
+      return answering.length > 0 && answering.every(({ status }) => holds(status));
+    }, { intervalMs: POLL_MS });
   }
 
   /** Waits until the gateways serve the certificates of these hosts, or their orders have failed. */

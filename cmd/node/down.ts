@@ -1,5 +1,5 @@
 import { type AgentClient, connectToAgent, isAbsent } from "../../lib/service/agent_client/mod.ts";
-import { abridged, answerWithin, CellError, counted, MS, SECOND } from "../../lib/base/mod.ts";
+import { abridged, answerWithin, CellError, counted, pollWithin, SECOND } from "../../lib/base/mod.ts";
 import { type NameOwner, nameOwners, NUCLEUS } from "../../lib/host/home/mod.ts";
 import { extraDrainMs, isRunning, processEntry } from "../../lib/agent/process/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
@@ -14,7 +14,6 @@ import { onlyDataWarnings } from "./absence_warnings.ts";
 const DOWN_MS_MAX = 30 * SECOND;
 /** The timeout for asking the agent which data stays on its node. */
 const ASK_MS_MAX = 5 * SECOND;
-const POLL_MS = 20 * MS;
 /** The maximum number of services that a message lists. */
 const LISTED_MAX = 8;
 
@@ -114,27 +113,25 @@ function processesOf(named: readonly NameOwner[]): Ending[] {
  */
 async function untilGone(ending: readonly Ending[], hold: () => NameOwner[], limitMs: number): Promise<void> {
   const line = new ProgressLine();
-  const startedAt = performance.now();
   const left = (): NameOwner[] => {
     const held = hold();
     const nameless = ending.filter(({ pid, startTicks }) => isRunning(pid, startTicks)).map(({ owner }) => owner)
       .filter(({ instance }) => held.every((other) => other.instance !== instance));
     return [...held, ...nameless];
   };
-  for (let remaining = left(); remaining.length > 0; remaining = left()) {
-    if (performance.now() - startedAt > limitMs) {
-      line.clear();
-      const pids = abridged(remaining.map(({ instance, pid }) => `${instance} (pid ${pid ?? "unknown"})`), LISTED_MAX);
-      throw new CellError(
-        "DEADLINE_EXCEEDED",
-        `stopping: ${pids.join(", ")} did not end within ${limitMs / SECOND} s; \`kill -9 PID\` ends what hangs`,
-      );
-    }
-    const instances = remaining.filter(({ service }) => service !== NUCLEUS).length;
+  const remaining = await pollWithin(limitMs, left, (owners) => {
+    if (owners.length === 0) return true;
+    const instances = owners.filter(({ service }) => service !== NUCLEUS).length;
     line.update(instances > 0 ? `draining, ${counted(instances, "instance")} left` : "waiting for the agent to end");
-    await Bun.sleep(POLL_MS);
-  }
+    return false;
+  });
   line.clear();
+  if (remaining.length === 0) return;
+  const pids = abridged(remaining.map(({ instance, pid }) => `${instance} (pid ${pid ?? "unknown"})`), LISTED_MAX);
+  throw new CellError(
+    "DEADLINE_EXCEEDED",
+    `stopping: ${pids.join(", ")} did not end within ${limitMs / SECOND} s; \`kill -9 PID\` ends what hangs`,
+  );
 }
 
 function deployedOwners(): NameOwner[] {

@@ -1,4 +1,4 @@
-import { MS, SECOND } from "../../lib/base/mod.ts";
+import { pollWithin, SECOND } from "../../lib/base/mod.ts";
 import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
 import { runningAgent } from "../../lib/service/agent_client/mod.ts";
 import { stderrStyle } from "../terminal/color.ts";
@@ -6,20 +6,16 @@ import { say } from "../terminal/stderr.ts";
 
 /** The maximum wait for a new agent to start its network, which usually takes a fraction of this time. */
 const DECIDED_MS_MAX = 5 * SECOND;
-const POLL_MS = 20 * MS;
 
 /**
  * Polls a new agent until its network is no longer starting, and returns its status. On timeout, returns the last
  * status.
  */
 export async function withNetwork(status: NodeStatus, node?: string): Promise<NodeStatus> {
+  const isDecided = ({ network }: NodeStatus): boolean => network.state !== "starting";
+  if (isDecided(status)) return status;
   let last = status;
-  for (const startedAt = performance.now(); last.network.state === "starting";) {
-    if (performance.now() - startedAt > DECIDED_MS_MAX) break;
-    await Bun.sleep(POLL_MS);
-    last = await runningAgent(node) ?? last;
-  }
-  return last;
+  return await pollWithin(DECIDED_MS_MAX, async () => last = await runningAgent(node) ?? last, isDecided);
 }
 
 /** Returns the messages about a node's network: why it is unexpectedly off, and any warning. */

@@ -1,4 +1,13 @@
-import { CellError, formatAddress, isPrivateAddress, MINUTE, MS, SECOND, toCellError } from "../../lib/base/mod.ts";
+import {
+  CellError,
+  formatAddress,
+  holdsWithin,
+  isPrivateAddress,
+  MINUTE,
+  MS,
+  SECOND,
+  toCellError,
+} from "../../lib/base/mod.ts";
 import type { ClusterStatus } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, askFleet, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { reportAndExit } from "../command/report_error.ts";
@@ -75,11 +84,12 @@ export async function connectToMember(host: string, isDryRun: boolean): Promise<
     async contact(shell) {
       const { nodeId, node, addresses, nodePort }: ClusterStatus = JSON.parse(await statusJsonOf(shell));
       const targets = nodePort === null ? [] : addresses.map((address) => formatAddress(address, nodePort));
-      for (const endMs = performance.now() + CONTACT_MS_MAX; performance.now() < endMs;) {
-        if ((await agent.members()).some(({ id, state }) => id === nodeId && state === "alive")) return [];
+      const isReached = await holdsWithin(CONTACT_MS_MAX, async () => {
+        if ((await agent.members()).some(({ id, state }) => id === nodeId && state === "alive")) return true;
         for (const target of targets) await unlessTooOld(agent.dialMember(target));
-        await Bun.sleep(CONTACT_POLL_MS);
-      }
+        return false;
+      }, { intervalMs: CONTACT_POLL_MS });
+      if (isReached) return [];
       const advice = `Open the ports in the firewall, check addresses in the node.toml of ${node}, and run setup again`;
       return [`${node} is a member, but ${status.node} does not reach it at ${targets.join(", ")}. ${advice}`];
     },

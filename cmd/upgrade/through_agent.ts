@@ -1,4 +1,4 @@
-import { CellError, KIB, MINUTE, MS } from "../../lib/base/mod.ts";
+import { CellError, KIB, MINUTE, MS, pollWithin } from "../../lib/base/mod.ts";
 import type { Member, UpgradeStatus } from "../../lib/service/agent_api/mod.ts";
 import { askNodes, connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import type { Binary } from "../setup/find_binary.ts";
@@ -38,9 +38,9 @@ export async function upgradeThroughAgent(
 
 /** Waits until no upgrade is running on a node. Throws UNAVAILABLE if the node stays unreachable. */
 export async function untilIdle(member: Member): Promise<UpgradeStatus> {
-  for (let heardAtMs = performance.now();; await Bun.sleep(POLL_MS)) {
+  let heardAtMs = performance.now();
+  const ask = async (): Promise<UpgradeStatus | undefined> => {
     const { value, error } = (await askNodes([member], (agent) => agent.upgradeStatus(), STATUS_MS_MAX))[0]!;
-    if (value?.isUpgrading === false) return value;
     if (error === undefined) heardAtMs = performance.now();
     else if (performance.now() - heardAtMs > SILENCE_MS_MAX) {
       throw new CellError(
@@ -48,7 +48,9 @@ export async function untilIdle(member: Member): Promise<UpgradeStatus> {
         `${member.name} has not come back: ${error.message}\nOn that machine, upgrade/failure.json in the home says why, and what to run`,
       );
     }
-  }
+    return value;
+  };
+  return (await pollWithin(Infinity, ask, (status) => status?.isUpgrading === false, { intervalMs: POLL_MS }))!;
 }
 
 async function* piecesOf({ bytes }: Binary): AsyncGenerator<Uint8Array, void, void> {

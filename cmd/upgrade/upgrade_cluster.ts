@@ -1,5 +1,5 @@
 import { lacksCopies, newProblems } from "../../lib/agent/upgrade/mod.ts";
-import { CellError, MINUTE, SECOND, toCellError } from "../../lib/base/mod.ts";
+import { CellError, MINUTE, pollWithin, SECOND, toCellError } from "../../lib/base/mod.ts";
 import type { Member, UpgradeStatus } from "../../lib/service/agent_api/mod.ts";
 import {
   answeringMembers,
@@ -80,18 +80,24 @@ async function upgradeOne({ member, value }: Survey, host: string, target: Targe
  * writes. It asks all nodes, because only the node that owns a service's data knows that a copy lags.
  */
 async function untilCopiesInSync(members: readonly Member[], before: readonly string[]): Promise<void> {
-  const deadlineMs = performance.now() + CATCH_UP_MS_MAX;
-  for (let polls = 0;; polls++, await Bun.sleep(SECOND)) {
-    const [line] = newProblems(await lackingCopies(members), { failing: [], problems: before });
-    if (line === undefined) return;
-    if (polls === 0) say(`waiting for the copies of ${line}`);
-    if (performance.now() > deadlineMs) {
-      throw new CellError(
-        "ABORTED",
-        `the upgrade stops: ${line}. Run it again when \`cell health --all\` has no such line`,
-      );
-    }
-  }
+  const [line] = await lacksAfter(
+    CATCH_UP_MS_MAX,
+    async () => newProblems(await lackingCopies(members), { failing: [], problems: before }),
+  );
+  if (line === undefined) return;
+  throw new CellError(
+    "ABORTED",
+    `the upgrade stops: ${line}. Run it again when \`cell health --all\` has no such line`,
+  );
+}
+
+/** Waits until `read` finds no copy that lacks data, and says once what it waits for. Returns what is left on timeout. */
+function lacksAfter(timeoutMs: number, read: () => Promise<string[]>): Promise<string[]> {
+  let polls = 0;
+  return pollWithin(timeoutMs, read, ([line]) => {
+    if (line !== undefined && polls++ === 0) say(`waiting for the copies of ${line}`);
+    return line === undefined;
+  }, { intervalMs: SECOND });
 }
 
 /**
@@ -99,12 +105,7 @@ async function untilCopiesInSync(members: readonly Member[], before: readonly st
  * briefly, since a copy may still be catching up after an interrupted upgrade.
  */
 async function lastingLacks(members: readonly Member[]): Promise<string[]> {
-  const deadlineMs = performance.now() + FIRST_CATCH_UP_MS_MAX;
-  for (let polls = 0;; polls++, await Bun.sleep(SECOND)) {
-    const lines = await lackingCopies(members);
-    if (lines.length === 0 || performance.now() > deadlineMs) return lines;
-    if (polls === 0) say(`waiting for the copies of ${lines[0]}`);
-  }
+  return await lacksAfter(FIRST_CATCH_UP_MS_MAX, () => lackingCopies(members));
 }
 
 /** The lines of `cell health` about copies that are out of sync, of all nodes that answer. */
