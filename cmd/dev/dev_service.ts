@@ -1,4 +1,4 @@
-import { Notifier, orElse, SECOND, toCellError } from "../../lib/base/mod.ts";
+import { holdsWithin, Notifier, orElse, SECOND, toCellError } from "../../lib/base/mod.ts";
 import {
   type BuiltPackage,
   programSettings,
@@ -171,9 +171,9 @@ export class DevService {
   async #waitWhile(other: DevService | undefined, phases: readonly DevService["phase"][]): Promise<void> {
     for (let link = other; link !== undefined; link = link.#awaited) if (link === this) return;
     this.#awaited = other;
-    const timeout = AbortSignal.timeout(this.#attempts === 1 ? WAIT_MS_MAX.first : WAIT_MS_MAX.later);
-    while (other !== undefined && phases.includes(other.phase) && !timeout.aborted) {
-      await other.#phases.after(other.#phases.count, timeout);
+    const timeoutMs = this.#attempts === 1 ? WAIT_MS_MAX.first : WAIT_MS_MAX.later;
+    if (other !== undefined) {
+      await holdsWithin(timeoutMs, () => !phases.includes(other.phase), { changed: other.#phases });
     }
     this.#awaited = undefined;
   }

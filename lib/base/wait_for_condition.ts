@@ -2,6 +2,7 @@
  * The one way to wait for a condition. Each function asks at once, and again after each pause until the time is up, so the last
  * answer is not older than the deadline. A timeout of `Infinity` sets no deadline. A question in progress is never cut off.
  */
+import { answerWithin } from "./answer_within_timeout.ts";
 import { Notifier } from "./notifier.ts";
 import { MS } from "./unit_constants.ts";
 
@@ -11,7 +12,7 @@ const INTERVAL_MS = 20 * MS;
 export interface WaitOptions {
   /** The pause between two questions. @default 20 ms, or no limit with `changed` */
   readonly intervalMs?: number;
-  /** Ends a pause. Pass it if the answer depends on state of this process. Such a wait does not keep the process alive. */
+  /** Ends a pause. Pass it if the answer depends on state of this process. */
   readonly changed?: Notifier;
   /** Ends the wait as a timeout does, but without a further question. */
   readonly signal?: AbortSignal | undefined;
@@ -29,7 +30,7 @@ export async function pollWithin<T>(
     const value = await read();
     if (await isFinal(value) || performance.now() >= endMs) return value;
     const pauseMs = Math.max(1, Math.min(intervalMs, Math.ceil(endMs - performance.now())));
-    await (changed?.after(seen, signal, pauseMs === Infinity ? undefined : pauseMs) ?? pause(pauseMs, signal));
+    await pause(changed ?? new Notifier(), seen, pauseMs, signal);
     if (signal?.aborted) return value;
   }
 }
@@ -60,10 +61,8 @@ export async function retryWithin<T>(
   return last.value;
 }
 
-/** Unlike the timeout of a `Notifier`, this timer keeps the process alive. */
-async function pause(durationMs: number, signal: AbortSignal | undefined): Promise<void> {
-  const elapsed = new Notifier();
-  const timer = setTimeout(() => elapsed.notify(), durationMs);
-  await elapsed.after(0, signal);
-  clearTimeout(timer);
+function pause(changed: Notifier, seen: number, durationMs: number, signal: AbortSignal | undefined): Promise<void> {
+  if (durationMs === Infinity) return changed.after(seen, signal);
+  // The notifier's timeout removes the waiter, but does not keep the process alive.
+  return answerWithin(changed.after(seen, signal, durationMs), durationMs);
 }

@@ -1,4 +1,4 @@
-import { answerWithin, CellError, Notifier } from "../../base/mod.ts";
+import { CellError, holdsWithin, Notifier } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import type { Link } from "../../net/mod.ts";
 
@@ -57,9 +57,7 @@ export class RelayTable {
     this.#isDraining = true;
     const open = (): Relay[] => [...this.#relays].filter(isDrained);
     for (const { peer } of open()) this.dismiss(peer, "the agent is restarting");
-    for (const untilMs = performance.now() + timeoutMs; open().length > 0 && performance.now() < untilMs;) {
-      await answerWithin(this.#removed.after(this.#removed.count), untilMs - performance.now());
-    }
+    await holdsWithin(timeoutMs, () => open().length === 0, { changed: this.#removed });
   }
 
   /** Accepts new connections again, because the restart has failed. */

@@ -1,4 +1,4 @@
-import { answerWithin, CellError, Notifier, SECOND, toCellError } from "../../../base/mod.ts";
+import { CellError, holdsWithin, Notifier, SECOND, toCellError } from "../../../base/mod.ts";
 import { PermitFile } from "../../../host/home/mod.ts";
 import { outsideCalls } from "../../../rpc/mod.ts";
 import { AGENT_KEY_PREFIX, connectAsAgent, isSilence, STORE, type StoreClient } from "../../../store/client/mod.ts";
@@ -149,10 +149,7 @@ export class LeaseManager {
   }
 
   async #until(holds: () => boolean, timeoutMs: number): Promise<void> {
-    const untilMs = performance.now() + timeoutMs;
-    while (!holds() && performance.now() < untilMs) {
-      await answerWithin(this.#stepped.after(this.#stepped.count), untilMs - performance.now());
-    }
+    await holdsWithin(timeoutMs, holds, { changed: this.#stepped });
   }
 
   #add(service: string): Entry {
