@@ -6,6 +6,7 @@
  *     acme/          a client of certificate authorities
  *     certificates/  orders, renews and shares certificates; runs in the agent, with `acme/`
  *     http_mapping/  how arguments and errors are written in HTTP
+ *     feed/          the stream from the agent: the cluster, the sites and the certificates
  *     cluster/       the gateway's view of the nodes and their services
  *     access/        the gate: Host, Origin and tokens
  *     context/       the `Gateway` that each serving part gets: routes, listeners, request counts

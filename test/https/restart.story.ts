@@ -161,6 +161,27 @@ test.skipIf(isNotLinux)(
   },
 );
 
+test("the gateway serves its hosts while the agent is frozen or dead, and learns new ones from the next", async () => {
+  await using node = new PublicNode();
+  await node.begin();
+  const statusOf = async (Host: string): Promise<number> =>
+    (await fetch(`http://127.0.0.1:${node.ports.http}/`, { headers: { Host } })).status;
+  expect(await statusOf("shop.internal")).toBe(200);
+  const { pid } = await node.call("nucleus", "status") as { pid: number };
+  for (const signal of ["SIGSTOP", "SIGKILL"]) {
+    process.kill(pid, signal);
+    expect([await statusOf("shop.internal"), await statusOf("new.internal")]).toEqual([200, 404]);
+  }
+  await node.ok(["up"], { command: [node.ownBinary] });
+  node.write("new/cell.toml", '[cell.http]\nhosts = ["new.internal"]\n');
+  await node.ok(["deploy", node.write("new/new.ts", SHOP)]);
+  expect(await statusOf("new.internal")).toBe(200);
+  expect(await node.call("nucleus", "publicNode")).toMatchObject({
+    isLoaded: true,
+    gateway: { httpPort: node.ports.http },
+  });
+});
+
 test("the ports close when the gateway is stopped, no longer public or removed, and open again after a crash", async () => {
   await using node = new PublicNode();
   await node.begin();

@@ -12,6 +12,7 @@ import { ExecService } from "../tasks/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
 import { DomainsAdapter } from "./domains_adapter.ts";
 import { EventHubAdapter } from "./event_hub_adapter.ts";
+import { GatewayFeedAdapter } from "./gateway_feed_adapter.ts";
 import { lazyPart } from "./lazy_part.ts";
 import { findInheritance, NodeWorkers } from "./node_workers.ts";
 import { NotifyAdapter } from "./notify_adapter.ts";
@@ -38,6 +39,7 @@ export class AgentParts {
   readonly kept: FleetWiring;
   readonly events: EventHubAdapter;
   readonly domains: DomainsAdapter;
+  readonly gatewayFeed: GatewayFeedAdapter;
   readonly notify: NotifyAdapter;
   readonly bridges: BridgeProcesses;
   readonly workers: NodeWorkers;
@@ -55,6 +57,7 @@ export class AgentParts {
     const { fleet, leases } = this.kept = new FleetWiring({ local, node, cluster, settings, heldBack, log });
     this.events = new EventHubAdapter(local, cluster, fleet, settings.id, log);
     this.domains = new DomainsAdapter({ local, cluster, fleet, settings, log });
+    this.gatewayFeed = new GatewayFeedAdapter({ local, cluster, kept: this.kept, domains: this.domains });
     this.notify = new NotifyAdapter(cluster, fleet, log);
     this.bridges = new BridgeProcesses(options.bridgeCommand, log);
     this.workers = new NodeWorkers(local.supervisor, leases, inherited, claim);
@@ -112,6 +115,7 @@ export class AgentParts {
       new RegistryInstallService({ local, cluster, isKept: (service) => fleet.isKept(service) }),
       ...this.kept.handlers,
       this.domains,
+      this.gatewayFeed,
       this.notify.methods,
       lazyPart("DataTransferApi", async () => (await leases.load()).transfers),
       lazyPart("DataApi", () => leases.load()),

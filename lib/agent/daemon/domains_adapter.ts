@@ -1,4 +1,4 @@
-import { CellError, Notifier, parseBoolean, SECOND } from "../../base/mod.ts";
+import { CellError, Notifier, parseBoolean, repeatAligned, SECOND } from "../../base/mod.ts";
 import { type Fleet, obeys } from "../../cluster/fleet/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import type { PeerGateway, PublicNode } from "../../gateway/certificates/mod.ts";
@@ -16,7 +16,11 @@ import type { LocalServices } from "../services/mod.ts";
 
 const GATEWAY = "gateway";
 /** How long after its start an agent waits for an expected public gateway before it reports that there is none. */
-const FIRST_POLL_MS_MAX = 8 * SECOND;
+const FIRST_REPORT_MS_MAX = 8 * SECOND;
+/** How often a public node looks for orders, renewals and exchanges that are due. */
+const WORK_MS = 1 * SECOND;
+/** How long a poll stands for a gateway that is too old for a stream. Such a gateway polls each second. */
+const OLDER_GATEWAY_MS = 1.5 * SECOND;
 
 /** The parts of the agent that certificates need. */
 export interface DomainsAdapterOptions {
@@ -27,11 +31,13 @@ export interface DomainsAdapterOptions {
   log(line: string): void;
 }
 
-/** Connects `lib/gateway/certificates` with this agent's sites and network. The first poll of a public gateway loads it. */
+/** Connects `lib/gateway/certificates` with this agent's sites and network. The first public gateway loads it. */
 export class DomainsAdapter implements DomainsApi {
+  /** Notifies when a certificate or a challenge may have changed. */
+  readonly changed: Notifier = new Notifier();
   readonly #startedAtMs = performance.now();
-  /** Notified each time a gateway polls this agent for certificates after it has tried to open its listeners. */
-  readonly #polled = new Notifier();
+  /** Notified each time a gateway is heard after it has tried to open its listeners. */
+  readonly #reported = new Notifier();
   #node: PublicNode | undefined;
 
   constructor(private readonly options: DomainsAdapterOptions) {
@@ -51,19 +57,30 @@ export class DomainsAdapter implements DomainsApi {
     return this.#node?.isPublic ? this.#node.problems() : [];
   }
 
-  async pollCertificates(gateway: PublicGateway, version: string): Promise<CertificateSet | null> {
+  pollCertificates(gateway: PublicGateway, version: string): Promise<CertificateSet | null> {
+    return this.certificatesFor(gateway, version, AbortSignal.timeout(OLDER_GATEWAY_MS));
+  }
+
+  /** Returns a gateway's certificates; null if it has loaded them. The gateway counts as present until `gone` aborts. */
+  async certificatesFor(gateway: PublicGateway, loaded: string, gone: AbortSignal): Promise<CertificateSet | null> {
     const node = this.#node ?? await this.#load(gateway);
     await this.options.fleet.loaded();
-    const changed = node.poll(gateway, version);
-    if (!this.options.local.isEnding) void outsideCalls(() => node.work());
-    if (version !== "") this.#polled.notify();
+    const changed = node.certificatesFor(gateway, loaded);
+    node.attach(gone);
+    if (loaded !== "") this.#reported.notify();
+    // A new gateway or host need not wait for the timer.
+    if (changed !== null) void outsideCalls(() => this.#work(node));
     return changed;
   }
 
   async publicNode(): Promise<PublicNodeStatus | null> {
     const { cluster, fleet } = this.options;
     if (this.#expectsPublic()) {
-      await this.#polled.after(0, fleet.ended, Math.max(0, this.#startedAtMs + FIRST_POLL_MS_MAX - performance.now()));
+      await this.#reported.after(
+        0,
+        fleet.ended,
+        Math.max(0, this.#startedAtMs + FIRST_REPORT_MS_MAX - performance.now()),
+      );
     }
     return this.#node?.isPublic ? { node: cluster.name, ...this.#node.status() } : null;
   }
@@ -92,7 +109,8 @@ export class DomainsAdapter implements DomainsApi {
     withholdLowPorts(true);
     const { PublicNode, sealedFiles } = await import("../../gateway/certificates/mod.ts");
     const { AcmeClient } = await import("../../gateway/acme/mod.ts");
-    return this.#node ??= new PublicNode(gateway, {
+    if (this.#node !== undefined) return this.#node;
+    const node = this.#node = new PublicNode(gateway, {
       files: sealedFiles(keysDirectory(), log),
       authorityFor: (settings) => new AcmeClient(settings, fleet.ended),
       sites: () => local.sites.owners().sites(),
@@ -102,8 +120,18 @@ export class DomainsAdapter implements DomainsApi {
       removedNodes: () => cluster.network?.revoked() ?? [],
       wallMs: Date.now,
       steadyMs: () => performance.now(),
+      onChange: () => this.changed.notify(),
       log,
     });
+    outsideCalls(() => repeatAligned(WORK_MS, fleet.ended, () => void this.#work(node)));
+    return node;
+  }
+
+  async #work(node: PublicNode): Promise<void> {
+    const { fleet, local } = this.options;
+    // Without the fleet's records, the hosts of other nodes would seem to be gone.
+    await fleet.loaded();
+    if (!local.isEnding) await node.work();
   }
 
   #otherGateways(): PeerGateway[] {

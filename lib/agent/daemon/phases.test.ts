@@ -21,6 +21,7 @@ class World {
       cluster: { ...fake("cluster", "begin", "pause", "resume", "end"), network },
       kept: { ...fake("fleet", "begin", "end"), fleet: fake("fleet", "handOver"), leases },
       events: fake("events", "begin", "flushed", "end"),
+      gatewayFeed: fake("gateways", "endStreams", "allowStreams"),
       bridges: fake("bridges", "end"),
       workers: fake("workers", "open", "start", "stop"),
       notify: fake("notify", "begin"),
@@ -65,7 +66,8 @@ class World {
 }
 
 const CLOSE = "services.close store.close";
-const STOP = `services.close fleet.end workers.stop fleet.handOver bridges.end events.end cluster.end ${CLOSE}`;
+const STOP =
+  `services.close fleet.end workers.stop fleet.handOver bridges.end events.end gateways.endStreams cluster.end ${CLOSE}`;
 const QUIESCE = "network.drainRelays services.changesDone leases.renewAll services.changesDone";
 
 test("the agent adopts its workers, starts at once, and renews its roles after the network and the leases", async () => {
@@ -128,7 +130,9 @@ test("an agent that gives way drains no worker, says no goodbye, and frees all i
   const pausing = world.hold("cluster.pause");
   const ended = world.lifecycle.end("giveWay");
   const release = await pausing;
-  expect(world.take()).toBe("services.close fleet.end leases.close events.end cluster.pause roles.pause");
+  expect(world.take()).toBe(
+    "services.close fleet.end leases.close events.end gateways.endStreams cluster.pause roles.pause",
+  );
   release();
   await ended;
   expect(world.take()).toBe(CLOSE);
@@ -140,8 +144,8 @@ test("an upgrade renews the leases before it pauses; if it fails, the agent resu
   for (let attempt = 0; attempt < 2; attempt++) {
     await expect(Promise.all([world.upgrade(), world.upgrade()])).rejects.toThrow("exec failed");
     expect(world.take()).toBe(
-      `${QUIESCE} roles.pause cluster.pause events.flushed leases.persistPermits exec ` +
-        "cluster.resume roles.resume network.resumeRelays",
+      `${QUIESCE} roles.pause gateways.endStreams cluster.pause events.flushed leases.persistPermits exec ` +
+        "cluster.resume gateways.allowStreams roles.resume network.resumeRelays",
     );
   }
 });
@@ -157,7 +161,7 @@ test.each(
   [
     ["stop", "network.drainRelays", "network.resumeRelays"],
     ["stop", "roles.pause", "roles.resume network.resumeRelays"],
-    ["stop", "leases.persistPermits", "cluster.resume roles.resume network.resumeRelays"],
+    ["stop", "leases.persistPermits", "cluster.resume gateways.allowStreams roles.resume network.resumeRelays"],
     ["giveWay", "events.flushed", ""],
   ] as const,
 )("%s during %s cancels an upgrade", async (ending, call, resumed) => {

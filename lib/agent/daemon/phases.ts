@@ -12,7 +12,7 @@ const FIRST_RENEWAL_MS_MAX = 10 * SECOND;
  * stops and gives way from the last to the first. So a part can rely on the phases that are listed before its own.
  */
 export function phasesOf(parts: AgentParts): Phases {
-  const { services, cluster, events, bridges, kept, workers, notify, roleRenewal } = parts;
+  const { services, cluster, gatewayFeed, events, bridges, kept, workers, notify, roleRenewal } = parts;
   const { leases, fleet } = kept;
   const { inProcessRoles } = services.supervisor.processes;
   return {
@@ -39,6 +39,14 @@ export function phasesOf(parts: AgentParts): Phases {
         giveWay: () => cluster.pause(),
       },
     ],
+
+    // The streams end before the network does, so that a gateway keeps the whole cluster as its last state.
+    gateways: [{
+      pause: () => gatewayFeed.endStreams(),
+      resume: () => gatewayFeed.allowStreams(),
+      stop: () => gatewayFeed.endStreams(),
+      giveWay: () => gatewayFeed.endStreams(),
+    }],
 
     // Workers publish and handle events until they have ended.
     events: [{ start: () => events.begin(), stop: () => events.end(), giveWay: () => events.end() }],

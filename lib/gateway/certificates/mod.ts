@@ -1,7 +1,7 @@
 /**
  * The certificates of the published hosts. `docs/operating/https.md` is the manual. This part runs in the agent of a
- * public node, because the agent has the sealing key and the connections to other nodes. The gateway polls it
- * (`public_node.ts`).
+ * public node, because the agent has the sealing key and the connections to other nodes. A node is public
+ * while a public gateway follows its agent's stream (`public_node.ts`).
  *
  * **All state is records** (`records.ts`): the account, each certificate, and each attempt to get one. A record is one
  * sealed file in `keys/` (`record_store.ts`). Public nodes exchange their records, and the later version of a record

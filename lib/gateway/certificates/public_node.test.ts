@@ -18,6 +18,18 @@ test("local names and wildcards cause no order", async () => {
   expect(ann.agent!.problems()).toEqual([expect.stringContaining("cell domains cert '*.example.com' CHAIN KEY")]);
 });
 
+test("a node is public and orders while its gateway is attached, however long that is silent", async () => {
+  const { world, ann, bob } = twoNodes();
+  bob.crash();
+  await world.run(MINUTE);
+  expect([ann.agent!.isPublic, world.orders.length]).toEqual([true, 1]);
+  ann.gatewayStream.abort();
+  expect(ann.agent!.isPublic).toBe(true);
+  world.hosts = [HOST, "new.example.com"];
+  await world.run(MINUTE);
+  expect([ann.agent!.isPublic, world.orders.length]).toEqual([false, 1]);
+});
+
 test("a node without its HTTP listener orders nothing, and says why", async () => {
   const { world, ann, bob } = twoNodes();
   bob.crash();

@@ -1,4 +1,4 @@
-import { CellError, DAY, didYouMean, SECOND } from "../../base/mod.ts";
+import { CellError, DAY, didYouMean, SECOND, succeeds } from "../../base/mod.ts";
 import type {
   CertificatePem,
   CertificateSet,
@@ -20,10 +20,10 @@ import { type RecordFiles, RecordStore } from "./record_store.ts";
 import { Renewer, type RenewerOptions } from "./renewer.ts";
 
 /**
- * How long the agent treats its node as public (serving HTTPS to the internet) after the gateway last polled for
- * certificates. It covers a restart of the gateway.
+ * How long the agent treats its node as public (serving HTTPS to the internet) after its last gateway has gone.
+ * It covers a restart of the gateway.
  */
-const POLL_GAP_MS_MAX = 5 * SECOND;
+const GATEWAY_GAP_MS_MAX = 5 * SECOND;
 const HOSTS_AT_ONCE = 4;
 /**
  * How long the record of failed certificate orders is kept for a host that is no longer published. It matches the
@@ -40,6 +40,8 @@ export interface PublicNodeOptions extends Pick<RenewerOptions, "nodeId" | "remo
   /** Whether this node has learned of the other nodes since its start. They may have a certificate that it lacks. */
   knowsCluster(): boolean;
   wallMs(): number;
+  /** Called when a record has changed. */
+  onChange?(): void;
 }
 
 /** The state derived from the sites and the records. `inputs` changes with either. */
@@ -49,39 +51,54 @@ interface View {
   readonly served: CertificateSet;
 }
 
-/** The certificates of a public node. It has no timer: each poll of its gateway starts the work that is due. */
+/** The certificates of a public node. It has no timer: the agent calls `work` each second. */
 export class PublicNode {
   readonly exchange: RecordExchange;
   readonly #store: RecordStore;
   readonly #working = new Set<string>();
   #renewers = new Map<string, Renewer>();
   #authority: CertificateAuthority;
-  #polled = { atMs: -Infinity, version: "" };
+  /** One signal for each public gateway that is present. */
+  readonly #attached = new Set<AbortSignal>();
+  #detachedAtMs = -Infinity;
+  #loadedVersion = "";
   #view: View | undefined;
 
   constructor(private gateway: PublicGateway, private readonly options: PublicNodeOptions) {
-    this.#store = new RecordStore(options.files, options.log, options.wallMs);
+    this.#store = new RecordStore(options.files, options.log, options.wallMs, options.onChange);
     this.exchange = new RecordExchange(this.#store, options.gateways, options.steadyMs);
     this.#authority = options.authorityFor(gateway);
   }
 
   get isPublic(): boolean {
-    return this.options.steadyMs() - this.#polled.atMs < POLL_GAP_MS_MAX;
+    return this.#attached.size > 0 || this.options.steadyMs() - this.#detachedAtMs < GATEWAY_GAP_MS_MAX;
   }
 
-  /** See `DomainsApi.pollCertificates`. */
-  poll(gateway: PublicGateway, version: string): CertificateSet | null {
+  /** Counts a public gateway as present until `gone` aborts. */
+  attach(gone: AbortSignal): void {
+    if (gone.aborted || this.#attached.has(gone)) return;
+    this.#attached.add(gone);
+    gone.addEventListener("abort", () => {
+      this.#attached.delete(gone);
+      this.#detachedAtMs = this.options.steadyMs();
+    });
+  }
+
+  /** Takes a gateway's settings, and returns its certificates; null if the `version` that it has loaded is current. */
+  certificatesFor(gateway: PublicGateway, version: string): CertificateSet | null {
     if ((["acmeUrl", "acmeEmail", "acmeCa"] as const).some((name) => gateway[name] !== this.gateway[name])) {
       [this.#authority, this.#renewers, this.#view] = [this.options.authorityFor(gateway), new Map(), undefined];
     }
     this.gateway = gateway;
-    this.#polled = { atMs: this.options.steadyMs(), version };
+    this.#loadedVersion = version;
     const { served } = this.#current();
     return served.version === version ? null : served;
   }
 
   /** Starts the work that is due, and resolves when it is done. Never throws. */
   async work(): Promise<void> {
+    // Without a gateway nobody would answer a challenge. If the hosts cannot be read, the gateway logs why.
+    if (this.#attached.size === 0 || !succeeds(() => this.#current())) return;
     const started = [this.exchange.runIfDue(), this.#store.flush()];
     // Without the HTTP listener, an order would only use up the authority's limit on failed validations.
     for (const [host, renewer] of this.gateway.httpPort !== null && this.options.knowsCluster() ? this.#renewers : []) {
@@ -106,7 +123,7 @@ export class PublicNode {
     );
     if (this.#store.diskError) warnings.push(`certificates would be lost in a restart: ${this.#store.diskError}`);
     const ordering = domains.flatMap(({ host, error }) => due.has(host) && error === null ? [host] : []);
-    return { gateway, isLoaded: served.version === this.#polled.version, domains, ordering, warnings };
+    return { gateway, isLoaded: served.version === this.#loadedVersion, domains, ordering, warnings };
   }
 
   /** The lines for `cell health`. */

@@ -41,6 +41,7 @@ export class RecordStore {
     private readonly files: RecordFiles,
     private readonly log: (line: string) => void,
     private readonly wallMs: () => number,
+    private readonly onChange: () => void = () => {},
   ) {
     for (const record of files.readAll()) this.#takeIfUsable(record);
     this.#unsaved.clear();
@@ -87,6 +88,7 @@ export class RecordStore {
     this.#records.delete(key);
     this.#unsaved.add(key);
     this.revision++;
+    this.onChange();
   }
 
   /** Writes the changes to the disk. A failure shows in `diskError`. */
@@ -125,5 +127,6 @@ export class RecordStore {
     this.#records.set(record.key, checkRecord(record));
     this.#unsaved.add(record.key);
     this.revision++;
+    this.onChange();
   }
 }

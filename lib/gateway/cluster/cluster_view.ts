@@ -1,13 +1,9 @@
-import type { CatalogInstance, Member } from "../../service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
-import { alignedDelayMs, Notifier, SECOND } from "../../base/mod.ts";
+import type { CatalogInstance, GatewayCluster, Member } from "../../service/agent_api/mod.ts";
+import type { AgentClient } from "../../service/agent_client/mod.ts";
+import { Notifier, succeeds } from "../../base/mod.ts";
 import { nameOwners, type NodeSettings, NUCLEUS, ownerOf } from "../../host/home/mod.ts";
+import { AgentFeed } from "../feed/mod.ts";
 
-/**
- * The polling interval for the members, and for the instances of a node without an agent. Neither has a change stream.
- */
-const POLL_MS = 1 * SECOND;
-const ASK_MS_MAX = 5 * SECOND;
 /** The placeholder for this node's id while its agent is not running. */
 const NO_ID = "0".repeat(32);
 
@@ -32,14 +28,15 @@ export interface ClusterState {
 export class ClusterView {
   /** Notifies when `state` changes. The age of a member's state (`sinceMs`) does not count as a change. */
   readonly changed: Notifier = new Notifier();
+  /** The stream from the agent, which also has the sites and the certificates. */
+  readonly feed: AgentFeed;
   #state: ClusterState;
   #text = "";
-  #agent: AgentClient | undefined;
-  /** The latest list of the cluster's instances that the agent has streamed. */
-  #watched: readonly CatalogInstance[] | undefined;
-  readonly #wake = new Notifier();
+  /** The part of the feed that `#state` was last made from. */
+  #cluster: GatewayCluster | undefined;
 
   constructor(private readonly node: NodeSettings, private readonly stopping: AbortSignal) {
+    this.feed = new AgentFeed(stopping);
     this.#state = this.#alone();
   }
 
@@ -49,7 +46,7 @@ export class ClusterView {
 
   /** The connection to this node's agent, shared by all parts; undefined while none answers. Never offered to clients. */
   get agent(): AgentClient | undefined {
-    return this.#agent;
+    return this.feed.agent;
   }
 
   /** Whether this node had an agent, and none runs now. The view then lacks services that exist. */
@@ -57,67 +54,22 @@ export class ClusterView {
     return this.#state.self.id !== NO_ID && ownerOf({ service: NUCLEUS, number: undefined }) === undefined;
   }
 
-  /** Resolves after the first poll, and goes on polling until the gateway stops. */
+  /** Resolves with the first state, and follows the agent until the gateway stops. */
   async follow(): Promise<void> {
-    let seen = this.#wake.count;
-    await this.#poll();
+    await this.feed.follow();
     void (async () => {
-      while (!this.stopping.aborted) {
-        await this.#wake.after(seen, this.stopping, alignedDelayMs(POLL_MS));
-        seen = this.#wake.count;
-        if (!this.stopping.aborted) await this.#poll();
+      for (const { changed } = this.feed; !this.stopping.aborted; await changed.after(changed.count, this.stopping)) {
+        // Keep the last state if the names of this node cannot be read.
+        succeeds(() => this.#update());
       }
-      await this.#agent?.close();
     })();
   }
 
-  async #poll(): Promise<void> {
-    try {
-      const agent = this.#agent ??= await this.#connect();
-      this.#publish(agent === undefined ? this.#alone() : await this.#ask(agent));
-    } catch {
-      // Keep the last state if the agent restarts or hangs. The next poll finds out whether the agent has exited.
-      void this.#agent?.close();
-      this.#agent = undefined;
-    }
-  }
-
-  async #connect(): Promise<AgentClient | undefined> {
-    if (ownerOf({ service: NUCLEUS, number: undefined }) === undefined) return undefined;
-    const agent = await connectToAgent({ timeoutMs: ASK_MS_MAX });
-    this.#watched = undefined;
-    void this.#watch(agent);
-    return agent;
-  }
-
-  async #watch(agent: AgentClient): Promise<void> {
-    try {
-      for await (const instances of agent.watch()) {
-        this.#watched = instances;
-        this.#wake.notify();
-      }
-    } catch {
-      // Ignore the broken stream of instances. The next poll connects to the agent again.
-    }
-    if (this.#agent === agent) this.#agent = undefined;
-    await agent.close();
-  }
-
-  async #ask(agent: AgentClient): Promise<ClusterState> {
-    const [members, { services }] = await Promise.all([agent.members(), agent.status()]);
-    const self = members.find(({ isSelf }) => isSelf)!;
-    // Ignore the streamed list while the network is off. Instances then do not announce themselves to the agent, so the
-    // stream is up to five seconds late.
-    const watched = self.address === "" ? undefined : this.#watched;
-    return {
-      hasAgent: true,
-      self,
-      members,
-      instances: watched ?? await agent.discover(),
-      deployed: services.filter(({ state }) => state !== "stopped").map(({ name }) => name),
-      sleeping: services.filter(({ state }) => state === "idle").map(({ name }) => name),
-      stopped: services.filter(({ state }) => state === "stopped").map(({ name }) => name),
-    };
+  #update(): void {
+    const { isAbsent, state: { cluster } } = this.feed;
+    if (isAbsent) this.#publish(this.#alone());
+    else if (cluster !== undefined && cluster !== this.#cluster) this.#publish(stateOf(cluster));
+    this.#cluster = cluster;
   }
 
   #alone(): ClusterState {
@@ -159,4 +111,16 @@ export class ClusterView {
     this.#state = state;
     this.changed.notify();
   }
+}
+
+function stateOf({ members, instances, services }: GatewayCluster): ClusterState {
+  return {
+    hasAgent: true,
+    self: members.find(({ isSelf }) => isSelf)!,
+    members,
+    instances,
+    deployed: services.filter(({ state }) => state !== "stopped").map(({ name }) => name),
+    sleeping: services.filter(({ state }) => state === "idle").map(({ name }) => name),
+    stopped: services.filter(({ state }) => state === "stopped").map(({ name }) => name),
+  };
 }

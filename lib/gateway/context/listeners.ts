@@ -1,4 +1,13 @@
-import { answerWithin, CellError, errorCode, formatAddress, MS, SECOND, toCellError } from "../../base/mod.ts";
+import {
+  answerWithin,
+  CellError,
+  errorCode,
+  formatAddress,
+  MS,
+  Notifier,
+  SECOND,
+  toCellError,
+} from "../../base/mod.ts";
 import type { GatewaySettings, ListenAddress } from "../../host/home/mod.ts";
 import { textIfReadable } from "../../host/sys/mod.ts";
 import { lowPortAdvice } from "./low_port_advice.ts";
@@ -27,6 +36,8 @@ export interface Listener {
 
 /** Opens and closes the listeners of a gateway, and knows their addresses. */
 export class Listeners {
+  /** Notifies when a listener has opened. */
+  readonly opened: Notifier = new Notifier();
   readonly #warnings = new Map<ListenerName, string>();
   readonly #open = new Map<ListenerName, { address: ListenAddress; listener: Listener }>();
   /**
@@ -60,6 +71,7 @@ export class Listeners {
       if (this.#isClosed) return await listener.close();
       const address = { host: wanted.host, port: listener.port };
       this.#open.set(name, { address, listener });
+      this.opened.notify();
       this.log(
         `${name}: ${name === "dns" ? "" : name === "public_https" ? "https://" : "http://"}${
           formatAddress(address.host, address.port)

@@ -40,8 +40,7 @@ export async function serveHttp(gateway: Gateway): Promise<Required<Pick<Started
   const tracer = await tracerFromEnvironment({ service: name, instance: name, release: undefined, env, log });
   const recorder = new RequestRecorder(env[TRACES_VARIABLE]);
   const proxy = new HttpProxy({ name, trustedProxies: settings.trustedProxies, tracer, recorder, stopping, log });
-  const sites = new SiteDirectory(view);
-  await sites.follow(stopping);
+  const sites = new SiteDirectory(view.feed);
   // Anonymous visitors of sites get their own memory budget for request bodies, so that they cannot use up the budget
   // of clients with tokens.
   const visitorCalls = new CallHandler(clients, stopping, tracer, recorder);

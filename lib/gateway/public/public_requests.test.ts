@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SECOND } from "../../base/mod.ts";
+import { AgentFeed } from "../feed/mod.ts";
 import { CALLS_MAX, SiteDirectory } from "../proxy/mod.ts";
 import { PublicRequests } from "./public_requests.ts";
 
@@ -33,7 +34,7 @@ test("no limit holds up a valid challenge", async () => {
     gateAt() {},
   };
   const proxy = { headOf: () => ({ method: "GET", address: "192.0.2.1" }) };
-  const serving = { sites: new SiteDirectory({ agent: undefined }), proxy, handlerFor() {} };
+  const serving = { sites: new SiteDirectory(new AgentFeed(stopping.signal)), proxy, handlerFor() {} };
   const { http } = new PublicRequests(gateway as never, serving as never, {
     isPlain: () => false,
     challengeAnswer: (token) => Promise.resolve(token === "valid" ? "answer" : undefined),

@@ -17,5 +17,5 @@ export async function servePublic(gateway: Gateway, serving: SiteServing): Promi
     return port;
   });
   await gateway.listeners.open("public_http", (address) => PublicPort.open(address, requests.http));
-  await feed.follow();
+  await feed.reportListeners();
 }

@@ -3,6 +3,7 @@ import type { AppsApi } from "./apps_api.ts";
 import type { ClusterApi } from "./cluster_api.ts";
 import type { DataGateApi } from "./data_gate_api.ts";
 import type { DomainsApi } from "./domains_api.ts";
+import type { GatewayFeedApi } from "./gateway_feed_api.ts";
 import type { EventsApi } from "./events_api.ts";
 import type { StoredEventsApi } from "./stored_events_api.ts";
 import type { DataApi } from "./data_api.ts";
@@ -42,6 +43,7 @@ export type AgentMethods =
   & ReadingsApi
   & SitesApi
   & DomainsApi
+  & GatewayFeedApi
   & NotifyApi
   & EventsApi
   & StoredEventsApi;

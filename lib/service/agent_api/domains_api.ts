@@ -54,9 +54,9 @@ export interface CertificateSet {
   challenges: string[];
 }
 
-/** The agent's methods about certificates. A node counts as public while its gateway polls. */
+/** The agent's methods about certificates. A node counts as public while a public gateway follows its agent. */
 export interface DomainsApi {
-  /** Returns the certificates for the gateway; null if `version` is current. */
+  /** Returns the certificates for a gateway that is too old for `feedGateway`; null if `version` is current. */
   pollCertificates(gateway: PublicGateway, version: string): Promise<CertificateSet | null>; // @local @idempotent
   /** Returns this node's hosts and certificates; null if it is not public. */
   publicNode(): Promise<PublicNodeStatus | null>; // @remote @idempotent

@@ -35,6 +35,7 @@ export type * from "./apps_api.ts";
 export type * from "./exec_api.ts";
 export type * from "./findings_api.ts";
 export type * from "./fleet_api.ts";
+export type * from "./gateway_feed_api.ts";
 export type * from "./notify_api.ts";
 export * from "./preview_api.ts";
 export type * from "./process_counters_api.ts";

@@ -10,7 +10,7 @@ export interface HttpSite {
   methods: string | null;
 }
 
-/** The agent's methods about sites. Gateways poll every second, so the agent answers from memory. */
+/** The agent's methods about sites. Older gateways poll every second, so the agent answers from memory. */
 export interface SitesApi {
   /**
    * Lists the sites of the whole cluster by name, including sleeping and stopped ones, and those of unreachable nodes.

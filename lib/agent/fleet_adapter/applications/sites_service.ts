@@ -1,4 +1,4 @@
-import { DAY, programsIn, unmetText } from "../../../base/mod.ts";
+import { DAY, Notifier, programsIn, unmetText } from "../../../base/mod.ts";
 import {
   AppJournal,
   type Fleet,
@@ -14,6 +14,8 @@ import type { ClusterSites, LocalServices } from "../../services/mod.ts";
 
 /** Publishes the HTTP hosts that this node's services claim, and answers queries for the hosts of all nodes. */
 export class SitesService implements SitesApi, ClusterSites {
+  /** Notifies when a claim of any node has changed. */
+  readonly changed: Notifier = new Notifier();
   /** The value of `fleet.session` when this node last published the HTTP hosts that its services claim. */
   #published: unknown;
 
@@ -52,7 +54,10 @@ export class SitesService implements SitesApi, ClusterSites {
   /** Schedules republishing the HTTP hosts that this node's services claim. */
   #review(): void {
     this.#published = undefined;
-    setImmediate(() => this.#publish());
+    setImmediate(() => {
+      this.#publish();
+      this.changed.notify();
+    });
   }
 
   /**

@@ -43,7 +43,14 @@ export class SimulatedWorld {
 export class SimulatedNode {
   readonly disk = new Map<string, RecordText>();
   readonly log: string[] = [];
-  gateway: PublicGateway = { httpPort: 80, httpsPort: 443, acmeUrl: "https://ca.test/", acmeEmail: null, acmeCa: null };
+  readonly gatewayStream = new AbortController();
+  #gateway: PublicGateway = {
+    httpPort: 80,
+    httpsPort: 443,
+    acmeUrl: "https://ca.test/",
+    acmeEmail: null,
+    acmeCa: null,
+  };
   skewMs = 0;
   isDiskFull = false;
   reachesAuthority = true;
@@ -56,8 +63,17 @@ export class SimulatedNode {
     this.boot();
   }
 
+  get gateway(): PublicGateway {
+    return this.#gateway;
+  }
+
+  set gateway(gateway: PublicGateway) {
+    this.#gateway = gateway;
+    this.agent?.certificatesFor(gateway, "");
+  }
+
   get served(): CertificateSet {
-    return this.agent!.poll(this.gateway, "")!;
+    return this.agent!.certificatesFor(this.gateway, "")!;
   }
 
   domain(host: string = HOST): Domain {
@@ -86,6 +102,7 @@ export class SimulatedNode {
       steadyMs: () => world.nowMs,
       log: (line) => this.log.push(line),
     });
+    this.agent.attach(this.gatewayStream.signal);
   }
 
   crash(): void {
@@ -94,7 +111,6 @@ export class SimulatedNode {
   }
 
   async tick(): Promise<void> {
-    this.agent?.poll(this.gateway, "");
     await Promise.race([this.agent?.work(), this.#crashed.promise]);
   }
 

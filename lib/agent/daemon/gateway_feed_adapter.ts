@@ -1,0 +1,60 @@
+import { CellError } from "../../base/mod.ts";
+import type { Cluster } from "../../cluster/mod.ts";
+import type { FeedSource } from "../../gateway/feed/mod.ts";
+import { currentCall } from "../../rpc/mod.ts";
+import type { GatewayFeedApi, GatewayReport, GatewayUpdate } from "../../service/agent_api/mod.ts";
+import type { FleetWiring } from "../fleet_adapter/mod.ts";
+import type { LocalServices } from "../services/mod.ts";
+import type { DomainsAdapter } from "./domains_adapter.ts";
+
+/** The parts of the agent that a gateway's state comes from. */
+export interface GatewayFeedAdapterOptions {
+  readonly local: LocalServices;
+  readonly cluster: Cluster;
+  readonly kept: FleetWiring;
+  readonly domains: DomainsAdapter;
+}
+
+/** Connects `lib/gateway/feed` with this agent. The first gateway loads it. */
+export class GatewayFeedAdapter implements GatewayFeedApi {
+  #streams = new AbortController();
+
+  constructor(private readonly options: GatewayFeedAdapterOptions) {}
+
+  async *feedGateway(reports: AsyncIterable<GatewayReport>): AsyncGenerator<GatewayUpdate, void, void> {
+    const { local, cluster: { overview }, kept: { sites }, domains } = this.options;
+    const ending = new AbortController();
+    const ended = AbortSignal.any([currentCall()!.signal, this.#streams.signal, ending.signal]);
+    const { gatewayUpdates } = await import("../../gateway/feed/mod.ts");
+    const source: FeedSource = {
+      members: () => overview.members(),
+      discover: () => overview.instances(undefined),
+      watch: () => overview.watch(undefined, ended),
+      services: async () => local.statuses(),
+      sites: () => this.#unlessEnding(sites.sites()),
+      certificates: (gateway, loaded) => this.#unlessEnding(domains.certificatesFor(gateway, loaded, ended)),
+      changes: [sites.changed, domains.changed],
+    };
+    try {
+      yield* gatewayUpdates(source, reports, ended);
+    } finally {
+      ending.abort();
+    }
+  }
+
+  /** Ends the open streams, and each new one until `allowStreams`. */
+  endStreams(): void {
+    this.#streams.abort();
+  }
+
+  allowStreams(): void {
+    this.#streams = new AbortController();
+  }
+
+  /** An agent that is ending has dropped the sites of other nodes, which its gateway must go on serving. */
+  async #unlessEnding<T>(reading: Promise<T>): Promise<T> {
+    const value = await reading;
+    if (this.options.local.isEnding) throw new CellError("UNAVAILABLE", "the agent is ending");
+    return value;
+  }
+}
