@@ -1,4 +1,4 @@
-import { PORT_MAX, succeeds, toCellError } from "../../lib/base/mod.ts";
+import { PORT_MAX, succeeds } from "../../lib/base/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { findRole, type RoleEntry } from "../../lib/service/role/mod.ts";
 import { buildRelease, deployPackage, requestOf } from "../deploy/build_and_upload.ts";
@@ -21,7 +21,7 @@ export async function startGateway(agent: AgentClient, roles: readonly RoleEntry
       return port;
     } catch (error) {
       // Another program may have taken the port meanwhile.
-      if (!toCellError(error).message.includes("the port is taken")) throw error;
+      if (isFree(port)) throw error;
     }
   }
 }

@@ -1,4 +1,4 @@
-import { CellError, MIB } from "../../lib/base/mod.ts";
+import { CellError, lacksCommand, MIB, withReason } from "../../lib/base/mod.ts";
 import { createClient, type RpcClient } from "../../lib/rpc/mod.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { clientLink, GREETING, HEARTBEAT_MS, SERVER_COMMAND, SESSION_SCHEMA } from "./protocol.ts";
@@ -12,8 +12,6 @@ const PLACES = ["$HOME/.local/bin", "$HOME/bin", "/usr/local/bin", "/opt/homebre
  * the same in sh, fish and csh.
  */
 const COMMAND = `exec /bin/sh -c 'PATH="$PATH:${PLACES.join(":")}"; exec cell ${SERVER_COMMAND}'`;
-/** Part of the error for a host whose Cell predates `--remote`. */
-export const TOO_OLD = "its cell is too old for --remote";
 /** The maximum amount of output from login scripts before the greeting. */
 const NOISE_BYTES_MAX = 1 * MIB;
 
@@ -68,8 +66,10 @@ async function startFailure(ssh: Ssh): Promise<CellError> {
     return unusable(ssh, "cell is not installed there. Put it into /usr/local/bin or ~/.local/bin");
   }
   if (ssh.process.exitCode === EXIT.ok) return unusable(ssh, "its login ran another command than cell");
-  const isOlder = failure.message.includes(`no command "${SERVER_COMMAND}"`);
-  return isOlder ? unusable(ssh, `${TOO_OLD}. Upgrade cell on ${ssh.host}`) : failure;
+  if (!lacksCommand(failure, SERVER_COMMAND)) return failure;
+  return withReason(unusable(ssh, `its cell is too old for --remote. Upgrade cell on ${ssh.host}`), {
+    kind: "no-remote",
+  });
 }
 
 function unusable({ host }: Ssh, reason: string): CellError {

@@ -1,9 +1,8 @@
-import { CellError, counted } from "../../lib/base/mod.ts";
+import { counted, hasReason } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { checkedHost } from "../remote/remote_option.ts";
 import { runInSession } from "../remote/run_in_session.ts";
-import { TOO_OLD } from "../remote/session.ts";
 import { THIS_MACHINE } from "../remote/ssh.ts";
 import { type Binary, findBinary } from "../setup/find_binary.ts";
 import { onOneLine } from "../terminal/escape_controls.ts";
@@ -22,7 +21,7 @@ export function command(program: Program): AnyCommand {
       ["cell upgrade --from dist/release", "for several platforms"],
       ["cell upgrade --ssh pi@attic", "with a node of an early release"],
     ],
-    notes: "Run it again for nodes that were off. See `cell help guide upgrading`.",
+    notes: "Run it again for nodes that were not reachable. See `cell help guide upgrading`.",
   })
     .option("--from <path>", "a binary, an archive, or the folder of make release")
     .option("--remote <host>", "upgrade the cluster of this ssh host")
@@ -65,7 +64,7 @@ async function connect(host: string, target: Target): Promise<void> {
   try {
     await runInSession(host, "client", ["upgrade"]);
   } catch (error) {
-    if (!(error instanceof CellError) || !error.message.includes(TOO_OLD)) throw error;
+    if (!hasReason(error, "no-remote")) throw error;
     await upgradeOverSsh(host, target);
     await runInSession(host, "client", ["upgrade"]);
   }

@@ -1,4 +1,4 @@
-import { CellError, toCellError } from "../../base/mod.ts";
+import { CellError, toCellError, unserved } from "../../base/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import { type OutputHold, outsideCalls } from "../../rpc/mod.ts";
 import { GatedLink } from "./gated_link.ts";
@@ -116,6 +116,6 @@ export class OutputGate implements OutputHold {
   #onFailure(cause: unknown): CellError {
     this.#isDirty = true;
     const message = `the latest writes of ${this.service} may not have been copied: ${toCellError(cause).message}`;
-    return new CellError("UNAVAILABLE", message, { cause });
+    return unserved(new CellError("UNAVAILABLE", message, { cause }), this.service);
   }
 }

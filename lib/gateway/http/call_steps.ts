@@ -4,7 +4,7 @@ import { compileMethod, describeMethod, type Method, type MethodCodec, type Sche
 import { exampleBody, HttpError } from "../http_mapping/mod.ts";
 import type { Grant } from "../access/mod.ts";
 import type { CallContext } from "./call_headers.ts";
-import { nestedError, unstartedError, withoutLinkDetails } from "./outage_errors.ts";
+import { nestedError, unstartedError } from "./outage_errors.ts";
 import type { StreamSlot } from "./service_clients.ts";
 
 const codecs = new WeakMap<Method, MethodCodec>();
@@ -89,10 +89,9 @@ export function forClient(thrown: unknown, target: Target): CellError {
   const error = toCellError(thrown, "INTERNAL");
   const isUnstarted = certainlyNotStarted(error);
   if (error instanceof HttpError) return error;
-  if (!isUnstarted) return nestedError(target.http === undefined ? error : withoutLinkDetails(error), target.grant);
+  if (!isUnstarted) return nestedError(error, target.grant);
   if (error.code === "INVALID_ARGUMENT") return withExample(error, target);
-  const isAboutInstances = error.code !== "RESOURCE_EXHAUSTED" && error.code !== "CANCELLED";
-  return isAboutInstances ? unstartedError(error, target.service, target.grant) : error;
+  return error.code === "CANCELLED" ? error : unstartedError(error, target.service, target.grant);
 }
 
 /** Adds the method's signature and an example body to an error about the arguments. */

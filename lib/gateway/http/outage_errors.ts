@@ -1,64 +1,59 @@
-import { CellError } from "../../base/mod.ts";
-import { refusal } from "../http_mapping/mod.ts";
+/**
+ * What an HTTP client learns of a failure inside the cluster. The error's own code would blame the client: 404 for a
+ * service that no node reports, or 400 for one that is stopped. Its message may have nodes, addresses, log lines and
+ * advice for the operator, so only a client that may read the service's logs gets it.
+ */
+import { CellError, type Code, hasReason, outageOf, withoutQuotedDetails } from "../../base/mod.ts";
+import { HttpError, refusal } from "../http_mapping/mod.ts";
 import type { Grant } from "../access/mod.ts";
+import { RETRY_AFTER } from "../proxy/mod.ts";
 
-/**
- * Matches an agent's message for a service that `cell stop` has stopped, including the wording of older agents (commit
- * 5e40779).
- */
-const STOPPED = /^([a-z][a-z0-9-]*) is stopped(?: on node \S+)?: cell restart /;
-/** Matches an agent's message for an `exactly-one` service that no node runs. The rest of the message names nodes. */
-const NO_INSTANCE = /\b([a-z][a-z0-9-]*) is kept as exactly-one, and no instance runs: /;
-/** Matches the log lines in an agent's message, which a method may have included in its own error. */
-const LOG_LINES = /\nThe last lines of ([a-z][a-z0-9-]*)@\d+:\n.*/s;
-const LOST_CONNECTION = /^(the connection to \S+ was lost|\S+ ended the connection): /;
+/** The refusals that keep their code, since the service runs, each with its words for a visitor. */
+const REFUSALS: { readonly [code in Code]?: string } = {
+  PERMISSION_DENIED: "has refused the call",
+  RESOURCE_EXHAUSTED: "is overloaded",
+};
 
-/**
- * The error for a call that needed a service that does not run. It replaces the agent's FAILED_PRECONDITION, whose
- * status 400 would blame the client.
- */
-export class Outage extends CellError {
-  constructor(readonly service: string, message: string, data: unknown) {
-    super("UNAVAILABLE", message, { data });
+/** The 503 for a call that needed a service that is not available. `service` is empty if it is not known. */
+export class Outage extends HttpError {
+  constructor(readonly service: string, message: string, override readonly data: unknown) {
+    super(503, "UNAVAILABLE", message, RETRY_AFTER);
   }
 }
 
-/**
- * Converts the error of a call that no instance accepted, for an HTTP client. Only a client that may see the service's
- * logs gets the reason, which may contain nodes, paths and log lines.
- */
+/** Converts the error of the gateway's own call, which no instance has accepted. */
 export function unstartedError(error: CellError, service: string, grant: Grant): CellError {
-  const { code, message, data } = grant.maySee(service) ? error : refusal(
-    error.code,
-    error.code === "PERMISSION_DENIED"
-      ? `the access list of ${service} lacks the gateway`
-      : `${service} is not available`,
-  );
-  return code === "FAILED_PRECONDITION" ? new Outage(service, message, data) : new CellError(code, message, { data });
-}
-
-/** Converts an error that a method threw. It is unchanged unless it reports another service that does not run. */
-export function nestedError(error: CellError, grant: Grant): CellError {
-  const { code, message, data } = error;
-  const { service, lines } = (data ?? {}) as { service?: unknown; lines?: unknown };
-  const isFailure = typeof service === "string" && Array.isArray(lines) && message.startsWith(`${service}: `);
-  const missed = code !== "FAILED_PRECONDITION"
-    ? undefined
-    : isFailure
-    ? service
-    : (STOPPED.exec(message) ?? NO_INSTANCE.exec(message))?.[1];
-  if (missed !== undefined) {
-    return grant.maySee(missed)
-      ? new Outage(missed, message, data)
-      : new Outage(missed, "a service that the method needs is not available", undefined);
+  if (grant.maySee(service)) return forObserver(error, service);
+  const { code, data } = error;
+  if (code === "PERMISSION_DENIED") return refusal(code, `the access list of ${service} lacks the gateway`);
+  if (code === "RESOURCE_EXHAUSTED") {
+    const { tried, ...limits } = { ...data as { tried?: unknown } };
+    return tried === undefined ? error : refusal(code, `${service} ${REFUSALS[code]}`, limits);
   }
-  const [, logged] = LOG_LINES.exec(message) ?? [];
-  if (logged === undefined || grant.maySee(logged)) return error;
-  return new CellError(code, message.replace(LOG_LINES, ""), { data: lines === undefined ? data : undefined });
+  return hasReason(error, "late") ? error : new Outage(service, `${service} is not available`, { started: false });
 }
 
-/** Strips the reason from a lost-connection error for a site's visitor, because it may name a node or its address. */
-export function withoutLinkDetails(error: CellError): CellError {
-  const [, fact] = LOST_CONNECTION.exec(error.message) ?? [];
-  return fact === undefined ? error : new CellError(error.code, fact, { data: error.data });
+/** Converts the error of a call that may have begun. An application's own error keeps its code and its data. */
+export function nestedError(error: CellError, grant: Grant): CellError {
+  const outage = outageOf(error);
+  if (outage === undefined) return withoutQuotes(error, grant);
+  const { service = "" } = outage;
+  if (grant.maySee(service)) return forObserver(error, service);
+  const refused = REFUSALS[error.code];
+  return refused === undefined
+    ? new Outage(service, "a service that the method needs is not available", undefined)
+    : new CellError(error.code, `a service that the method needs ${refused}`);
+}
+
+function forObserver(error: CellError, service: string): CellError {
+  const { code, message, data } = error;
+  return code in REFUSALS || code === "DEADLINE_EXCEEDED" ? error : new Outage(service, message, data);
+}
+
+/** Removes what an application has copied from one of Cell's errors into its own. */
+function withoutQuotes(error: CellError, grant: Grant): CellError {
+  const shown = withoutQuotedDetails(error.message, (service) => grant.maySee(service));
+  if (shown.length === error.message.length) return error;
+  const { lines, tried } = (error.data ?? {}) as { lines?: unknown; tried?: unknown };
+  return new CellError(error.code, shown, { data: (lines ?? tried) === undefined ? error.data : undefined });
 }

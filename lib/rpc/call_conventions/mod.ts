@@ -20,6 +20,7 @@ export {
 export { LATE, OVERTAKEN } from "./cancel_error_constants.ts";
 export { readError, writeError } from "./error_payload.ts";
 export { markNested, passedOn } from "./nested_call_error.ts";
+export { noMethodError } from "./no_method_error.ts";
 export { isOwnRefusal, maybeStarted, notStarted, ownRefusal } from "./not_started_error.ts";
 export {
   type CallTiming,

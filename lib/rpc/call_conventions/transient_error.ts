@@ -4,7 +4,7 @@
  * allows an immediate retry. That is wrong for a plain `Error`, for a stopped service, and for a call that has used up
  * its retries.
  */
-import { CellError, type Code } from "../../base/mod.ts";
+import { CellError, type Code, unserved } from "../../base/mod.ts";
 
 /** The codes of errors that a later retry does not fix. */
 const LASTING: ReadonlySet<Code> = new Set(["INVALID_ARGUMENT", "PERMISSION_DENIED", "UNAUTHENTICATED"]);
@@ -19,10 +19,11 @@ export function markTransient(error: CellError, isTransient: boolean): CellError
 
 /**
  * Marks the error of a call that no instance has started as transient, unless its cause is permanent. The service may
- * be stopped, unreachable, starting or of another release.
+ * be stopped, unreachable, starting or of another release. Unless the caller is at fault, the error also gets its reason.
  */
-export function markUnserved(error: CellError): CellError {
+export function markUnserved(error: CellError, service: string): CellError {
   const isTooLarge = error.code === "RESOURCE_EXHAUSTED" && !error.retryable;
+  if (!isTooLarge && error.code !== "INVALID_ARGUMENT" && error.code !== "CANCELLED") unserved(error, service);
   return LASTING.has(error.code) || isTooLarge ? error : markTransient(error, true);
 }
 

@@ -1,4 +1,4 @@
-import { CellError, type Code } from "../../base/mod.ts";
+import { CellError, type Code, unserved } from "../../base/mod.ts";
 import { countStreamGarbage, type Link, type LinkReceiver, lossReason } from "../../net/mod.ts";
 import {
   Cursor,
@@ -338,13 +338,13 @@ export class ClientConnection implements LinkReceiver, KeepAliveOwner {
     const { service } = this.owner;
     const what = goaway === undefined ? `the connection to ${service} was lost` : `${service} ended the connection`;
     const lost = new CellError(code, `${what}${why === undefined ? "" : `: ${why}`}`, { cause: error });
-    this.lost = lost;
+    this.lost = unserved(lost, service);
     this.drain(lost);
     for (const call of this.calls.values()) this.failLost(call, lost);
     this.resolveClosed(error ?? (goaway === undefined || goaway.reason === "draining" ? undefined : lost));
   }
 
-  /** The reason why the link has closed, with the peer's node. A gateway hides this part from a site's visitors. */
+  /** The reason why the link has closed, with the peer's node. */
   private describeLoss(error: CellError | undefined): string | undefined {
     const { peer } = this.link;
     const reason = error && lossReason(error.message);

@@ -1,4 +1,4 @@
-import { CellError } from "../../base/mod.ts";
+import { CellError, withReason } from "../../base/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import { CANCEL_LATE, CANCEL_OVERTAKEN, type EventStamp, type Priority } from "../../net/wire/mod.ts";
 import { type ActiveCall, type Child, outsideCalls, runAs } from "../server/mod.ts";
@@ -290,7 +290,10 @@ export class PendingCall implements Swept, Child, RunningCall, IncomingStreamOwn
   onDeadline(): void {
     const waitedMs = Math.round(this.fixedAt - this.startedAt);
     this.abort(
-      new CellError("DEADLINE_EXCEEDED", `${this.client.service}.${this.name} did not answer within ${waitedMs} ms`),
+      withReason(
+        new CellError("DEADLINE_EXCEEDED", `${this.client.service}.${this.name} did not answer within ${waitedMs} ms`),
+        { kind: "late", service: this.client.service },
+      ),
     );
   }
 

@@ -1,7 +1,7 @@
-import { CellError, didYouMean } from "../../base/mod.ts";
+import { CellError } from "../../base/mod.ts";
 import { parseSchema, READER_FORMS, type Schema } from "../../schema/mod.ts";
 import { type ClientMethod, clientMethod } from "./method_descriptor.ts";
-import { type Hello, PROTOCOL_VERSION, Reflection } from "../call_conventions/mod.ts";
+import { type Hello, noMethodError, PROTOCOL_VERSION, Reflection } from "../call_conventions/mod.ts";
 
 /** The schema with which a client makes calls. */
 export interface ClientSchema extends Schema {
@@ -66,7 +66,7 @@ export class ClientSetup {
     const ready = this.methods.get(name);
     if (ready !== undefined) return ready;
     const [hello, schema] = await Promise.all([this.hello(), this.schema()]);
-    if (!Object.hasOwn(schema.methods, name)) throw noMethod(schema, name);
+    if (!Object.hasOwn(schema.methods, name)) throw noMethodError(schema, name);
     const index = indexIn(hello.species, schema, name);
     return index === undefined ? this.negotiated(schema, name) : this.remember(clientMethod(schema, name, index));
   }
@@ -85,7 +85,7 @@ export class ClientSetup {
   /** The error for a name that the schema does not have; undefined when it has it, or is not known yet. */
   missing(name: string): CellError | undefined {
     const { current } = this;
-    return current === undefined || Object.hasOwn(current.methods, name) ? undefined : noMethod(current, name);
+    return current === undefined || Object.hasOwn(current.methods, name) ? undefined : noMethodError(current, name);
   }
 
   private unasked(name: string): ClientMethod | undefined {
@@ -125,14 +125,6 @@ function indexIn(species: string, schema: ClientSchema, name: string): number | 
   const { partOf } = schema;
   if (schema.species === species) return Object.keys(schema.methods).sort().indexOf(name);
   return partOf?.species === species ? partOf.methods.indexOf(name) : undefined;
-}
-
-function noMethod(schema: Schema, name: string): CellError {
-  return new CellError(
-    "NOT_FOUND",
-    `${schema.name} has no method ${name}.${didYouMean(name, Object.keys(schema.methods))}`,
-    { data: { started: false } },
-  );
 }
 
 /** A sample hello, which gives the expected type of each field. */

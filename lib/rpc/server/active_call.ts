@@ -1,4 +1,4 @@
-import { CellError, type Code, CODES, toCellError } from "../../base/mod.ts";
+import { CellError, type Code, CODES, outageOf, toCellError, withReason } from "../../base/mod.ts";
 import type { Link, Peer } from "../../net/mod.ts";
 import { type HttpRequestContext, parseHttpRequest } from "./http_request.ts";
 import type { EventStamp, Priority } from "../../net/wire/mod.ts";
@@ -333,7 +333,7 @@ export class ActiveCall
       `${this.service}.${this.method} did not answer within ${Math.round(this.limitMs)} ms`,
       stuckMs === undefined ? {} : { data: { stuckMs } },
     );
-    this.connection.refuseCall(this, error);
+    this.connection.refuseCall(this, withReason(error, { kind: "late", service: this.service }));
   }
 
   grantCredit(bytes: number): void {
@@ -470,7 +470,7 @@ export function handlerError(thrown: unknown): CellError {
     const told = maybeStarted(
       isWellFormed ? passedOn(error) : new CellError("UNKNOWN", String(message), { data, cause: error }),
     );
-    return markTransient(told, isTransient(thrown));
+    return markTransient(withReason(told, outageOf(thrown)), isTransient(thrown));
   } catch {
     return new CellError("UNKNOWN", "an error was thrown whose properties cannot be read");
   }

@@ -1,4 +1,4 @@
-import { CellError, type Code, orElse } from "../../base/mod.ts";
+import { CellError, type Code, orElse, unserved } from "../../base/mod.ts";
 import { countStreamGarbage, describePeer, type Link, type LinkReceiver } from "../../net/mod.ts";
 import {
   CANCEL_LATE,
@@ -42,6 +42,7 @@ import {
   tooManyRequests,
   UNAUTHENTICATED_REQUESTS_MAX,
 } from "./unauthenticated_peer.ts";
+import { NUCLEUS } from "../../host/home/mod.ts";
 
 /** After a goaway, a client without calls closes by itself; one that does not is closed after this. */
 const GOAWAY_LINGER_MS = 250;
@@ -291,6 +292,9 @@ export class ServerConnection implements LinkReceiver, KeepAliveOwner {
    */
   failCall(call: ActiveCall, thrown: unknown): void {
     const error = call.event === undefined ? handlerError(thrown) : deliveryError(thrown);
+    const { name, role } = this.server.schema;
+    // A part of Cell has no errors of an application, so its UNAVAILABLE is an outage.
+    if (error.code === "UNAVAILABLE" && (role !== undefined || name === NUCLEUS)) unserved(error, name);
     const isBug = error.code === "UNKNOWN" || error.code === "INTERNAL" || error.code === "DATA_LOSS";
     this.server.log({
       level: isBug && call.served.proxyKind !== "http" ? "error" : "debug",

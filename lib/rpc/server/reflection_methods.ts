@@ -1,4 +1,4 @@
-import { CellError, didYouMean, type GrowableBuffer } from "../../base/mod.ts";
+import { CellError, type GrowableBuffer } from "../../base/mod.ts";
 import type { Peer } from "../../net/mod.ts";
 import {
   type Codec,
@@ -12,7 +12,14 @@ import {
 import { type Gene, geneOf } from "../../net/wire/mod.ts";
 import { type RecordedSpan, spansAfter } from "../recording/mod.ts";
 import { UsageMeter } from "../stats/mod.ts";
-import { type Hello, PROTOCOL_VERSION, Reflection, REFLECTION_FIRST, TIMEOUT_MS_MAX } from "../call_conventions/mod.ts";
+import {
+  type Hello,
+  noMethodError,
+  PROTOCOL_VERSION,
+  Reflection,
+  REFLECTION_FIRST,
+  TIMEOUT_MS_MAX,
+} from "../call_conventions/mod.ts";
 import type { ActiveCall } from "./active_call.ts";
 import type { Server } from "./server.ts";
 import { assertAnswered, isUnauthenticated, messageBytesMaxOf } from "./unauthenticated_peer.ts";
@@ -123,13 +130,7 @@ export class ServerReflection {
     const { name, method, types } = parseMethod(document);
     const { schema } = this.server;
     const served = this.server.methodNamed(name);
-    if (served === undefined) {
-      throw new CellError(
-        "NOT_FOUND",
-        `${schema.name} has no method ${name}.${didYouMean(name, Object.keys(schema.methods))}`,
-        { data: { started: false } },
-      );
-    }
+    if (served === undefined) throw noMethodError(schema, name);
     const changes = compareMethods({ method, types }, { method: served.method, types: schema.types });
     const breaking = changes.filter(({ compatible }) => !compatible);
     if (breaking.length > 0) {

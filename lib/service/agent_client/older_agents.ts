@@ -1,4 +1,4 @@
-import { CellError, hasReason } from "../../base/mod.ts";
+import { CellError, hasReason, isUnknownProperty } from "../../base/mod.ts";
 import type { Change } from "../../schema/mod.ts";
 
 /** Whether an error says that the agent is of an earlier version, which lacks the method that was called. */
@@ -24,8 +24,9 @@ export async function unlessTooOld<Answer>(call: Promise<Answer>): Promise<Answe
 export function lacksOnlyUnusedProperties(error: unknown, args: readonly unknown[]): boolean {
   const { reason, started, changes = [] } = (error instanceof CellError && error.data || {}) as Partial<GeneRefusal>;
   const breaking = changes.filter(({ compatible }) => !compatible);
-  const isUnknown = ({ message }: Change): boolean => message.startsWith("callers send a property that");
-  if (reason !== "gene" || started !== false || breaking.length === 0 || !breaking.every(isUnknown)) return false;
+  if (reason !== "gene" || started !== false || breaking.length === 0 || !breaking.every(isUnknownProperty)) {
+    return false;
+  }
   const used = breaking.find(({ path }) => isSet(args, path.match(/\[\d*\]|(?<=\.)\w+/g) ?? []));
   if (used === undefined) return true;
   const message = `the agent is too old for ${used.path.split(".").at(-1)}. Upgrade it first: cell upgrade`;

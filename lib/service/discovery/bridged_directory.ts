@@ -1,5 +1,5 @@
 import { basename, join } from "node:path";
-import { CellError, toCellError } from "../../base/mod.ts";
+import { CellError, hasReason } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { dialNodeSocket } from "../../net/mod.ts";
 import type { Directory, Endpoint, KeptSpecies } from "../../rpc/routing/mod.ts";
@@ -93,17 +93,12 @@ export class BridgedDirectory implements Directory {
   /** Asks the agent for a socket that leads to the service. Throws `notHere` if the agent is absent or too old. */
   async #reach(service: string, notHere: unknown, species = this.species): Promise<string> {
     const path = await callAgent(this.access, "reach", service, species).catch((thrown: unknown) => {
-      throw lacksMethod(toCellError(thrown)) ? notHere : thrown;
+      throw hasReason(thrown, "no-method") ? notHere : thrown;
     });
     if (path === undefined) throw notHere;
     // In a container the home may be mounted at another path than the agent knows.
     return join(this.access.home(), "run", basename(path));
   }
-}
-
-/** Whether an error comes from an agent that is too old to have `reach`. */
-function lacksMethod({ code, message }: CellError): boolean {
-  return code === "NOT_FOUND" && message.includes(`${NUCLEUS} has no method`);
 }
 
 function noAgent(service: string): CellError {

@@ -1,6 +1,7 @@
 import type { OutgoingEvent, Published, PublishOutcome } from "../agent_api/mod.ts";
-import { CellError, CODES, MIB } from "../../base/mod.ts";
+import { CellError, CODES, MIB, unserved } from "../../base/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
+import { NUCLEUS } from "../../host/home/mod.ts";
 
 /** One call carries at most this many events. */
 export const BATCH_EVENTS_MAX = 1024;
@@ -65,9 +66,7 @@ export class EventOutbox<Event extends OutgoingEvent = OutgoingEvent> {
 
 function settle({ event: { id }, resolve, reject }: Unsent, { handlers, error }: PublishOutcome): void {
   if (error === null) return resolve({ id, handlers });
-  reject(
-    new CellError(CODES.find((code) => code === error.code) ?? "UNKNOWN", error.message, {
-      retryable: error.retryable,
-    }),
-  );
+  const code = CODES.find((known) => known === error.code) ?? "UNKNOWN";
+  const failure = new CellError(code, error.message, { retryable: error.retryable });
+  reject(failure.retryable ? unserved(failure, NUCLEUS) : failure);
 }

@@ -7,7 +7,7 @@ import {
   type Published,
   type PublishOutcome,
 } from "../agent_api/mod.ts";
-import { CellError, GrowableBuffer, jsonText, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, GrowableBuffer, hasReason, jsonText, SECOND, toCellError, unserved } from "../../base/mod.ts";
 import type { RemoteService } from "../../rpc/routing/mod.ts";
 import { currentCall, outsideCalls } from "../../rpc/mod.ts";
 import { recordedEventId } from "../../rpc/recording/mod.ts";
@@ -22,7 +22,7 @@ import {
 import type { Delay } from "./event_delay.ts";
 import { EventOutbox } from "./event_outbox.ts";
 import { codecOf, type KnownEvent, knownEvent, readParties, refusal } from "./known_event_types.ts";
-import { currentStage } from "../../host/home/mod.ts";
+import { currentStage, NUCLEUS } from "../../host/home/mod.ts";
 
 /** The client options with which a publisher connects to the agent. */
 export const PUBLISHING = { schema: PROCESS_SCHEMA, transport: "uds" } as const;
@@ -50,10 +50,10 @@ export function newEventId(): string {
 
 /** Returns an error with advice if `error` comes from an agent that is too old for events; otherwise undefined. */
 export function withoutEvents(attempted: string, error: unknown): CellError | undefined {
-  if (!(error instanceof CellError) || !error.message.includes("nucleus has no method")) return undefined;
+  if (!hasReason(error, "no-method")) return undefined;
   const message =
     `${attempted}: the agent is too old for events. Install this binary there, then: cell restart nucleus`;
-  return new CellError("FAILED_PRECONDITION", message, { cause: error });
+  return unserved(new CellError("FAILED_PRECONDITION", message, { cause: error }), NUCLEUS);
 }
 
 /** The destination of a process's events, normally the agent. */
@@ -137,11 +137,10 @@ export class EventPublisher {
     } catch (thrown) {
       const error = toCellError(thrown);
       if (error.code !== "NOT_FOUND") throw error;
-      throw withoutEvents(`publishing ${name}`, error) ?? new CellError(
-        "UNAVAILABLE",
-        `publishing ${name}: the node agent, which stores events, does not run here: start it with cell up`,
-        { cause: error },
-      );
+      const message =
+        `publishing ${name}: the node agent, which stores events, does not run here: start it with cell up`;
+      throw withoutEvents(`publishing ${name}`, error) ??
+        unserved(new CellError("UNAVAILABLE", message, { cause: error }), NUCLEUS);
     }
   }
 }

@@ -1,15 +1,16 @@
 import {
+  amended,
   answerWithin,
   CellError,
   certainlyNotStarted,
   formatExactDuration,
+  hasReason,
   MS,
   SECOND,
   toCellError,
 } from "../../base/mod.ts";
 import type * as Api from "../role_api.ts";
 import type { Schema } from "../../schema/mod.ts";
-import { NO_MAJORITY } from "../../service/agent_api/mod.ts";
 import { connectService } from "../../service/mod.ts";
 import type { RemoteService } from "../../rpc/routing/mod.ts";
 import { FallbackMembers, type MemberCalls } from "./fallback_members.ts";
@@ -141,7 +142,7 @@ export class StoreClient implements AsyncDisposable {
       } catch (error) {
         if (isSilence(error) || (isFull(error) && ++refusals < REFUSALS_MAX)) {
           // Keep a member's "no majority" diagnosis, which is more useful than a failed connection to a dead member.
-          if (isFull(error) || !silence.message.startsWith(NO_MAJORITY)) silence = toCellError(error);
+          if (isFull(error) || !hasReason(silence, "no-majority")) silence = toCellError(error);
           if (this.#first === member) this.#first = this.service;
           const tookMs = performance.now() - startedAtMs;
           return await Bun.sleep(Math.min(Math.max(tookMs / 10, PAUSE_MS_MIN), PAUSE_MS_MAX));
@@ -218,6 +219,6 @@ function isFull(error: unknown): boolean {
  * Adds to an error that the write's outcome is unknown: even if the last attempt did nothing, an earlier one may have
  * succeeded.
  */
-function unknownOutcome({ code, message, data, retryable }: CellError): CellError {
-  return new CellError(code, `${message}. The write may or may not have been done`, { data, retryable });
+function unknownOutcome(error: CellError): CellError {
+  return amended(error, { message: `${error.message}. The write may or may not have been done` });
 }

@@ -56,7 +56,8 @@ export function landlockAbi(): number {
 /** Whether the kernel is built with Landlock, and was booted without it. A kernel that is built without it answers ENOSYS. */
 export function isLandlockSwitchedOff(): boolean {
   const answer = askForAbi();
-  return typeof answer !== "number" && /: E(?:OPNOTSUPP|NOTSUP)$/.test(answer.message);
+  return typeof answer !== "number" &&
+    ["EOPNOTSUPP", "ENOTSUP"].includes((answer.data as { errno?: string } | undefined)?.errno ?? "");
 }
 
 function askForAbi(): number | CellError {

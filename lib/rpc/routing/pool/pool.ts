@@ -79,8 +79,12 @@ export class Pool {
    */
   #asleep: string | undefined;
 
+  /** The name of the service. */
+  readonly service: string;
+
   constructor(private readonly options: PoolOptions) {
     const { service, directory, clock, connect, pinned, routing } = options;
+    this.service = service;
     const seed = Math.floor(Math.random() * 2 ** 32);
     const traffic = this.traffic = new TrafficStats(clock);
     this.#connector = new Connector({ service, clock, seed, connect, adopt: (...args) => this.#adopt(...args) });

@@ -1,4 +1,12 @@
-import { CellError, certainlyNotStarted, formatExactDuration, MS, toCellError } from "../../../base/mod.ts";
+import {
+  amended,
+  CellError,
+  certainlyNotStarted,
+  formatExactDuration,
+  MS,
+  reasonOf,
+  toCellError,
+} from "../../../base/mod.ts";
 import {
   isTransient,
   markNested,
@@ -100,7 +108,7 @@ export class RetriedCall<T> {
       return await this.#goOn(first, used);
     } catch (thrown) {
       const error = withFailedAttempts(toCellError(thrown), this.#failedAttempts);
-      if (certainlyNotStarted(error)) markUnserved(error);
+      if (certainlyNotStarted(error)) markUnserved(error, this.pool.service);
       // Remove the mark "not started" if an earlier attempt may have run.
       const told = this.#mayHaveRun ? markTransient(maybeStarted(error), isTransient(error)) : error;
       throw markNested(told, this.#attempts > 1);
@@ -123,7 +131,7 @@ export class RetriedCall<T> {
     for (;;) {
       this.#lastError = error;
       const decision = await this.#decision(error, connection);
-      if (connection === undefined) markUnserved(error);
+      if (connection === undefined) markUnserved(error, this.pool.service);
       if (decision === "never") throw error;
       let next: PooledConnection | undefined;
       if (connection !== undefined) {
@@ -316,10 +324,11 @@ export class RetriedCall<T> {
    */
   #inItsTime(error: CellError, attemptMs: number): CellError {
     const [limitMs, leftMs] = [Math.round(this.#time.limitMs), Math.round(attemptMs)];
-    const isLate = error.code === "DEADLINE_EXCEEDED" && error.message.endsWith(` did not answer within ${leftMs} ms`);
+    const reason = reasonOf(error);
+    const isLate = reason?.kind === "late" && reason.service === this.pool.service && this.#withinCaller() > 0;
     if (!isLate || leftMs >= limitMs) return error;
     const message = `${error.message}, which were left of ${formatExactDuration(limitMs)} when an instance was reached`;
-    return new CellError(error.code, message, { retryable: error.retryable, data: error.data, cause: error });
+    return amended(error, { message });
   }
 
   #learn(schema: Schema | undefined): void {
