@@ -1,5 +1,5 @@
 import type { ServiceStatus } from "../../lib/service/agent_api/mod.ts";
-import { CellError, didYouMean, UsageError } from "../../lib/base/mod.ts";
+import { CellError, didYouMean, endingIn, UsageError } from "../../lib/base/mod.ts";
 import { NUCLEUS } from "../../lib/host/home/mod.ts";
 import {
   instanceSandboxes,
@@ -136,11 +136,12 @@ async function complaints(processes: readonly ServiceProcess[], style: Style): P
     const are = group.length === 1 ? "is" : `(and ${group.length - 1} more like it) is`;
     lines.push("", `${style.bold(instance)} ${are} ${state}${reason === null ? "" : `: ${reason}`}`);
     if (state !== "crash-looping" && state !== "down") continue;
-    const { isSpawnFailure, lastError, readCrashLog, LINES_SHOWN_MAX } = await import(
+    const { lastError, readCrashLog, LINES_SHOWN_MAX } = await import(
       "../../lib/agent/crash_log/mod.ts"
     );
-    const error = lastError(instance, reason ?? "").slice(0, LINES_SHOWN_MAX);
-    const said = error.length > 0 || isSpawnFailure(reason ?? "") ? error : readCrashLog(instance, LINES_SHOWN_MAX);
+    const ending = endingIn(reason ?? "");
+    const error = lastError(instance, ending).slice(0, LINES_SHOWN_MAX);
+    const said = error.length > 0 || ending === "not-spawned" ? error : readCrashLog(instance, LINES_SHOWN_MAX);
     lines.push(...said.map((line) => style.dim(`  ${line}`)));
     if (state === "crash-looping") lines.push(`  try again: cell restart ${service}`);
   }

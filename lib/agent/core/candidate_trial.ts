@@ -101,7 +101,7 @@ export class CandidateTrial {
   fail(slot: Slot, reason: string, context: StepContext): boolean {
     const { rollout } = this;
     if (rollout === undefined || rollout.isDecided || slot.isLeaving || !this.isOf(slot)) return false;
-    this.#tell(rollout, rollout.abort(`${this.service}@${slot.id.number} ${reason}`), context);
+    this.#tell(rollout, rollout.abort(`${this.service}@${slot.id.number} ${reason}`, slot.asFailed), context);
     return true;
   }
 

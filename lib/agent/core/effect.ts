@@ -22,13 +22,13 @@ export type Effect =
   /** A new release has proved healthy. Store durably that it is active, then call `setSpec`. */
   | { readonly kind: "promote"; readonly service: string; readonly release: number }
   /** A new release has failed. Remove it from the stored state durably, then call `setSpec`. */
-  | { readonly kind: "abort"; readonly service: string; readonly release: number; readonly reason: string }
+  | { readonly kind: "abort"; readonly service: string; readonly release: number } & Failure
   /** A service's old and new instances cannot run together. Store durably that the old ones must stop first. */
   | { readonly kind: "remember"; readonly service: string; readonly swap: "after" }
   /** At most `replicas` instances can run together. Store that limit durably, then call `setSpec`. */
-  | { readonly kind: "limit"; readonly service: string; readonly replicas: number; readonly reason: string }
+  | { readonly kind: "limit"; readonly service: string; readonly replicas: number } & Failure
   /** A restart has failed and the old instances stay: notify the clients that wait for it. */
-  | { readonly kind: "undone"; readonly service: string; readonly reason: string }
+  | { readonly kind: "undone"; readonly service: string } & Failure
   /** A message for users, sent to the instance's log and to the clients that follow the service. */
   | {
     readonly kind: "event";
@@ -39,6 +39,26 @@ export type Effect =
     /** Whether the message is a repeat, which goes only to the instance's log. */
     readonly isRepeated?: boolean;
   };
+
+/**
+ * The endings of an instance on which a decision depends: no process came to be, the machine had no memory for it, it
+ * needs a resource that another instance owns, or it exited by itself with a code other than 0.
+ */
+export type Ending = "not-spawned" | "out-of-memory" | "one-too-many" | "exit-code";
+
+/** The instance behind a failure. */
+export interface FailedInstance {
+  readonly number: number;
+  readonly ending: Ending | undefined;
+}
+
+/** Why a start or a change has failed. */
+export interface Failure {
+  /** The words for the user. */
+  readonly reason: string;
+  /** Absent if no single instance has failed, as with a rising error rate. */
+  readonly instance?: FailedInstance | undefined;
+}
 
 /** How a process ended. */
 export interface ExitStatus {

@@ -1,4 +1,4 @@
-import type { ExitStatus } from "./effect.ts";
+import type { Ending, ExitStatus } from "./effect.ts";
 import type { Slot } from "./slot.ts";
 
 /** How a process ended, in words: "exited with code 1", "killed by SIGSEGV". */
@@ -16,4 +16,15 @@ export function endReason({ phase, reason }: Slot, status: ExitStatus): string {
   const how = exitReason(status);
   if (phase === "killing") return status.overLimit ?? reason ?? how;
   return phase === "starting" ? `failed to start: ${how}` : how;
+}
+
+/** The `Ending` that `endReason` describes, if it is one. */
+export function endingOf(
+  { phase }: Slot,
+  { code, signal, conflict, isOutOfMemory, overLimit }: ExitStatus,
+): Ending | undefined {
+  if (overLimit !== undefined) return isOutOfMemory ? "out-of-memory" : undefined;
+  if (phase === "killing" || conflict !== undefined) return undefined;
+  if (isOutOfMemory) return "out-of-memory";
+  return signal === null && code !== null && code !== 0 ? "exit-code" : undefined;
 }

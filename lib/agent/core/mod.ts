@@ -65,7 +65,7 @@
  * **The driver** answers every `spawn`, and reports an exit for every `kill`. It performs effects in order. It stores
  * `promote` and `abort` durably before it passes the new spec, and retries a failed write itself.
  */
-export type { Effect, ExitStatus, InstanceId, ResourceConflict } from "./effect.ts";
+export type { Effect, Ending, ExitStatus, Failure, InstanceId, ResourceConflict } from "./effect.ts";
 export { DEFAULT_TIMEOUTS, EXIT_MS_MAX, type ReleaseTimeouts } from "./core_options.ts";
 export type { FoundInstance } from "./slot_table.ts";
 export type { ScalingAdvice, ServiceSpec, SwapMode } from "./service_spec.ts";

@@ -2,6 +2,7 @@ import { MS, SECOND } from "../../base/mod.ts";
 import { type CallCounts, errorRateJumped, ERRORS_MIN } from "./error_rate.ts";
 import type { Slot } from "./slot.ts";
 import type { ReleaseSpec } from "./service_spec.ts";
+import { type FailedInstance, type Failure } from "./effect.ts";
 
 /** The state from which a rollout judges its candidate release. */
 export interface Evidence {
@@ -30,7 +31,7 @@ export const DOUBT_MS_MAX = 15 * SECOND;
 const UNSERVED_CALLS_MIN = 3;
 
 /** The result of a rollout, which is reported to the driver once. */
-export type RolloutResult = { readonly kind: "promote" } | { readonly kind: "abort"; readonly reason: string };
+export type RolloutResult = { readonly kind: "promote" } | { readonly kind: "abort" } & Failure;
 
 /**
  * The state machine that promotes or aborts one candidate release.
@@ -74,10 +75,10 @@ export class Rollout {
     return { kind: "promote" };
   }
 
-  abort(reason: string): RolloutResult {
+  abort(reason: string, instance?: FailedInstance): RolloutResult {
     this.phase = "aborted";
     this.isAlone = false;
-    return { kind: "abort", reason };
+    return { kind: "abort", reason, instance };
   }
 
   /** Advances the rollout. Returns its result, or "ask" if all instances must be polled for their call counts. */

@@ -1,8 +1,8 @@
 import { ResourceConflictLimit } from "./resource_conflict_limit.ts";
 import { dueOf, nextDeadlineAt } from "./slot_deadlines.ts";
-import type { ExitStatus } from "./effect.ts";
+import { type ExitStatus, type Failure } from "./effect.ts";
 import type { CallCounts } from "./error_rate.ts";
-import { endReason } from "./exit_reason.ts";
+import { endingOf, endReason } from "./exit_reason.ts";
 import { RolloutDowntime } from "./rollout_downtime.ts";
 import { idleSurplus } from "./idle_surplus.ts";
 import { retryMessage } from "./retry_message.ts";
@@ -30,7 +30,7 @@ export class ServiceReconciler {
   /** Whether a caller is waiting for an instance. */
   isAwaited = false;
   /** Why the last instance that a caller waited for did not come up. */
-  failure: string | undefined;
+  failure: Failure | undefined;
 
   constructor(readonly name: string) {
     this.slots = new SlotTable(name);
@@ -162,6 +162,7 @@ export class ServiceReconciler {
   onSpawnFailed(slot: Slot, reason: string, isExpected: boolean, context: StepContext): void {
     if (slot.phase !== "spawning") return;
     const text = `could not be started: ${reason}`;
+    slot.ending = "not-spawned";
     if (this.#isGivenUp(slot, text, context)) return;
     slot.failSpawn(text, context);
     context.emit(retryMessage(slot, context.now, isExpected ? "info" : "warn"));
@@ -189,6 +190,7 @@ export class ServiceReconciler {
 
   onExit(slot: Slot, status: ExitStatus, context: StepContext): void {
     const reason = endReason(slot, status);
+    slot.ending = endingOf(slot, status);
     const hasConflict = status.conflict !== undefined;
     if (hasConflict) this.#replicaLimit.disprove(slot, this.slots.get(status.conflict.owner));
     if (hasConflict && (this.#canWait(slot, context) || this.#isTooMany(slot, reason, context))) {
@@ -380,7 +382,14 @@ export class ServiceReconciler {
     this.desired.limit(replicas);
     const text = `${reason}. Instances wanted from now on: ${replicas}`;
     context.tell("error", slot.id, text);
-    context.emit({ kind: "limit", service: this.name, replicas, reason: `${this.name}@${slot.id.number} ${text}` });
+    slot.ending = "one-too-many";
+    context.emit({
+      kind: "limit",
+      service: this.name,
+      replicas,
+      reason: `${this.name}@${slot.id.number} ${text}`,
+      instance: slot.asFailed,
+    });
     return true;
   }
 
@@ -392,7 +401,12 @@ export class ServiceReconciler {
     const before = this.slots.all().filter(({ isStale, isLeaving }) => isStale && !isLeaving);
     if (before.length === 0 || slot.hasSettled) return false;
     for (const other of before) other.isStale = false;
-    context.emit({ kind: "undone", service: this.name, reason: `${this.name}@${slot.id.number} ${reason}` });
+    context.emit({
+      kind: "undone",
+      service: this.name,
+      reason: `${this.name}@${slot.id.number} ${reason}`,
+      instance: slot.asFailed,
+    });
     return this.slots.of(slot.release).length > this.desired.target;
   }
 
@@ -412,6 +426,6 @@ export class ServiceReconciler {
     if (!this.isAwaited || this.isUp) return;
     if (this.trial.isOf(slot) && this.desired.active.length > 0) return;
     this.isAwaited = false;
-    this.failure = reason;
+    this.failure = { reason, instance: slot.asFailed };
   }
 }

@@ -25,7 +25,8 @@ export function serviceView(service: ServiceReconciler): ServiceView {
     wanted: all.wanted,
     arrived: { up: coming.slots.filter(({ isUp, isStale }) => isUp && !isStale).length, wanted: coming.wanted },
     phase: blocked === undefined ? phaseOf(service, staying) : hasFailed ? "settled" : "starting",
-    failure: blocked?.failure ?? complaint ?? failure,
+    failure: blocked?.failure ?? complaint ?? failure?.reason,
+    failedInstance: hasFailed ? undefined : stuck?.asFailed ?? failure?.instance,
     isChanging: service.downtime.isOpen,
     downtimeMs: service.downtime.lengthMs,
   };

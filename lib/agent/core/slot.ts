@@ -1,7 +1,7 @@
 import { MINUTE, SECOND } from "../../base/mod.ts";
 import { restartWaitMs } from "./backoff.ts";
 import { failuresAfter, isCrashLoop } from "./crash_loop.ts";
-import type { InstanceId } from "./effect.ts";
+import { type Ending, type FailedInstance, type InstanceId } from "./effect.ts";
 import type { CallCounts } from "./error_rate.ts";
 import {
   type CoreOptions,
@@ -55,6 +55,8 @@ export class Slot {
   restarts = 0;
   /** The reason for the current state, such as the last failure. */
   reason: string | undefined;
+  /** How the last process ended. */
+  ending: Ending | undefined;
   load: LoadReport | undefined;
   /** The instance's recent mean latency; 0 unless the autoscaler measures it. */
   latencyMs = 0;
@@ -199,6 +201,7 @@ export class Slot {
 
   kill(reason: string, now: number): void {
     this.reason = reason;
+    this.ending = undefined;
     this.#enter("killing", now);
   }
 
@@ -237,6 +240,11 @@ export class Slot {
     if (this.hasConflict) return this.reason;
     if (this.phase === "crash-looping") return `is crash-looping: ${this.reason}`;
     return this.phase === "waiting" && this.#spawnFailures >= SPAWN_FAILURES_TOLD ? this.reason : undefined;
+  }
+
+  /** The slot as the origin of a failure. */
+  get asFailed(): FailedInstance {
+    return { number: this.id.number, ending: this.ending };
   }
 
   /** Records a resource conflict. The slot waits until the owner exits or `CONFLICT_RETRY_MS` has passed. */

@@ -1,4 +1,4 @@
-import type { InstanceId } from "./effect.ts";
+import { type FailedInstance, type InstanceId } from "./effect.ts";
 
 /** The fields of a heartbeat that the core uses. */
 export interface LoadReport {
@@ -43,6 +43,8 @@ export interface ServiceView {
   readonly phase: "starting" | "observing" | "draining" | "settled";
   /** The error for clients that wait for an instance or for the end of a change. */
   readonly failure: string | undefined;
+  /** The instance that `failure` is about, if any. */
+  readonly failedInstance?: FailedInstance | undefined;
   /** Whether a restart or a swap is in progress. */
   readonly isChanging: boolean;
   /** The downtime that the last change caused; undefined if there was none. */

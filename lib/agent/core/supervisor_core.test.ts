@@ -140,6 +140,7 @@ test("whoever waits for what the machine cannot start is told so, while it is tr
     if (failure < SPAWN_FAILURES_TOLD) expect(harness.wait(1 * SECOND)).toEqual(["spawn 1"]);
   }
   expect(harness.core.service("hello")?.failure).toBe("hello@1 could not be started: no memory");
+  expect(harness.core.service("hello")?.failedInstance).toEqual({ number: 1, ending: "not-spawned" });
   expect(harness.wait(1 * SECOND)).toEqual(["spawn 1"]);
   harness.up(1);
   expect(harness.core.service("hello")?.failure).toBeUndefined();

@@ -1,6 +1,7 @@
 import { orElse } from "../../base/mod.ts";
 import { lastLines } from "../../host/logs/mod.ts";
 import { failedStart } from "../../service/mod.ts";
+import { type Ending } from "../core/mod.ts";
 
 /** The maximum number of log lines shown with a failure. `cell logs` shows the rest. */
 export const LINES_SHOWN_MAX = 10;
@@ -20,11 +21,6 @@ const EXITED = /exited with code [1-9]\d*$/;
 /** Matches a stack frame within Node itself. Ten of them follow a syntax error, and would displace its message. */
 const NODE_FRAME = /^\s+at (?:.* \()?node:/;
 
-/** Whether a failure reason means that no process was started. The log then has only the lines of earlier processes. */
-export function isSpawnFailure(reason: string): boolean {
-  return reason.includes("could not be started: ");
-}
-
 /** Returns the final log lines of an instance's last process; empty if the log cannot be read. */
 export function readCrashLog(instance: string, linesMax: number): string[] {
   const lines = orElse(() => lastLines(instance, LINES_SEARCHED_MAX), []);
@@ -32,11 +28,11 @@ export function readCrashLog(instance: string, linesMax: number): string[] {
 }
 
 /**
- * Returns the lines of the error that made an instance exit, headline first. Empty if the log has none, or if `reason`
- * names another cause, such as a signal or a port conflict.
+ * Returns the lines of the error that made an instance exit, headline first. Empty if the log has none, or if it
+ * had another ending, such as a signal or a port conflict.
  */
-export function lastError(instance: string, reason: string): string[] {
-  if (!EXITED.test(reason)) return [];
+export function lastError(instance: string, ending: Ending | undefined): string[] {
+  if (ending !== "exit-code") return [];
   const lines = readCrashLog(instance, LINES_SEARCHED_MAX);
   return errorIn(instance, ENDS.test(lines.at(-1) ?? "") ? lines.slice(0, -1) : lines);
 }
@@ -53,8 +49,8 @@ export function programReason(reason: string, headline: string | undefined): str
 }
 
 /** The first line of `lastError`, without the name of the instance. */
-export function headlineOf(instance: string, reason: string): string | undefined {
-  const [first] = lastError(instance, reason);
+export function headlineOf(instance: string, ending: Ending | undefined): string | undefined {
+  const [first] = lastError(instance, ending);
   const beginning = failedStart(instance);
   return first?.startsWith(beginning) === true ? first.slice(beginning.length) : first;
 }

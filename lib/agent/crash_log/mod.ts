@@ -9,7 +9,6 @@
 export {
   errorIn,
   headlineOf,
-  isSpawnFailure,
   lastError,
   LINES_SEARCHED_MAX,
   LINES_SHOWN_MAX,

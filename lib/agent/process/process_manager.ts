@@ -4,6 +4,7 @@ import { DELAYED_START_VARIABLE } from "../../service/agent_api/mod.ts";
 import { orElse, toCellError } from "../../base/mod.ts";
 import {
   type Launch,
+  MACHINE_OUT_OF_MEMORY,
   removeSandbox,
   type SandboxPlan,
   type StoredSandbox,
@@ -201,7 +202,8 @@ export class ProcessManager {
     this.#attempt(`removing the sandbox of ${instance}`, () => ended.removeFiles());
     const own = ended.statusOf(status);
     const overLimit = this.options.sandboxes?.limiter.end(instance, own.signal === "SIGKILL");
-    this.options.onExit(ended.id, ended.pid, { ...own, ...overLimit !== undefined && { overLimit } });
+    const limit = overLimit !== undefined && { overLimit, isOutOfMemory: overLimit === MACHINE_OUT_OF_MEMORY };
+    this.options.onExit(ended.id, ended.pid, { ...own, ...limit });
   }
 
   #attempt(what: string, work: () => void): void {

@@ -1,3 +1,4 @@
+import { endingIn } from "../../base/mod.ts";
 import type {
   Health,
   InstanceLoad,
@@ -59,7 +60,7 @@ export function serviceStatus(stored: StoredService, view: ServiceView): Service
 export function withError(status: InstanceStatus): InstanceStatus {
   const { instance, reason } = status;
   if (reason === null) return status;
-  const headline = headlineOf(instance, reason);
+  const headline = headlineOf(instance, endingIn(reason));
   return headline === undefined
     ? status
     : { ...status, reason: programReason(reason, headline) ?? `${reason}: ${headline}` };

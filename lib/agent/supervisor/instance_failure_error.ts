@@ -1,12 +1,11 @@
-import { CellError, type Code } from "../../base/mod.ts";
+import { CellError, type Code, withReason } from "../../base/mod.ts";
 import { formatInstanceId } from "../../host/home/mod.ts";
 import { effectiveUserId } from "../../host/sys/mod.ts";
-import type { InstanceView } from "../core/mod.ts";
+import type { Ending, Failure, InstanceView } from "../core/mod.ts";
 import { ownerOfPortIn } from "../../service/mod.ts";
 import {
   errorIn,
   headlineOf,
-  isSpawnFailure,
   lastError,
   LINES_SEARCHED_MAX,
   LINES_SHOWN_MAX,
@@ -14,6 +13,8 @@ import {
   readCrashLog,
 } from "../crash_log/mod.ts";
 
+/** The endings that blame the machine instead of the code. */
+const OF_MACHINE: ReadonlySet<Ending | undefined> = new Set(["not-spawned", "out-of-memory", "one-too-many"]);
 /** Matches error messages that mean that another process holds a lock, a device or a database. */
 const LOCKED =
   /\b(?:EAGAIN|EBUSY|ELOCKED|EWOULDBLOCK|SQLITE_BUSY)\b|(?:database|file|port|device) is (?:already )?(?:locked|busy|being held|in use)|resource (?:busy|temporarily unavailable)|(?:cannot|could not) (?:get |acquire )?(?:the )?lock/i;
@@ -34,10 +35,14 @@ export const SWAP_ADVICE =
 export function failureError(
   code: Code,
   service: string,
-  reason: string,
+  { reason, instance: failed }: Failure,
   instances: readonly InstanceView[],
 ): CellError {
-  const instance = isSpawnFailure(reason) ? undefined : instanceOf(service, reason, instances);
+  const ending = failed?.ending;
+  const number = failed?.number ??
+    instances.find((view) => view.id.service === service && view.reason !== undefined)?.id.number;
+  // Without a process, the log has only the lines of earlier ones.
+  const instance = number === undefined || ending === "not-spawned" ? undefined : formatInstanceId({ service, number });
   const lines = instance === undefined ? [] : linesAbout(instance);
   const log = lines.length === 0
     ? ""
@@ -45,9 +50,10 @@ export function failureError(
   const hasOthers = instances.some(({ id, state }) =>
     id.service === service && (state === "up" || state === "degraded")
   );
-  const advice = instance === undefined ? "" : adviceFor(lines, lastError(instance, reason), hasOthers);
-  const why = (instance && programReason(reason, headlineOf(instance, reason))) ?? reason;
-  return new CellError(code, `${service}: ${why}${log}${advice}`, { data: { service, lines } });
+  const advice = instance === undefined ? "" : adviceFor(lines, lastError(instance, ending), hasOthers);
+  const why = (instance && programReason(reason, headlineOf(instance, ending))) ?? reason;
+  const error = new CellError(code, `${service}: ${why}${log}${advice}`, { data: { service, lines } });
+  return withReason(error, { kind: OF_MACHINE.has(ending) ? "machine" : "unserved", service });
 }
 
 /** The last lines of an instance, or, where those are the end of a long error, that error from its headline on. */
@@ -64,16 +70,4 @@ function adviceFor(lines: readonly string[], error: readonly string[], hasOthers
   const owner = taken.length === 0 ? undefined : ownerOfPortIn(taken.join("\n"));
   if (owner !== undefined) return lines.includes(owner) ? "" : `\n${owner}`;
   return hasOthers && (taken.length > 0 || lines.some((line) => LOCKED.test(line))) ? `\n${SWAP_ADVICE}` : "";
-}
-
-/**
- * Returns the instance whose log explains a failure: the one that `reason` names, or else one that has a failure
- * reason.
- */
-function instanceOf(service: string, reason: string, instances: readonly InstanceView[]): string | undefined {
-  const [named] = reason.match(/[a-z][a-z0-9-]*@\d+/) ?? [];
-  if (named?.startsWith(`${service}@`)) return named;
-  const own = instances.filter(({ id }) => id.service === service);
-  const found = own.find((view) => view.reason !== undefined);
-  return found === undefined ? undefined : formatInstanceId(found.id);
 }

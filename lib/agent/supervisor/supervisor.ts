@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { DEV_VARIABLE, type IdleLoad, type InstanceLoad } from "../../service/agent_api/mod.ts";
-import { answerWithin, CellError, type Code, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, type Code, endingIn, SECOND, toCellError, withReason } from "../../base/mod.ts";
 import type { StoredSandbox } from "../../host/sandbox/mod.ts";
 import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
 import { checkDataDisk, formatInstanceId, recordStage, runDirectory } from "../../host/home/mod.ts";
@@ -9,7 +9,14 @@ import { commandOf } from "../../host/sys/mod.ts";
 import { ActivationWaiters, type Availability, endingError, isStopped, stoppedError } from "./activation_waiters.ts";
 import type { FoundWorker } from "./worker_adoption.ts";
 import { DeployedServices, scalingModeOf } from "../deployed/mod.ts";
-import { type Effect, type ExitStatus, type InstanceId, type ServiceSpec, SupervisorCore } from "../core/mod.ts";
+import {
+  type Effect,
+  type ExitStatus,
+  type Failure,
+  type InstanceId,
+  type ServiceSpec,
+  SupervisorCore,
+} from "../core/mod.ts";
 import { portConflictOf } from "./port_conflict.ts";
 import { failureError } from "./instance_failure_error.ts";
 import { ProgressFollowers } from "./progress_followers.ts";
@@ -283,7 +290,7 @@ export class Supervisor {
       case "remember":
         return this.#remember(effect);
       case "undone":
-        return this.#undone(effect.service, effect.reason);
+        return this.#undone(effect.service, effect);
       case "event":
         return this.#tell(effect);
     }
@@ -336,7 +343,7 @@ export class Supervisor {
       setTimeout(() => this.apply([effect]), STORE_RETRY_MS).unref();
       return;
     }
-    if (effect.kind !== "promote") this.#undone(service, effect.reason);
+    if (effect.kind !== "promote") this.#undone(service, effect);
   }
 
   /**
@@ -350,17 +357,18 @@ export class Supervisor {
   }
 
   /** Records a failed change. It reads the log now, because the failed instance may be restarted soon. */
-  #undone(service: string, reason: string): void {
-    this.deployed.failed(service, this.#failure("ABORTED", service, reason));
+  #undone(service: string, failure: Failure): void {
+    this.deployed.failed(service, this.#failure("ABORTED", service, failure));
   }
 
-  #failure(code: Code, service: string, reason: string): CellError {
+  #failure(code: Code, service: string, failure: Failure): CellError {
     const mark = this.deployed.get(service)?.releases.at(-1)?.marks.beforeRelease;
     // Only the deploying client gets the hook's full output, which may hold secrets. Callers get the first line.
-    if (typeof mark === "object" && code === "ABORTED" && mark.failure.startsWith(reason)) {
-      return new CellError(code, `${service}: ${mark.failure}`);
+    if (typeof mark === "object" && code === "ABORTED" && mark.failure.startsWith(failure.reason)) {
+      const error = new CellError(code, `${service}: ${mark.failure}`);
+      return endingIn(failure.reason) === "out-of-memory" ? withReason(error, { kind: "machine", service }) : error;
     }
-    return failureError(code, service, reason, this.core.instances());
+    return failureError(code, service, failure, this.core.instances());
   }
 
   #tell({ service, number, level, message, isRepeated }: EffectOf<"event">): void {
@@ -453,8 +461,9 @@ export class Supervisor {
   }
 
   /** Returns the failure of the running release, unless a candidate is about to replace it. */
-  #blockageOf(service: string): string | undefined {
-    return this.deployed.hasCandidate(service) ? undefined : this.core.service(service)?.failure;
+  #blockageOf(service: string): Failure | undefined {
+    const view = this.deployed.hasCandidate(service) ? undefined : this.core.service(service);
+    return view?.failure === undefined ? undefined : { reason: view.failure, instance: view.failedInstance };
   }
 
   /** Runs `work` and logs any error, so that one failure does not stop the agent. */

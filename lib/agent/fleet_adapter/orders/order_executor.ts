@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, hasCopies, MINUTE, orElse, SECOND, setBounded, toCellError } from "../../../base/mod.ts";
+import { CellError, hasCopies, hasReason, MINUTE, orElse, SECOND, setBounded, toCellError } from "../../../base/mod.ts";
 import {
   type Ending,
   type LocalState,
@@ -21,9 +21,6 @@ import { type Code, codeOf, type LocalServices, refuseTaken } from "../../servic
 import { RecentFailures } from "./recent_failures.ts";
 import { ALWAYS_ALL, IDLE_MS_DEFAULT } from "../../deployed/mod.ts";
 import { beginTakeover, hasKeptActive, undoTakeover } from "./takeover.ts";
-
-/** Matches the supervisor's failure messages that blame the machine instead of the code. */
-const OF_NODE = /could not be started: |since memory was short|Instances wanted from now on/;
 
 /** The delay before unused packages are deleted. Pruning reads all services, so one run covers many new releases. */
 const PRUNE_AFTER_MS = 1 * MINUTE;
@@ -92,7 +89,8 @@ export class OrderExecutor implements SupervisorPort {
     if (stored === undefined) return void this.#firstFiles.forget(service);
     const active = stored.releases.findLast(({ role }) => role === "active")?.marks.kept;
     const view = supervisor.core.service(service);
-    const failure = view && supervisor.failureOf(service, true)?.message.replace(`${service}: `, "");
+    const error = view && supervisor.failureOf(service, true);
+    const failure = error?.message.replace(`${service}: `, "");
     const reason = failure === undefined ? undefined : this.failures.add(service, failure);
     if (failure !== undefined) this.#repairUnverified(service);
     const hasArrived = view?.phase === "settled" || view?.phase === "draining";
@@ -107,7 +105,7 @@ export class OrderExecutor implements SupervisorPort {
       isSettled: view?.phase === "settled" && !supervisor.lostPorts.isUndecided(service),
       isStopped: stored.stopped,
       isHeldBack: this.options.heldBack.has(service),
-      failure: reason === undefined ? undefined : { reason, isOfNode: OF_NODE.test(reason) },
+      failure: reason === undefined ? undefined : { reason, isOfNode: hasReason(error, "machine") },
       canGoBack: stored.earlier.beforeTakeover !== undefined,
       hasData: this.#firstFiles.hasData(service),
       isRole: active === undefined && stored.releases.some((release) => roleOf(release.package) !== undefined),

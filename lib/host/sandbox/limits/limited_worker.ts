@@ -5,6 +5,9 @@ import type { InstanceCgroup } from "./instance_cgroup.ts";
 import type { InstanceProcessTree } from "./instance_process_tree.ts";
 import type { Enforcers } from "./enforcer_selection.ts";
 
+/** What `end` returns if the machine has run out of memory, and the worker was within its own limit. */
+export const MACHINE_OUT_OF_MEMORY = "killed by the kernel, since memory was short";
+
 /**
  * A control group counts as over its memory limit after it was throttled in this many consecutive periods. Above
  * `memory.high`, the kernel delays each allocation of a group without swap by up to 2 s, so reaching `memory.max` could
@@ -45,7 +48,7 @@ export class LimitedWorker {
     const memoryKill = this.group?.memoryKill();
     this.#kill();
     if (this.#reason !== undefined) return this.#reason;
-    if (memoryKill === "machine") return "killed by the kernel, since memory was short";
+    if (memoryKill === "machine") return MACHINE_OUT_OF_MEMORY;
     // Also blame the memory limit if a throttled worker was killed, because throttling makes it miss its heartbeats.
     return memoryKill === "limit" || wasKilled && this.#throttledPeriods > 0 ? this.#memoryReason() : undefined;
   }

@@ -24,3 +24,4 @@ export { controllersOver } from "./instance_cgroup.ts";
 export { InstanceProcessTree } from "./instance_process_tree.ts";
 export { type Enforcers, enforcersOf, unenforcedLimits } from "./enforcer_selection.ts";
 export { Limiter } from "./limiter.ts";
+export { MACHINE_OUT_OF_MEMORY } from "./limited_worker.ts";
