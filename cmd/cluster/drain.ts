@@ -11,7 +11,8 @@ import { neededCopyWarnings } from "../deploy/kept/copy_warnings.ts";
 import { handOverEvents } from "../events/departing_node.ts";
 import { STORE } from "../store/kv/open_store.ts";
 
-const OFF_ADVICE = "\nA node that is off needs no drain: other nodes take its replicas after their replace_after. " +
+const OFF_ADVICE =
+  "\nIf that node has stopped, it needs no drain: other nodes take its replicas after their replace_after. " +
   "cell status --all names the services that wait for its files.";
 
 /** `cell drain` */

@@ -42,7 +42,7 @@ async function showData(service: string, isJson: boolean): Promise<void> {
   const owner = survey.nodes.find(({ owned }) => owned !== null);
   const stopped = `${service} is stopped, so a lost copy is not replaced. cell restart ${service} starts it`;
   const warnings = [
-    ...owner ? [] : [survey.kept.isStopped ? stopped : noOwnerText(survey.kept)],
+    ...owner ? [] : [survey.kept.isStopped ? stopped : noOwnerText(survey.kept, survey.silent)],
     ...survey.nodes.flatMap(({ node, warnings }) => warnings.map((line) => `${node}: ${line}`)),
   ];
   const copies = (owner?.owned?.copies ?? copiesWithoutOwner(survey))

@@ -15,7 +15,7 @@ export async function sayIfSchemaChanged(service: string, release: number): Prom
       : "There is no backup to restore";
   try {
     const owner = (await surveyData(service)).nodes.find(({ role }) => role === "owner");
-    if (owner === undefined) throw new CellError("UNAVAILABLE", "no node owns the data now");
+    if (owner === undefined) throw new CellError("UNAVAILABLE", "no owner of the data is reachable from here");
     hasBackup = owner.owned?.backup !== null;
     await using agent = await connectToAgent({ node: owner.nodeId });
     const changes = await agent.schemaChanges(service, release);

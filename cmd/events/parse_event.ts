@@ -1,4 +1,4 @@
-import { CellError, GrowableBuffer } from "../../lib/base/mod.ts";
+import { amended, CellError, GrowableBuffer, hasReason } from "../../lib/base/mod.ts";
 import { FROM_PROGRAM, fromJson, readArguments } from "../../lib/schema/json/mod.ts";
 import { type EventType, resolve, unknownCodec } from "../../lib/schema/mod.ts";
 import type { KnownEvent } from "../../lib/service/mod.ts";
@@ -40,7 +40,7 @@ function readEvent({ published, taken, check }: KnownEvent, warn: Warn, read: (t
     return firstFitting(candidates, check, read);
   } catch (error) {
     if (!(error instanceof CellError)) throw error;
-    if (error.message.includes("Did you mean")) nearMiss = error;
+    if (hasReason(error, "misspelt")) nearMiss = error;
   }
   try {
     const value = firstFitting(candidates.map(withAnyFields), check, read);
@@ -80,7 +80,7 @@ function firstFitting(
       refusal ??= error;
     }
   }
-  throw new CellError(refusal!.code, refusal!.message.replace(/^args\[0\]\./, "").replace(/^args\[0\]/, "event"));
+  throw amended(refusal!, { message: refusal!.message.replace(/^args\[0\]\./, "").replace(/^args\[0\]/, "event") });
 }
 
 /**

@@ -36,7 +36,9 @@ export async function connectToServiceNode(service: string, on: string | undefin
   const holders = kept.holders.filter(({ release }) => release !== null);
   const node = on ?? onlyOne(service, holders.filter(({ hasData }) => hasData).map(({ node }) => node)) ??
     holders.filter(({ state }) => state !== "missing").toSorted((one, other) => other.up - one.up)[0]?.nodeId;
-  if (node === undefined) throw new CellError("UNAVAILABLE", `no node has ${service} now. See cell health --all`);
+  if (node === undefined) {
+    throw new CellError("UNAVAILABLE", `no node that is reachable from here has ${service} now. See cell health --all`);
+  }
   return await connectToAgent({ node });
 }
 

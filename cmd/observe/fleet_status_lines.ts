@@ -1,4 +1,4 @@
-import { nameCell, nameList } from "../../lib/base/mod.ts";
+import { nameCell, nameList, NOT_REACHABLE } from "../../lib/base/mod.ts";
 import type { FleetNode, FleetStatus, KeptService } from "../../lib/service/agent_api/mod.ts";
 import type { Style } from "../terminal/color.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
@@ -69,7 +69,7 @@ function nodeRow(node: FleetNode, services: readonly KeptService[], style: Style
   const { name, id, isLive, canKeep, isDrained, capacity, labels } = node;
   const replicas = services.flatMap(({ holders }) => holders).filter(({ nodeId }) => nodeId === id);
   const remarks = [
-    !isLive && style.red("off"),
+    !isLive && style.red(NOT_REACHABLE),
     isLive && !canKeep && style.yellow("too old for kept services"),
     isDrained && "drained",
   ];

@@ -1,10 +1,5 @@
-import { CellError, UsageError } from "../../lib/base/mod.ts";
-import {
-  parseTransport,
-  TRANSPORT_VARIABLE,
-  type TransportChoice,
-  type TransportInUse,
-} from "../../lib/rpc/routing/mod.ts";
+import { CellError, hasReason, UsageError } from "../../lib/base/mod.ts";
+import { parseTransport, type TransportChoice, type TransportInUse } from "../../lib/rpc/routing/mod.ts";
 import { isAnswered } from "../command/exit_code.ts";
 
 /** The help text of `--transport`. */
@@ -39,8 +34,7 @@ export function parseTransportOption(text: string): TransportChoice {
  * unchanged.
  */
 export function asTransportUsage(error: unknown): unknown {
-  return error instanceof CellError && error.code === "INVALID_ARGUMENT" && !isAnswered(error) &&
-      error.message.startsWith(`${TRANSPORT_VARIABLE}: `)
+  return error instanceof CellError && hasReason(error, "transport-variable") && !isAnswered(error)
     ? new UsageError(error.message)
     : error;
 }

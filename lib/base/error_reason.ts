@@ -24,6 +24,10 @@ export const REASON_KINDS = [
   "machine",
   /** The `cell` of another machine lacks the command that serves `--remote`. */
   "no-remote",
+  /** A name is unknown, and close to a known one. */
+  "misspelt",
+  /** The environment names a transport that does not exist. */
+  "transport-variable",
 ] as const;
 
 /** Why an error occurred. */

@@ -123,3 +123,4 @@ export {
   stageKeyPrefix,
   stageSuffix,
 } from "./stage_names.ts";
+export { minorityWarning, NOT_REACHABLE, ONLY_IF_GONE, type Reach, takeoverAdvice } from "./unreachable_nodes.ts";

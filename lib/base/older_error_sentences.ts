@@ -47,7 +47,7 @@ const SENTENCES: readonly Sentence[] = [
     /the (nucleus) is (?:not running here|going down)/,
     /calling ([\w-]+)\.[\w$]+: no (?:answer|instance) within [\d.]+ ?[a-z]+/,
     /\b([\w-]{1,64}) is deployed(?= on .{1,400}, which (?:is|are) )/,
-    /\b([\w-]{1,64}) does not run(?=: it waits )/,
+    /\b([\w-]{1,64}) (?:does not run|is not reachable from here)(?=: it waits )/,
     /\b([\w-]{1,64})(?=@\d+ (?:does not accept connections|does not run|is crash-looping): )/,
     /(?:connecting to|reaching)(?= (?:node |[\w-]+@\d))/,
   ].map((words): Sentence => ({ kind: "unserved", codes: ABSENT, words, hasData: true })),

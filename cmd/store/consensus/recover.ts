@@ -29,7 +29,7 @@ async function recover(
   source: { file: string; snapshot: AsyncIterable<Uint8Array> } | undefined,
 ): Promise<void> {
   const { recoverStore } = await import("../../../lib/store/mod.ts");
-  const { assertAllAnswer, assertNoneStopped, describeLoss, startReplacements, warnOfNodesOff } = await import(
+  const { assertAllAnswer, assertNoneStopped, describeLoss, startReplacements, warnOfSilentNodes } = await import(
     "./recovery_nodes.ts"
   );
   let wanted = 0;
@@ -37,7 +37,7 @@ async function recover(
     snapshot: source?.snapshot,
     async onWait(waitMs) {
       await assertNoneStopped();
-      if (source !== undefined) await warnOfNodesOff();
+      await warnOfSilentNodes(source !== undefined);
       say(`waiting ${waitMs / SECOND} s for a majority, and for the leases to end. Ctrl-C changes nothing`);
     },
     async startFirst() {

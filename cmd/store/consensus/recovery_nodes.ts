@@ -1,4 +1,4 @@
-import { CellError, toCellError } from "../../../lib/base/mod.ts";
+import { CellError, NOT_REACHABLE, toCellError } from "../../../lib/base/mod.ts";
 import type { Member as Node, NodeStatus } from "../../../lib/service/agent_api/mod.ts";
 import { askNodes, connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import { findRole } from "../../../lib/service/role/mod.ts";
@@ -46,15 +46,19 @@ function onNodeOf({ isSelf, name }: Node): string {
 }
 
 /**
- * Before the store is recovered from a snapshot file, warns of the nodes that are off. One of them may have newer data
- * than the snapshot.
+ * Before the store is recovered, warns of the nodes that do not answer. They may be a majority that still takes writes,
+ * or have newer data than a snapshot.
  */
-export async function warnOfNodesOff(): Promise<void> {
-  const off = (await knownNodes()).filter(({ state }) => state !== "alive").map(({ name }) => name).sort();
-  if (off.length === 0) return;
+export async function warnOfSilentNodes(hasSnapshot: boolean): Promise<void> {
+  const silent = (await knownNodes()).filter(({ state }) => state !== "alive").map(({ name }) => name).sort().join(
+    ", ",
+  );
+  if (silent === "") return;
+  const replaced = `the snapshot also replaces any copy on a node that is off: ${silent}. ` +
+    "If a node with a member can come back, press Ctrl-C and start that node";
   warn([
-    `the snapshot also replaces any copy on a node that is off: ${off.join(", ")}. ` +
-    "If a node with a member can come back, press Ctrl-C and start that node",
+    `${NOT_REACHABLE}: ${silent}. If the store still runs there, its writes will be lost. Press Ctrl-C unless you have checked`,
+    ...hasSnapshot ? [replaced] : [],
   ]);
 }
 

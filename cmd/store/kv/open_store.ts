@@ -1,4 +1,4 @@
-import { CellError, MS, withReason } from "../../../lib/base/mod.ts";
+import { CellError, MS, NOT_REACHABLE, withReason } from "../../../lib/base/mod.ts";
 import { findRole, roleSchema } from "../../../lib/service/role/mod.ts";
 import { STORE_TIMEOUT_MS, StoreClient } from "../../../lib/store/client/mod.ts";
 import { runningAgent } from "../../../lib/service/agent_client/mod.ts";
@@ -43,7 +43,7 @@ async function noStoreError(cause: CellError): Promise<CellError> {
       kind: "no-store",
     });
   }
-  const message = `no store for keys answers. It may be on a node that is off: ${left.join(", ")}. ` +
+  const message = `no store for keys answers. It may be on a node that is ${NOT_REACHABLE}: ${left.join(", ")}. ` +
     `If the cluster has no store yet, ${advice}`;
   return new CellError("NOT_FOUND", message, { cause });
 }

@@ -1,6 +1,6 @@
 import { lstatSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import { counted, orElse } from "../../base/mod.ts";
+import { counted, orElse, takeoverAdvice } from "../../base/mod.ts";
 import { type FolderCopy, isTail } from "../../data/copy/mod.ts";
 import { counterOfOwner, minCopiesOf, type Owner, type Replica } from "../../data/replication/mod.ts";
 import { PathFilter } from "../../data/watch/mod.ts";
@@ -87,7 +87,8 @@ export function dataWarnings(copy: LocalCopy): string[] {
   // Writes wait for a follower that a new owner has only just begun to contact.
   const awaited = [...owner.links.values()].filter(({ id, isSilent, error }) => !id && !isSilent && !error).length;
   if (count + awaited < minCopies) {
-    const advice = `To go on with fewer: cell data takeover ${copy.service}`;
+    const reached = copies.filter(({ state }) => state !== "unreachable").length;
+    const advice = takeoverAdvice(copy.service, "To go on with fewer", { reached, all: copies.length });
     warnings.push(
       `${WRITES_FAIL} because ${count} of the ${minCopies} copies that they need ${
         count === 1 ? "is" : "are"

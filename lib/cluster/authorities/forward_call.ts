@@ -1,6 +1,14 @@
 import { AGENT_SCHEMA, agentCalls, type AgentMethods, type Member } from "../../service/agent_api/mod.ts";
 import { tunnelLink } from "../../net/mod.ts";
-import { answerWithin, CellError, certainlyNotStarted, type Code, SECOND, toCellError } from "../../base/mod.ts";
+import {
+  answerWithin,
+  CellError,
+  certainlyNotStarted,
+  type Code,
+  ONLY_IF_GONE,
+  SECOND,
+  toCellError,
+} from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { createClient } from "../../rpc/mod.ts";
 import type { AuthorityNetwork } from "./dependencies.ts";
@@ -107,8 +115,6 @@ function reasonOf(network: AuthorityNetwork, { name }: Member, { code, message }
 function withoutAuthority(reasons: readonly string[], silent: readonly string[]): string {
   const each = [...reasons, ...silent.map((name) => `${name} does not answer`)].map((reason) => ` Node ${reason}.`);
   if (reasons.length > 0) return `no authority accepts its request.${each.join("")}`;
-  return `no authority answers.${
-    each.join("")
-  } See cell members holders. If all are gone for good, make this node one with ` +
+  return `no authority answers.${each.join("")} See cell members holders. ${ONLY_IF_GONE}, make this node one with ` +
     "cell members promote NODE --recovery FILE, or found a new cluster with cell leave and cell token create. See cell help guide membership.";
 }

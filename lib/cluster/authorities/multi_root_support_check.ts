@@ -1,5 +1,5 @@
 import type { Member } from "../../service/agent_api/mod.ts";
-import { abridged, CellError, SECOND, toCellError } from "../../base/mod.ts";
+import { abridged, CellError, NOT_REACHABLE, SECOND, toCellError } from "../../base/mod.ts";
 import { nameOwners as runningInstances, NUCLEUS } from "../../host/home/mod.ts";
 import { OUTDATED_MAX, type PeerApi } from "../peer_api/mod.ts";
 
@@ -59,13 +59,13 @@ export async function assertReady(what: string, cluster: Readiness): Promise<voi
 
 async function reasonOf(member: Member, { knowsRoots, agentOf }: Readiness): Promise<string | undefined> {
   const { id, name, state, isSelf } = member;
-  const isOff = state === "failed" || state === "left";
+  const isAway = state === "failed" || state === "left";
   if (!isSelf && !knowsRoots(id)) {
-    return isOff
-      ? `Node ${name} is off, and last ran an older version: update and start it, or cell members remove ${name}`
+    return isAway
+      ? `Node ${name} is ${NOT_REACHABLE}, and last ran an older version: update and start it, or if it is gone for good: cell members remove ${name}`
       : `Node ${name} runs an older version: install this one there, then cell restart nucleus --on ${name}`;
   }
-  if (isOff) return undefined;
+  if (isAway) return undefined;
   try {
     const outdated = await agentOf(member).outdated();
     if (outdated.length === 0) return undefined;

@@ -1,4 +1,4 @@
-import { CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, MS, NOT_REACHABLE, SECOND, toCellError } from "../../base/mod.ts";
 import { DEFAULT_TIMEOUT_MS } from "../../rpc/mod.ts";
 import type { EventTotals, HandOverResult } from "../../service/agent_api/mod.ts";
 import { type Job, LOCAL } from "../core/mod.ts";
@@ -174,7 +174,7 @@ export class EventHandOver {
       }
     }
     const message = refusals.join("; ") ||
-      "no other node can take them: each is off, is drained, or does not manage this node";
+      `no other node can take them: each is ${NOT_REACHABLE}, is drained, or does not manage this node`;
     throw new CellError("FAILED_PRECONDITION", message);
   }
 

@@ -1,6 +1,6 @@
 import { decode, encode } from "@msgpack/msgpack";
 import { expect, test } from "bun:test";
-import { CellError, CODES, GrowableBuffer } from "../../base/mod.ts";
+import { CellError, CODES, GrowableBuffer, reasonOf, unserved } from "../../base/mod.ts";
 import { readError, writeError } from "./error_payload.ts";
 
 function written(error: CellError): Uint8Array {
@@ -55,5 +55,13 @@ test("a payload that is no error is refused", () => {
     const payload of [encode(null), encode([]), encode({ code: "ABORTED" }), Uint8Array.of(0xc1), new Uint8Array(0)]
   ) {
     expect(() => read(payload)).toThrow(CellError);
+  }
+});
+
+test("a reason travels beside the data, and one that is unknown or malformed is ignored", () => {
+  const error = read(written(unserved(new CellError("NOT_FOUND", "why", { data: { reason: "mine" } }), "notes")));
+  expect([reasonOf(error), error.data]).toEqual([{ kind: "unserved", service: "notes" }, { reason: "mine" }]);
+  for (const reason of [{ kind: "newer" }, "unserved", null, 7]) {
+    expect(reasonOf(read(encode({ code: "ABORTED", message: "why", reason })))).toBeUndefined();
   }
 });

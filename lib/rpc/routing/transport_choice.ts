@@ -1,4 +1,4 @@
-import { CellError, didYouMean } from "../../base/mod.ts";
+import { CellError, didYouMean, withReason } from "../../base/mod.ts";
 import type { LocalTransport } from "../../shm/mod.ts";
 
 /**
@@ -29,7 +29,11 @@ export function chooseTransport(option?: unknown): TransportChoice {
 export function parseTransport(given: unknown, what: string): TransportChoice {
   const choice = CHOICES.find((name) => name === given);
   if (choice !== undefined) return choice;
-  throw new CellError("INVALID_ARGUMENT", `${what}: expected uds, shm, quic, tls or auto, found ${show(given)}`);
+  const error = new CellError(
+    "INVALID_ARGUMENT",
+    `${what}: expected uds, shm, quic, tls or auto, found ${show(given)}`,
+  );
+  throw what === TRANSPORT_VARIABLE ? withReason(error, { kind: "transport-variable" }) : error;
 }
 
 function show(given: unknown): string {

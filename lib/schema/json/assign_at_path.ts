@@ -1,4 +1,4 @@
-import { abridged, CellError, didYouMean } from "../../base/mod.ts";
+import { abridged, CellError, didYouMean, withReason } from "../../base/mod.ts";
 import { type Alternative, unionPlan } from "../unions/mod.ts";
 import { type Definitions, resolve, type Type } from "../types/mod.ts";
 import { alternativesFor, typeOfAny } from "./match_union_members.ts";
@@ -145,6 +145,8 @@ function noSuchPlace(
   const names = (namesWithin(type, definitions) ?? [])
     .filter((known) => innerType(type, known, existing, definitions) !== undefined);
   if (names.length === 0) return new CellError("INVALID_ARGUMENT", `${where} has no parts, found "${name}" after it`);
-  const near = didYouMean(name, names) || ` It has ${abridged(names, 10).join(", ")}.`;
-  return new CellError("INVALID_ARGUMENT", `${where} has no "${name}".${near}`);
+  const near = didYouMean(name, names);
+  const hint = near || ` It has ${abridged(names, 10).join(", ")}.`;
+  const error = new CellError("INVALID_ARGUMENT", `${where} has no "${name}".${hint}`);
+  return near === "" ? error : withReason(error, { kind: "misspelt" });
 }

@@ -1,5 +1,5 @@
 import { readFileSync, statSync } from "node:fs";
-import { abridged, CellError, didYouMean, MIB } from "../../base/mod.ts";
+import { abridged, CellError, didYouMean, MIB, withReason } from "../../base/mod.ts";
 import { type Definitions, type Method, type Param, resolve, type Type } from "../types/mod.ts";
 import { unionPlan } from "../unions/mod.ts";
 import { fromJson } from "./from_json.ts";
@@ -200,9 +200,9 @@ class ArgumentReader {
       ...new Set([...within, ...(within.length === 0 ? this.method.params.map((param) => param.name) : [])]),
     ];
     if (names.length === 0) return this.#invalid(`takes no arguments, found "${name}"`);
-    return this.#invalid(
-      `has no "${name}".${didYouMean(name, names) || ` It takes ${abridged(names, 10).join(", ")}.`}`,
-    );
+    const near = didYouMean(name, names);
+    const error = this.#invalid(`has no "${name}".${near || ` It takes ${abridged(names, 10).join(", ")}.`}`);
+    return near === "" ? error : withReason(error, { kind: "misspelt" });
   }
 
   #invalid(what: string): CellError {

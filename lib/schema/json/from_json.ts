@@ -1,4 +1,4 @@
-import { abridged, CellError, didYouMean } from "../../base/mod.ts";
+import { abridged, CellError, didYouMean, withReason } from "../../base/mod.ts";
 import { type Alternative, type Decision, unionPlan } from "../unions/mod.ts";
 import { type Definitions, resolve, type ResolvedType, type Type } from "../types/mod.ts";
 import { alternativesFor } from "./match_union_members.ts";
@@ -292,7 +292,8 @@ function discriminated(
 function undeclaredProperty(path: string, name: string, known: readonly string[]): CellError {
   const near = didYouMean(name, known);
   const hint = near === "" && known.length > 0 ? ` It has ${abridged(known, 10).join(", ")}.` : near;
-  return new CellError("INVALID_ARGUMENT", `${path}: there is no property "${name}".${hint}`);
+  const error = new CellError("INVALID_ARGUMENT", `${path}: there is no property "${name}".${hint}`);
+  return near === "" ? error : withReason(error, { kind: "misspelt" });
 }
 
 function isObject(json: unknown): json is Record<string, unknown> {

@@ -1,4 +1,4 @@
-import { CellError, mapConcurrent, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, mapConcurrent, nameList, NOT_REACHABLE, type Reach, SECOND, toCellError } from "../../base/mod.ts";
 import type { KeptService, NodeDataStatus } from "../agent_api/mod.ts";
 import { type AgentClient, connectToAgent } from "./connect_to_agent.ts";
 import { requireKept } from "./fleet_queries.ts";
@@ -12,8 +12,9 @@ export interface DataSurvey {
   readonly kept: KeptService;
   /** The reports, with the most up-to-date copy first. */
   readonly nodes: readonly (NodeDataStatus & { readonly nodeId: string })[];
-  /** The nodes that are off or have not answered. */
+  /** The nodes that have not answered. `isOff` says that gossip does not hear the node either. */
   readonly silent: readonly { readonly node: string; readonly reason: string; readonly isOff: boolean }[];
+  readonly reach: Reach;
 }
 
 /** Asks all nodes for the status of a service's data. Throws NOT_FOUND for a service without `[cell.data]`. */
@@ -24,7 +25,7 @@ export async function surveyData(service: string): Promise<DataSurvey> {
   const nodes: DataSurvey["nodes"][number][] = [];
   const silent: DataSurvey["silent"][number][] = [];
   await mapConcurrent(members, NODES_AT_ONCE, async ({ id, name, state, isSelf }) => {
-    if (state === "failed") return void silent.push({ node: name, reason: "it is off", isOff: true });
+    if (state === "failed") return void silent.push({ node: name, reason: `it is ${NOT_REACHABLE}`, isOff: true });
     try {
       await using other = isSelf ? undefined : await connectToAgent({ node: id, timeoutMs: ANSWER_MS_MAX });
       const status = await unlessTooOld((other ?? own).dataStatus(service));
@@ -37,6 +38,7 @@ export async function surveyData(service: string): Promise<DataSurvey> {
   });
   return {
     kept,
+    reach: { reached: members.length - silent.length, all: members.length },
     nodes: nodes.sort(furthestFirst),
     silent: silent.sort((one, other) => one.node.localeCompare(other.node)),
   };
@@ -47,25 +49,27 @@ export async function surveyData(service: string): Promise<DataSurvey> {
  * connection is closed. Throws FAILED_PRECONDITION if no node can own the data.
  */
 export async function connectToOwner(service: string): Promise<AgentClient> {
-  const { kept, nodes } = await surveyData(service);
+  const { kept, nodes, silent } = await surveyData(service);
   const owner = kept.isStopped ? undefined : nodes.find(({ role }) => role === "owner");
   const placed = kept.holders.filter(({ wanted, state }) => wanted > 0 && state !== "missing");
   const chosen = owner ?? placed.find(({ state }) => state !== "failed") ?? placed[0];
-  if (chosen === undefined) throw new CellError("FAILED_PRECONDITION", noOwnerText(kept));
+  if (chosen === undefined) throw new CellError("FAILED_PRECONDITION", noOwnerText(kept, silent));
   const agent = await connectToAgent({ node: chosen.nodeId });
   try {
     if ((await agent.holdData(service).next()).value) return agent;
-    throw new CellError("FAILED_PRECONDITION", noOwnerText(await requireKept(agent, service)));
+    throw new CellError("FAILED_PRECONDITION", noOwnerText(await requireKept(agent, service), silent));
   } catch (error) {
     await agent.close();
     throw error;
   }
 }
 
-/** Returns a message that explains why the data has no owner. */
-export function noOwnerText({ name, problems }: KeptService): string {
+/** Returns a message that explains why no owner was found. One of the `silent` nodes may be the owner. */
+export function noOwnerText({ name, problems }: KeptService, silent: DataSurvey["silent"]): string {
   const why = problems.length > 0 ? `: ${problems.join("; ")}` : ". See cell health --all";
-  return `no node owns the data of ${name} now${why}`;
+  if (silent.length === 0) return `no node owns the data of ${name} now${why}`;
+  const nodes = nameList(silent.map(({ node }) => node));
+  return `no owner of the data of ${name} is reachable from here (no answer from ${nodes})${why}`;
 }
 
 function furthestFirst(one: NodeDataStatus, other: NodeDataStatus): number {

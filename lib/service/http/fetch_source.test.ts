@@ -3,6 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Hono } from "hono";
 import { getConnInfo, upgradeWebSocket, websocket } from "hono/bun";
+import { CellError, unserved } from "../../base/mod.ts";
 import { eachInFolder } from "../../base/testing/mod.ts";
 import { until } from "../../rpc/testing/test_service.ts";
 import { isFetchExport } from "./fetch_export.ts";
@@ -115,6 +116,14 @@ test.each([
   const web = serve({ exported: { fetch } });
   expect(await web.get("/a")).toMatchObject({ status: 500, text: "Internal Server Error", error: { code: "UNKNOWN" } });
   expect(web.lines).toEqual([expect.stringContaining(reason)]);
+});
+
+test("an outage that fetch or a route lets pass is a plain 503", async () => {
+  const fetch = (): Promise<Response> => Promise.reject(unserved(new CellError("NOT_FOUND", "ask attic"), "notes"));
+  for (const exported of [{ fetch }, { routes: { "/": fetch } }]) {
+    const { status, text, headers } = await serve({ exported }).get("/");
+    expect([status, text, headers.get("retry-after")]).toEqual([503, "503 Service Unavailable\n", "5"]);
+  }
 });
 
 test("the export's own error handler answers, and a body that fails breaks the response", async () => {

@@ -1,6 +1,6 @@
 /** The steps of `cell deploy consensus` before and after it starts the members. */
 import { join } from "node:path";
-import { CellError, holdsWithin, MINUTE, MS, pollWithin, SECOND } from "../../base/mod.ts";
+import { CellError, holdsWithin, MINUTE, MS, ONLY_IF_GONE, pollWithin, SECOND } from "../../base/mod.ts";
 import { dataDirectory } from "../../host/home/mod.ts";
 import { connectToAgent } from "../../service/agent_client/mod.ts";
 import { connectService } from "../../service/mod.ts";
@@ -107,7 +107,7 @@ async function assertNobodyAway(): Promise<void> {
   throw new CellError(
     "FAILED_PRECONDITION",
     `founding an empty store: this cluster had a store, and it may be on a node that is away: ${away.join(", ")}. ` +
-      "Start the nodes. If they are gone for good: cell consensus recover FILE with a snapshot, " +
+      `${ONLY_IF_GONE}: cell consensus recover FILE with a snapshot, ` +
       "or for an empty store first: cell members remove NODE. See cell help guide store-members",
   );
 }

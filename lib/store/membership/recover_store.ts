@@ -1,4 +1,4 @@
-import { CellError, HOUR, SECOND } from "../../base/mod.ts";
+import { CellError, HOUR, ONLY_IF_GONE, SECOND } from "../../base/mod.ts";
 import { isAlone, isRecentSuccessor } from "../identity/mod.ts";
 import { RECOVERY_WAIT_MS } from "../member/mod.ts";
 import type * as Api from "../role_api.ts";
@@ -123,6 +123,6 @@ function chooseMember(reports: readonly MemberReport[], hasSnapshot: boolean): M
     ? "no member that answers has a copy of it. Name a snapshot: cell consensus recover FILE"
     : hasSnapshot
     ? "no member answers. To make a new store of a snapshot: cell consensus snapshot restore FILE"
-    : "no member answers. If all are gone for good, name a snapshot: cell consensus recover FILE";
+    : `no member answers. ${ONLY_IF_GONE}, name a snapshot: cell consensus recover FILE`;
   throw new CellError("FAILED_PRECONDITION", `recovering the store: ${found}`);
 }

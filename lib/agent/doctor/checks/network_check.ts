@@ -1,7 +1,7 @@
 import { createSocket, type Socket } from "node:dgram";
 import type { ClusterStatus, Member, NetworkCondition } from "../../../service/agent_api/mod.ts";
 import { connectToAgent } from "../../../service/agent_client/mod.ts";
-import { answerWithin, MINUTE, MS, SECOND } from "../../../base/mod.ts";
+import { answerWithin, minorityWarning, MINUTE, MS, SECOND } from "../../../base/mod.ts";
 import { DEFAULT_MULTICAST, ownInterfaces } from "../../../cluster/gossip/lan_discovery/mod.ts";
 import { nodeFile, readNodeFile } from "../../../host/home/mod.ts";
 import { type Check, fail, type Finding, ok, warn } from "../finding.ts";
@@ -99,9 +99,12 @@ export function examineMembers(members: readonly Member[]): Finding {
   const there = others.filter(({ state }) => state === "alive").length;
   if (missing.length === 0) return ok(`${there} other ${there === 1 ? "node" : "nodes"} alive`);
   const names = missing.map(({ name, state, sinceMs }) => `${name} (${state} for ${spanText(sinceMs)})`);
+  const minority = minorityWarning({ reached: there + 1, all: there + 1 + missing.length });
   return warn(
     `${there} of ${others.length} other nodes alive, not ${names.join(", ")}`,
-    "look at those machines; one that is gone for good: `cell members remove NODE`",
+    minority !== undefined
+      ? `look at those machines, and at this one's network: ${minority}`
+      : "look at those machines; one that is gone for good: `cell members remove NODE`",
   );
 }
 

@@ -3,6 +3,7 @@ import {
   COPIES_CONDITION,
   type Labels,
   machineConditions,
+  NOT_REACHABLE,
   toCellError,
   unmetCondition,
 } from "../../../base/mod.ts";
@@ -198,7 +199,7 @@ function shortageOf(service: string, { sources, refusals }: Spread, nodes: reado
   if (sources.length >= wanted) return [];
   const reasons = [
     ...refusals.map(({ node, reason }) => `${node}: ${reason}`),
-    ...nodes.filter(({ isLive }) => !isLive).map(({ name }) => `${name} is off`),
+    ...nodes.filter(({ isLive }) => !isLive).map(({ name }) => `${name} is ${NOT_REACHABLE}`),
   ];
   const headline = `${service}: its package is on ${sources.length} of ${wanted} nodes. ` +
     `Without ${sources.join(" and ")}, no other node can start it`;

@@ -2,7 +2,7 @@
  * Transfers a service's variables and secrets when the cluster takes over its single-node deployments. If the deploying
  * node does not have the service, it fetches them from the nodes that do.
  */
-import { CellError, toCellError } from "../../../base/mod.ts";
+import { CellError, NOT_REACHABLE, toCellError } from "../../../base/mod.ts";
 import { Envelope, type Variables } from "../../../cluster/fleet/artifacts/mod.ts";
 import { type Fleet, obeys } from "../../../cluster/fleet/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
@@ -100,7 +100,7 @@ export class TakeoverSettings {
    * control the code that runs with them, so supplying them needs the right to deploy here.
    */
   async #ask(node: Member, service: string): Promise<HandedSettings | undefined> {
-    if (!node.isLive) throw new CellError("UNAVAILABLE", "it is off");
+    if (!node.isLive) throw new CellError("UNAVAILABLE", `it is off, or only ${NOT_REACHABLE}`);
     if (!obeys(this.parts.fleet.session!.core.self, node)) {
       throw new CellError("PERMISSION_DENIED", "it is not among the managers of this node");
     }

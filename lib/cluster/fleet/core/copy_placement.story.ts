@@ -178,3 +178,14 @@ test("a first deploy waits when a follower's hint arrives before any status of t
   world.run(MINUTE);
   expect(follower.status("hello")).toMatchObject({ isSettled: true, problems: [expect.stringContaining("may lack")] });
 });
+
+test("a node in the minority neither says that the service does not run nor advises a takeover", () => {
+  const { owner, second, third, staysOn } = copied();
+  hint(third, "behind");
+  owner.crash();
+  second.crash();
+  staysOn();
+  const said = [absenceOf("hello", third.core)!.message, ...third.status("hello").problems].join();
+  expect(said).toContain("2 of 3 nodes are not reachable from here");
+  expect(said).not.toMatch(/takeover|does not run|is off/);
+});

@@ -3,7 +3,7 @@
  * Each node gossips its copy's state as a `CopyHint`. The hints only choose which node asks the store, so a stale hint
  * can cause delay but never data loss.
  */
-import { hasCopies, programsIn, unmetCondition } from "../../../base/mod.ts";
+import { hasCopies, programsIn, type Reach, takeoverAdvice, unmetCondition } from "../../../base/mod.ts";
 import { type MemberNode, obeys, obeysAll, unfitness } from "./fleet_membership.ts";
 import { scoreOf } from "./placement.ts";
 import type { SizeRecord } from "./record_types.ts";
@@ -159,8 +159,14 @@ export function isCopyBeingReplaced(
   return owner !== undefined && others.length < count && membership.values().some(isNext);
 }
 
+/** How many of the cluster's nodes this node reaches. */
+export function reachOf({ membership }: Pick<PlanContext, "membership">): Reach {
+  const nodes = [...membership.values()];
+  return { reached: nodes.filter(({ isLive }) => isLive).length, all: nodes.length };
+}
+
 /** Returns a message that explains why no node's data copy can run a service, and what to do. Undefined if one can. */
-export function copyWaitText({ service, copies, reports }: Plan): string | undefined {
+export function copyWaitText({ service, copies, reports }: Plan, reach: Reach): string | undefined {
   if (copies === undefined || copies.candidates.length > 0) return undefined;
   const nodes = [...reports.values()].filter(({ status }) => status.copy !== undefined).map((report) => {
     const { name, isLive } = report.node;
@@ -173,7 +179,7 @@ export function copyWaitText({ service, copies, reports }: Plan): string | undef
     }`;
   });
   return `it waits for a node with a current copy of its data: ${nodes.sort().join(", ")}. ` +
-    `To go on with the most recent copy that is left: cell data takeover ${service}`;
+    takeoverAdvice(service, "To go on with the most recent copy that is left", reach);
 }
 
 /** Sorts items by the values that `meritsOf` returns, compared in order, highest first. */

@@ -6,12 +6,13 @@ import {
   hasCopies,
   isMachineTerm,
   isOnePerNode,
+  NOT_REACHABLE,
   ONE_PER_NODE_TEXT,
   SPECIES_CONDITION,
   unmetCondition,
 } from "../../../base/mod.ts";
 import { AppJournal } from "./app_journal.ts";
-import { areMutualManagers, copyWaitText, hasUsableCopy, isPlacedByCopies } from "./copy_placement.ts";
+import { areMutualManagers, copyWaitText, hasUsableCopy, isPlacedByCopies, reachOf } from "./copy_placement.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import {
   dataReportsOf,
@@ -377,13 +378,13 @@ export class ServiceChanges {
     };
     if (plan.size.keep === "every-node") refuse("it runs on every node. cell drain takes it off one");
     if (from === to) refuse("these are the same node");
-    if (plan.copies?.candidates.length === 0) refuse(copyWaitText(plan)!);
+    if (plan.copies?.candidates.length === 0) refuse(copyWaitText(plan, reachOf(context))!);
     if (!plan.ownShares.has(from)) {
       const names = [...plan.ownShares.keys()].map((id) => context.membership.get(id)!.name).sort();
       refuse(`it has no replica there. ${names.length === 0 ? "It runs nowhere" : `It runs on ${names.join(", ")}`}`);
     }
     const where = [...plan.size.where, ...plan.before?.size.where ?? []];
-    const reason = target?.isLive ? unfitness(target, where, [...plan.authors, self]) : "is off";
+    const reason = target?.isLive ? unfitness(target, where, [...plan.authors, self]) : `is ${NOT_REACHABLE}`;
     if (reason !== undefined) refuse(`${target?.name ?? to} ${reason}`);
     if (plan.copies !== undefined) {
       if (!areMutualManagers(source!, target!)) {

@@ -9,6 +9,8 @@ import type {
 import {
   hasCopies,
   isMachineTerm,
+  minorityWarning,
+  NOT_REACHABLE,
   rolloutNotice,
   SECOND,
   SPECIES_CONDITION,
@@ -21,7 +23,7 @@ import {
 import { attemptText } from "./attempt_codec.ts";
 import { canaryOf, isCanaryStopped } from "./canary.ts";
 import { oldSpeciesOf } from "./old_species.ts";
-import { copyWaitText, hasUsableCopy } from "./copy_placement.ts";
+import { copyWaitText, hasUsableCopy, reachOf } from "./copy_placement.ts";
 import { filesWaitMs, forkedNodesOf } from "./data_placement.ts";
 import { place } from "./placement.ts";
 import { failsToRestart, type RolloutTracker } from "./rollout_tracker.ts";
@@ -101,7 +103,7 @@ export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanConte
     ...(plan.dataNode !== undefined && filesWaitMs(size) === Infinity && { waitsFor: plan.dataNode.name }),
     ...(hasCopies(size.where) && releases.length > 0 && { copies: copiesOf(plan) }),
     fileProblems: [...wait === undefined ? [] : [wait], ...forks],
-    problems: [...problemsOf(facts, plan), ...copying, ...forks],
+    problems: [...problemsOf(facts, plan, context), ...copying, ...forks],
     notes: [
       ...notesOf(facts, plan, context),
       ...misfitNotesOf(plan),
@@ -121,7 +123,7 @@ function lacksFirstOwner(plan: Plan): boolean {
 /** The nodes that get no replica of a service, and why. */
 export function unfitOf({ size, authors }: Pick<Plan, "size" | "authors">, { membership }: PlanContext): UnfitNode[] {
   return [...membership.values()].flatMap((node) => {
-    const reason = node.isLive ? unfitness(node, size.where, authors) : "is off";
+    const reason = node.isLive ? unfitness(node, size.where, authors) : `is ${NOT_REACHABLE}`;
     return reason === undefined ? [] : [{ node: node.name, reason }];
   }).sort(byNode);
 }
@@ -132,7 +134,7 @@ export function unfitOf({ size, authors }: Pick<Plan, "size" | "authors">, { mem
  */
 export function waitText(plan: Plan, context: PlanContext): string | undefined {
   const { service, size, dataNode, candidates } = plan;
-  if (dataNode === undefined || dataNode.isLive) return copyWaitText(plan);
+  if (dataNode === undefined || dataNode.isLive) return copyWaitText(plan, reachOf(context));
   const leftMs = replacedAtMs(plan, dataNode) - context.nowMs;
   const wait = `it waits${leftMs === Infinity ? "" : ` ${Math.ceil(leftMs / SECOND)} s more`}`;
   const live = candidates.filter(({ isLive }) => isLive);
@@ -141,7 +143,8 @@ export function waitText(plan: Plan, context: PlanContext): string | undefined {
     ? `cell deploy FILE --name ${service} --where LABEL=VALUE`
     : `cell move ${service} ${dataNode.name} ${context.membership.get(other)!.name}`;
   const files = filesAtTargetText(plan, other);
-  return `${wait} for ${dataNode.name}, which is away and has its files. To start it ${files}: ${command} --leave-data`;
+  const advice = minorityWarning(reachOf(context)) ?? `To start it ${files}: ${command} --leave-data`;
+  return `${wait} for ${dataNode.name}, which is away and has its files. ${advice}`;
 }
 
 /**
@@ -271,6 +274,7 @@ type Facts = Omit<KeptService, "problems" | "notes">;
 function problemsOf(
   { keep, holders, unfit, release, isRollingOut, canary, undone, byHand }: Facts,
   plan: Plan,
+  context: PlanContext,
 ): string[] {
   if (release === null) {
     return undone === null || byHand.length > 0
@@ -278,7 +282,10 @@ function problemsOf(
       : [`no release runs: release ${undone.release} failed on ${undone.node}`];
   }
   if (plan.shares.size === 0) {
-    return [copyWaitText(plan) ?? `no node fits: ${unfit.map(({ node, reason }) => `${node} ${reason}`).join(", ")}`];
+    return [
+      copyWaitText(plan, reachOf(context)) ??
+        `no node fits: ${unfit.map(({ node, reason }) => `${node} ${reason}`).join(", ")}`,
+    ];
   }
   const lines = holders.flatMap(({ node, state, reason, replacedInMs, up, release: runs }) => {
     const because = reason === null ? "" : `: ${reason.split("\n")[0]}`;

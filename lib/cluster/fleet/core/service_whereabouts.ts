@@ -2,11 +2,12 @@
  * Looks up any service, kept or not, in the records: where it is deployed, where its files are, and why no instance
  * answers.
  */
-import { abbreviatedList, STAGE_CONDITION, stageSuffix } from "../../../base/mod.ts";
+import { abbreviatedList, minorityWarning, NOT_REACHABLE, STAGE_CONDITION, stageSuffix } from "../../../base/mod.ts";
 import type { Whereabouts } from "../../../service/agent_api/mod.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import { type Report, reportsOf } from "./service_plan.ts";
 import { waitText } from "./service_status_report.ts";
+import { reachOf } from "./copy_placement.ts";
 
 /** The maximum number of nodes listed in a message. */
 const NAMED_MAX = 3;
@@ -59,8 +60,9 @@ export function absenceOf(service: string, core: FleetCore): Absence | undefined
     return { message: `${service} is deployed on ${awayText(namesOf(deployed))}`, isAway: true };
   }
   if (plan.size.isStopped) return undefined;
+  const absent = minorityWarning(reachOf(context)) === undefined ? "does not run" : `is ${NOT_REACHABLE}`;
   const wait = waitText(plan, context);
-  if (wait !== undefined) return { message: `${service} does not run: ${wait}`, isAway: true };
+  if (wait !== undefined) return { message: `${service} ${absent}: ${wait}`, isAway: true };
   const namesOfIds = (ids: Iterable<string>) => [...ids].map((id) => context.membership.get(id)!.name).sort();
   if (plan.live.length > 0) {
     const reasons = core.report(plan).service.holders.flatMap(({ node, reason }) =>
@@ -72,7 +74,7 @@ export function absenceOf(service: string, core: FleetCore): Absence | undefined
   const held = [...plan.reports.values()].filter(({ node, status }) => status.isHeld && !node.isLive);
   const awaited = plan.shares.size > 0 ? namesOfIds(plan.shares.keys()) : namesOf(held);
   const why = awaited.length > 0 ? `it waits for ${awayText(awaited)}` : core.report(plan).service.problems.join("; ");
-  return { message: `${service} does not run: ${why}`, isAway: true };
+  return { message: `${service} ${absent}: ${why}`, isAway: true };
 }
 
 function awayText(names: readonly string[]): string {
