@@ -88,6 +88,14 @@ export class Ownership implements FleetLeases {
     return this.#mode(service) === "copied" && (this.#replica(service)?.isPreparing ?? true);
   }
 
+  /** An interrupted owner recovers only under a release with `[cell.data]`, and no other release may use its files. */
+  trialFailure(service: string): string | undefined {
+    const copy = this.ports.copies().get(service);
+    if (copy === undefined || !isInterrupted(copy) || this.#mode(service) !== "uncopied on trial") return undefined;
+    return "this node was interrupted while it owned the data, so its copy may be outdated. " +
+      "Deploy it with [cell.data], and remove that table when it runs";
+  }
+
   /** Throws NOT_FOUND unless the records let this node have a copy of a service's data. */
   assertCopied(service: string): void {
     if (this.#mode(service) === "copied") return;
@@ -106,7 +114,7 @@ export class Ownership implements FleetLeases {
       const why = "its data is still being copied, and this release has no [cell.data]";
       throw new CellError("FAILED_PRECONDITION", `${why}. If an older cell has deployed it: cell rollback ${service}`);
     }
-    if (role !== "released" && copy.disk.isIntact() && copy.hasFiles()) {
+    if (isInterrupted(copy) || (role === "follower" && copy.disk.isIntact() && copy.hasFiles())) {
       const advice = "Deploy it with [cell.data], or on the node that owned the data. " +
         `To start without files here, move ${copy.folder} away`;
       throw new CellError("FAILED_PRECONDITION", `this node has a copy of its data, which may be outdated. ${advice}`);
@@ -189,4 +197,9 @@ export class Ownership implements FleetLeases {
     if (placement !== undefined && !this.#isEnding) replica?.place(placement);
     if (wantsLease !== undefined) this.ports.leases.want(service, wantsLease);
   }
+}
+
+/** Whether a copy's ownership has ended without a release. After a power cut it may lack writes, or even all files. */
+function isInterrupted({ disk, replica }: Copy): boolean {
+  return disk.state?.role === "owner" && replica.owner === undefined && disk.isIntact();
 }

@@ -306,11 +306,19 @@ export class ServiceReconciler {
       : { state: "starting", reason: "", hook: order.beforeRelease };
     const nowMs = this.options.steadyMs();
     if (!order.isStopped) this.#leaseBackoff.note(plan, action.failure, nowMs);
-    const state = action.failure ?? this.#leaseBackoff.recall(plan, nowMs) ?? progress;
+    const state = this.#trialFailure(input, release) ?? action.failure ?? this.#leaseBackoff.recall(plan, nowMs) ??
+      progress;
     const hasApplied = isDone || state !== undefined;
     const owed = isPending ? HOOK_OWED : undefined;
     const told = { attempt: state ? { ...state, release: release.id } : owed, restarts: this.#restarts.done };
     return this.#status(input, { ...before, ...told, size: hasApplied ? size.id : before.size });
+  }
+
+  /** See `FleetLeases.trialFailure`. Only the chosen node's data matters. */
+  #trialFailure({ plan, self }: StepInput, release: Release): Omit<Attempt, "release"> | undefined {
+    if (release !== plan.trial || !plan.shares.has(self.id)) return undefined;
+    const reason = this.options.leases.trialFailure?.(this.service);
+    return reason === undefined ? undefined : { state: "failed", reason };
   }
 
   /** Checks the result of an order that the supervisor has started, and records its success or failure. */

@@ -119,6 +119,8 @@ export interface FleetLeases {
    * current owner has to keep the lease. Call `Fleet.requestReconcile` when this changes.
    */
   isPreparing?(service: string): boolean;
+  /** Returns why the release on trial can never start on this node's data, so that it has to be undone. */
+  trialFailure?(service: string): string | undefined;
   /**
    * Asks the Raft store whether no node has the lease of a service of which this node has a copy. `done` is called
    * asynchronously, with false if the store does not answer.
