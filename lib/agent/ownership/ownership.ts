@@ -81,7 +81,11 @@ export class Ownership implements FleetLeases {
   }
 
   copyOf(service: string): CopyHint | undefined {
-    return this.#replica(service)?.hint;
+    const { hint, problem } = this.#replica(service) ?? {};
+    if (hint !== undefined || problem === undefined || this.#mode(service) !== "copied") return hint;
+    // This node has lost its copy. Without a hint, placement would take it for the first owner, and wait for it.
+    const reports = this.ports.placement()?.plan(service)?.reports.values();
+    return reports?.some(({ status }) => status.copy?.state === "ready") ? { epoch: 0, state: "behind" } : undefined;
   }
 
   isPreparing(service: string): boolean {
