@@ -77,7 +77,7 @@ export class Ownership implements FleetLeases {
     const problem = this.#mode(service) === "copied" ? this.#replica(service)?.problem : undefined;
     return problem === undefined
       ? this.ports.leases.problem(service)
-      : `${problem}. If no other node takes over: cell data takeover ${service}`;
+      : `${problem}. If no other node takes over, see cell help guide data`;
   }
 
   copyOf(service: string): CopyHint | undefined {
