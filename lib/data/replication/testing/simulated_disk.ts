@@ -29,7 +29,7 @@ export class SimulatedDisk implements CopyDisk {
 
   constructor(
     private readonly platter: Platter,
-    private readonly world: World,
+    private readonly world: Pick<World, "mistake" | "check" | "newId">,
     private readonly pause: () => Promise<void>,
   ) {}
 
@@ -39,6 +39,12 @@ export class SimulatedDisk implements CopyDisk {
 
   isIntact(): boolean {
     return this.state !== undefined;
+  }
+
+  /** See `FolderCopy.detach`. */
+  detach(): void {
+    const { state } = this;
+    this.platter.state = state?.role === "released" ? { ...state, role: "detached", isForced: false } : undefined;
   }
 
   save(state: CopyState): Promise<void> {

@@ -8,6 +8,7 @@ import {
   type Change,
   type CopyHint,
   FleetCore,
+  type FleetCoreOptions,
   type FleetMember,
   type ListedName,
   type NodeSpec,
@@ -43,12 +44,20 @@ export interface FakeSecret extends ListedName {
   readonly value: string;
 }
 
+/** The parts around the fleet's core, for a simulation that brings its own. */
+export interface AgentParts extends Pick<FleetCoreOptions, "host" | "leases" | "heldBack" | "onRecord"> {
+  /** Called after each tick of the core. */
+  onTick(): void;
+}
+
 /** One simulated agent: real membership, a real fleet core, a fake supervisor and a disk that loses what is not flushed. */
 export class SimulatedAgent {
   readonly host: FakeSupervisor;
   core!: FleetCore;
   changes!: ServiceChanges;
   secrets!: SecretEdits;
+  /** Replaces the fake supervisor and leases, from the next start on. */
+  parts: AgentParts | undefined;
   /** The node crashes after so many more steps that reach its disk or the network. */
   stepsUntilCrash = Infinity;
   /** It gossips, and its fleet neither hears nor says anything. */
@@ -159,6 +168,7 @@ export class SimulatedAgent {
       wallMs: () => this.#nowMs,
       steadyMs: () => this.#nowMs,
       random: world.gossip.random,
+      ...this.parts,
     });
     this.changes = new ServiceChanges(this.core, () => world.newId(), () => this.#nowMs);
     this.secrets = new SecretEdits(this.core, this.changes);
@@ -346,6 +356,7 @@ export class SimulatedAgent {
       this.#timerAtMs = Infinity;
       this.world.ticks++;
       this.core.tick();
+      this.parts?.onTick();
       assert(!Number.isNaN(this.core.nextAtMs), "the next tick has a time");
       this.#wake(this.core.nextAtMs);
     });
