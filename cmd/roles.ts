@@ -21,6 +21,7 @@ export const ROLES: readonly RoleEntry[] = [{
     "queue",
     "rules",
     "status",
+    "findings",
     "members",
     "test_removal",
     "identify",
@@ -123,7 +124,7 @@ export const ROLES: readonly RoleEntry[] = [{
     { flags: "--acme-url <url>", description: "default: Let's Encrypt", variable: "GATEWAY_ACME_URL" },
     { flags: "--acme-ca <file>", description: "roots to trust for that URL", variable: "GATEWAY_ACME_CA" },
   ],
-  idempotent: ["status"],
+  idempotent: ["status", "findings"],
   schema: async () => (await import("../lib/gateway/role_schema.json")).default as never,
   load: async () => new (await import("../lib/gateway/mod.ts")).GatewayRole(ROLES),
 }, {

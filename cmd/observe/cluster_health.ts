@@ -1,8 +1,6 @@
-import { rolloutNotice } from "../../lib/base/mod.ts";
 import {
+  type Finding,
   type FleetStatus,
-  type Health,
-  isClusterFault,
   type KeptService,
   type Member,
   type NodeStatus,
@@ -14,70 +12,107 @@ import {
   askFleet,
   askNodes,
   type NodeAnswer,
+  unlessTooOld,
 } from "../../lib/service/agent_client/mod.ts";
+import {
+  askOlderAgent,
+  type FindingCode,
+  healthOf,
+  isInHealth,
+  keptFindings,
+  type KnownFinding,
+  lineOf,
+  ruleOf,
+} from "../../lib/service/findings/mod.ts";
+import type { HealthReport } from "./health_report.ts";
 import { MIXED_ADVICE, mixedReleases, mixedText } from "./mixed_releases.ts";
 import { refusedText, tooOldText } from "./fleet_status_lines.ts";
 
-/** The result of `cell health --all`. Warnings do not make a cluster unhealthy. */
-export interface ClusterHealth extends Health {
-  warnings: string[];
-}
+/** A node's findings, and what is deployed on it. */
+type NodeReport = NodeStatus & { readonly findings: readonly Finding[] };
 
-/** A node's own health, and what is deployed on it. */
-type NodeReport = NodeStatus & { readonly health: Health };
+/** A finding, its line, and the list in which the report has that line. */
+interface Entry {
+  readonly finding: Finding;
+  readonly line: string;
+  readonly list: "problems" | "warnings" | "none";
+}
 
 /**
  * Collects every node's health and adds the cluster-wide checks. The check that nodes run the same code skips the
  * built-in `roles`, whose code differs between versions of Cell.
  */
-export async function clusterHealth(agent: AgentClient, roles: readonly string[]): Promise<ClusterHealth> {
+export async function clusterHealth(agent: AgentClient, roles: readonly string[]): Promise<HealthReport> {
   const [fleet, members] = await Promise.all([askFleet(agent), agent.members()]);
   const answers = await askNodes(answeringMembers(members), async (remote) => {
-    const [health, status] = await Promise.all([remote.health(), remote.status()]);
-    return { ...status, health };
+    const [own, status] = await Promise.all([unlessTooOld(remote.findings()), remote.status()]);
+    return { ...status, findings: own ?? await askOlderAgent(remote), isOlder: own === undefined };
   });
-  return healthOf(fleet, members, answers, roles);
+  const report = clusterReport(fleet, members, answers, roles);
+  // A cluster in which no node knows codes yet keeps the output of its version.
+  return answers.every(({ value }) => value?.isOlder) ? { ...report, findings: [] } : report;
 }
 
-function healthOf(
+/** Judges a cluster by the answers of its nodes. */
+export function clusterReport(
   fleet: FleetStatus,
   members: readonly Member[],
   answers: readonly NodeAnswer<NodeReport>[],
   roles: readonly string[],
-): ClusterHealth {
-  const isDrained = ({ id }: Member): boolean => fleet.nodes.some((node) => node.id === id && node.isDrained);
-  const failed = members.filter(({ state }) => state === "failed");
+): HealthReport {
   const ignored = new Set([
     ...roles,
     ...fleet.services.filter(({ release }) => release !== null).map(({ name }) => name),
   ]);
-  const problems = [
-    ...failed.filter((member) => !isDrained(member)).map((member) => failedText(member, members)),
-    ...fleet.services.flatMap((kept) => faultsOf(kept).map((problem) => `${kept.name}: ${problem}`)),
-    ...answers.flatMap(({ member: { name }, value, error }) => {
-      if (error !== undefined) return isClosed(error) ? [] : [`node ${name} does not answer: ${error.message}`];
-      const own = [...(value.health.healthy ? [] : value.health.problems), ...warningsOf(value).filter(isClusterFault)];
-      return own.map((problem) => `node ${name}: ${problem}`);
-    }),
-    ...mixedReleases(answers, ignored).map((mixed) => `${mixedText(mixed)}: ${MIXED_ADVICE}`),
+  const ofFleet = (code: FindingCode, text: string | undefined): Entry[] => text ? [entryOf({ code, text })] : [];
+  const entries = [
+    ...members.filter(({ state }) => state === "failed").map((one) => entryOf(failureOf(one, members, fleet))),
+    ...fleet.services.flatMap(keptEntries),
+    ...answers.flatMap(nodeEntries),
+    ...mixedReleases(answers, ignored).map((mixed) =>
+      entryOf({ code: "releases-mixed", service: mixed.service, text: `${mixedText(mixed)}: ${MIXED_ADVICE}` })
+    ),
+    ...ofFleet("nodes-too-old", tooOldText(fleet)),
+    ...ofFleet("records-refused", refusedText(fleet)),
   ];
-  const warnings = [
-    ...failed.filter(isDrained).map(({ name }) => `node ${name} is drained and off`),
-    ...fleet.services.flatMap(({ name, notes }) => notes.map((note) => `${name}: ${note}`)),
-    ...answers.flatMap(({ member: { name }, value, error }) => {
-      if (error !== undefined) return isClosed(error) ? [`node ${name} refuses to be asked from here`] : [];
-      return warningsOf(value).filter((warning) => !isClusterFault(warning)).map((warning) =>
-        `node ${name}: ${warning}`
-      );
-    }),
-    ...[tooOldText(fleet), refusedText(fleet)].filter((text) => text !== undefined),
-  ];
-  return { healthy: problems.length === 0, problems, warnings };
+  const linesOf = (list: Entry["list"]): string[] => entries.filter((one) => one.list === list).map(({ line }) => line);
+  const [problems, warnings] = [linesOf("problems"), linesOf("warnings")];
+  return { healthy: problems.length === 0, problems, warnings, findings: entries.map(({ finding }) => finding) };
 }
 
-/** A kept service's problems, without the notice of a canary. A canary may run for hours, and is not a fault. */
-function faultsOf(kept: KeptService): string[] {
-  return kept.problems.filter((problem) => kept.canary === undefined || problem !== rolloutNotice(kept));
+function entryOf(finding: Finding): Entry {
+  return { finding, line: lineOf(finding), list: ruleOf(finding).fails ? "problems" : "warnings" };
+}
+
+function keptEntries(kept: KeptService): Entry[] {
+  const notes = kept.notes.map((text): KnownFinding => ({ code: "kept-note", service: kept.name, text }));
+  // A canary may run for hours, and whoever has started it needs no warning.
+  return [...keptFindings(kept), ...notes].map((finding) =>
+    finding.code === "canary-running" ? { ...entryOf(finding), list: "none" } : entryOf(finding)
+  );
+}
+
+function nodeEntries({ member: { name: node }, value, error }: NodeAnswer<NodeReport>): Entry[] {
+  if (error?.code === "PERMISSION_DENIED") {
+    return [entryOf({ code: "node-unmanaged", node, text: `node ${node} refuses to be asked from here` })];
+  }
+  if (error !== undefined) {
+    return [entryOf({ code: "node-silent", node, text: `node ${node} does not answer: ${error.message}` })];
+  }
+  const { healthy } = healthOf(value.findings);
+  return value.findings.map((finding) => {
+    const { line, list } = entryOf(finding);
+    // An unhealthy node's warnings stand among its problems, as in its own report, since they may be the cause.
+    const isListed = !healthy && isInHealth(finding);
+    return { finding: { ...finding, node }, line: `node ${node}: ${line}`, list: isListed ? "problems" : list };
+  });
+}
+
+function failureOf(member: Member, members: readonly Member[], { nodes }: FleetStatus): KnownFinding {
+  const node = member.name;
+  return nodes.some(({ id, isDrained }) => id === member.id && isDrained)
+    ? { code: "node-drained", node, text: `node ${node} is drained and not reachable from here` }
+    : { code: "node-failed", node, text: failedText(member, members) };
 }
 
 /** Describes a failed node. Adds its id if the name is ambiguous, as when a machine has rejoined without its keys. */
@@ -86,13 +121,4 @@ function failedText({ id, name }: Member, members: readonly Member[]): string {
   const shortId = shortNodeId(id);
   return `node ${name} (${shortId}) has failed, and another node has its name. If it is gone for good: ` +
     `cell members remove ${shortId}`;
-}
-
-function warningsOf({ health, network }: NodeReport): string[] {
-  return [...(health.healthy ? health.problems : []), network.warning].filter((warning) => warning !== null);
-}
-
-/** Whether the other node's `managers` list excludes this node. That is intended, and not a failure. */
-function isClosed({ code }: { code: string }): boolean {
-  return code === "PERMISSION_DENIED";
 }

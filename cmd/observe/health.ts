@@ -1,4 +1,5 @@
 import type { Health } from "../../lib/service/agent_api/mod.ts";
+import { askFindings, withRule } from "../../lib/service/findings/mod.ts";
 import { connectToAgent, isAbsent } from "../../lib/service/agent_client/mod.ts";
 import { CellError, Deadline, SECOND, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
@@ -7,6 +8,7 @@ import { keptOrWarn } from "../data/kept_or_warn.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
+import { type HealthReport, nodeReport } from "./health_report.ts";
 
 /** The time after which an agent counts as hung. */
 const ANSWER_MS_MAX = 5 * SECOND;
@@ -21,19 +23,21 @@ export function command({ roles }: Program): AnyCommand {
     examples: [
       ["cell health", "exit code 0: healthy, 1: degraded or down"],
       ["cell health --all", "the same for the whole cluster"],
-      ["cell health --json", "{ healthy, problems }"],
+      ["cell health --json", "{ healthy, problems }, and any findings with their codes"],
       ["cell health >/dev/null || reboot", "in a watchdog's script"],
     ],
     notes: "A full disk is only a warning: services keep running, and a reboot cannot help.\n" +
-      "Do not use --all in a watchdog: a reboot here does not repair another node.",
+      "Do not use --all in a watchdog: a reboot here does not repair another node.\n" +
+      "cell help guide findings says what to do about each code.",
   })
     .option("-a, --all", "of every node and every kept service")
     .option("--on <node>", "ask another node of the cluster: its name or id")
     .option("--json", "print one object")
     .action(async ({ all, on, json }) => {
       if (all && on !== undefined) throw new UsageError("--all is every node, --on is one: give one of them");
-      const { warnings, ...health } = await (all ? askCluster(roles.map(({ name }) => name)) : askHealth(on));
-      if (json) await printJson(all ? { ...health, warnings } : health);
+      const { warnings, findings, ...health } = await (all ? askCluster(roles.map(({ name }) => name)) : askHealth(on));
+      const codes = findings.length > 0 && { findings: findings.map(withRule) };
+      if (json) await printJson({ ...health, ...all && { warnings }, ...codes });
       else await printLines(healthLines(health));
       for (const warning of warnings) say(`${stderrStyle().yellow("warn:")} ${warning}`);
       if (!health.healthy) process.exitCode = EXIT.failed;
@@ -41,7 +45,7 @@ export function command({ roles }: Program): AnyCommand {
 }
 
 /** Returns the cluster's health. If the local agent does not answer, that failure is the result. */
-async function askCluster(roles: readonly string[]): Promise<Health & { warnings: string[] }> {
+async function askCluster(roles: readonly string[]): Promise<HealthReport> {
   const { clusterHealth } = await import("./cluster_health.ts");
   try {
     await using agent = await new Deadline(ANSWER_MS_MAX)
@@ -55,7 +59,7 @@ async function askCluster(roles: readonly string[]): Promise<Health & { warnings
 /**
  * Returns a node's health. An agent that does not answer is reported as unhealthy, so that monitoring notices a hang.
  */
-async function askHealth(node: string | undefined): Promise<Health & { warnings: string[] }> {
+async function askHealth(node: string | undefined): Promise<HealthReport> {
   const deadline = new Deadline(ANSWER_MS_MAX);
   try {
     const agent = await deadline.within(
@@ -65,15 +69,9 @@ async function askHealth(node: string | undefined): Promise<Health & { warnings:
     try {
       const keptWarnings: string[] = [];
       const listing = keptOrWarn(agent, KEPT_MS_MAX, (line) => keptWarnings.push(line));
-      const asking = Promise.all([agent.health(), agent.status(), listing]);
-      const [health, { network: { warning } }, kept] = await deadline.within(asking, "asking the nucleus");
-      for (const { name, fileProblems = [] } of kept) {
-        keptWarnings.push(...fileProblems.map((line) => `${name}: ${line}`));
-      }
-      return {
-        ...health,
-        warnings: [...(health.healthy ? health.problems : []), ...(warning === null ? [] : [warning]), ...keptWarnings],
-      };
+      const asking = Promise.all([askFindings(agent), listing]);
+      const report = nodeReport(...await deadline.within(asking, "asking the nucleus"));
+      return { ...report, warnings: [...report.warnings, ...keptWarnings] };
     } finally {
       void agent.close();
     }
@@ -83,13 +81,10 @@ async function askHealth(node: string | undefined): Promise<Health & { warnings:
 }
 
 /** The health of an agent that is absent or hangs. Any other error is thrown again. */
-function unanswered(error: unknown): Health & { warnings: string[] } {
+function unanswered(error: unknown): HealthReport {
   if (!(error instanceof CellError) || !UNANSWERED.has(error.code)) throw error;
-  return {
-    healthy: false,
-    problems: [isAbsent(error) ? error.message : `the nucleus does not answer: ${error.message}`],
-    warnings: [],
-  };
+  const text = isAbsent(error) ? error.message : `the nucleus does not answer: ${error.message}`;
+  return nodeReport([{ code: "agent-silent", text }], []);
 }
 
 function healthLines({ healthy, problems }: Health): string[] {

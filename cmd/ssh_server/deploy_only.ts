@@ -14,7 +14,8 @@ type AgentMethod = keyof AgentMethods;
  */
 // deno-fmt-ignore
 const QUERIES: readonly AgentMethod[] = [
-  "status", "health", "instances", "cluster", "members", "discover", "services", "speciesSchema", "capacity", "unfitFor",
+  "status", "health", "findings",
+  "instances", "cluster", "members", "discover", "services", "speciesSchema", "capacity", "unfitFor",
   "fleet", "kept", "whereabouts", "keptFailure", "releases", "origins", "guards", "secrets", "scaling", "sandboxWarnings",
   "follow", "followKept", "gap", "endsForPort", "portNews", "logs", "readings", "dataStatus", "schemaChanges",
   "sites", "publicNode", "renewCertificate", "eventParties", "eventsStatus", "delayedStatus", "schedules",

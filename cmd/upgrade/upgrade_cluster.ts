@@ -1,6 +1,6 @@
-import { lacksCopies, newProblems } from "../../lib/agent/upgrade/mod.ts";
+import { blockingFindings, lacksCopies } from "../../lib/agent/upgrade/mod.ts";
 import { CellError, MINUTE, pollWithin, SECOND, toCellError } from "../../lib/base/mod.ts";
-import type { Member, UpgradeStatus } from "../../lib/service/agent_api/mod.ts";
+import type { Finding, Member, UpgradeStatus } from "../../lib/service/agent_api/mod.ts";
 import {
   answeringMembers,
   askNodes,
@@ -8,6 +8,7 @@ import {
   type NodeAnswer,
   unlessTooOld,
 } from "../../lib/service/agent_client/mod.ts";
+import { askFindings, lineOf } from "../../lib/service/findings/mod.ts";
 import type { Program } from "../command/command.ts";
 import { withStore } from "../store/kv/open_store.ts";
 import { say } from "../terminal/stderr.ts";
@@ -79,39 +80,39 @@ async function upgradeOne({ member, value }: Survey, host: string, target: Targe
  * Waits until the copies of all services' data are in sync again, since restarting a second node too early could fail
  * writes. It asks all nodes, because only the node that owns a service's data knows that a copy lags.
  */
-async function untilCopiesInSync(members: readonly Member[], before: readonly string[]): Promise<void> {
-  const [line] = await lacksAfter(
+async function untilCopiesInSync(members: readonly Member[], before: readonly Finding[]): Promise<void> {
+  const [lack] = await lacksAfter(
     CATCH_UP_MS_MAX,
-    async () => newProblems(await lackingCopies(members), { failing: [], problems: before }),
+    async () => blockingFindings(await lackingCopies(members), { failing: [], findings: before }),
   );
-  if (line === undefined) return;
+  if (lack === undefined) return;
   throw new CellError(
     "ABORTED",
-    `the upgrade stops: ${line}. Run it again when \`cell health --all\` has no such line`,
+    `the upgrade stops: ${lineOf(lack)}. Run it again when \`cell health --all\` has no such line`,
   );
 }
 
 /** Waits until `read` finds no copy that lacks data, and says once what it waits for. Returns what is left on timeout. */
-function lacksAfter(timeoutMs: number, read: () => Promise<string[]>): Promise<string[]> {
+function lacksAfter(timeoutMs: number, read: () => Promise<Finding[]>): Promise<Finding[]> {
   let polls = 0;
-  return pollWithin(timeoutMs, read, ([line]) => {
-    if (line !== undefined && polls++ === 0) say(`waiting for the copies of ${line}`);
-    return line === undefined;
+  return pollWithin(timeoutMs, read, ([lack]) => {
+    if (lack !== undefined && polls++ === 0) say(`waiting for the copies of ${lineOf(lack)}`);
+    return lack === undefined;
   }, { intervalMs: SECOND });
 }
 
 /**
- * Returns the health messages about copies of service data that are already out of sync before the upgrade. It waits
+ * Returns the findings about copies of service data that are already out of sync before the upgrade. It waits
  * briefly, since a copy may still be catching up after an interrupted upgrade.
  */
-async function lastingLacks(members: readonly Member[]): Promise<string[]> {
+async function lastingLacks(members: readonly Member[]): Promise<Finding[]> {
   return await lacksAfter(FIRST_CATCH_UP_MS_MAX, () => lackingCopies(members));
 }
 
-/** The lines of `cell health` about copies that are out of sync, of all nodes that answer. */
-async function lackingCopies(members: readonly Member[]): Promise<string[]> {
-  const answers = await askNodes(answeringMembers(members), (agent) => agent.health());
-  return answers.flatMap(({ value }) => value?.problems.filter(lacksCopies) ?? []);
+/** The findings about copies that are out of sync, of all nodes that answer. */
+async function lackingCopies(members: readonly Member[]): Promise<Finding[]> {
+  const answers = await askNodes(answeringMembers(members), askFindings);
+  return answers.flatMap(({ value }) => value?.filter(lacksCopies) ?? []);
 }
 
 /**

@@ -31,8 +31,8 @@
  *     tasks/          runs one command as a process of a service: `cell exec`, `before_release`
  *     autoscaler/     sets the number of instances by the load
  *     supervisor/     passes events to the core, and performs its effects
- *     health/         the problems of disk, sandbox, programs, store and gateway that `cell health` reports
  *     services/       deploys services on this node, and reports their status
+ *     health/         collects the node's findings, for `cell health` and the dashboard
  *     api/            the handlers of the agent's RPC methods
  *     ownership/      decides, without I/O, whether this node may run a service and own its data
  *     data_adapter/   ties that decision to the copies on disk, the store and the other nodes

@@ -22,6 +22,6 @@
  *
  * **An agent loads this module lazily**: only once it has a handler, a stored event, or a request about either.
  */
-export { DeadLetterProblems, EventHub, EventsService, StoredEventsService } from "./service/mod.ts";
+export { DeadLetterFindings, EventHub, EventsService, StoredEventsService } from "./service/mod.ts";
 export type { LocalParty } from "./instances/mod.ts";
 export type { EventCluster } from "./peers/mod.ts";

@@ -5,6 +5,7 @@
  *
  *     acme/          a client of certificate authorities
  *     certificates/  orders, renews and shares certificates; runs in the agent, with `acme/`
+ *     settings/      reads and checks the settings; the agent checks them too
  *     http_mapping/  how arguments and errors are written in HTTP
  *     feed/          the stream from the agent: the cluster, the sites and the certificates
  *     cluster/       the gateway's view of the nodes and their services
@@ -21,7 +22,7 @@
  *     metrics/       `/metrics`: this node's processes
  *     dashboard/     the page at `/`: all nodes, and their troubles
  *     notify/        posts those troubles to webhooks; runs in the agent
- *     role/          reads the settings and starts the other parts
+ *     role/          starts the other parts
  *
  * **Every request passes the gate** before a route sees it. The gate gives the route a `Grant`: the services that the
  * request may call and see.

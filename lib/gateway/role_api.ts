@@ -1,5 +1,7 @@
 /** The gateway of a node: HTTP for browsers and scripts, and the catalogue for existing tools. */
 
+import type { Finding } from "../service/agent_api/mod.ts";
+
 /** Where the gateway listens, each as HOST:PORT. Null for a listener that is off, or whose port is taken. */
 export interface Status {
   http: string | null;
@@ -14,3 +16,6 @@ export interface Status {
 
 /** The listeners of this gateway. */
 export declare function status(): Promise<Status>;
+
+/** What needs a repair, for `cell health`: a closed listener, or a proxy without tokens. */
+export declare function findings(): Promise<Finding[]>;

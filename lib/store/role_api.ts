@@ -1,5 +1,7 @@
 /** A replicated key-value store with leases, watches and transactions. Any member can answer any call. */
 
+import type { Finding } from "../service/agent_api/mod.ts";
+
 /** Text or bytes. A read returns the type that was written. */
 export type Value = string | Uint8Array;
 
@@ -260,6 +262,9 @@ export declare function remove_rule(request: { prefix: string; caller: string })
 export declare function configure(limits: Limits): Promise<Required<Limits>>;
 
 export declare function status(): Promise<StoreStatus>;
+
+/** What needs a repair, for `cell health`: it has no majority, or clients use another store. */
+export declare function findings(): Promise<Finding[]>;
 export declare function members(): Promise<MemberStatus[]>;
 
 /** Hands leadership to another voter. */

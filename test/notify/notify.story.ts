@@ -1,6 +1,6 @@
-/** `cell notify` on loopback. The tests run side by side, because one of them waits for the 30 s of patience. */
+/** `cell notify` on loopback. The tests run side by side, because two of them wait for the 30 s of patience. */
 import { expect, setDefaultTimeout, test } from "bun:test";
-import { existsSync, readFileSync } from "node:fs";
+import { appendFileSync, existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
 import type { NotifyStatus } from "../../lib/service/agent_api/mod.ts";
@@ -25,6 +25,28 @@ test.concurrent("a node's failure is posted, without a gateway or a store", asyn
   await bob.kill();
   await until(() => receiver.messages.join().includes("Problem: node bob"), "the message", 3 * MINUTE);
   expect((await ann.ok(["logs", "nucleus"])).stdout).not.toContain(SECRET);
+});
+
+test.concurrent("each handler's dead letters are posted, and so is a setting that the next start will refuse", async () => {
+  using receiver = new Receiver();
+  await using cluster = TestCluster.ofHomes({ pi: {} });
+  const pi = cluster.nodes[0]!;
+  const handlers = ["step1", "step2"].map((name) =>
+    `export const ${name} = method({ on: "order", retries: 0 }, (): void => { throw new Error("broken"); });`
+  );
+  pi.write("jobs.ts", ['import { method } from "cell";', ...handlers].join("\n"));
+  await pi.up();
+  await pi.ok(["deploy", "jobs.ts"]);
+  await pi.ok(["publish", "order"]);
+  appendFileSync(join(pi.home, "node.toml"), '\n[gateway]\ntrusted_proxies = ["127.0.0.1"]\n');
+  const { findings } = await pi.json<{ findings: object[] }>(["health", "--json"]);
+  expect(findings).toContainEqual(expect.objectContaining({ code: "setting-refused", fails: "cluster" }));
+  expect(await pi.cell(["health", "--all"])).toMatchObject({ exit: 1, stdout: expect.stringContaining("tokens") });
+
+  await pi.ok(["notify", "add", receiver.url(SECRET)]);
+  for (const title of ["jobs: jobs.step1", "jobs: jobs.step2", "node pi: with this node.toml the gateway will fail"]) {
+    await until(() => receiver.messages.join().includes(`Warning: ${title}`), title, 3 * MINUTE);
+  }
 });
 
 test.concurrent("a single machine adds, keeps, tries and removes URLs, and never shows one", async () => {

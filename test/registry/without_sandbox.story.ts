@@ -38,7 +38,11 @@ test.skipIf(process.platform !== "linux" || lacksTools("git", "python3"))(
     expect(await reader.json<object>(["registry", "install", "guest", "--json"])).toMatchObject([{
       sandboxWarnings: told,
     }]);
-    expect(await reader.json<object>(["health", "--json"])).toEqual({ healthy: true, problems: told });
+    expect(await reader.json<object>(["health", "--json"])).toEqual({
+      healthy: true,
+      problems: told,
+      findings: [expect.objectContaining({ code: "sandbox-missing", service: "guest" })],
+    });
     expect((await reader.ok(["health"])).stderr).toContain("warn: guest is installed from elsewhere");
 
     reader.write("thumbs/node_modules/resizer/index.js", "exports.width = 64;");

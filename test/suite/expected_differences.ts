@@ -24,5 +24,11 @@ export const EXPECTED_DIFFERENCES: Readonly<Record<string, readonly Difference[]
       "a machine without notes takes a signed source as proof that a mirror has a service",
     ],
     reason: "A service without a named mirror is published to peers, as under fdf4ef19, instead of being refused.",
+  }, {
+    file: "test/registry/without_sandbox.story.ts",
+    titles: [
+      "on a machine without a sandbox, doctor advises bubblewrap, and installed code shows in health and --json",
+    ],
+    reason: "`cell health --json` has the new field `findings`, and the test allows no further field.",
   }],
 };

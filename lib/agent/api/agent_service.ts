@@ -5,6 +5,8 @@ import type {
   DeployAnswer,
   DeployPreview,
   DeployRequest,
+  Finding,
+  FindingsApi,
   Health,
   Heartbeat,
   InstanceSandbox,
@@ -44,18 +46,17 @@ import {
   codeOf,
   deploy,
   hasSingleRelease,
-  healthOf,
   type LocalServices,
   previewDeploy,
   type ReleaseRequest,
   retryBeforeRelease,
   singleInstanceError,
   staysStopped,
-  withError,
 } from "../services/mod.ts";
-import { diskProblems, GatewayProblems, programProblems, storeProblems, unsandboxedInstalls } from "../health/mod.ts";
+import { NodeFindings } from "../health/mod.ts";
 import { assertCount, assertTogether, scalingModeOf, unknownServiceError } from "../deployed/mod.ts";
 import type { StoredService } from "../state/mod.ts";
+import { healthOf, type KnownFinding } from "../../service/findings/mod.ts";
 import { claimInstanceName } from "./claim_instance_name.ts";
 
 /**
@@ -74,8 +75,8 @@ const GONE: ServiceProgress = {
 export interface AgentProcess {
   readonly heartbeatMs: number;
   status(): NodeStatus;
-  /** The lines of `cell health` about certificates, copies of data and events. */
-  warnings(): Promise<string[]>;
+  /** The findings about the network, certificates, copies of data and events. */
+  findings(): Promise<KnownFinding[]>;
   /** Ends the agent and all workers; resolves when the workers have ended. */
   shutdown(): Promise<void>;
   /** Re-executes the agent's binary. Resolves just before the `exec`. */
@@ -87,10 +88,12 @@ export interface AgentProcess {
  * the change, and only then notifies the supervisor. So an acknowledged change survives a crash, and a change that
  * could not be stored has no effect.
  */
-export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, ReadingsApi {
-  readonly #gatewayProblems = new GatewayProblems();
+export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, FindingsApi, ReadingsApi {
+  readonly #findings: NodeFindings;
 
-  constructor(private readonly local: LocalServices, private readonly agent: AgentProcess) {}
+  constructor(private readonly local: LocalServices, private readonly agent: AgentProcess) {
+    this.#findings = new NodeFindings(local, agent);
+  }
 
   status(): Promise<NodeStatus> {
     return Promise.resolve(this.agent.status());
@@ -117,35 +120,12 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
     return (await import("../../service/inspect/mod.ts")).instanceSandboxes();
   }
 
+  findings(): Promise<Finding[]> {
+    return this.#findings.all();
+  }
+
   async health(): Promise<Health> {
-    const { services, network } = this.agent.status();
-    const { healthy, problems } = healthOf(services, this.local.instances().map(withError), network);
-    problems.push(...unsandboxedInstalls(this.#supervisor));
-    const losses = services.flatMap(({ name }) => {
-      const loss = this.#supervisor.lostPorts.lossOf(name);
-      return loss === undefined ? [] : [`${name}: ${loss}`];
-    });
-    const lostHosts = this.local.sites.owners().losses();
-    const instances = this.local.instances();
-    const [gatewayLines, ofStore, { failing, exposed }, ofAgent] = await Promise.all([
-      this.#gatewayProblems.of("gateway", instances),
-      storeProblems(instances),
-      programProblems(instances),
-      this.agent.warnings(),
-    ]);
-    const ofPrograms = exposed.map(({ service, warning }) => `${service}: ${warning}`);
-    const ofGateway = gatewayLines.map((line) => `gateway: ${line}`);
-    // Report these problems as notes, which do not fail the health check: a watchdog's reboot would fix none of them.
-    const notes = [
-      ...losses,
-      ...lostHosts,
-      ...ofPrograms,
-      ...ofGateway,
-      ...ofAgent,
-      ...ofStore,
-      ...diskProblems(),
-    ];
-    return { healthy: healthy && failing.length === 0, problems: [...problems, ...failing, ...notes] };
+    return healthOf(await this.findings());
   }
 
   deployCanary(request: DeployRequest, share: number): Promise<DeployAnswer> {
@@ -264,10 +244,7 @@ export class AgentService implements Omit<AgentApi, "reach" | "deployScaled">, R
 
   async portNews(service: string): Promise<string | null> {
     this.#find(`asking for the ports of ${service}`, service);
-    const closed = await this.#gatewayProblems.of(service, this.local.instances());
-    if (closed.length > 0) return closed.join(" ");
-    const { exposed } = await programProblems(this.local.instances().filter((one) => one.service === service));
-    return this.#supervisor.lostPorts.warningOf(service) ?? exposed[0]?.warning ?? null;
+    return await this.#findings.portNews(service);
   }
 
   takeName(registration: Registration): Promise<number> {

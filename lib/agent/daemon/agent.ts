@@ -6,6 +6,7 @@ import type { AgentProcess } from "../api/mod.ts";
 import { assertRestoreFinished, recoverRestore } from "../backup/mod.ts";
 import { evictStaleAgents } from "../process/mod.ts";
 import { StateStore } from "../state/mod.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
 import { AgentParts } from "./agent_parts.ts";
 import { assertAtHome, checkBinary, executeAgain } from "./binary_upgrade.ts";
@@ -118,12 +119,13 @@ export class Agent implements AgentProcess {
     }, EXECUTE_DELAY_MS);
   }
 
-  async warnings(): Promise<string[]> {
-    const { domains, kept, events } = this.parts;
+  async findings(): Promise<KnownFinding[]> {
+    const { cluster, domains, kept, events } = this.parts;
     return [
-      ...domains.problems().map((line) => `gateway: ${line}`),
-      ...kept.leases.node?.problems() ?? [],
-      ...await events.problems(),
+      ...domains.certificateFindings(),
+      ...kept.leases.node?.findings() ?? [],
+      ...await events.eventFindings(),
+      ...cluster.findings(),
     ];
   }
 

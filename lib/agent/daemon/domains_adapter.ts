@@ -13,6 +13,7 @@ import type {
   PublicNodeStatus,
 } from "../../service/agent_api/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
 
 const GATEWAY = "gateway";
 /** How long after its start an agent waits for an expected public gateway before it reports that there is none. */
@@ -52,9 +53,9 @@ export class DomainsAdapter implements DomainsApi {
     });
   }
 
-  /** The lines for `cell health`. */
-  problems(): string[] {
-    return this.#node?.isPublic ? this.#node.problems() : [];
+  /** The findings about certificates. */
+  certificateFindings(): KnownFinding[] {
+    return this.#node?.isPublic ? this.#node.findings() : [];
   }
 
   pollCertificates(gateway: PublicGateway, version: string): Promise<CertificateSet | null> {

@@ -3,7 +3,7 @@ import { SECOND, toCellError } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import { type Fleet, obeys } from "../../cluster/fleet/mod.ts";
 import type {
-  DeadLetterProblems,
+  DeadLetterFindings,
   EventCluster,
   EventHub,
   EventsService,
@@ -17,12 +17,13 @@ import type { ServiceEvents } from "../../schema/mod.ts";
 import { isStopped } from "../supervisor/mod.ts";
 import type { Effect, InstanceId, SupervisorCore } from "../core/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
 import { lazyPart } from "./lazy_part.ts";
 
 interface Opened {
   readonly hub: EventHub;
   readonly service: EventsService;
-  readonly deadLetters: DeadLetterProblems;
+  readonly deadLetters: DeadLetterFindings;
   readonly stored: StoredEventsService;
 }
 
@@ -95,11 +96,11 @@ export class EventHubAdapter {
     await this.#opened?.hub.store.flushed();
   }
 
-  /** The lines of `cell health` about schedules and dead letters. */
-  async problems(): Promise<string[]> {
+  /** The findings about schedules and dead letters. */
+  async eventFindings(): Promise<KnownFinding[]> {
     if (this.#opened === undefined || this.local.isEnding) return [];
     const { hub, deadLetters } = this.#opened;
-    return [...hub.schedules.problems(), ...await deadLetters.lines()];
+    return [...hub.schedules.findings(), ...await deadLetters.read()];
   }
 
   async end(): Promise<void> {
@@ -114,7 +115,7 @@ export class EventHubAdapter {
 
   #open(): Promise<Opened> {
     return this.#opening ??= outsideCalls(async () => {
-      const { DeadLetterProblems, EventHub, EventsService, StoredEventsService } = await import("../../events/mod.ts");
+      const { DeadLetterFindings, EventHub, EventsService, StoredEventsService } = await import("../../events/mod.ts");
       const cluster = this.#eventCluster();
       const hub = await EventHub.open({
         folder: eventsFolder(),
@@ -137,7 +138,7 @@ export class EventHubAdapter {
         log: this.log,
       };
       const stored = new StoredEventsService(hub, service.queries, ports);
-      return this.#opened = { hub, service, stored, deadLetters: new DeadLetterProblems(hub.store) };
+      return this.#opened = { hub, service, stored, deadLetters: new DeadLetterFindings(hub.store) };
     });
   }
 

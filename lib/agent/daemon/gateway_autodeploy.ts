@@ -7,14 +7,10 @@ import { packRole } from "../../project/package/mod.ts";
 import { roleSchema } from "../../service/role/mod.ts";
 import { restartWhenUp } from "../services/mod.ts";
 import type { Supervisor } from "../supervisor/mod.ts";
+import { TABLE_VARIABLE, wantedListeners } from "../../gateway/settings/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
 
 const GATEWAY = "gateway";
-/**
- * The environment variable that marks a gateway as deployed from `[gateway]` in `node.toml`. Its value is a hash of
- * that table, so changed settings cause a new release.
- */
-const TABLE_VARIABLE = "GATEWAY_TABLE";
 
 /**
  * Deploys the role `gateway` if `node.toml` has `[gateway]`, and removes it when the table is gone or opens nothing. A gateway that was
@@ -29,7 +25,7 @@ export async function autodeployGateway(
   const entry = roles?.find(({ name }) => name === GATEWAY);
   const deployed = supervisor.deployed.get(GATEWAY);
   const current = deployed?.releases.at(-1)?.env[TABLE_VARIABLE];
-  const isOff = table === undefined || !(table.http || table.consul || table.dns || table.isPublic);
+  const isOff = table === undefined || wantedListeners(table).size === 0;
   const wanted = isOff ? undefined : Bun.hash(JSON.stringify(table)).toString(16);
   if (entry === undefined || current === wanted) return;
   try {

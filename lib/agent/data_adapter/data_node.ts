@@ -11,10 +11,11 @@ import { currentCall, outsideCalls } from "../../rpc/mod.ts";
 import type { DataApi, NodeDataStatus } from "../../service/agent_api/mod.ts";
 import { hasFullDisk } from "../health/mod.ts";
 import type { Copy, Ownership } from "../ownership/mod.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
 import { CopyPeers } from "./copy_peers.ts";
 import { holdData } from "./data_holds.ts";
 import type { DataOptions } from "./data_leases.ts";
-import { dataWarnings, type LocalCopy, nodeDataStatus } from "./data_status.ts";
+import { dataFindings, type LocalCopy, nodeDataStatus } from "./data_status.ts";
 import { RaftRecords } from "./raft_records.ts";
 import { Transfers } from "./transfers.ts";
 
@@ -138,9 +139,9 @@ export class DataNode implements DataApi {
     return this.#required(service).replica.takeOver({ epoch, fence });
   }
 
-  /** Returns the warnings of `cell health` about this node's copies of service data. */
-  problems(): string[] {
-    return [...this.#copies.values()].flatMap((copy) => dataWarnings(copy).map((line) => `${copy.service}: ${line}`));
+  /** Returns the findings about this node's copies of service data. */
+  findings(): KnownFinding[] {
+    return [...this.#copies.values()].flatMap(dataFindings);
   }
 
   close(): void {

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { eachInFolder } from "../../base/testing/mod.ts";
 import { FolderCopy } from "../../data/copy/mod.ts";
 import type { Replica } from "../../data/replication/mod.ts";
-import { isClusterFault } from "../../service/agent_api/mod.ts";
-import { dataWarnings, type LocalCopy, nodeDataStatus } from "./data_status.ts";
+import { ruleOf } from "../../service/findings/mod.ts";
+import { dataFindings, type LocalCopy, nodeDataStatus } from "./data_status.ts";
 
 let root: string;
 eachInFolder((folder) => root = folder);
@@ -23,7 +23,7 @@ test("health warns only of files that may have acknowledged writes, and cell dat
     nodeName: (id) => id,
   };
   const [diverged, tail] = [expect.stringContaining("diverged-2"), expect.stringContaining("tail-1")];
-  expect(dataWarnings(copy)).toEqual([diverged]);
+  expect(dataFindings(copy).map(({ text }) => text)).toEqual([diverged]);
   expect((await nodeDataStatus("ann", copy)).warnings).toEqual([diverged, tail]);
 });
 
@@ -47,6 +47,6 @@ test.each([
     backup: () => null,
     nodeName: (id: string) => id,
   };
-  expect(dataWarnings(copy as unknown as LocalCopy).map((line) => isClusterFault(`orders: ${line}`)))
+  expect(dataFindings(copy as unknown as LocalCopy).map((one) => ruleOf(one).fails === "cluster"))
     .toEqual([isUnhealthy]);
 });

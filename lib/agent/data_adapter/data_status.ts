@@ -5,14 +5,14 @@ import { type FolderCopy, isTail } from "../../data/copy/mod.ts";
 import { counterOfOwner, minCopiesOf, type Owner, type Replica } from "../../data/replication/mod.ts";
 import { PathFilter } from "../../data/watch/mod.ts";
 import type { DataSettings } from "../../project/package/mod.ts";
-import {
-  type BackupStatus,
-  type CopyStatus,
-  type DataFile,
-  type NodeDataStatus,
-  type OwnedDataStatus,
-  WRITES_FAIL,
+import type {
+  BackupStatus,
+  CopyStatus,
+  DataFile,
+  NodeDataStatus,
+  OwnedDataStatus,
 } from "../../service/agent_api/mod.ts";
+import { ANY_NODE, type FindingCode, type KnownFinding } from "../../service/findings/mod.ts";
 
 const LISTED_FILES_MAX = 1000;
 const NAMED_FILES_MAX = 3;
@@ -60,7 +60,7 @@ export async function nodeDataStatus(node: string, copy: LocalCopy): Promise<Nod
     position: wasOwner ? own : followed ?? null,
     problem: replica.problem ?? null,
     warnings: [
-      ...dataWarnings(copy),
+      ...dataFindings(copy).map(({ text }) => text),
       ...disk.setAside.filter(isTail).map((folder) =>
         `its files from before a failover are in ${folder}. The owner has all writes that Cell protects. Delete that folder when you need nothing from it`
       ),
@@ -70,47 +70,57 @@ export async function nodeDataStatus(node: string, copy: LocalCopy): Promise<Nod
 }
 
 /**
- * Warnings about this node's copy, a sentence each. A former owner's tail causes none, because it has no protected
+ * The findings about this node's copy. A former owner's tail causes none, because it has no protected
  * write that the owner lacks. After a power cut it is often only an older state.
  */
-export function dataWarnings(copy: LocalCopy): string[] {
-  const { disk, replica: { owner } } = copy;
-  const warnings = disk.setAside.filter((folder) => !isTail(folder)).map((folder) =>
-    `files that differed from the owner's are in ${folder}. Delete that folder when you need nothing from it`
-  );
-  if (owner === undefined) return warnings;
+export function dataFindings(copy: LocalCopy): KnownFinding[] {
+  const { service, disk, replica: { owner } } = copy;
+  const findings: KnownFinding[] = [];
+  const add = (code: FindingCode, text: string, rest?: Partial<KnownFinding>): void =>
+    void findings.push({ code, service, text, ...rest });
+  for (const folder of disk.setAside.filter((folder) => !isTail(folder))) {
+    const text =
+      `files that differed from the owner's are in ${folder}. Delete that folder when you need nothing from it`;
+    add("files-set-aside", text, { subject: folder });
+  }
+  if (owner === undefined) return findings;
   const { copies, minCopies, wantedCopies, unprotected } = ownedStatus(copy, owner, []);
   const lacking = copies.filter(({ state }) => state !== "owner" && state !== "in sync");
   const count = copies.length - lacking.length;
   const why = lacking.map(({ node, state, error }) => `${node} is ${state}${error ? ` (${error})` : ""}`).join(", ") ||
     "no other node can take one";
+  const causedBy = lacking.length === 0 ? [ANY_NODE] : lacking.map(({ node }) => node);
   // Writes wait for a follower that a new owner has only just begun to contact.
   const awaited = [...owner.links.values()].filter(({ id, isSilent, error }) => !id && !isSilent && !error).length;
   if (count + awaited < minCopies) {
     const reached = copies.filter(({ state }) => state !== "unreachable").length;
-    const advice = takeoverAdvice(copy.service, "To go on with fewer", { reached, all: copies.length });
-    warnings.push(
-      `${WRITES_FAIL} because ${count} of the ${minCopies} copies that they need ${
-        count === 1 ? "is" : "are"
-      } in sync: ${why}. ${advice}`,
-    );
-  } else if (count < wantedCopies) warnings.push(`its data has ${count} of ${wantedCopies} copies: ${why}`);
+    const advice = takeoverAdvice(service, "To go on with fewer", { reached, all: copies.length });
+    const inSync = `${count} of the ${minCopies} copies that they need ${count === 1 ? "is" : "are"} in sync`;
+    add("writes-failing", `writes fail, because ${inSync}: ${why}. ${advice}`, { causedBy });
+  } else if (count < wantedCopies) {
+    const missing = wantedCopies - count;
+    add("copies-missing", `its data has ${count} of ${wantedCopies} copies: ${why}`, { causedBy, missing });
+  }
   if (copy.settings()!.minCopies === 1 && wantedCopies > 1) {
-    warnings.push("with min_copies = 1, it answers writes that only one node has");
+    add("single-copy-writes", "with min_copies = 1, it answers writes that only one node has");
   }
   if (disk.state?.isForced) {
-    warnings.push("it runs without the store since a takeover, and cannot fail over. See cell consensus status");
+    add(
+      "data-without-store",
+      "it runs without the store since a takeover, and cannot fail over. See cell consensus status",
+    );
   }
   if (unprotected.length > 0) {
     const named = unprotected.slice(0, NAMED_FILES_MAX).map(({ path, reason }) => `${path} (${reason})`).join(", ");
     const files = counted(owner.capture.unprotected.length, "file is", "files are");
-    warnings.push(
+    add(
+      "files-unprotected",
       `${files} not protected, so it does not fail over by itself: ${named}. List what it can lose in [cell.data] exclude`,
     );
   }
   const backup = copy.backup();
-  if (backup?.problem) warnings.push(`its backup in ${backup.place} ${backup.problem}`);
-  return warnings;
+  if (backup?.problem) add("backup-failing", `its backup in ${backup.place} ${backup.problem}`);
+  return findings;
 }
 
 function ownedStatus(

@@ -1,11 +1,9 @@
 /**
- * Finds the problems that `cell health` reports although all instances are up: a full or read-only disk, installed code
- * without a sandbox, a program that fails its health check or listens beyond loopback, a member of the store without a
- * majority, and a gateway with a closed listener or behind a proxy without tokens. The last two are read from the
- * warnings in a role's own status (`role_warnings.ts`).
+ * Collects the findings of this node; `lib/service/findings` says what follows from them. `node_findings.ts` lists the
+ * sources. Those here look at the states of services, programs, sandboxes, roles, `node.toml` and the disks. The
+ * network, certificates, data and events create their findings themselves.
+ *
+ * A gateway waits only one second for the answer, so each source that asks another process has a shorter timeout.
  */
-export { GatewayProblems } from "./gateway_problems.ts";
-export { diskProblems, hasFullDisk } from "./disk_problems.ts";
-export { storeProblems } from "./store_quorum_problems.ts";
-export { unsandboxedInstalls } from "./unsandboxed_installs.ts";
-export { programProblems } from "./program_problems.ts";
+export { hasFullDisk } from "./disk_findings.ts";
+export { NodeFindings } from "./node_findings.ts";

@@ -13,7 +13,7 @@ function linesFor(next: string, running?: string): string[] {
     sandboxes: { choose: () => ({ level: next }) },
     core: { instances: () => running === undefined ? [] : services.map(({ name }) => ({ id: { service: name } })) },
     processes: { planOf: () => ({ level: running }) },
-  } as unknown as Supervisor);
+  } as unknown as Supervisor).map(({ text }) => text);
 }
 
 test("an installed service without a sandbox is named, also while it sleeps", () => {

@@ -1,17 +1,23 @@
 import { orElse } from "../../base/mod.ts";
 import type { Supervisor } from "../supervisor/mod.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
 
-/** A line for each installed service that runs without a sandbox, or would at its next start. */
-export function unsandboxedInstalls({ deployed, sandboxes, core, processes }: Supervisor): string[] {
+/** A finding for each installed service that runs without a sandbox, or would at its next start. */
+export function unsandboxedInstalls({ deployed, sandboxes, core, processes }: Supervisor): KnownFinding[] {
   return deployed.all().flatMap(({ name, releases }) => {
     const installed = releases.filter(({ marks }) => marks.origin !== undefined);
     if (installed.length === 0) return [];
-    const found = `${name} is installed from elsewhere and runs without a sandbox, so it can read this node's keys`;
+    const found = (advice: string): KnownFinding[] => [{
+      code: "sandbox-missing",
+      service: name,
+      text:
+        `${name} is installed from elsewhere and runs without a sandbox, so it can read this node's keys. ${advice}`,
+    }];
     // `choose` throws if this machine cannot enforce the release's sandbox settings. Such a release never starts.
     if (installed.some((release) => orElse(() => sandboxes?.choose(release)?.level === "none", false))) {
-      return [`${found}. cell doctor says what adds one`];
+      return found("cell doctor says what adds one");
     }
     const isBare = core.instances().some(({ id }) => id.service === name && processes.planOf(id)?.level === "none");
-    return isBare ? [`${found}. This machine has one now: cell restart ${name}`] : [];
+    return isBare ? found(`This machine has one now: cell restart ${name}`) : [];
   });
 }

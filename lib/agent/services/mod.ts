@@ -17,5 +17,5 @@ export { changeSecrets, earlierRelease, historyOf, rollBack } from "./repeat_rel
 export type { SealedPort, SecretValues } from "./sealed_port.ts";
 export { hasSingleRelease, singleInstanceError } from "./single_instance.ts";
 export { waitForSecretsTrial } from "./trial_wait.ts";
-export { healthOf, withError } from "./service_status.ts";
+export { withError } from "./service_status.ts";
 export { missingSecrets } from "./missing_secrets.ts";

@@ -1,11 +1,5 @@
 import { endingIn } from "../../base/mod.ts";
-import type {
-  Health,
-  InstanceLoad,
-  InstanceStatus,
-  NetworkCondition,
-  ServiceStatus,
-} from "../../service/agent_api/mod.ts";
+import type { InstanceLoad, InstanceStatus, ServiceStatus } from "../../service/agent_api/mod.ts";
 import { formatInstanceId } from "../../host/home/mod.ts";
 import type { InstanceView, ServiceView } from "../core/mod.ts";
 import { headlineOf, programReason } from "../crash_log/mod.ts";
@@ -64,34 +58,4 @@ export function withError(status: InstanceStatus): InstanceStatus {
   return headline === undefined
     ? status
     : { ...status, reason: programReason(reason, headline) ?? `${reason}: ${headline}` };
-}
-
-/**
- * Lists the services and network conditions that differ from the desired state. Having left the cluster is not a
- * problem.
- */
-export function healthOf(
-  services: readonly ServiceStatus[],
-  instances: readonly InstanceStatus[],
-  { state, problem }: Pick<NetworkCondition, "state" | "problem">,
-): Health {
-  const ofServices = services.filter(({ state }) => !WELL.has(state)).flatMap(
-    ({ name, state, reason, up, replicas }) => {
-      const ill = instances.filter((instance) => instance.service === name && ILL.has(instance.state));
-      const count = replicas === 0 ? "" : `, ${up} of ${replicas} up`;
-      return [
-        `${name} is ${state}${count}${ill.length === 0 ? because(reason) : ""}`,
-        ...ill.map((instance) => `${instance.instance} is ${instance.state}${because(instance.reason)}`),
-      ];
-    },
-  );
-  const problems = [...ofServices, ...(problem === null || state === "left" ? [] : [problem])];
-  return { healthy: problems.length === 0, problems };
-}
-
-const WELL: ReadonlySet<ServiceStatus["state"]> = new Set(["up", "idle", "stopped"]);
-const ILL: ReadonlySet<InstanceStatus["state"]> = new Set(["degraded", "down", "crash-looping"]);
-
-function because(reason: string | null): string {
-  return reason === null ? "" : `: ${reason}`;
 }

@@ -6,6 +6,7 @@ import { ADDRESS_IN_USE, SWAP_ADVICE } from "./instance_failure_error.ts";
 import { LINES_SEARCHED_MAX, readCrashLog } from "../crash_log/mod.ts";
 import { countProcesses, heldPorts } from "../process/mod.ts";
 import type { DeployedServices } from "../deployed/mod.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
 
 /** How long to wait for a port to reopen. Servers that find their port taken usually retry after a second. */
 const REOPENING_MS = 1.5 * SECOND;
@@ -79,20 +80,21 @@ export class LostPortDetector {
   }
 
   /**
-   * Returns a warning about the ports that a service had open before its last swap or restart and that are still
+   * Finds the ports that a service had open before its last swap or restart and that are still
    * closed.
    */
-  lossOf(service: string): string | undefined {
+  lossOf(service: string): KnownFinding | undefined {
     const lost = closed(this.#changes.get(service)?.lost ?? []);
     if (lost.length === 0) return undefined;
     const advice = this.deployed.get(service)?.swap === "after" ? `See: cell logs ${service}` : SWAP_ADVICE;
-    return `${nameOf(lost)}, which the instance before had, is open no more. ${advice}`;
+    const text = `${nameOf(lost)}, which the instance before had, is open no more. ${advice}`;
+    return { code: "port-lost", service, subject: nameOf(lost), text };
   }
 
   /** Returns the warning about a service's ports after its last change, if any. */
   warningOf(service: string): string | undefined {
     const { restartedFor = [] } = this.#changes.get(service) ?? {};
-    return this.lossOf(service) ?? (restartedFor.length === 0 ? undefined : restartMessage(restartedFor));
+    return this.lossOf(service)?.text ?? (restartedFor.length === 0 ? undefined : restartMessage(restartedFor));
   }
 
   #checkService(service: string, change: Change, now: number): void {

@@ -4,6 +4,7 @@ import { CellError, holdsWithin, MINUTE, orElse, SECOND, toCellError } from "../
 import { NUCLEUS, writeJson } from "../../host/home/mod.ts";
 import { commandOf, jsonIfReadable, syncPath } from "../../host/sys/mod.ts";
 import { connectToAgent, startDetached, unlessTooOld, waitForAgent } from "../../service/agent_client/mod.ts";
+import { findingOfOlderLine, healthOf } from "../../service/findings/mod.ts";
 import { agentPid, ANSWER_MS_MAX, type Condition, readCondition, untilHealthy } from "./node_health.ts";
 import { backUpState, isStateMigrated, restoreState } from "./state_backup.ts";
 import { unitStartCommand } from "./systemd_unit.ts";
@@ -19,6 +20,8 @@ const RESTART_MS_MAX = 30 * SECOND;
  * a separate process.
  */
 interface Before extends Condition {
+  /** The findings as sentences. Steps may run in different versions, and cfcee229 reads and writes only these. */
+  readonly problems: readonly string[];
   /** The command that starts the agent's systemd unit, if it has one. */
   readonly unitStart?: string | undefined;
   /** Whether `cell up` has started the agent, so that no service manager starts it again. */
@@ -65,7 +68,8 @@ export async function beginAttempt(): Promise<void> {
   const unitStart = isDetached
     ? undefined
     : unitStartCommand(orElse(() => readFileSync(`/proc/${pid}/cgroup`, "utf8"), ""));
-  writeJson(upgradeFile("before.json"), { ...condition, isDetached, unitStart } satisfies Before);
+  const { problems } = healthOf(condition.findings);
+  writeJson(upgradeFile("before.json"), { ...condition, problems, isDetached, unitStart } satisfies Before);
   backUpState();
 }
 
@@ -155,5 +159,6 @@ function install(source: string, binary: string): void {
 }
 
 function before(): Before {
-  return JSON.parse(readFileSync(upgradeFile("before.json"), "utf8"));
+  const stored: Before = JSON.parse(readFileSync(upgradeFile("before.json"), "utf8"));
+  return { ...stored, findings: stored.findings ?? stored.problems.map(findingOfOlderLine) };
 }

@@ -1,8 +1,21 @@
 import { expect, test } from "bun:test";
 import { HOUR, MINUTE, SECOND } from "../../base/mod.ts";
-import { failingServices, HealthDeadline, newProblems } from "./health_rules.ts";
+import { findingOfOlderLine, lineOf } from "../../service/findings/mod.ts";
+import { blockingFindings, failingServices, HealthDeadline } from "./health_rules.ts";
 
 const WELL = { failing: [], problems: [] };
+
+/** The lines of an older agent that count against an upgrade. */
+function newProblems(lines: string[], { failing, problems }: { failing: string[]; problems: string[] }): string[] {
+  const before = { failing, findings: problems.map(findingOfOlderLine) };
+  return blockingFindings(lines.map(findingOfOlderLine), before).map(lineOf);
+}
+
+test("a further missing copy counts against a binary, and a copy that has returned does not", () => {
+  const [one, two] = [["db: its data has 1 of 3 copies"], ["db: its data has 2 of 3 copies"]];
+  expect(newProblems(one, { failing: [], problems: two })).toEqual(one);
+  expect(newProblems(two, { failing: [], problems: one })).toEqual([]);
+});
 
 test.each([
   "gateway: public is off: the port is in use",
@@ -46,5 +59,8 @@ test("a service fails if it is down or between two crashes, and not if it starts
     { service: "loops", state: "up", restarts: 9, uptimeMs: 1 },
     { service: "old", state: "up", restarts: 9, uptimeMs: HOUR },
   ] as const;
-  expect(failingServices(services, instances, ["down is down", "new is starting"])).toEqual(["down", "loops"]);
+  expect(failingServices(services, instances, ["down is down", "new is starting"].map(findingOfOlderLine))).toEqual([
+    "down",
+    "loops",
+  ]);
 });

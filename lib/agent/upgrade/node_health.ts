@@ -1,7 +1,9 @@
 import { CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
 import { NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
-import { type Baseline, failingServices, HealthDeadline, newProblems } from "./health_rules.ts";
+import type { Finding } from "../../service/agent_api/mod.ts";
+import { askFindings, lineOf } from "../../service/findings/mod.ts";
+import { type Baseline, blockingFindings, failingServices, HealthDeadline } from "./health_rules.ts";
 import { StoreMemberCheck } from "./store_member_check.ts";
 
 /** How long to wait before an upgrade for services to start and network problems to clear. */
@@ -32,13 +34,17 @@ export function agentPid(): number | undefined {
 export async function readCondition(): Promise<Condition> {
   await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
   const deadlineMs = performance.now() + SETTLE_MS_MAX;
-  const [failing, problems] = [new Set<string>(), new Set<string>()];
+  const [failing, seen] = [new Set<string>(), new Map<string, Finding>()];
   const store = new StoreMemberCheck();
   let isInStore = false;
   for (let polls = 1;; polls++, await Bun.sleep(POLL_MS)) {
-    const [{ services }, instances, health] = [await agent.status(), await agent.instances(), await agent.health()];
-    for (const service of failingServices(services, instances, health.problems)) failing.add(service);
-    for (const line of health.problems) problems.add(line);
+    const [{ services }, instances, findings] = [
+      await agent.status(),
+      await agent.instances(),
+      await askFindings(agent),
+    ];
+    for (const service of failingServices(services, instances, findings)) failing.add(service);
+    for (const finding of findings) seen.set(lineOf(finding), finding);
     isInStore ||= await store.problem(instances) === undefined;
     const starting = instances.filter(({ service, state }) => state === "starting" && !failing.has(service));
     const problem = await networkProblem(agent);
@@ -50,7 +56,7 @@ export async function readCondition(): Promise<Condition> {
       throw new CellError("FAILED_PRECONDITION", `the node's network has a problem: ${problem}\n${advice}`);
     }
     for (const { service } of starting) failing.add(service);
-    return { failing: [...failing], problems: [...problems], hasPeers: await seesPeers(agent), isInStore };
+    return { failing: [...failing], findings: [...seen.values()], hasPeers: await seesPeers(agent), isInStore };
   }
 }
 
@@ -84,11 +90,11 @@ async function findProblem(
   const instances = await agent.instances();
   deadline.observe(instances, performance.now());
   if (before.hasPeers && !await seesPeers(agent)) return "it sees no other node";
-  const problems = newProblems((await agent.health()).problems, before);
+  const problems = blockingFindings(await askFindings(agent), before).map(lineOf);
   if (problems.length > 0) return problems.join("; ");
   const starting = instances.find(({ service, state }) => state === "starting" && !before.failing.includes(service));
   if (starting !== undefined) return `${starting.instance} is still starting`;
-  return await networkProblem(agent) ?? (before.isInStore ? await store.problem(instances) : undefined);
+  return before.isInStore ? await store.problem(instances) : undefined;
 }
 
 async function networkProblem(agent: AgentClient): Promise<string | undefined> {

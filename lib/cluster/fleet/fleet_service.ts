@@ -13,6 +13,7 @@ import {
 } from "../../service/agent_api/mod.ts";
 import { CellError, isMachineTerm, MS } from "../../base/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
+import { withRule } from "../../service/findings/mod.ts";
 import { type FleetCore, isCopyBeingReplaced, isRecordSubject, type MemberNode, whereaboutsOf } from "./core/mod.ts";
 import { readRepair } from "./read_repair.ts";
 import type { SecretMerger } from "./secret_merger.ts";
@@ -55,7 +56,11 @@ export class FleetService implements Omit<FleetApi, "releases"> {
       if (index % SERVICES_PER_SLICE === SERVICES_PER_SLICE - 1) await new Promise(setImmediate);
       const { service } = progressOf(core, name);
       const failure = this.options.merger.failureOf(name);
-      if (failure !== undefined) service?.problems.push(failure);
+      if (failure !== undefined && service !== null) {
+        service.problems.push(failure);
+        (service.findings ??= []).push({ code: "secrets-not-merged", text: failure });
+      }
+      if (service?.findings) service.findings = service.findings.map(withRule);
       for (const [id, near] of this.options.nearReasons(name)) {
         const holder = service?.holders.find(({ nodeId }) => nodeId === id);
         if (holder !== undefined) holder.near = near;

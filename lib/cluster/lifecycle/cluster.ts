@@ -28,7 +28,8 @@ import {
   Tokens,
 } from "../joining/mod.ts";
 import { type LocalNode, type PeerAnswers, PeerHandlers } from "../peer_api/mod.ts";
-import { Network, networkCondition } from "../network/mod.ts";
+import { Network, networkCondition, type NetworkFacts, networkFindings } from "../network/mod.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
 import { ClusterOverview } from "./cluster_overview.ts";
 import { SerialQueue } from "./serial_queue.ts";
 
@@ -94,8 +95,17 @@ export class Cluster {
 
   /** Whether the network is on, and if not why. */
   get condition(): NetworkCondition {
+    return networkCondition(this.#networkFacts());
+  }
+
+  /** What impairs the network while it is on. */
+  findings(): KnownFinding[] {
+    return networkFindings(this.#networkFacts());
+  }
+
+  #networkFacts(): NetworkFacts {
     const knownAs = this.#network?.identity.name;
-    return networkCondition({
+    return {
       knownAs,
       name: knownAs !== undefined && this.#isCalled(knownAs) ? knownAs : this.options.settings.id,
       skew: this.#network?.skew,
@@ -104,7 +114,7 @@ export class Cluster {
       failure: this.#failure,
       // Reading `cluster.json` can throw, so use it only after `begin` has succeeded.
       memory: this.#hasBegun && this.#failure === undefined ? this.#file.memory : undefined,
-    });
+    };
   }
 
   /** Notified whenever members, instances or the network change. */

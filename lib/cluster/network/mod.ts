@@ -14,4 +14,4 @@ export { ClockJumpDetector } from "./clock_jump_detector.ts";
 export type { EventTransport } from "./event_transport.ts";
 export type { FleetTransport } from "./fleet_transport.ts";
 export { Network } from "./network.ts";
-export { networkCondition } from "./network_condition_report.ts";
+export { networkCondition, type NetworkFacts, networkFindings } from "./network_condition_report.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import { MINUTE } from "../../base/mod.ts";
-import { networkCondition, type NetworkFacts } from "./network_condition_report.ts";
+import { networkCondition, type NetworkFacts, networkFindings } from "./network_condition_report.ts";
 
 const ALONE: NetworkFacts = {
   knownAs: undefined,
@@ -50,4 +50,13 @@ test("a node that others do not hear for its clock is told by how much it differ
   expect(warning).toContain("they do not hear each other. Compare date -u on both, and set the clock that is wrong");
   const other = networkCondition({ ...ALONE, knownAs: "pi", skew: { ...skew, aheadMs: 11 * MINUTE } });
   expect(other.warning).toStartWith("the clock of this node is about 11 min behind");
+});
+
+test("one fault of the network hides no other", () => {
+  const skew = { name: "one", from: "192.0.2.7:9044", aheadMs: 40 * MINUTE };
+  const copy = { name: "two", addresses: ["192.0.2.8", "192.0.2.9"] } as const;
+  const facts = { ...ALONE, knownAs: "third", skew, copy, trouble: "its authority was demoted" };
+  const findings = networkFindings(facts);
+  expect(findings.map(({ code }) => code)).toEqual(["key-copied", "authority-demoted", "clock-skewed", "node-renamed"]);
+  for (const { text } of findings) expect(networkCondition(facts).warning).toContain(text);
 });

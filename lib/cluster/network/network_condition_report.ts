@@ -1,7 +1,8 @@
 import { MINUTE } from "../../base/mod.ts";
 import { CLOCK_TOLERANCE_MS } from "../../net/identity/mod.ts";
-import { COPIED_KEY, type NetworkCondition, type NetworkState } from "../../service/agent_api/mod.ts";
+import type { NetworkCondition, NetworkState } from "../../service/agent_api/mod.ts";
 import type { Departure } from "../persistence/mod.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
 
 /** A node whose clock is so skewed that it and this node ignore each other. */
 export interface SkewFacts {
@@ -19,7 +20,7 @@ export interface CopyFacts {
   readonly addresses: readonly [string, string];
 }
 
-/** The inputs of `networkCondition`. */
+/** The inputs of `networkCondition` and `networkFindings`. */
 export interface NetworkFacts {
   /** The name by which other nodes know this node; undefined while the network is off. */
   readonly knownAs: string | undefined;
@@ -39,11 +40,10 @@ export interface NetworkFacts {
  * Describes the state of this node's network. If it is unexpectedly off or impaired, includes the reason and the
  * remedy.
  */
-export function networkCondition(
-  { knownAs, name, skew, copy, trouble, failure, memory }: NetworkFacts,
-): NetworkCondition {
+export function networkCondition(facts: NetworkFacts): NetworkCondition {
+  const { knownAs, failure, memory } = facts;
   if (knownAs !== undefined) {
-    const warning = copied(copy) ?? trouble ?? (skew === undefined ? renamed(knownAs, name) : skewed(skew));
+    const warning = networkFindings(facts).map(({ text }) => text).join(". Also, ") || null;
     return { state: "on", problem: null, warning };
   }
   if (failure !== undefined) return withProblem("failed", `the network is off and should be on: ${failed(failure)}`);
@@ -61,6 +61,18 @@ export function networkCondition(
   }
 }
 
+/** Everything that impairs a network that is on. */
+export function networkFindings({ knownAs, name, skew, copy, trouble }: NetworkFacts): KnownFinding[] {
+  if (knownAs === undefined) return [];
+  const findings: KnownFinding[] = [];
+  if (copy !== undefined) findings.push({ code: "key-copied", subject: copy.name, text: copied(copy) });
+  if (trouble !== undefined) findings.push({ code: "authority-demoted", text: trouble });
+  // The other node is no subject: a node with a wrong clock names whichever node it has heard last.
+  if (skew !== undefined) findings.push({ code: "clock-skewed", text: skewed(skew) });
+  if (knownAs !== name) findings.push({ code: "node-renamed", text: renamed(knownAs, name) });
+  return findings;
+}
+
 function withProblem(state: NetworkState, problem: string): NetworkCondition {
   return { state, problem, warning: null };
 }
@@ -69,9 +81,9 @@ function failed(failure: string): string {
   return `${failure.replace(/\.$/, "")}. It is tried again now and then, and at once by cell restart nucleus`;
 }
 
-function copied(copy: CopyFacts | undefined): string | undefined {
-  return copy && `node ${copy.name} was at ${copy.addresses.join(" and at ")} at once: ${COPIED_KEY}. ` +
-      "Stop one of them, and let it join as a node of its own. The warning ends up to 2 minutes later";
+function copied(copy: CopyFacts): string {
+  return `node ${copy.name} was at ${copy.addresses.join(" and at ")} at once: its key was copied. ` +
+    "Stop one of them, and let it join as a node of its own. The warning ends up to 2 minutes later";
 }
 
 function skewed({ name, from, aheadMs }: SkewFacts): string {
@@ -82,8 +94,7 @@ function skewed({ name, from, aheadMs }: SkewFacts): string {
     "Compare date -u on both, and set the clock that is wrong, for example with timedatectl set-ntp true";
 }
 
-function renamed(knownAs: string, name: string): string | null {
-  if (knownAs === name) return null;
+function renamed(knownAs: string, name: string): string {
   return `node.toml calls this node ${name}, and it is ${knownAs}: a member keeps the name that it joined with. ` +
     `Write id = "${knownAs}" there`;
 }

@@ -45,7 +45,7 @@ function follow(handler: KnownHandler, record?: ScheduleRecord): void {
   const [schedule, core] = [scheduleOf(handler), new ScheduleCore("ann", 0)];
   for (let steadyMs = 0; schedule !== undefined && steadyMs < 3 * HOUR; steadyMs += HOUR) {
     const view = { wallMs: NOW_MS + steadyMs, steadyMs, hosts: ["ann"], live: ["ann"], isMember: () => false };
-    const status = scheduleStatus(handler, { schedule, record, problem: undefined }, String, view.wallMs);
+    const { status } = scheduleStatus(handler, { schedule, record, problem: undefined }, String, view.wallMs);
     expect(status.nextAt).toBeValidDate();
     expect(core.reviewAtMs(record, schedule, view)).not.toBeNaN();
     record = core.review(record, schedule, [], view)!;

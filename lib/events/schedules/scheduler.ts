@@ -13,6 +13,7 @@ import {
 } from "../peers/mod.ts";
 import { DROPPED, type OpenRun, type Schedule, type ScheduleView } from "../schedule_core/mod.ts";
 import type { EventStore } from "../storage/mod.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
 import { runError, ScheduleDriver } from "./schedule_driver.ts";
 import { ScheduleFile } from "./schedule_file.ts";
 import { scheduleStatus } from "./schedule_status.ts";
@@ -156,7 +157,7 @@ export class Scheduler {
       ),
     );
     return this.#handlers().map((handler) => {
-      const status = this.#statusOf(handler);
+      const { status } = this.#statusOf(handler);
       if (errors.has(handler.id)) {
         status.problems.push(`the schedule of ${status.handler} has to wait: ${errors.get(handler.id)}`);
       }
@@ -164,10 +165,10 @@ export class Scheduler {
     });
   }
 
-  /** The failed and overdue schedules of this node's services, each as "SERVICE: what". */
-  problems(): string[] {
+  /** The failed and overdue schedules of this node's services. */
+  findings(): KnownFinding[] {
     return this.#handlers().filter(({ nodes }) => nodes.includes(LOCAL))
-      .flatMap((handler) => this.#statusOf(handler).problems.map((problem) => `${handler.service}: ${problem}`));
+      .flatMap((handler) => this.#statusOf(handler).findings);
   }
 
   /** Returns this node's copy of a record and its wall-clock time, as the reply to another node. */
@@ -193,7 +194,7 @@ export class Scheduler {
     return this.ports.syncer.registry.handlersOf(CRON_EVENT).filter(({ id }) => this.#drivers.has(id));
   }
 
-  #statusOf(handler: KnownHandler): ScheduleStatus {
+  #statusOf(handler: KnownHandler): ReturnType<typeof scheduleStatus> {
     const nameOf = (node: string): string => this.ports.syncer.link?.nameOf(node) ?? node;
     return scheduleStatus(handler, this.#drivers.get(handler.id)!, nameOf, Date.now());
   }

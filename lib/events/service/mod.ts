@@ -5,10 +5,10 @@
  * until they are due.
  *
  * `StoredEventsService` pages through the stored events of all nodes. `EventHandOver` moves events off a node that is
- * drained or leaves, and `BacklogReporter` reports their counts to other nodes. `DeadLetterProblems` supplies the
+ * drained or leaves, and `BacklogReporter` reports their counts to other nodes. `DeadLetterFindings` supplies the
  * warnings of `cell health`.
  */
-export { DeadLetterProblems } from "./dead_letter_problems.ts";
+export { DeadLetterFindings } from "./dead_letter_findings.ts";
 export { EventHub } from "./event_hub.ts";
 export { EventsService } from "./events_service.ts";
 export { StoredEventsService } from "./stored_events_service.ts";

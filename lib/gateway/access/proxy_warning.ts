@@ -1,4 +1,5 @@
 import { quoted } from "../http_mapping/mod.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
 
 /** Headers that proxies add. */
 const FORWARDING = ["x-forwarded-for", "x-forwarded-proto", "x-forwarded-host", "x-real-ip", "forwarded", "via"];
@@ -12,6 +13,10 @@ export class ProxyWarning {
   readonly warnings: string[] = [];
 
   constructor(private readonly log: (line: string) => void) {}
+
+  get findings(): KnownFinding[] {
+    return this.warnings.map((text) => ({ code: "proxy-without-tokens", text }));
+  }
 
   /**
    * Warns once if a request came through a proxy. Call it for requests that were admitted without a token, and whose

@@ -1,7 +1,8 @@
 import { errorCode, KIB, SECOND } from "../../base/mod.ts";
 import type { ListenAddress } from "../../host/home/mod.ts";
 import { openDatagramSocket } from "../../net/udp/mod.ts";
-import { isLoopback, type Listener } from "../context/mod.ts";
+import type { Listener } from "../context/mod.ts";
+import { isLoopback } from "../settings/mod.ts";
 import {
   PLAIN_BYTES_MAX,
   type Query,

@@ -2,7 +2,7 @@
 import type { CatalogInstance, InstanceHealth, Member } from "../../service/agent_api/mod.ts";
 import { type ListenAddress, parseHostPort } from "../../host/home/mod.ts";
 import type { ClusterState } from "../cluster/mod.ts";
-import { isLoopback } from "../context/mod.ts";
+import { isLoopback } from "../settings/mod.ts";
 
 /** The service that stands for the gateways themselves. No deployed service can have this name. */
 export const GATEWAYS_SERVICE = "cell";

@@ -43,7 +43,7 @@ async function expectCertificatesDespite(odd: RecordText): Promise<void> {
   expect(ann.log.length).toBeLessThanOrEqual(1);
   ann.boot();
   await world.run(3 * MINUTE, MINUTE);
-  for (const line of ann.agent!.problems()) expect(line).toContain(HOST);
+  for (const line of ann.agent!.findings().map(({ text }) => text)) expect(line).toContain(HOST);
   await world.run(3 * DAY, DAY);
   expect(ann.served.certificates.map(({ host }) => host)).toEqual(world.hosts);
   expect(ann.log.length).toBeLessThan(5);

@@ -15,7 +15,9 @@ test("local names and wildcards cause no order", async () => {
   await world.run(MINUTE);
   expect(world.orders).toEqual([]);
   expect(world.hosts.map((host) => ann.domain(host).certificate)).toEqual([...Array(6).fill("plain"), "none"]);
-  expect(ann.agent!.problems()).toEqual([expect.stringContaining("cell domains cert '*.example.com' CHAIN KEY")]);
+  expect(ann.agent!.findings().map(({ text }) => text)).toEqual([
+    expect.stringContaining("cell domains cert '*.example.com' CHAIN KEY"),
+  ]);
 });
 
 test("a node is public and orders while its gateway is attached, however long that is silent", async () => {
@@ -48,9 +50,9 @@ test("a user's wildcard serves only the published hosts of one label, and its en
     "a.b.example.com",
     world.orders[0]!.chain!,
   ], [HOST, own.chain]]);
-  expect(bob.agent!.problems()).toEqual([]);
+  expect(bob.agent!.findings()).toEqual([]);
   await world.run(2 * DAY, DAY);
-  expect(bob.agent!.problems()).toEqual([
+  expect(bob.agent!.findings().map(({ text }) => text)).toEqual([
     expect.stringContaining("expires at 2027-01-31 00:00 UTC. Replace it: cell domains cert '*.example.com'"),
   ]);
 });
@@ -105,7 +107,7 @@ test("a public node that is no manager neither gets nor gives a key", async () =
   await world.run(MINUTE);
   const ofAnn = [...ann.disk.values()].map(({ json }) => json);
   expect([...bob.disk.values()].map(({ json }) => ofAnn.includes(json))).toEqual([false, false, false, false]);
-  expect([ann, bob].flatMap(({ agent }) => agent!.problems())).toEqual([
+  expect([ann, bob].flatMap(({ agent }) => agent!.findings().map(({ text }) => text))).toEqual([
     expect.stringContaining("bob shares no"),
     expect.stringContaining("ann shares no"),
   ]);
@@ -116,10 +118,12 @@ test("a full disk stops no order, and the certificate is stored when there is ro
   ann.isDiskFull = true;
   await world.run(MINUTE);
   expect([world.orders.length, ann.domain().certificate]).toEqual([1, "acme"]);
-  expect(ann.agent!.problems()).toEqual(["certificates would be lost in a restart: the disk is full"]);
+  expect(ann.agent!.findings().map(({ text }) => text)).toEqual([
+    "certificates would be lost in a restart: the disk is full",
+  ]);
   ann.isDiskFull = false;
   await world.run(SECOND);
-  expect([ann.disk.size, ann.agent!.problems()]).toEqual([4, []]);
+  expect([ann.disk.size, ann.agent!.findings()]).toEqual([4, []]);
 });
 
 test("records with odd contents are dropped, and replace nothing", async () => {

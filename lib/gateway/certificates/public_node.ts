@@ -7,7 +7,9 @@ import type {
   PublicNodeStatus,
 } from "../../service/agent_api/mod.ts";
 import type { CertificateAuthority } from "../acme/mod.ts";
-import { checkOwnCertificate, timeText } from "./certificate.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
+import { checkOwnCertificate } from "./certificate.ts";
+import { commonFindings, hostFindings } from "./certificate_findings.ts";
 import {
   domainOf,
   type HostCertificate,
@@ -118,25 +120,14 @@ export class PublicNode {
     for (const domain of gateway.httpPort === null ? domains.filter(({ host }) => due.has(host)) : []) {
       domain.error = "port 80 is closed: the gateway could not open its public HTTP listener, and cell health says why";
     }
-    const warnings = excluded.map((name) =>
-      `the public node ${name} shares no certificates or challenges with this one: each needs the other among its managers`
-    );
-    if (this.#store.diskError) warnings.push(`certificates would be lost in a restart: ${this.#store.diskError}`);
+    const warnings = commonFindings(excluded, this.#store.diskError).map(({ text }) => text);
     const ordering = domains.flatMap(({ host, error }) => due.has(host) && error === null ? [host] : []);
     return { gateway, isLoaded: served.version === this.#loadedVersion, domains, ordering, warnings };
   }
 
-  /** The lines for `cell health`. */
-  problems(): string[] {
-    const { domains, warnings } = this.status();
-    return domains.flatMap(({ host, services, certificate, expiresAt, error }) => {
-      if (error === null || services.length === 0) return [];
-      if (expiresAt === null) return `${host} has no certificate: ${error}`;
-      if (certificate === "own") return `${host}: ${error}`;
-      return `the certificate of ${host} is valid until ${
-        timeText(expiresAt.getTime())
-      }, and its renewal has failed: ${error}`;
-    }).concat(warnings);
+  findings(): KnownFinding[] {
+    const ofHosts = this.status().domains.flatMap(hostFindings);
+    return [...ofHosts, ...commonFindings(this.exchange.excluded, this.#store.diskError)];
   }
 
   /** See `DomainsApi.setCertificate`. */

@@ -110,7 +110,9 @@ test("a name that never validates is tried once a day in the end", async () => {
   world.refusals.validate = CLOSED_PORT;
   await world.run(30 * DAY, HOUR);
   expect(world.orders.filter(({ atMs }) => atMs > world.nowMs - 10 * DAY)).toHaveLength(10);
-  expect(ann.agent!.problems()).toEqual([expect.stringContaining(`${HOST} has no certificate: port 80 is closed`)]);
+  expect(ann.agent!.findings().map(({ text }) => text)).toEqual([
+    expect.stringContaining(`${HOST} has no certificate: port 80 is closed`),
+  ]);
 });
 
 test("Retry-After holds for all nodes, across restarts, and against a user", async () => {
@@ -135,12 +137,14 @@ test("a failed renewal is a problem at once, and no longer when the authority is
   await world.run(59 * DAY, DAY);
   world.isAuthorityAway = true;
   await world.run(DAY, HOUR);
-  expect(ann.agent!.problems()).toEqual([]);
+  expect(ann.agent!.findings()).toEqual([]);
   await world.run(2 * DAY, HOUR);
-  expect(ann.agent!.problems()).toEqual([expect.stringMatching(/valid until 2027-04-02 .* cannot be reached/)]);
+  expect(ann.agent!.findings().map(({ text }) => text)).toEqual([
+    expect.stringMatching(/valid until 2027-04-02 .* cannot be reached/),
+  ]);
   world.isAuthorityAway = false;
   await world.run(11 * MINUTE, MINUTE);
-  expect([world.orders.length, ann.agent!.problems()]).toEqual([2, []]);
+  expect([world.orders.length, ann.agent!.findings()]).toEqual([2, []]);
 });
 
 test("the account changes after a node was removed, and after the authority has closed it", async () => {

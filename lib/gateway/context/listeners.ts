@@ -10,6 +10,8 @@ import {
 } from "../../base/mod.ts";
 import type { GatewaySettings, ListenAddress } from "../../host/home/mod.ts";
 import { textIfReadable } from "../../host/sys/mod.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
+import { isLoopback, type ListenerName, wantedListeners } from "../settings/mod.ts";
 import { lowPortAdvice } from "./low_port_advice.ts";
 
 /** A listener that could not be opened is tried again this often. */
@@ -20,9 +22,6 @@ const RETRY_MS = 2 * SECOND;
  */
 const TAKEOVER_RETRY_MS = 50 * MS;
 const UNPRIVILEGED_PORT_MIN = 1024;
-
-/** The listeners of a gateway, by their keys in `[gateway]`. */
-export type ListenerName = "http" | "consul" | "dns" | "public_http" | "public_https";
 
 /** A listener that is open. */
 export interface Listener {
@@ -59,13 +58,19 @@ export class Listeners {
     return [...this.#warnings.values()];
   }
 
+  /** The listeners that could not be opened. One without TLS is the operator's choice, and so only a warning. */
+  get findings(): KnownFinding[] {
+    return [...this.#warnings].filter(([name]) => !this.#isClosed && !this.#open.has(name))
+      .map(([subject, text]) => ({ code: "listener-closed", subject, text }));
+  }
+
   /**
    * Calls `listen` unless the listener is off. A failure becomes a warning, and is retried until it succeeds, because
    * an address may appear late after a boot and a port may become free.
    */
   async open(name: ListenerName, listen: (address: ListenAddress) => Listener | Promise<Listener>): Promise<void> {
-    const wanted = wantedAddress(name, this.settings);
-    if (wanted === false || this.#isClosed) return;
+    const wanted = wantedListeners(this.settings).get(name);
+    if (wanted === undefined || this.#isClosed) return;
     try {
       const listener = await listen(wanted);
       if (this.#isClosed) return await listener.close();
@@ -103,8 +108,7 @@ export class Listeners {
   /** Throws FAILED_PRECONDITION if no listener is open. */
   assertAny(): void {
     if (this.#open.size > 0) return;
-    const why = this.warnings.length === 0 ? "http, consul and dns are all false" : "no listener could be opened";
-    throw new CellError("FAILED_PRECONDITION", `starting the gateway: ${why}`);
+    throw new CellError("FAILED_PRECONDITION", "starting the gateway: no listener could be opened");
   }
 
   /** Moves the clients of the public ports to the next gateway, while this one still answers all requests. */
@@ -124,16 +128,6 @@ export class Listeners {
     this.#warnings.set(name, text);
     this.log(`warn: ${text}`);
   }
-}
-
-/** Whether only this machine reaches an IP address. */
-export function isLoopback(host: string): boolean {
-  return host === "::1" || host.startsWith("127.");
-}
-
-function wantedAddress(name: ListenerName, settings: GatewaySettings): ListenAddress | false {
-  if (name === "public_http") return settings.isPublic && settings.publicHttp;
-  return name === "public_https" ? settings.isPublic && settings.publicHttps : settings[name];
 }
 
 function failure(name: ListenerName, { host, port }: ListenAddress, error: unknown): string {

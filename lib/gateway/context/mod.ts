@@ -4,5 +4,5 @@
  * listener. `request_counter.ts` counts call requests for `/metrics`.
  */
 export type { Gateway, GatewayPart, RouteEnv, StartedPart } from "./gateway_context.ts";
-export { isLoopback, type Listener, type ListenerName, Listeners } from "./listeners.ts";
+export { type Listener, Listeners } from "./listeners.ts";
 export { type RequestCount, RequestCounter } from "./request_counter.ts";

@@ -5,6 +5,7 @@ import { type FakeCalls, fakeReading, withoutBuckets } from "../../service/inspe
 import type { NodeReport } from "../poller/mod.ts";
 import { NodeReportTracker } from "../poller/node_report_tracker.ts";
 import { fakeKept, fakeMember, fakeReport } from "../poller/testing/fake_node.ts";
+import { findingOfOlderLine } from "../../service/findings/mod.ts";
 import { buildOverview } from "./build_overview.ts";
 import type { Overview } from "./overview_types.ts";
 
@@ -120,7 +121,7 @@ test("a service is slow against its own past only", () => {
 test("an instance that crashes is told with its error, and one that came back for a minute", () => {
   const looping = (): NodeReport => ({
     ...fakeReport([fakeReading({})], { state: "crash-looping", reason: "exited", restarts: 3 }),
-    problems: ["hello is down, 0 of 1 up", "hello@1 is crash-looping: exited: no key"],
+    findings: ["hello is down, 0 of 1 up", "hello@1 is crash-looping: exited: no key"].map(findingOfOlderLine),
     readings: [],
   });
   const scene = new Scene().run(2, { pi: IDLE, vps: IDLE }).run(1, { pi: IDLE, vps: looping });
@@ -145,7 +146,7 @@ test("a node that goes is silent first, then failed with the services that it ra
   expect(scene.overview().services[1]).toMatchObject({ name: "mail", level: "warn", up: 0, callsPerSecond: 0 });
   scene.vpsState = "failed";
   expect(scene.troubles()).toEqual([
-    "bad: node has failed [vps] No sign of life for 12 s. It ran mail.",
+    "bad: node has failed [vps] It is not reachable from here. No sign of life for 12 s. It ran mail.",
     "bad: mail has lost all its instances [vps]",
   ]);
   scene.vpsState = "left";
@@ -153,7 +154,9 @@ test("a node that goes is silent first, then failed with the services that it ra
 });
 
 test("a node that is not managed from here is no trouble, and a full disk is one", () => {
-  const scene = new Scene().run(3, { pi: (second) => ({ ...WELL(second), problems: ["the disk of /x is full"] }) });
+  const scene = new Scene().run(3, {
+    pi: (second) => ({ ...WELL(second), findings: ["the disk of /x is full"].map(findingOfOlderLine) }),
+  });
   scene.surveys.vps.onError(new CellError("PERMISSION_DENIED", "no"));
   expect(scene.troubles()).toEqual(["bad: node has a problem [pi] the disk of /x is full"]);
   expect(scene.overview().nodes[1]).toMatchObject({ level: "ok", note: expect.stringContaining("not managed") });
@@ -189,12 +192,12 @@ test("a kept service misses the replicas of a failed node until they are replace
 });
 
 test("the warnings of a kept service are shown, and dead letters belong to their service on any node", () => {
-  const problems = [
+  const findings = [
     "hello: its run has failed",
     "hello: with min_copies = 1, it answers writes that only one node has",
     "mail: mail.send has dead letters: 2 on this node",
-  ];
-  const scene = new Scene().run(3, { pi: WELL, vps: (second) => ({ ...WELL(second), problems }) });
+  ].map(findingOfOlderLine);
+  const scene = new Scene().run(3, { pi: WELL, vps: (second) => ({ ...WELL(second), findings }) });
   scene.kept = [fakeKept({ pi: "up", vps: "up" }, [])];
   expect(scene.troubles()).toEqual([
     "warn: hello has a problem [vps] its run has failed",
@@ -205,8 +208,8 @@ test("the warnings of a kept service are shown, and dead letters belong to their
 test("a follower's note is a warning of its service, and writes that fail are a problem", () => {
   const [note, outage] = ["files that differed from the owner's are in /x", "writes fail, because 1 of 2 is in sync"];
   const scene = new Scene().run(3, {
-    pi: (second) => ({ ...WELL(second), problems: [`hello: ${outage}`] }),
-    vps: (second) => ({ ...WELL(second), problems: [`notes: ${note}`] }),
+    pi: (second) => ({ ...WELL(second), findings: [`hello: ${outage}`].map(findingOfOlderLine) }),
+    vps: (second) => ({ ...WELL(second), findings: [`notes: ${note}`].map(findingOfOlderLine) }),
   });
   expect(scene.troubles()).toEqual([
     `bad: hello has a problem [pi] ${outage}`,
@@ -217,7 +220,7 @@ test("a follower's note is a warning of its service, and writes that fail are a 
 test("a viewer learns nothing of the services that the token is not for", () => {
   const secret = (second: number) => ({
     ...busy({ INTERNAL: { 15: 7 } }, "secret@1")(second),
-    problems: ["secret: port 80 is closed"],
+    findings: ["secret: port 80 is closed"].map(findingOfOlderLine),
   });
   const scene = new Scene().run(3, { pi: WELL, vps: secret });
   scene.kept = [{ ...fakeKept({}, ["no node fits"]), name: "secret" }];

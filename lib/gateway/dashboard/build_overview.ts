@@ -47,7 +47,7 @@ export function buildOverview(sources: OverviewSources, maySee: (service: string
   const names = [...new Set([...places.keys(), ...kept.keys()])].sort();
 
   const troubles = [
-    ...perNode.flatMap(({ facts, places }) => nodeTroubles(facts, places, kept.keys()))
+    ...perNode.flatMap(({ facts, places }) => nodeTroubles(facts, places))
       .filter(({ service }) => service === null || maySee(service)),
     ...[...kept.values()].flatMap(keptTroubles),
     ...names.filter((name) => sources.missed.has(name))

@@ -2,6 +2,7 @@ import { figuresOf, RECENT_MS_MAX, type Work } from "../../service/inspect/mod.t
 import { isProxyMethod, PROXY_METHODS } from "../../service/proxy_protocol/mod.ts";
 import type { Trouble } from "./overview_types.ts";
 import { durationText, microsText, percentText } from "./page/number_format.ts";
+import { kindOf } from "./trouble_kind.ts";
 
 /**
  * Codes that say that the server is at fault: OpenTelemetry's list, and shed load. The others are answers to a wrong request,
@@ -76,13 +77,13 @@ function failures(service: string, now: readonly InstanceWork[], lately: readonl
   const ill = above(now, FAULT_SHARE_WARN);
   if (ill.length > 0) {
     const { share, most = null } = faultsOf(workOf(now));
-    const level = above(ill, FAULT_SHARE_BAD).length > 0 ? "bad" : "warn";
-    return [{ level, service, ...placeOf(ill), headline: `fails ${percentText(share)} of its calls`, detail: most }];
+    const kind = kindOf(above(ill, FAULT_SHARE_BAD).length > 0 ? "calls-failing" : "some-calls-failing");
+    return [{ ...kind, service, ...placeOf(ill), headline: `fails ${percentText(share)} of its calls`, detail: most }];
   }
   const errors = faultsOf(workOf(now), (code) => code !== "OK");
   if (errors.share >= ERROR_SHARE_WARN && workOf(now).reduce((sum, { calls }) => sum + calls, 0) >= ERROR_CALLS_MIN) {
     return [{
-      level: "warn",
+      ...kindOf("calls-refused"),
       service,
       ...placeOf(now.filter(({ work }) => work.some(({ errors }) => errors > 0))),
       headline: "refuses nearly all calls",
@@ -92,7 +93,8 @@ function failures(service: string, now: readonly InstanceWork[], lately: readonl
   const wereIll = above(lately, FAULT_SHARE_WARN);
   if (wereIll.length === 0) return [];
   const headline = `had failed calls in the last ${durationText(RECENT_MS_MAX)}`;
-  return [{ level: "warn", service, ...placeOf(wereIll), headline, detail: faultsOf(workOf(wereIll)).most ?? null }];
+  const detail = faultsOf(workOf(wereIll)).most ?? null;
+  return [{ ...kindOf("calls-failed"), service, ...placeOf(wereIll), headline, detail }];
 }
 
 function slowness(service: string, now: readonly InstanceWork[], usualMicros: number): Trouble[] {
@@ -102,7 +104,7 @@ function slowness(service: string, now: readonly InstanceWork[], usualMicros: nu
   if (work.reduce((sum, { calls }) => sum + calls, 0) < SLOW_CALLS_MIN || p99Of(work) <= limitMicros) return [];
   const detail = `p99 is ${microsText(p99Of(work))}, usually ${microsText(usualMicros)}`;
   const slow = now.filter(({ work }) => p99Of(work) > limitMicros);
-  return [{ level: "warn", service, ...placeOf(slow), headline: "is slow", detail }];
+  return [{ ...kindOf("calls-slow"), service, ...placeOf(slow), headline: "is slow", detail }];
 }
 
 function faultsOf(work: readonly Work[], isFault = (code: string) => FAULTS.has(code)): Faults {

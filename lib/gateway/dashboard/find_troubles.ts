@@ -1,61 +1,49 @@
-import { type KeptService, WRITES_FAIL } from "../../service/agent_api/mod.ts";
-import { MINUTE, rolloutNotice } from "../../base/mod.ts";
+import type { Finding, KeptService } from "../../service/agent_api/mod.ts";
+import { MINUTE } from "../../base/mod.ts";
 import type { NodeFacts } from "../poller/mod.ts";
+import { type FindingCode, keptFindings, ruleOf } from "../../service/findings/mod.ts";
 import type { Place, PlacedInstance } from "./instance_rows.ts";
 import type { Trouble } from "./overview_types.ts";
 import { countText, durationText } from "./page/number_format.ts";
+import { kindOf } from "./trouble_kind.ts";
 
 /** How long the dashboard reports an instance that crashed and restarted. */
 const RESTART_SHOWN_MS = 1 * MINUTE;
-/** Matches the warning about dead letters, which a node can have for a service that it does not run. */
-const DEAD_LETTERS = /^[a-z0-9-]+: \S+ has dead letters: /;
-/**
- * Matches the warning about a service's data files that were set aside because they differed from the owner's copy. A
- * node can have it after the service has left.
- */
-const SET_ASIDE = /^[a-z0-9-]+: files that differed from the owner's /;
-/**
- * The start of the warning that a write may be stored on only one node. The dashboard hides it, because the user chose
- * that setting and the warning would never go away.
- */
-const CHOSEN_RISK = "with min_copies = 1";
-const HEADLINES: { readonly [state: string]: string } = {
-  "crash-looping": "crashes again and again",
-  down: "is down",
-  degraded: "is degraded",
-  silent: "does not answer",
+/** The unhealthy states of an instance or a service, with the code for an instance. */
+const ILL_STATES: { readonly [state: string]: { readonly code: FindingCode; readonly headline: string } } = {
+  "crash-looping": { code: "instance-crash-looping", headline: "crashes again and again" },
+  down: { code: "instance-down", headline: "is down" },
+  degraded: { code: "instance-degraded", headline: "is degraded" },
+  silent: { code: "instance-silent", headline: "does not answer" },
 };
 
-/**
- * Returns the problems of a node as a whole. `places` are the node's services that the viewer may see. `kept` names the
- * services that the cluster places itself: the node may have a copy of their data without running them.
- */
-export function nodeTroubles(facts: NodeFacts, places: readonly Place[], kept: Iterable<string>): Trouble[] {
+/** Returns a node's outage, or else its findings. `places` are the node's services that the viewer may see. */
+export function nodeTroubles(facts: NodeFacts, places: readonly Place[]): Trouble[] {
   const { member: { name, state, sinceMs }, report, error, isSilent } = facts;
-  const trouble = (
-    level: Trouble["level"],
-    headline: string,
-    detail: string | null,
-  ): Trouble[] => [{ level, service: null, nodes: [name], instances: [], headline, detail }];
+  const outage = (code: FindingCode, headline: string, detail: string | null): Trouble[] => [
+    { ...kindOf(code), service: null, nodes: [name], instances: [], headline, detail },
+  ];
   if (state === "left") return [];
   if (state === "failed") {
     const lost = places.filter(({ wanted }) => wanted > 0).map(({ service }) => service);
     const ran = lost.length === 0 ? "" : ` It ran ${lost.join(", ")}.`;
-    return trouble("bad", "has failed", `No sign of life for ${durationText(sinceMs)}.${ran}`);
+    const detail = `It is not reachable from here. No sign of life for ${durationText(sinceMs)}.${ran}`;
+    return outage("node-failed", "has failed", detail);
   }
-  if (state === "suspect") return trouble("warn", "does not answer", "The other nodes suspect that it has failed.");
-  if (isSilent) return trouble("warn", "does not answer", error?.message ?? null);
-  const services = new Set([...report?.services.map((service) => service.name) ?? [], ...kept]);
-  return (report?.problems ?? []).flatMap((line) => {
-    const [, first = "", rest] = /^([a-z0-9-]+)(?:: (.*)|@\d+ | is )/s.exec(line) ?? [];
-    const isOfService = services.has(first) || DEAD_LETTERS.test(line) || SET_ASIDE.test(line);
-    if (!isOfService) return trouble("bad", "has a problem", line);
-    // The states of services and instances are reported separately. Only lines such as "shop: port 80 is closed" are
-    // reported here.
-    if (rest === undefined || rest.startsWith(CHOSEN_RISK)) return [];
-    const level = rest.startsWith(WRITES_FAIL) ? "bad" : "warn";
-    return [{ level, service: first, nodes: [name], instances: [], headline: "has a problem", detail: rest }];
+  if (state === "suspect") {
+    return outage("node-silent", "does not answer", "The other nodes suspect that it has failed.");
+  }
+  if (isSilent) return outage("node-silent", "does not answer", error?.message ?? null);
+  // `instanceTroubles` reports the states of services and instances, for all nodes together.
+  return (report?.findings ?? []).filter((one) => isShown(one) && ruleOf(one).group !== "state").map((finding) => {
+    const { service = null, subject, causedBy, text: detail } = finding;
+    const place = { service, nodes: [name], instances: [] };
+    return { ...kindOf(finding), ...place, headline: "has a problem", detail, isReported: true, subject, causedBy };
   });
+}
+
+function isShown(finding: Finding): boolean {
+  return ruleOf(finding).severity !== "note";
 }
 
 /**
@@ -73,30 +61,37 @@ export function instanceTroubles(
     instances: some.map(({ node, instance }) => `${node} ${instance}`),
   });
   const isUp = rows.some(({ state }) => state === "up");
-  const ill = Map.groupBy(rows.filter(({ state }) => Object.hasOwn(HEADLINES, state)), ({ state }) => state);
+  const ill = Map.groupBy(rows.filter(({ state }) => Object.hasOwn(ILL_STATES, state)), ({ state }) => state);
   const troubles = [...ill].map(([state, some]): Trouble => ({
-    level: some[0]!.level === "bad" || !isUp ? "bad" : "warn",
+    ...kindOf(ILL_STATES[state]!.code),
+    ...!isUp && { level: "bad" },
     ...about(some),
-    headline: HEADLINES[state]!,
+    headline: ILL_STATES[state]!.headline,
     detail: some.map(({ instance, reason }) => reason === null ? instance : `${instance}: ${reason}`)[0]! +
       (some.length > 1 ? ` (and ${some.length - 1} more)` : ""),
   }));
   const lost = rows.filter(({ state }) => state === "lost");
   if (lost.length > 0 && lost.length === rows.length) {
-    troubles.push({ level: "bad", ...about(lost), headline: "has lost all its instances", detail: null });
+    troubles.push({ ...kindOf("service-lost"), ...about(lost), headline: "has lost all its instances", detail: null });
   }
   const bare = places.filter(({ state }) => state === "down" || state === "degraded");
   if (bare.length > 0 && troubles.length === 0 && !rows.some(({ state }) => state === "starting")) {
     const { state, reason } = bare[0]!;
     const place = { service, nodes: bare.map(({ node }) => node), instances: [] };
-    troubles.push({ level: isUp ? "warn" : "bad", ...place, headline: HEADLINES[state]!, detail: reason });
+    const kind = kindOf(isUp ? "service-degraded" : "service-down");
+    troubles.push({ ...kind, ...place, headline: ILL_STATES[state]!.headline, detail: reason });
   }
   const restartedMs = ({ node, instance }: PlacedInstance): number =>
     nodes.find(({ member }) => member.name === node)?.restartedMs.get(instance) ?? Infinity;
   const restarted = rows.filter((row) => row.level !== "bad" && restartedMs(row) < RESTART_SHOWN_MS);
   if (restarted.length > 0 && troubles.length === 0) {
     const detail = restarted.map((row) => `${row.instance} ${durationText(restartedMs(row))} ago`).join(", ");
-    troubles.push({ level: "warn", ...about(restarted), headline: "had to be started again", detail });
+    troubles.push({
+      ...kindOf("instance-restarted"),
+      ...about(restarted),
+      headline: "had to be started again",
+      detail,
+    });
   }
   return troubles;
 }
@@ -107,16 +102,20 @@ export function instanceTroubles(
  */
 export function keptTroubles(kept: KeptService): Trouble[] {
   const { name, up, wanted, isStopped, holders, problems } = kept;
-  if (problems.every((problem) => problem === rolloutNotice(kept))) return [];
+  const findings = keptFindings(kept).filter(isShown);
+  const worst = findings.find((one) => kindOf(one).level === "bad") ?? findings[0];
+  if (worst === undefined) return [];
   const missing = isStopped ? 0 : wanted - up;
   if (missing <= 0 && isOnlyStarting(kept)) return [];
   return [{
-    level: missing > 0 ? "bad" : "warn",
+    ...kindOf(missing > 0 ? "service-short" : worst),
     service: name,
     nodes: holders.filter(({ state }) => ["missing", "failed", "skipped"].includes(state)).map(({ node }) => node),
     instances: [],
     headline: missing > 0 ? `misses ${missing} of ${countText(wanted, "replica")}` : "is not as it was asked for",
     detail: problems.join("; "),
+    causedBy: findings.flatMap(({ causedBy = [] }) => causedBy),
+    missing: Math.max(missing, 0),
   }];
 }
 
@@ -134,5 +133,12 @@ function isOnlyStarting({ holders, fileProblems = [] }: KeptService): boolean {
 export function stopTroubles(service: string, places: readonly Place[], kept: KeptService | undefined): Trouble[] {
   if (!(kept?.isStopped ?? places.every(({ state }) => state === "stopped"))) return [];
   const [nodes, detail] = [places.map(({ node }) => node), `cell restart ${service} starts it again`];
-  return [{ level: "bad", service, nodes, instances: [], headline: "is stopped, and requests need it", detail }];
+  return [{
+    ...kindOf("service-stopped"),
+    service,
+    nodes,
+    instances: [],
+    headline: "is stopped, and requests need it",
+    detail,
+  }];
 }

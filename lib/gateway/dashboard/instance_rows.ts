@@ -70,7 +70,7 @@ function endStateOf({ member: { state }, isSilent }: NodeFacts): "lost" | "unkno
   return state === "failed" ? "lost" : isSilent ? "unknown" : undefined;
 }
 
-function reportedRows(facts: NodeFacts, { readings, instances, problems }: NodeReport): PlacedInstance[] {
+function reportedRows(facts: NodeFacts, { readings, instances, findings }: NodeReport): PlacedInstance[] {
   const live = new Map(readings.map((reading) => [reading.instance, reading]));
   const known = new Map(instances.map((status) => [status.instance, status]));
   const work = Map.groupBy(facts.work(), ({ instance }) => instance);
@@ -82,13 +82,13 @@ function reportedRows(facts: NodeFacts, { readings, instances, problems }: NodeR
     // A worker of commit 5e40779 reports no latency histogram, so use the percentiles since its start from its
     // heartbeat.
     const load = reading?.counters?.totals === null && rates.callsPerSecond > 0 ? status?.load : undefined;
-    // Prefer the reason in the node's `cell health` line, which also includes the error from the instance's log.
-    const lead = `${instance} is ${told}: `;
+    // Prefer the reason in the node's finding, which also includes the error from the instance's log.
+    const found = findings.find(({ code, subject }) => code === `instance-${told}` && subject === instance);
     return {
       ...unmeasured((status ?? reading)!.service, instance, facts.member.name, state),
       ...rates,
       ...(load != null && { p50Micros: load.p50Micros, p99Micros: load.p99Micros }),
-      reason: problems.find((line) => line.startsWith(lead))?.slice(lead.length) ?? status?.reason ?? null,
+      reason: found?.reason ?? status?.reason ?? null,
       release: status?.release ?? null,
       uptimeMs: reading?.counters?.uptimeMs ?? status?.uptimeMs ?? null,
       restarts: status?.restarts ?? 0,

@@ -16,6 +16,8 @@ export interface Rates {
 
 /** A problem that the dashboard shows, and its location. */
 export interface Trouble {
+  /** Its row in the table of findings. */
+  code: string;
   level: "warn" | "bad";
   /** The affected service; null for a trouble of a whole node. */
   service: string | null;
@@ -26,6 +28,13 @@ export interface Trouble {
   /** The text that follows the name of the service or node, such as "crashes again and again". */
   headline: string;
   detail: string | null;
+  /** Set if a node has reported it as a finding, whose text is `detail`. The other troubles describe states. */
+  isReported?: true;
+  /** See `Finding`. */
+  subject?: string | undefined;
+  causedBy?: string[] | undefined;
+  /** How many replicas are missing. */
+  missing?: number;
 }
 
 /** The dashboard's row for an instance, or for an instance that should run but is missing. */

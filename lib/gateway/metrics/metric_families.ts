@@ -1,10 +1,11 @@
-import type { Domain, KeptService, MemberState } from "../../service/agent_api/mod.ts";
+import type { Domain, Finding, KeptService, MemberState } from "../../service/agent_api/mod.ts";
 import { SECOND } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import type { ProcessState } from "../../service/inspect/mod.ts";
 import type { ClusterState } from "../cluster/mod.ts";
 import type { RequestCount } from "../context/mod.ts";
 import type { NodeReport } from "../poller/mod.ts";
+import { ruleOf } from "../../service/findings/mod.ts";
 import { boundText, type Family, type Sample } from "./exposition.ts";
 import { BOUNDS_MICROS, type ServiceCounters } from "./service_totals.ts";
 
@@ -14,12 +15,13 @@ const BOUNDS = [...BOUNDS_MICROS.map((micros) => boundText(micros / MICROS_PER_S
 const STATES: readonly ProcessState[] = ["starting", "up", "degraded", "draining", "down", "crash-looping", "silent"];
 const MEMBER_STATES: readonly MemberState[] = ["alive", "suspect", "failed", "left"];
 
-/** The sources of one answer. `accounts`, `kept`, `answered` and `domains` have only the services that the request may see. */
+/** The sources of one answer. The lists have only the services that the request may see. */
 export interface MetricSources {
   readonly accounts: readonly ServiceCounters[];
   readonly kept: readonly KeptService[];
   readonly answered: readonly RequestCount[];
   readonly domains: readonly Domain[];
+  readonly findings: readonly Finding[];
   readonly report: NodeReport;
   readonly cluster: Pick<ClusterState, "self" | "members" | "hasAgent">;
 }
@@ -31,7 +33,21 @@ export function metricFamilies(sources: MetricSources): Family[] {
     ...clusterFamilies(sources),
     requestFamily(sources),
     ...certificateFamilies(sources),
+    findingFamily(sources.findings),
   ];
+}
+
+/** Counts the findings. Their subjects are no label, because paths and instance numbers would make ever new series. */
+export function findingFamily(findings: readonly Finding[]): Family {
+  return {
+    name: "cell_findings",
+    type: "gauge",
+    help: "Current findings of this node and of the kept services.",
+    samples: [...Map.groupBy(findings, ({ code, service = "" }) => `${code} ${service}`).values()].map((same) => {
+      const { code, service = "" } = same[0]!;
+      return { labels: { code, severity: ruleOf(same[0]!).severity, service }, value: same.length };
+    }),
+  };
 }
 
 function certificateFamilies({ domains }: MetricSources): Family[] {

@@ -4,6 +4,7 @@ import { cacheDirectory } from "../../host/home/mod.ts";
 import type { Gateway, StartedPart } from "../context/mod.ts";
 import { assertObserves } from "../access/mod.ts";
 import type { ClusterPoller } from "../poller/mod.ts";
+import { keptFindings } from "../../service/findings/mod.ts";
 import { CONTENT_TYPES, exposition, formatFor } from "./exposition.ts";
 import { readTotals, writeTotals } from "./totals_file.ts";
 import { metricFamilies } from "./metric_families.ts";
@@ -46,7 +47,10 @@ export function serveMetrics(
     // Ignore an error here: the metric `cell_agent_up` reports an agent that does not answer.
     const status = settings.isPublic ? await view.agent?.publicNode().catch(() => null) : null;
     const domains = (status?.domains ?? []).filter(({ services }) => services.some((service) => grant.maySee(service)));
-    const text = exposition(metricFamilies({ accounts, kept, answered, domains, report, cluster: view.state }), format);
+    const findings = [...report.findings, ...kept.flatMap(keptFindings)]
+      .filter(({ service }) => service === undefined || grant.maySee(service));
+    const sources = { accounts, kept, answered, domains, findings, report, cluster: view.state };
+    const text = exposition(metricFamilies(sources), format);
     return c.body(text, 200, { "Content-Type": CONTENT_TYPES[format], "Cache-Control": "no-store" });
   });
   return { stop: save };

@@ -5,6 +5,7 @@ import { buildOverview, type Trouble } from "../dashboard/mod.ts";
 import { type NodeReport, NodeReportTracker } from "../poller/mod.ts";
 import { fakeMember, fakeReport } from "../poller/testing/fake_node.ts";
 import type { MemberState } from "../../service/agent_api/mod.ts";
+import { ANY_NODE, type FindingCode, type KnownFinding } from "../../service/findings/mod.ts";
 import { ProblemFinder, PROBLEMS_MAX } from "./problems.ts";
 
 const WELL = fakeReport([fakeReading({}, { instance: "shop@1" })]);
@@ -29,16 +30,20 @@ function problemsOf(troubles: readonly Trouble[]) {
   return new ProblemFinder().problemsOf(troubles, 0);
 }
 
-function trouble(service: string, headline: string, rest: Partial<Trouble> = {}): Trouble {
-  return { level: "bad", service, nodes: [], instances: [], headline, detail: null, ...rest };
+function trouble(service: string, code: FindingCode, rest: Partial<Trouble> = {}): Trouble {
+  return { code, level: "bad", service, nodes: [], instances: [], headline: code, detail: null, ...rest };
+}
+
+function reported(...findings: KnownFinding[]): Trouble[] {
+  return troublesAfter("alive", { ...WELL, findings });
 }
 
 test("what follows from an outage is a detail of it, and a crash elsewhere is not", () => {
   const [outage, ...others] = problemsOf([
     ...troublesAfter("failed", WELL),
-    trouble("web", "misses 1 of 3 replicas"),
-    trouble("orders", "is not as it was asked for", { level: "warn", detail: "the copy on pi is behind" }),
-    trouble("web", "is down", { nodes: ["vps"], instances: ["vps web@1"], detail: "pi is not defined" }),
+    trouble("web", "service-short", { missing: 1 }),
+    trouble("orders", "files-awaited", { level: "warn", causedBy: ["pi"] }),
+    trouble("web", "service-down", { nodes: ["vps"], instances: ["vps web@1"], detail: "pi is not defined" }),
   ]);
   expect(outage).toMatchObject({
     key: "node pi",
@@ -47,29 +52,39 @@ test("what follows from an outage is a detail of it, and a crash elsewhere is no
     hides: ["web", "orders"],
   });
   expect(outage!.details.slice(1).map((line) => line.split(" ")[0])).toEqual(["shop", "web", "orders"]);
-  expect(others.map(({ title }) => title)).toEqual(["web is down (vps)"]);
+  expect(others.map(({ title }) => title)).toEqual(["web service-down (vps)"]);
   expect(problemsOf(troublesAfter("suspect", WELL))).toMatchObject([{ key: "node pi", level: "outage" }]);
 });
 
-test("each line of cell health is a problem, and stays the same one when its figures change", () => {
-  const keysAt = (n: number): string[] =>
-    problemsOf(
-      troublesAfter("alive", { ...WELL, problems: [`the disk is full: ${n} MiB free`, `its clock is ${n} s off`] }),
-    )
-      .map(({ key, level }) => `${level} ${key}`);
-  expect(keysAt(3)).toEqual(["bad node pi: the disk is full", "bad node pi: its clock is  s off"]);
-  expect(keysAt(12)).toEqual(keysAt(3));
+test("a finding stays the same problem when its text changes, and knows its key of cfcee229", () => {
+  const problemFor = (text: string) => problemsOf(reported({ code: "disk-full", subject: "/sd1", text }))[0]!;
+  const { key, older } = problemFor("the disk of /sd1 is full: 3 MiB free");
+  expect(problemFor("no room is left").key).toBe(key);
+  expect(older?.key).toBe("node pi: the disk of /sd is full");
+});
+
+test("findings whose subjects differ only in a digit are two problems", () => {
+  const letters = (subject: string): KnownFinding => (
+    { code: "dead-letters", service: "jobs", subject, text: `${subject} has dead letters: 1` }
+  );
+  expect(problemsOf(reported(letters("step1"), letters("step2"))).map(({ title }) => title))
+    .toEqual(["jobs: step1 has dead letters (pi)", "jobs: step2 has dead letters (pi)"]);
+});
+
+test("a word that is also a failed node's name makes no finding an effect of that outage", () => {
+  const outage = { ...troublesAfter("failed")[0]!, nodes: ["backup"] };
+  const failing = reported({ code: "backup-failing", service: "shop", text: "its backup in /x fails" });
+  expect(problemsOf([outage, ...failing]).map(({ key }) => key)).toEqual(["node backup", "shop backup-failing"]);
 });
 
 test("a copy that no node can take over is a detail of the outage", () => {
-  const detail = "its data has 2 of 3 copies: no other node can take one";
-  const copies = trouble("orders", "has a problem", { level: "warn", nodes: ["vps"], detail });
+  const copies = trouble("orders", "copies-missing", { level: "warn", nodes: ["vps"], causedBy: [ANY_NODE] });
   expect(problemsOf([...troublesAfter("failed", WELL), copies])).toMatchObject([{ key: "node pi" }]);
 });
 
 test("during an outage, only many failed calls of a user's service are a problem of their own", () => {
   const failing = (service: string, level: Trouble["level"]): Trouble =>
-    trouble(service, "fails 9% of its calls", { level, nodes: ["vps"], instances: [`vps ${service}@1`] });
+    trouble(service, "calls-failing", { level, nodes: ["vps"], instances: [`vps ${service}@1`] });
   const troubles = [failing("consensus", "bad"), failing("web", "warn"), failing("orders", "bad")];
   expect(problemsOf([...troublesAfter("failed", WELL), ...troubles]).map(({ key }) => key)).toEqual([
     "node pi",
@@ -83,8 +98,8 @@ test("a restart is only a trace", () => {
 });
 
 test("of too many problems the worst remain", () => {
-  const mild = Array.from({ length: PROBLEMS_MAX }, (_, n) => trouble(`s${n}`, "is degraded", { level: "warn" }));
-  const problems = problemsOf([...mild, trouble("web", "is down")]);
+  const mild = Array.from({ length: PROBLEMS_MAX }, (_, n) => trouble(`s${n}`, "service-degraded", { level: "warn" }));
+  const problems = problemsOf([...mild, trouble("web", "service-down")]);
   expect([problems.length, problems[0]!.key]).toEqual([PROBLEMS_MAX, "web"]);
 });
 
@@ -96,14 +111,14 @@ test("a trouble that begins or grows long after an outage is a problem of its ow
     const polls = Array.from({ length: MINUTE / SECOND }, () => nowMs += 10 * SECOND);
     return polls.map((atMs) => finder.problemsOf([...outage, ...troubles], atMs)).at(-1)!.map(({ key }) => key);
   };
-  const web = trouble("web", "misses 1 of 3 replicas");
-  const store = trouble("consensus", "fails 9% of its calls", { nodes: ["vps"], instances: ["vps consensus@1"] });
+  const web = trouble("web", "service-short", { missing: 1 });
+  const store = trouble("consensus", "calls-failing", { nodes: ["vps"], instances: ["vps consensus@1"] });
   expect(keysFor10Minutes({ ...web, nodes: ["pi"] })).toEqual(["node pi"]);
   expect(keysFor10Minutes(web)).toEqual(["node pi"]);
-  expect(keysFor10Minutes(web, store, trouble("mail", "misses 1 of 1 replica"))).toEqual([
+  expect(keysFor10Minutes(web, store, trouble("mail", "service-short", { missing: 1 }))).toEqual([
     "node pi",
     "consensus",
     "mail",
   ]);
-  expect(keysFor10Minutes(trouble("web", "misses 3 of 3 replicas"))).toEqual(["node pi", "web"]);
+  expect(keysFor10Minutes(trouble("web", "service-short", { missing: 3 }))).toEqual(["node pi", "web"]);
 });

@@ -1,17 +1,13 @@
 import { MINUTE, shortened } from "../../base/mod.ts";
 import type { Trouble } from "../dashboard/mod.ts";
+import { ANY_NODE, type FindingCode, olderTopicOf, ruleOf } from "../../service/findings/mod.ts";
 import type { Problem } from "./core/mod.ts";
 
 /** The maximum number of problems. With `TITLE_LENGTH_MAX`, it bounds the state that the nodes exchange. */
 export const PROBLEMS_MAX = 128;
 const TITLE_LENGTH_MAX = 160;
-/**
- * The generic headline that the dashboard gives every warning from `cell health`. A node or a service can have several
- * such warnings, for unrelated reasons.
- */
-const HEALTH_LINE = "has a problem";
-const FAILED_CALLS = /^(?:fails |had failed calls)/;
-const NO_SPARE_NODE = "no other node can take one";
+const OUTAGES: ReadonlySet<string> = new Set<FindingCode>(["node-failed", "node-silent"]);
+const FAILED_CALLS: ReadonlySet<string> = new Set<FindingCode>(["calls-failing", "some-calls-failing", "calls-failed"]);
 /**
  * How soon after a node's outage a problem must begin to count as its effect, if the problem does not name that node.
  */
@@ -34,7 +30,7 @@ export class ProblemFinder {
   readonly #effects = new Map<string, { readonly node: string; readonly missing: number; readonly lastMs: number }>();
 
   /**
-   * The problems of one poll, the worst first: one for each outage, each service and each line of `cell health`.
+   * The problems of one poll, the worst first: one for each outage, each service and each finding of a node.
    * A trouble that follows from an outage is only a detail of it, so it comes and goes without a message.
    */
   problemsOf(troubles: readonly Trouble[], nowMs: number): Problem[] {
@@ -45,13 +41,14 @@ export class ProblemFinder {
     for (const node of away) {
       this.#outages.set(node, { firstMs: this.#outages.get(node)?.firstMs ?? nowMs, lastMs: nowMs });
     }
-    const byCause = Map.groupBy(troubles, (one) => isOutage(one) ? undefined : this.#causeOf(one, away, nowMs));
+    const posted = troubles.filter((trouble) => !ruleOf(trouble).isQuiet);
+    const byCause = Map.groupBy(posted, (one) => isOutage(one) ? undefined : this.#causeOf(one, away, nowMs));
     return problemsByCause(byCause);
   }
 
   /** Returns the unreachable node, from `away`, whose outage explains a trouble; undefined if none does. */
   #causeOf(trouble: Trouble, away: readonly string[], nowMs: number): string | undefined {
-    const [key, missing] = [effectKeyOf(trouble), Number(/^misses (\d+)/.exec(trouble.headline)?.[1] ?? 0)];
+    const [key, missing] = [effectKeyOf(trouble), trouble.missing ?? 0];
     let node = evidentCause(trouble, away);
     if (node === undefined && mayFollowOutage(trouble)) {
       const known = this.#effects.get(key);
@@ -70,16 +67,18 @@ export class ProblemFinder {
  */
 function problemsByCause(byCause: ReadonlyMap<string | undefined, readonly Trouble[]>): Problem[] {
   const problems = (byCause.get(undefined) ?? []).map((trouble): Problem => {
-    const { nodes, headline, detail } = trouble;
+    const { nodes, detail, isReported, subject } = trouble;
     const effects = isOutage(trouble) ? byCause.get(nodes[0]) ?? [] : [];
     const title = titleOf(trouble);
     return {
       key: keyOf(trouble),
-      level: isOutage(trouble) ? "outage" : headline.startsWith("had ") ? "past" : trouble.level,
+      ...isReported && { older: { key: olderKeyOf(trouble), subject } },
+      level: isOutage(trouble) ? "outage" : ruleOf(trouble).severity === "past" ? "past" : trouble.level,
       nodes,
       title,
       details: [...detail === null || title.includes(detail) ? [] : [detail], ...effects.map(titleOf)],
-      hides: effects.filter((one) => !one.nodes.includes(nodes[0]!)).map(keyOf),
+      hides: effects.filter((one) => !one.nodes.includes(nodes[0]!))
+        .flatMap((one) => one.isReported ? [keyOf(one), olderKeyOf(one)] : keyOf(one)),
     };
   }).sort((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level));
   return [...Map.groupBy(problems, ({ key }) => key).values()].slice(0, PROBLEMS_MAX).map(([worst, ...others]) => ({
@@ -88,50 +87,49 @@ function problemsByCause(byCause: ReadonlyMap<string | undefined, readonly Troub
   }));
 }
 
-function isOutage({ service, headline }: Trouble): boolean {
-  return service === null && headline !== HEALTH_LINE;
+function isOutage({ code }: Trouble): boolean {
+  return OUTAGES.has(code);
 }
 
-/** Returns the unreachable node, from `away`, that a trouble's own nodes or text identify as its cause. */
-function evidentCause({ nodes, instances, detail }: Trouble, away: readonly string[]): string | undefined {
+/** Returns the unreachable node, from `away`, on which a trouble lies, or which its source gives as the cause. */
+function evidentCause({ nodes, causedBy = [] }: Trouble, away: readonly string[]): string | undefined {
   if (nodes.length > 0 && nodes.every((node) => away.includes(node))) return nodes[0];
-  if (instances.length > 0) return undefined;
-  if (detail?.includes(NO_SPARE_NODE)) return away[0];
-  // Look for a node's name in the text, because a warning about a missing data replica names its node only there.
-  const words = detail?.split(/[.,:;]?(?:\s|$)/) ?? [];
-  return away.find((node) => words.includes(node));
+  return away.find((node) => causedBy.includes(node) || causedBy.includes(ANY_NODE));
 }
 
 /** Whether an outage can cause such a trouble, as can other faults. */
-function mayFollowOutage({ level, service, nodes, instances, headline }: Trouble): boolean {
+function mayFollowOutage({ code, level, service, nodes }: Trouble): boolean {
   // An outage can make calls fail: the remaining nodes carry more load, and the Raft store now waits for its slowest
   // member.
-  if (FAILED_CALLS.test(headline) && (level === "warn" || service === "consensus")) return true;
+  if (FAILED_CALLS.has(code) && (level === "warn" || service === "consensus")) return true;
   // An outage can also leave a service short of a replica that the cluster cannot place on any other node.
-  return instances.length === 0 && nodes.length === 0 && level === "bad";
+  return code === "service-short" && nodes.length === 0;
 }
 
 /** Returns a key for a trouble that stays the same when its numbers change. */
 function effectKeyOf(trouble: Trouble): string {
-  return `${subjectOf(trouble)} ${FAILED_CALLS.test(trouble.headline) ? "fails" : trouble.headline.split(" ")[0]}`;
+  return `${nameOf(trouble)} ${FAILED_CALLS.has(trouble.code) ? "calls" : trouble.code}`;
 }
 
+/** The states of a service or node are one problem, so that a change from one to the next posts nothing. */
 function keyOf(trouble: Trouble): string {
-  return subjectOf(trouble) + (trouble.headline === HEALTH_LINE ? `: ${topicOf(trouble).replace(/\d+/g, "")}` : "");
+  const { isReported, code, subject = "" } = trouble;
+  const bounded = subject.length > TITLE_LENGTH_MAX ? Bun.hash(subject).toString(16) : subject;
+  return isReported ? `${nameOf(trouble)} ${code} ${bounded}`.trimEnd() : nameOf(trouble);
 }
 
-function subjectOf({ service, nodes }: Trouble): string {
+function olderKeyOf(trouble: Trouble): string {
+  return `${nameOf(trouble)}: ${olderTopicOf(trouble.detail ?? "")}`;
+}
+
+function nameOf({ service, nodes }: Trouble): string {
   return service ?? `node ${nodes[0]}`;
 }
 
-/** Returns the first clause of a trouble's `cell health` line, without the numbers and advice that follow it. */
-function topicOf({ detail }: Trouble): string {
-  return (detail ?? "").split(/[.,:;]\s/)[0]!.slice(0, TITLE_LENGTH_MAX);
-}
-
+/** The title of a finding has the first clause of its text, without the figures and advice that follow. */
 function titleOf(trouble: Trouble): string {
-  const { service, nodes, headline } = trouble;
-  const what = headline === HEALTH_LINE ? `: ${topicOf(trouble)}` : ` ${headline}`;
+  const { service, nodes, headline, detail, isReported } = trouble;
+  const what = isReported ? `: ${detail?.split(/[.,:;]\s/)[0]}` : ` ${headline}`;
   const where = service === null || nodes.length === 0 ? "" : ` (${nodes.join(", ")})`;
-  return shortened(subjectOf(trouble) + what + where, TITLE_LENGTH_MAX);
+  return shortened(nameOf(trouble) + what + where, TITLE_LENGTH_MAX);
 }

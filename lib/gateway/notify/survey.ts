@@ -26,8 +26,7 @@ export class Survey {
     const nodes = members.map((member) =>
       (this.#nodes.get(member.id)?.tracker ?? new NodeReportTracker()).facts(member, performance.now())
     );
-    // Supply no baseline latency, so that slowness alone causes no notification. Slowness that makes calls fail is
-    // reported as those failures.
+    // Only a gateway knows the usual latencies and the missed services. Neither causes a notification.
     const usualP99Micros = (): undefined => undefined;
     const sources = { nodes, catalog, kept, missed: new Set<string>(), rttMs: new Map(), usualP99Micros };
     return this.#finder.problemsOf(buildOverview(sources, () => true).troubles, performance.now());

@@ -12,6 +12,7 @@ import { followLogs } from "../../host/logs/mod.ts";
 import { readSpans } from "../../service/inspect/mod.ts";
 import { distanceMs } from "../../vivaldi/mod.ts";
 import type { ClusterView } from "../cluster/mod.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
 import {
   askDeployed,
   type Deployed,
@@ -203,10 +204,10 @@ export class ClusterPoller {
     this.#agentAwayAtMs = deployed === undefined && this.#hadAgent ? this.#agentAwayAtMs ?? nowMs : undefined;
     const isAway = nowMs - (this.#agentAwayAtMs ?? nowMs) >= SILENT_MS;
     // While the agent hangs or restarts, keep its last report.
-    const { services, instances, problems } = deployed ?? (hasAgent ? this.#here.report : undefined) ??
+    const { services, instances, findings } = deployed ?? (hasAgent ? this.#here.report : undefined) ??
       NOTHING_DEPLOYED;
-    const away = hasAgent ? AGENT_SILENT : AGENT_ABSENT;
-    const report = { services, instances, problems: isAway ? [away] : problems, readings: live };
+    const away: KnownFinding = { code: "agent-silent", text: hasAgent ? AGENT_SILENT : AGENT_ABSENT };
+    const report = { services, instances, findings: isAway ? [away] : findings, readings: live };
     this.#here.onReport(report, ended, nowMs);
     for (const listener of this.#listeners) listener(report, ended, nowMs);
     return report;

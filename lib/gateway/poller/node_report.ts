@@ -1,38 +1,44 @@
-import type { AgentMethods, InstanceStatus, ProcessReading, ServiceStatus } from "../../service/agent_api/mod.ts";
+import type {
+  AgentMethods,
+  Finding,
+  InstanceStatus,
+  ProcessReading,
+  ServiceStatus,
+} from "../../service/agent_api/mod.ts";
 import { toCellError } from "../../base/mod.ts";
 import { readProcesses } from "../../service/inspect/mod.ts";
 import { takeFinalCounters } from "../../service/mod.ts";
+import { askFindings } from "../../service/findings/mod.ts";
 
 /** The part of a report that a node's agent gives. */
 export interface Deployed {
   readonly services: readonly ServiceStatus[];
   readonly instances: readonly InstanceStatus[];
-  /** The lines of `cell health`. */
-  readonly problems: readonly string[];
+  readonly findings: readonly Finding[];
 }
 
-/** The result of polling one node: its services, instances, health warnings and process counters. */
+/** The result of polling one node: its services, instances, findings and process counters. */
 export interface NodeReport extends Deployed {
   readonly readings: readonly ProcessReading[];
 }
 
 /** The `Deployed` of a node without an agent. */
-export const NOTHING_DEPLOYED: Deployed = { services: [], instances: [], problems: [] };
+export const NOTHING_DEPLOYED: Deployed = { services: [], instances: [], findings: [] };
 
 /**
- * How much to ask a node for. "counts" is enough for graphs and metrics. It omits the health warnings, for which the
+ * How much to ask a node for. "counts" is enough for graphs and totals. It omits the findings, for which the
  * agent must call its built-in services.
  */
 export type ReportDetail = "full" | "counts";
 
-/** Asks an agent for its services, instances and problems, using only methods that every version has. */
+/** Asks an agent of any version for its services, instances and findings. */
 export async function askDeployed(agent: AgentMethods, detail: ReportDetail): Promise<Deployed> {
-  const [{ services }, instances, { problems }] = await Promise.all([
+  const [{ services }, instances, findings] = await Promise.all([
     agent.status(),
     agent.instances(),
-    detail === "full" ? agent.health() : { problems: [] },
+    detail === "full" ? askFindings(agent) : [],
   ]);
-  return { services, instances, problems };
+  return { services, instances, findings };
 }
 
 /** This machine's live processes, and the ones that have ended since the last poll. */

@@ -5,7 +5,8 @@ import {
   type PeerConnection,
   peerConnections,
 } from "../../host/sys/tcp_listeners/mod.ts";
-import type { Gateway, ListenerName } from "../context/mod.ts";
+import type { Gateway } from "../context/mod.ts";
+import type { ListenerName } from "../settings/mod.ts";
 
 const CHECK_MS = 250 * MS;
 /**

@@ -1,24 +1,16 @@
 import { Hono } from "hono";
-import { CellError, formatAddress } from "../../base/mod.ts";
+import { formatAddress } from "../../base/mod.ts";
 import { dataDirectory, initHome } from "../../host/home/mod.ts";
 import type { Role, RoleEntry, RoleHost } from "../../service/role/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { setOwnService } from "../../service/mod.ts";
 import { AllowedHosts, Gate, LocalServices, ProxyWarning, TokenGrants } from "../access/mod.ts";
 import { ClusterView, UserServices } from "../cluster/mod.ts";
-import {
-  type Gateway,
-  isLoopback,
-  type ListenerName,
-  Listeners,
-  RequestCounter,
-  type RouteEnv,
-  type StartedPart,
-} from "../context/mod.ts";
+import { type Gateway, Listeners, RequestCounter, type RouteEnv, type StartedPart } from "../context/mod.ts";
 import { limitConnections } from "./connection_limit.ts";
 import { GATEWAY_PARTS } from "./part_start_order.ts";
-import { gatewaySettings } from "./gateway_settings.ts";
 import type { Status } from "../role_api.ts";
+import { gatewaySettings, isLoopback, type ListenerName } from "../settings/mod.ts";
 
 /** The role `gateway`. */
 export class GatewayRole implements Role {
@@ -51,11 +43,7 @@ export class GatewayRole implements Role {
 
   async #start({ claim, env, log, endPredecessor }: RoleHost): Promise<readonly object[]> {
     const node = initHome();
-    const settings = gatewaySettings(env, node.gateway);
-    if (settings.isPublic && claim.name !== "gateway") {
-      const why = "other nodes find a public gateway by the name gateway. Leave out --name, or add --no-public.";
-      throw new CellError("INVALID_ARGUMENT", `starting ${claim.name}: ${why}`);
-    }
+    const settings = gatewaySettings(env, node.gateway, claim.name);
     // Only a private gateway stops its predecessor first. A public gateway first takes over the public ports, so that
     // they never close.
     if (!settings.isPublic) await endPredecessor?.();
@@ -100,7 +88,11 @@ export class GatewayRole implements Role {
     for (const start of GATEWAY_PARTS) this.#started.push(await start(gateway) ?? {});
     await listeners.takeOver();
     listeners.assertAny();
-    return [{ status: () => statusOf(listeners, proxies) }, ...this.#started.flatMap(({ methods }) => methods ?? [])];
+    const own = {
+      status: () => statusOf(listeners, proxies),
+      findings: () => [...listeners.findings, ...proxies.findings],
+    };
+    return [own, ...this.#started.flatMap(({ methods }) => methods ?? [])];
   }
 }
 

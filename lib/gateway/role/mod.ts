@@ -1,5 +1,5 @@
 /**
- * The role itself. `GatewayRole` reads its settings (`gateway_settings.ts`), follows the agent (`ClusterView`) and starts the
+ * The role itself. `GatewayRole` reads its settings, follows the agent (`ClusterView`) and starts the
  * serving parts in the order of `part_start_order.ts`. `serveMonitoring` starts `/metrics` and the dashboard with one poller.
  * `connection_limit.ts` keeps the gateway below its limit of open files.
  */

@@ -10,6 +10,7 @@ import type { DataApi } from "./data_api.ts";
 import type { DataTransferApi } from "./data_transfer_api.ts";
 import type { UpgradeApi } from "./upgrade_api.ts";
 import type { ExecApi } from "./exec_api.ts";
+import type { FindingsApi } from "./findings_api.ts";
 import type { FleetApi } from "./fleet_api.ts";
 import type { AuthorityApi } from "./authority_api.ts";
 import type { ReadingsApi } from "./process_counters_api.ts";
@@ -25,6 +26,7 @@ import type { SitesApi } from "./sites_api.ts";
 /** The methods of the service `nucleus`. Each signature ends with its tags, which `mod.ts` explains. */
 export type AgentMethods =
   & AgentApi
+  & FindingsApi
   & SandboxApi
   & DataGateApi
   & ScalingApi

@@ -2,6 +2,7 @@
  * The agent's methods for kept services, which the cluster places on nodes and keeps running: part of `AgentMethods`.
  */
 import type { ScaledDeployRequest } from "./supervision_api.ts";
+import type { Finding } from "./findings_api.ts";
 
 /** How many replicas the cluster keeps. */
 export type Keep = number | "every-node" | "exactly-one";
@@ -176,6 +177,8 @@ export interface KeptService {
    * s".
    */
   problems: string[];
+  /** The `problems` with their codes. Absent if there are none, or if the agent is too old: see `keptFindings`. */
+  findings?: Finding[];
   /** Notices that are not failures: a conflict, an undone release, a replacement that started without data. */
   notes: string[];
 }

@@ -15,3 +15,5 @@
  */
 export { ANY_NODE, healthOf, isInHealth, type KnownFinding, lineOf, ruleOf, withRule } from "./finding.ts";
 export { FINDING_RULES, type FindingCode, type FindingRule } from "./table.ts";
+export { askFindings, askOlderAgent, askRoleFindings, keptFindings } from "./ask_findings.ts";
+export { findingOfOlderLine, olderTopicOf } from "./older_sentences.ts";

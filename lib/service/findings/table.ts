@@ -134,7 +134,7 @@ export const FINDING_RULES = {
     severity: "warning",
     blocksUpgrade: true,
     meaning: "A port of a service has been closed since its last restart or deploy.",
-    advice: "Read `cell logs SERVICE`. If the port was taken, deploy with `--swap after`.",
+    advice: 'Read `cell logs SERVICE`. If the port was taken, set `swap = "after"` in `cell.toml`.',
   },
   "host-taken": {
     group: "node",
@@ -214,7 +214,7 @@ export const FINDING_RULES = {
     fails: "cluster",
     blocksUpgrade: true,
     meaning: "Too few copies of a service's data are in sync to accept writes.",
-    advice: "Bring back the nodes that `cell data status SERVICE` names.",
+    advice: "Bring back the nodes that `cell data SERVICE` names.",
   },
   "copies-missing": {
     group: "node",
@@ -251,7 +251,7 @@ export const FINDING_RULES = {
     group: "node",
     severity: "warning",
     meaning: "The continuous backup of a service's data does not work.",
-    advice: "`cell data status SERVICE` gives the error. Check the backup's place and its credentials.",
+    advice: "`cell data SERVICE` gives the error. Check the backup's place and its credentials.",
   },
   "dead-letters": {
     group: "node",
@@ -370,7 +370,7 @@ export const FINDING_RULES = {
     severity: "warning",
     fails: "cluster",
     meaning: "A service's data is being copied to its next node.",
-    advice: "Wait. `cell data status SERVICE` shows the copies.",
+    advice: "Wait. `cell data SERVICE` shows the copies.",
   },
   "files-awaited": {
     group: "kept",
@@ -390,7 +390,7 @@ export const FINDING_RULES = {
     group: "kept",
     severity: "warning",
     fails: "cluster",
-    meaning: "A node could not bring a service's secrets up to date.",
+    meaning: "A service's release lacks the last change of a secret.",
     advice: "Repair the cause that the finding gives, and check `cell secret ls SERVICE`.",
   },
   "kept-note": {

@@ -1,5 +1,5 @@
 import { NO_MAJORITY } from "../../service/agent_api/mod.ts";
-import { isVoter, membersOf, type RaftStatus } from "../../raft/mod.ts";
+import { type Configuration, isVoter, membersOf, type RaftStatus } from "../../raft/mod.ts";
 
 /**
  * Returns a message that explains why a member cannot serve, and what to do. `isReached` reports whether another member
@@ -17,7 +17,7 @@ export function diagnoseOutage(
   }
   const reached = voters.filter((voter) => voter === id || isReached(voter));
   const found = `${reached.length} of ${voters.length} members ${reached.length === 1 ? "answers" : "answer"}`;
-  if (reached.length * 2 <= voters.length) {
+  if (lacksMajority(id, configuration, isReached)) {
     return `${NO_MAJORITY}: ${found}. Start the others. If they run, cell members shows which nodes this one hears, ` +
       "and at which addresses. If they are gone for good: cell consensus recover. See cell help guide store-members";
   }
@@ -25,4 +25,15 @@ export function diagnoseOutage(
   return isVoter(configuration, id)
     ? "the store did not answer in time"
     : "this member is still catching up with the store";
+}
+
+/** Whether a member of the store reaches at most half of the voters, itself included. */
+export function lacksMajority(
+  id: string,
+  configuration: Configuration,
+  isReached: (member: string) => boolean,
+): boolean {
+  const { voters } = configuration;
+  const reached = voters.filter((voter) => voter === id || isReached(voter));
+  return voters.length > 0 && membersOf(configuration).includes(id) && reached.length * 2 <= voters.length;
 }

@@ -7,9 +7,10 @@ import { ownRefusal } from "../../rpc/mod.ts";
 import { answerByMs } from "./caller_checks.ts";
 import { type ExitKind, MemberLifecycle, type MemberOptions } from "./member_lifecycle.ts";
 import { type Introduction, MemberLinks } from "./member_links.ts";
-import { diagnoseOutage } from "./diagnose_outage.ts";
+import { diagnoseOutage, lacksMajority } from "./diagnose_outage.ts";
 import { CommandSubmitter, type Replica, type WholeStore } from "../replica/mod.ts";
 import type * as Api from "../role_api.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
 import { ConflictingStores } from "./conflicting_stores.ts";
 
 /**
@@ -250,6 +251,15 @@ export class StoreMember {
     if (failure !== undefined) return failure.message;
     if (replica === undefined) return group === undefined ? discoveryDiagnosis : "this member is opening its log";
     return diagnoseOutage(id!, replica.status(), (member) => this.links.isAnswering(member));
+  }
+
+  /** See `findings` in `role_api.ts`. */
+  findings(): KnownFinding[] {
+    if (this.conflicts.isReplaced) return [{ code: "store-replaced", text: this.conflicts.warning! }];
+    const { id, failure, replica } = this.#lifecycle;
+    if (failure !== undefined || replica === undefined || replica.leaderId !== undefined) return [];
+    const isCutOff = lacksMajority(id!, replica.status().configuration, (member) => this.links.isAnswering(member));
+    return isCutOff ? [{ code: "store-no-majority", text: this.diagnosis() }] : [];
   }
 
   #onTurn(nowMs: number): void {

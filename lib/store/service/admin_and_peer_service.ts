@@ -19,6 +19,10 @@ export class AdminAndPeerService {
     return Promise.resolve(this.membership.status());
   }
 
+  findings(): ReturnType<typeof Api.findings> {
+    return Promise.resolve(this.member.findings());
+  }
+
   members(): ReturnType<typeof Api.members> {
     return this.membership.members();
   }

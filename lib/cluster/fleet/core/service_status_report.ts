@@ -7,11 +7,11 @@ import type {
   UnfitNode,
 } from "../../../service/agent_api/mod.ts";
 import {
+  formatPercentage,
   hasCopies,
   isMachineTerm,
   minorityWarning,
   NOT_REACHABLE,
-  rolloutNotice,
   SECOND,
   SPECIES_CONDITION,
   STAGE_CONDITION,
@@ -20,6 +20,7 @@ import {
   unmetCondition,
   unmetText,
 } from "../../../base/mod.ts";
+import type { KnownFinding } from "../../../service/findings/mod.ts";
 import { attemptText } from "./attempt_codec.ts";
 import { canaryOf, isCanaryStopped } from "./canary.ts";
 import { oldSpeciesOf } from "./old_species.ts";
@@ -95,15 +96,19 @@ export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanConte
     context.nowMs < tracker.silenceEndsAtMs;
   const isCopying = plan.copies?.isMoving === true && plan.live.some((id) => reports.get(id)!.status.hasLease);
   const isOwnerAwaited = lacksFirstOwner(plan) && context.nowMs < tracker.silenceEndsAtMs;
-  const copying = isCopying ? [`its data is being copied to ${plan.copies!.target?.name ?? "a node that fits"}`] : [];
-  const forks = forkProblemsOf(plan);
+  const copying: KnownFinding[] = isCopying
+    ? [{ code: "data-moving", text: `its data is being copied to ${plan.copies!.target?.name ?? "a node that fits"}` }]
+    : [];
+  const forks = forkFindingsOf(plan);
   const wait = size.isStopped ? undefined : waitText(plan, context);
+  const findings = [...findingsOf(facts, plan, context), ...copying, ...forks];
   const service = {
     ...facts,
     ...(plan.dataNode !== undefined && filesWaitMs(size) === Infinity && { waitsFor: plan.dataNode.name }),
     ...(hasCopies(size.where) && releases.length > 0 && { copies: copiesOf(plan) }),
-    fileProblems: [...wait === undefined ? [] : [wait], ...forks],
-    problems: [...problemsOf(facts, plan, context), ...copying, ...forks],
+    fileProblems: [...wait === undefined ? [] : [wait], ...forks.map(({ text }) => text)],
+    problems: findings.map(({ text }) => text),
+    ...findings.length > 0 && { findings },
     notes: [
       ...notesOf(facts, plan, context),
       ...misfitNotesOf(plan),
@@ -163,15 +168,15 @@ function copiesOf({ reports }: Plan): NonNullable<KeptService["copies"]> {
   }).sort(byNode);
 }
 
-function forkProblemsOf(plan: Plan): string[] {
+function forkFindingsOf(plan: Plan): KnownFinding[] {
   const { service, dataNode } = plan;
-  return forkedNodesOf(plan).map(({ name }) =>
-    `two sets of its files have taken writes: it uses those on ${
-      dataNode!.name
-    }, and not those on ${name}. Copy what ` +
-    `you need, then take data/${service} away on ${name}. To use that set instead: ` +
-    `cell move ${service} ${dataNode!.name} ${name} --leave-data`
-  ).sort();
+  return forkedNodesOf(plan).map(({ name }) => name).sort().map((name) => ({
+    code: "files-forked",
+    subject: name,
+    text: `two sets of its files have taken writes: it uses those on ${dataNode!.name}, and not those on ${name}. ` +
+      `Copy what you need, then take data/${service} away on ${name}. To use that set instead: ` +
+      `cell move ${service} ${dataNode!.name} ${name} --leave-data`,
+  }));
 }
 
 /** Returns a note if the service stays with its files on a node whose labels or capacity no longer qualify. */
@@ -271,34 +276,51 @@ function conflictsOf({ service, code, size }: Plan, { records }: PlanContext): L
 
 type Facts = Omit<KeptService, "problems" | "notes">;
 
-function problemsOf(
+function findingsOf(
   { keep, holders, unfit, release, isRollingOut, canary, undone, byHand }: Facts,
   plan: Plan,
   context: PlanContext,
-): string[] {
+): KnownFinding[] {
   if (release === null) {
     return undone === null || byHand.length > 0
       ? []
-      : [`no release runs: release ${undone.release} failed on ${undone.node}`];
+      : [{ code: "no-release", text: `no release runs: release ${undone.release} failed on ${undone.node}` }];
   }
-  if (plan.shares.size === 0) {
-    return [
-      copyWaitText(plan, reachOf(context)) ??
-        `no node fits: ${unfit.map(({ node, reason }) => `${node} ${reason}`).join(", ")}`,
-    ];
-  }
-  const lines = holders.flatMap(({ node, state, reason, replacedInMs, up, release: runs }) => {
+  if (plan.shares.size === 0) return [unplacedFinding(unfit, plan, context)];
+  const ofNodes = holders.flatMap(({ node, state, reason, replacedInMs, up, release: runs }): KnownFinding[] => {
+    const about = (code: KnownFinding["code"], text: string): KnownFinding[] => [{ code, subject: node, text }];
     const because = reason === null ? "" : `: ${reason.split("\n")[0]}`;
     const old = runs === null || runs === release || up === 0 ? "" : ` and runs release ${runs}`;
     const then = keep === "every-node" ? "no longer waited for" : "replaced";
     const replaced = replacedInMs === null ? "and is waited for" : `${then} in ${Math.ceil(replacedInMs / SECOND)} s`;
-    if (state === "missing") return [reason ?? `${node} is missing, ${replaced}`];
-    if (state === "skipped") return [`${node} is skipped${old}${because}`];
-    if (state === "failed") return [`${node} fails on release ${release}${old}${because}`];
+    if (state === "missing") {
+      const code = reason === null ? "replica-missing" : "files-awaited";
+      return [{ code, subject: node, causedBy: [node], text: reason ?? `${node} is missing, ${replaced}` }];
+    }
+    if (state === "skipped") return about("replica-skipped", `${node} is skipped${old}${because}`);
+    if (state === "failed") return about("replica-failed", `${node} fails on release ${release}${old}${because}`);
     const isTold = (state === "waiting" || state === "starting") && (!isRollingOut || reason !== null);
-    return isTold ? [`${node} is ${state}${because}`] : [];
+    return isTold ? about("replica-starting", `${node} is ${state}${because}`) : [];
   });
-  return isRollingOut ? [rolloutNotice({ release, canary }), ...lines] : lines;
+  return isRollingOut ? [rolloutFinding(release, canary), ...ofNodes] : ofNodes;
+}
+
+/** Says why no node has a replica. */
+function unplacedFinding(unfit: readonly UnfitNode[], plan: Plan, context: PlanContext): KnownFinding {
+  const causedBy = [...context.membership.values()].filter(({ isLive }) => !isLive).map(({ name }) => name).sort();
+  const wait = copyWaitText(plan, reachOf(context));
+  if (wait !== undefined) {
+    const withCopy = copiesOf(plan).map(({ node }) => node);
+    return { code: "files-awaited", causedBy: causedBy.filter((node) => withCopy.includes(node)), text: wait };
+  }
+  const reasons = unfit.map(({ node, reason }) => `${node} ${reason}`).join(", ");
+  return { code: "no-node-fits", causedBy, text: `no node fits: ${reasons}` };
+}
+
+function rolloutFinding(release: number, canary: number | undefined): KnownFinding {
+  if (canary === undefined) return { code: "rolling-out", text: `release ${release} rolls out` };
+  const text = `release ${release} is a canary with ${formatPercentage(canary)} of the calls`;
+  return { code: "canary-running", text };
 }
 
 function notesOf(

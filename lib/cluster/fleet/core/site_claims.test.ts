@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
 import { SECOND } from "../../../base/mod.ts";
+import { lineOf } from "../../../service/findings/mod.ts";
 import { publishClaims, recordedClaims, type SiteClaim, SiteOwners } from "./mod.ts";
 import { withHello } from "./testing/hello_service_fixture.ts";
 import { SAMPLE_SIZE } from "./testing/sample_records.ts";
@@ -28,7 +29,7 @@ test("of two claims that raced, all nodes choose the older one, also while its n
   world.settle();
   const expected = [`api ${SHOP}/api`, "blog /", `shop ${SHOP}/`];
   for (const node of world.nodes) expect(hostsAt(node)).toEqual(expected);
-  expect(ownersAt(ann!).losses()).toEqual([`blog: it gets no requests for ${SHOP}, which belongs to shop`]);
+  expect(ownersAt(ann!).losses().map(lineOf)).toEqual([`blog: it gets no requests for ${SHOP}, which belongs to shop`]);
   bob!.crash();
   world.run(60 * SECOND);
   expect(hostsAt(cid!)).toEqual(expected);

@@ -4,6 +4,7 @@
  */
 import { compareText } from "../../../base/mod.ts";
 import type { HttpSite } from "../../../service/agent_api/mod.ts";
+import type { KnownFinding } from "../../../service/findings/mod.ts";
 import { obeys } from "./fleet_membership.ts";
 import { type RecordStore, REFRESH_MS } from "./record_store.ts";
 import type { Signed, SiteClaim, SiteRecord } from "./record_types.ts";
@@ -42,14 +43,18 @@ export class SiteOwners {
   }
 
   /**
-   * Returns a warning for each HTTP host and path that one service claims but another owns, sorted by the claiming
+   * Returns a finding for each HTTP host and path that one service claims but another owns, sorted by the claiming
    * service's name.
    */
-  losses(): string[] {
-    const lines = this.#claims.filter((claim) => this.rivalOf(claim) !== undefined).map((claim) =>
-      `${claim.service}: it gets no requests for ${siteText(claim)}, which belongs to ${this.rivalOf(claim)}`
-    );
-    return [...new Set(lines)].sort();
+  losses(): KnownFinding[] {
+    const lost = this.#claims.filter((claim) => this.rivalOf(claim) !== undefined);
+    const distinct = new Map(lost.map((claim) => [`${claim.service}: ${siteText(claim)}`, claim]));
+    return [...distinct].sort(([one], [other]) => compareText(one, other)).map(([, claim]) => ({
+      code: "host-taken",
+      service: claim.service,
+      subject: siteText(claim),
+      text: `it gets no requests for ${siteText(claim)}, which belongs to ${this.rivalOf(claim)}`,
+    }));
   }
 
   /** See `SitesApi.sites`. */

@@ -201,3 +201,13 @@ simulate(
     }
   },
 );
+
+simulate("what an older sender has told is not told again, and what its key has swallowed is told", (_, show) => {
+  const key = "jobs: step has dead letters";
+  const step = (subject: string): Problem => (
+    { ...problem(subject), title: `jobs: ${subject} has dead letters`, older: { key, subject } }
+  );
+  expect(show(MINUTE, { ...problem(key), title: "jobs: step10 has dead letters (pi)" })).toEqual([`+${key}`]);
+  expect(show(5 * MINUTE, step("step1"), step("step10"))).toEqual(["+step1"]);
+  expect(show(5 * MINUTE, step("step1"))).toEqual([`-${key}`]);
+});

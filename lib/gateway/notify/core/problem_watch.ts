@@ -27,6 +27,8 @@ const FLAPPING_MS = 10 * MINUTE;
 export interface Problem {
   /** Identifies the problem, even when its text and numbers change. */
   readonly key: string;
+  /** The key that a sender of cfcee229 gives the problem, if that differs, and the subject of its finding. */
+  readonly older?: { readonly key: string; readonly subject: string | undefined };
   /** The severity. "past" is a fault that has already ended, and "outage" is a node that does not answer. */
   readonly level: "past" | "warn" | "bad" | "outage";
   readonly nodes: readonly string[];
@@ -188,6 +190,7 @@ export function isBad({ level }: Problem): boolean {
   return level === "bad" || level === "outage";
 }
 
-function isOpen({ state }: Told): boolean {
+/** Whether a reported problem has not ended. */
+export function isOpen({ state }: Told): boolean {
   return state === "warn" || state === "bad";
 }

@@ -34,7 +34,7 @@ export function fakeReport(readings: readonly ProcessReading[], changes: Partial
     const size = { replicas: length, minReplicas: 0, maxReplicas: null, idleMs: 0, up: length };
     return { name, state: "up" as const, reason: null, ...size, releases: [] };
   });
-  return { services, instances, problems: [], readings };
+  return { services, instances, findings: [], readings };
 }
 
 /** The service hello, kept twice. `holders` gives the state on each node. */

@@ -1,10 +1,23 @@
 import { CellError, optionError, orElse, parseBoolean } from "../../base/mod.ts";
 import { GATEWAY_DEFAULTS, type GatewaySettings, NODE_KEYS } from "../../host/home/mod.ts";
 import type { RoleHost } from "../../service/role/mod.ts";
-import { isLoopback } from "../context/mod.ts";
+import { isLoopback, wantedListeners } from "./listen_addresses.ts";
 
-/** The settings of `node.toml`, overridden by the variables `GATEWAY_*` that options set. Throws INVALID_ARGUMENT. */
-export function gatewaySettings(env: RoleHost["env"], inFile: GatewaySettings = GATEWAY_DEFAULTS): GatewaySettings {
+/**
+ * The environment variable that marks a gateway as deployed from `[gateway]` in `node.toml`. Its value is a hash of
+ * that table, so changed settings cause a new release.
+ */
+export const TABLE_VARIABLE = "GATEWAY_TABLE";
+
+/**
+ * The settings of `node.toml`, overridden by the variables `GATEWAY_*` that options set, for the gateway that runs as
+ * `service`. Throws INVALID_ARGUMENT, or FAILED_PRECONDITION if they turn off all listeners.
+ */
+export function gatewaySettings(
+  env: RoleHost["env"],
+  inFile: GatewaySettings = GATEWAY_DEFAULTS,
+  service = "gateway",
+): GatewaySettings {
   const setting = <Key extends keyof GatewaySettings>(key: Key, valueOf: (words: string[]) => unknown) => {
     const name = NODE_KEYS.gateway[key].path.replace("gateway.", "");
     const variable = `GATEWAY_${name.toUpperCase()}`;
@@ -23,7 +36,7 @@ export function gatewaySettings(env: RoleHost["env"], inFile: GatewaySettings = 
   const acmeEmail = setting("acmeEmail", last);
   // Read this variable whole, not split into words, because a path may contain spaces and commas.
   const acmeCa = setting("acmeCa", () => env["GATEWAY_ACME_CA"]);
-  return checked({
+  return checked(service, {
     http: setting("http", last),
     consul: setting("consul", last),
     dns: setting("dns", last),
@@ -41,8 +54,15 @@ export function gatewaySettings(env: RoleHost["env"], inFile: GatewaySettings = 
   });
 }
 
-function checked(settings: GatewaySettings): GatewaySettings {
+function checked(service: string, settings: GatewaySettings): GatewaySettings {
   const { http, tokens, trustedProxies, isPublic, publicHttp, publicHttps } = settings;
+  if (wantedListeners(settings).size === 0) {
+    throw new CellError("FAILED_PRECONDITION", "starting the gateway: http, consul and dns are all false");
+  }
+  if (isPublic && service !== "gateway") {
+    const why = "other nodes find a public gateway by the name gateway. Leave out --name, or add --no-public.";
+    throw new CellError("INVALID_ARGUMENT", `starting ${service}: ${why}`);
+  }
   if (isPublic && publicHttp.port !== 0 && Bun.deepEquals(publicHttp, publicHttps)) {
     throw new CellError(
       "INVALID_ARGUMENT",

@@ -6,20 +6,21 @@ import { outsideCalls } from "../../rpc/mod.ts";
 import { type ProgramReport, programReportIn } from "../../service/proxy_protocol/mod.ts";
 import type { InstanceStatus } from "../../service/agent_api/mod.ts";
 import { ping } from "../process/mod.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
 
 /** How long `cell health` waits for an instance's report. */
 const ANSWER_MS_MAX = 1 * SECOND;
 
 /** The problems that instances report about their programs. */
-export interface ProgramProblems {
-  /** One line for each instance whose health check fails. */
-  readonly failing: string[];
-  /** One warning for each service whose program listens beyond loopback. */
-  readonly exposed: { service: string; warning: string }[];
+export interface ProgramFindings {
+  /** One for each instance whose health check fails. */
+  readonly failing: KnownFinding[];
+  /** One for each service whose program listens beyond loopback. */
+  readonly exposed: KnownFinding[];
 }
 
 /** Collects the problems that instances report about the external programs that they run. */
-export async function programProblems(instances: readonly InstanceStatus[]): Promise<ProgramProblems> {
+export async function programFindings(instances: readonly InstanceStatus[]): Promise<ProgramFindings> {
   // On Linux, ask only the workers that run an external program. Other platforms cannot identify those workers, so all
   // instances are asked.
   const asked = instances.filter(({ pid }) =>
@@ -27,14 +28,19 @@ export async function programProblems(instances: readonly InstanceStatus[]): Pro
   );
   const reports = await Promise.all(asked.map(async (one) => ({ ...one, ...await reportOf(one.instance) })));
   return {
-    failing: reports.flatMap(({ instance, problem }) =>
-      problem === undefined ? [] : `${instance} fails its health check: ${problem}`
+    failing: reports.flatMap(({ service, instance, problem }): KnownFinding[] =>
+      problem === undefined ? [] : [{
+        code: "health-check-failing",
+        service,
+        subject: instance,
+        text: `${instance} fails its health check: ${problem}`,
+      }]
     ),
-    exposed: [...Map.groupBy(reports, ({ service }) => service)].flatMap(([service, own]) => {
+    exposed: [...Map.groupBy(reports, ({ service }) => service)].flatMap(([service, own]): KnownFinding[] => {
       const addresses = own.flatMap(({ exposed }) => exposed).join(", ");
-      const warning = `it listens at ${addresses}, where other machines reach it without [cell.access]. ` +
+      const text = `it listens at ${addresses}, where other machines reach it without [cell.access]. ` +
         "Have it listen at $HOST, which is 127.0.0.1";
-      return addresses === "" ? [] : { service, warning };
+      return addresses === "" ? [] : [{ code: "program-exposed", service, text }];
     }),
   };
 }

@@ -2,19 +2,22 @@ import { statfsSync } from "node:fs";
 import { join } from "node:path";
 import { MIB } from "../../base/mod.ts";
 import { home, isHomeReadOnly } from "../../host/home/mod.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
 
 /** A disk with less free space counts as full. One instance's log may grow by this much. */
 const FREE_BYTES_MIN = 8 * MIB;
 /** The folders of the home that grow. Each may be on its own disk. */
 const FOLDERS = ["", "logs", "packages", "data"];
 
-/** Returns a line for each full or read-only disk under the home. Running services continue despite them. */
-export function diskProblems(): string[] {
+/** Returns a finding for each full or read-only disk under the home. Running services continue despite them. */
+export function diskFindings(): KnownFinding[] {
   if (isHomeReadOnly()) {
-    return [
-      `the disk of ${home()} is read-only. What runs goes on, and nothing can be deployed, changed or started again. ` +
-      "dmesg says what is wrong with it",
-    ];
+    return [{
+      code: "disk-read-only",
+      text:
+        `the disk of ${home()} is read-only. What runs goes on, and nothing can be deployed, changed or started again. ` +
+        "dmesg says what is wrong with it",
+    }];
   }
   const found = new Map<string, string>();
   for (const path of FOLDERS.map((folder) => join(home(), folder))) {
@@ -22,12 +25,14 @@ export function diskProblems(): string[] {
     // Report each disk once: folders on the same disk give the same text.
     if (why !== undefined && !found.has(why)) found.set(why, path);
   }
-  return [...found].map(([why, path]) =>
-    `the disk of ${path} is full: ${why}. Deploys and changes fail and log lines are lost until there is room`
-  );
+  return [...found].map(([why, path]) => ({
+    code: "disk-full",
+    subject: path,
+    text: `the disk of ${path} is full: ${why}. Deploys and changes fail and log lines are lost until there is room`,
+  }));
 }
 
-/** Whether `diskProblems` would call the disk of this path full. */
+/** Whether `diskFindings` would call the disk of this path full. */
 export function hasFullDisk(path: string): boolean {
   return lackOf(path) !== undefined;
 }

@@ -1,0 +1,60 @@
+import { nodeFile } from "../../host/home/mod.ts";
+import type { Finding, NodeStatus } from "../../service/agent_api/mod.ts";
+import { type KnownFinding, withRule } from "../../service/findings/mod.ts";
+import { type LocalServices, withError } from "../services/mod.ts";
+import { diskFindings } from "./disk_findings.ts";
+import { programFindings } from "./program_findings.ts";
+import { GATEWAY, GatewayFindings, storeFindings } from "./role_findings.ts";
+import { deployedGateways, settingFindings } from "./setting_findings.ts";
+import { stateFindings } from "./state_findings.ts";
+import { unsandboxedInstalls } from "./unsandboxed_installs.ts";
+
+/** The agent, with the findings of its parts. */
+interface AgentSource {
+  status(): NodeStatus;
+  findings(): Promise<KnownFinding[]>;
+}
+
+/** Asks all sources of this node for their findings. */
+export class NodeFindings {
+  readonly #gateway = new GatewayFindings();
+
+  constructor(private readonly local: LocalServices, private readonly agent: AgentSource) {}
+
+  /** All findings, in the order in which `cell health` prints them. */
+  async all(): Promise<Finding[]> {
+    const { supervisor, sites } = this.local;
+    const { services, network } = this.agent.status();
+    const instances = this.local.instances();
+    const ofStates = stateFindings(services, instances.map(withError), network);
+    const [ofGateway, ofStore, { failing, exposed }, ofAgent] = await Promise.all([
+      this.#gateway.ask(instances),
+      storeFindings(instances),
+      programFindings(instances),
+      this.agent.findings(),
+    ]);
+    const running = { isNetworkOn: network.state === "on", gateways: deployedGateways(supervisor), ofGateway };
+    return [
+      ...ofStates,
+      ...unsandboxedInstalls(supervisor),
+      ...failing,
+      ...services.flatMap(({ name }) => supervisor.lostPorts.lossOf(name) ?? []),
+      ...sites.owners().losses(),
+      ...exposed,
+      ...ofGateway,
+      ...ofAgent,
+      ...ofStore,
+      ...diskFindings(),
+      ...await settingFindings(nodeFile(), running),
+    ].map(withRule);
+  }
+
+  /** See `AgentApi.portNews`. */
+  async portNews(service: string): Promise<string | null> {
+    const instances = this.local.instances().filter((one) => one.service === service);
+    const ofGateway = service === GATEWAY ? await this.#gateway.ask(instances) : [];
+    if (ofGateway.length > 0) return ofGateway.map(({ text }) => text).join(" ");
+    const { exposed } = await programFindings(instances);
+    return this.local.supervisor.lostPorts.warningOf(service) ?? exposed[0]?.text ?? null;
+  }
+}

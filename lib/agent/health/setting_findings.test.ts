@@ -1,0 +1,48 @@
+import { expect, test } from "bun:test";
+import { writeFileSync } from "node:fs";
+import { initHome, nodeFile } from "../../host/home/mod.ts";
+import { TestHome } from "../../service/testing/mod.ts";
+import { type Running, settingFindings } from "./setting_findings.ts";
+
+const PROXY = '[gateway]\ntrusted_proxies = ["127.0.0.1"]';
+const ALL_OFF = "[gateway]\nhttp = false\nconsul = false\ndns = false";
+const FOREIGN_HTTP = '[gateway]\nhttp = "203.0.113.9:80"';
+
+async function textsFor(toml: string, running: Partial<Running> = {}): Promise<string[]> {
+  await using _home = new TestHome();
+  initHome();
+  writeFileSync(nodeFile(), `[node]\nid = "pi"\n${toml}\n`);
+  const findings = await settingFindings(nodeFile(), { isNetworkOn: true, gateways: [], ofGateway: [], ...running });
+  return findings.map(({ text }) => text);
+}
+
+test.each([
+  ["[gateway", /the agent will fail.*node\.toml/],
+  ['heartbeat = "1ms"', /the agent will fail.*heartbeat/],
+  ["[gateway]\norigin = []", /the agent will fail.*Did you mean origins/],
+  ['[network]\nhost = "203.0.113.9"', /the network will fail.*no address of this machine/],
+  ["[network]\nport = 9000\ngossip_port = 9000", /the network will fail.*both 9000/],
+  [PROXY, /the gateway will fail.*tokens = true/],
+  ["[gateway]\npublic = true\npublic_https = 80", /the gateway will fail.*both have the port 80/],
+  [FOREIGN_HTTP, /http of the gateway will fail/],
+])("%j is a finding before any restart", async (toml, text) => {
+  expect(await textsFor(toml)).toEqual([expect.stringMatching(text)]);
+});
+
+test.each(["", "[gateway]", `${PROXY}\ntokens = true`, ALL_OFF, "[network]\nport = 0\ngossip_port = 0"])(
+  "%j is no finding",
+  async (toml) => expect(await textsFor(toml)).toEqual([]),
+);
+
+test("a gateway that a command has deployed is checked with its name and options", async () => {
+  expect(await textsFor(PROXY, { gateways: [{ name: "gateway", env: { GATEWAY_TOKENS: "true" } }] })).toEqual([]);
+  expect(await textsFor(ALL_OFF, { gateways: [{ name: "gateway", env: {} }] }))
+    .toEqual([expect.stringContaining("all false")]);
+  expect(await textsFor("[gateway]\npublic = true", { gateways: [{ name: "inner", env: {} }] }))
+    .toEqual([expect.stringContaining("the gateway inner will fail")]);
+});
+
+test("a listener that is closed already is not reported twice", async () => {
+  const closed = { code: "listener-closed", service: "gateway", subject: "http", text: "" };
+  expect(await textsFor(FOREIGN_HTTP, { ofGateway: [closed] })).toEqual([]);
+});

@@ -1,0 +1,97 @@
+/** Reads `node.toml` as the next start will, so that a bad edit is known before a reboot takes the sites down. */
+import { errorCode, toCellError } from "../../base/mod.ts";
+import { gatewaySettings, isLoopback, TABLE_VARIABLE, wantedListeners } from "../../gateway/settings/mod.ts";
+import { type GatewaySettings, type NetworkSettings, readNodeFile } from "../../host/home/mod.ts";
+import { roleOf } from "../../project/package/mod.ts";
+import type { Finding } from "../../service/agent_api/mod.ts";
+import type { KnownFinding } from "../../service/findings/mod.ts";
+import type { Supervisor } from "../supervisor/mod.ts";
+import { GATEWAY } from "./role_findings.ts";
+
+/** A gateway of this node. Its variables hold the options that override `[gateway]`. */
+interface DeployedGateway {
+  readonly name: string;
+  readonly env: Readonly<Record<string, string>>;
+}
+
+/** What runs on the node now. */
+export interface Running {
+  readonly isNetworkOn: boolean;
+  readonly gateways: readonly DeployedGateway[];
+  /** The running gateway's findings. A listener that is closed already is not reported twice. */
+  readonly ofGateway: readonly Finding[];
+}
+
+/** The gateways that a command has deployed. The agent's own follows `[gateway]`, and goes with that table. */
+export function deployedGateways({ deployed }: Supervisor): DeployedGateway[] {
+  return deployed.all().flatMap(({ name, releases }) => {
+    const release = releases.at(-1);
+    if (release === undefined || roleOf(release.package) !== GATEWAY || TABLE_VARIABLE in release.env) return [];
+    return [{ name, env: release.env }];
+  });
+}
+
+/** Finds the settings in the `node.toml` at `path` with which the agent, its network or a gateway would not start. */
+export async function settingFindings(path: string, running: Running): Promise<KnownFinding[]> {
+  try {
+    const settings = readNodeFile(path);
+    // The next start writes a missing file anew.
+    if (settings === undefined) return [];
+    const { network, gateway: table } = settings;
+    const gateways = nextGateways(running.gateways, table);
+    return (await Promise.all([
+      running.isNetworkOn ? networkRefusals(network) : [],
+      ...gateways.map((gateway) => gatewayRefusals(gateway, table, running.ofGateway)),
+    ])).flat();
+  } catch (error) {
+    return [refusal("the agent", toCellError(error).message)];
+  }
+}
+
+function nextGateways(deployed: readonly DeployedGateway[], table?: GatewaySettings): readonly DeployedGateway[] {
+  const isWanted = table !== undefined && wantedListeners(table).size > 0;
+  return isWanted && deployed.every(({ name }) => name !== GATEWAY)
+    ? [...deployed, { name: GATEWAY, env: {} }]
+    : deployed;
+}
+
+async function networkRefusals({ host, port, gossipPort }: NetworkSettings): Promise<KnownFinding[]> {
+  if (await isForeign(host)) return [refusal("the network", `host is ${host}, which is no address of this machine`)];
+  return port && port === gossipPort ? [refusal("the network", `port and gossip_port are both ${port}`)] : [];
+}
+
+async function gatewayRefusals(
+  { name, env }: DeployedGateway,
+  table: GatewaySettings | undefined,
+  current: readonly Finding[],
+): Promise<KnownFinding[]> {
+  const gateway = name === GATEWAY ? "the gateway" : `the gateway ${name}`;
+  try {
+    const findings: KnownFinding[] = [];
+    for (const [listener, { host }] of wantedListeners(gatewaySettings(env, table, name))) {
+      const isClosed = current.some(({ service, subject }) => service === name && subject === listener);
+      if (isClosed || !await isForeign(host)) continue;
+      findings.push(refusal(`${listener} of ${gateway}`, `${host} is no address of this machine`));
+    }
+    return findings;
+  } catch (error) {
+    return [refusal(gateway, toCellError(error).message)];
+  }
+}
+
+/** Whether the kernel refuses to bind an address. The list of interfaces would miss floating addresses. */
+async function isForeign(host: string): Promise<boolean> {
+  if (host === "::" || host === "0.0.0.0" || isLoopback(host)) return false;
+  try {
+    (await Bun.udpSocket({ hostname: host, port: 0 })).close();
+    return false;
+  } catch (error) {
+    return errorCode(error) === "EADDRNOTAVAIL";
+  }
+}
+
+/** The finding has no service: an older guard would blame the new binary for a new line that begins with "gateway: ". */
+function refusal(subject: string, why: string): KnownFinding {
+  const text = `with this node.toml ${subject} will fail at its next start: ${why.replace(/\s*\n\s*/g, " ")}`;
+  return { code: "setting-refused", subject, text };
+}
