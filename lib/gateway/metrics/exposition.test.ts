@@ -44,7 +44,7 @@ test("the metrics have OpenTelemetry's names, buckets from 1 µs on, and no labe
   const self = fakeMember("pi");
   const cluster = { self, members: [self, fakeMember("vps", "failed")], hasAgent: true };
   const sources = { accounts: totals.accounts, kept: [fakeKept()], answered: [], domains: [], report, cluster };
-  const text = exposition(metricFamilies(sources), "text");
+  const text = exposition(metricFamilies({ ...sources, findings: [{ code: "disk-full", text: "" }] }), "text");
   const labels = 'rpc_system_name="cell",rpc_method="hello/greet",rpc_response_status_code="OK",service="hello"';
   const buckets = text.split("\n").filter((line) => line.includes(`_bucket{${labels},`));
   expect(buckets.map((line) => line.replace(/.*le="(.*)"\}/, "$1")).join(", ")).toBe(
@@ -64,6 +64,7 @@ test("the metrics have OpenTelemetry's names, buckets from 1 µs on, and no labe
     'cell_restarts_total{service="hello"} 0',
     'cell_kept_replicas_wanted{service="hello"} 2',
     'cell_nodes{state="failed"} 1',
+    'cell_findings{code="disk-full",severity="problem",service=""} 1',
   ]));
   expect(text).not.toMatch(/[{,](instance|job)=/);
 });
