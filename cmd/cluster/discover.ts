@@ -7,7 +7,6 @@ import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { parseKeyText } from "../dht/open_dht.ts";
 import { formatRtt } from "./rtt_format.ts";
 import { formatLoad, styleHealth } from "./instance_health_format.ts";
-import { locationText } from "./members.ts";
 import { pollValues, watchValues } from "./agent_watch_loops.ts";
 import { traceHome, traceSearch } from "./discover_debug_log.ts";
 import { isListed, parseObservedName } from "../options/service_name.ts";
@@ -16,6 +15,7 @@ import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { stdoutWidth } from "../terminal/tty.ts";
 import { watchFrames } from "../terminal/live_redraw.ts";
+import { locationText } from "../terminal/location_text.ts";
 
 const COLUMNS: readonly Column[] = [
   { title: "SERVICE", align: "left", leftOut: 1 },

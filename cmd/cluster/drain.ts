@@ -1,22 +1,24 @@
 import type { DrainProgress } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectFleet, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { CellError, nameList, UsageError } from "../../lib/base/mod.ts";
-import { type AnyCommand, createCommand } from "../command/command.ts";
+import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { onlyAuthorityWarnings } from "../node/absence_warnings.ts";
 import { askForAdvice } from "../terminal/advice_query.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
-import { neededCopyWarnings } from "../deploy/kept/copy_warnings.ts";
 import { handOverEvents } from "../events/departing_node.ts";
-import { STORE } from "../store/kv/open_store.ts";
+import { openStore, STORE } from "../store/kv/open_store.ts";
+import { neededCopyWarnings } from "../../lib/deploy/consequences/mod.ts";
+import { settleStoreMembers } from "../../lib/deploy/targets/mod.ts";
+import { printingContext } from "../deploy_output/print_event.ts";
 
 const OFF_ADVICE =
   "\nIf that node has stopped, it needs no drain: other nodes take its replicas after their replace_after. " +
   "cell status --all names the services that wait for its files.";
 
 /** `cell drain` */
-export function command(): AnyCommand {
+export function command(program: Program): AnyCommand {
   return createCommand("drain", {
     description:
       "Move all kept services and stored events off a node, without losing a call. The node stays a member, and takes " +
@@ -47,7 +49,7 @@ export function command(): AnyCommand {
       const wasPublic = await askForAdvice(`whether ${name} is public`, agent.publicNode()) !== null;
       const { remaining, byHand } = await drain(agent, name, leaveData === true, detach === true);
       const copied = remaining.length > 0 ? [] : (await agent.fleet()).services.filter(({ copies }) => copies);
-      if (copied.length > 0) await (await import("../deploy/kept/data_store.ts")).settleStoreMembers(agent, name);
+      if (copied.length > 0) await settleStoreMembers(printingContext(agent), () => openStore(program), name);
       warn([...neededCopyWarnings(copied, nodeId), ...await onlyAuthorityWarnings(agent, nodeId)]);
       const problem = remaining.length > 0
         ? await unlessTooOld(agent.handOverAfterDrain())

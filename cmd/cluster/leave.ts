@@ -3,11 +3,11 @@ import { shortNodeId } from "../../lib/service/agent_api/mod.ts";
 import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { keptOrWarn } from "../data/kept_or_warn.ts";
-import { decommissionRole } from "../deploy/decommission_role.ts";
 import { handOverEvents } from "../events/departing_node.ts";
 import { onlyAuthorityWarnings, onlyDataWarnings } from "../node/absence_warnings.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
+import { decommissionRole } from "../../lib/deploy/rollout/mod.ts";
 
 /** `cell leave` */
 export function command(program: Program): AnyCommand {

@@ -7,7 +7,6 @@ import { keptOrWarn } from "../data/kept_or_warn.ts";
 import { networkNotes } from "../observe/network_status_notes.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { formatDuration, parseDuration } from "../options/duration.ts";
-import { lostFilesWarnings } from "../deploy/kept/file_warnings.ts";
 import { stayingEvents } from "../events/departing_node.ts";
 import { MEMBERS_SUBCOMMANDS } from "./members_subcommands.ts";
 import { pollValues } from "./agent_watch_loops.ts";
@@ -18,6 +17,8 @@ import { type Column, titledTable } from "../terminal/table.ts";
 import { stdoutWidth } from "../terminal/tty.ts";
 import { warn } from "../terminal/warn.ts";
 import { watchFrames } from "../terminal/live_redraw.ts";
+import { lostFilesWarnings } from "../../lib/deploy/consequences/mod.ts";
+import { locationText } from "../terminal/location_text.ts";
 
 const COLUMNS: readonly Column[] = [
   { title: "NAME", align: "left" },
@@ -165,11 +166,6 @@ async function remove(program: Program, node: string, recovery: string | undefin
 export function memberLines(members: readonly Member[], width: number | undefined, style: Style): string[] {
   const rows = members.map((member) => row(member, style));
   return titledTable(COLUMNS, rows, style, width);
-}
-
-/** Formats a location as REGION/ZONE, or as REGION if the zone is the default. */
-export function locationText({ region, zone }: { region: string; zone: string }): string {
-  return zone === "default" ? region : `${region}/${zone}`;
 }
 
 function row(member: Member, style: Style): string[] {

@@ -7,26 +7,17 @@ import { type AnyCommand, createCommand, type Program } from "../command/command
 import { assertAppOptions } from "../options/app_options.ts";
 import { addKeyOptions } from "../options/key_options.ts";
 import { parseCount } from "../options/parse_count.ts";
-import { addReleaseOptions, type ReleaseOptions } from "./deploy_options.ts";
-import { deploySource } from "./deploy_source.ts";
-import { assertKeepable, assertNoKeepOptions, type KeepOptions } from "./kept/keep_options.ts";
 import { addRoleOptions, withRoleVariables } from "../options/role_options.ts";
 import { parseServiceName } from "../options/service_name.ts";
-import type { Release, SourceTarget } from "./pipeline.ts";
 import { remoteSession } from "../remote/current_session.ts";
-
-interface DeployOptions extends ReleaseOptions, KeepOptions {
-  name?: string;
-  replicas?: number;
-  leaveData?: true;
-  prune?: true;
-  breaking?: true;
-}
+import { addReleaseOptions, assertKeepable, type DeployFlags } from "./deploy_options.ts";
+import { deploySource } from "./deploy_source.ts";
 
 const APP_OPTIONS = ["prune", "breaking", "force", "observe", "leave-data", "dry-run", "json"];
 
 /** `cell deploy` */
-export function command({ roles }: Program): AnyCommand {
+export function command(program: Program): AnyCommand {
+  const { roles } = program;
   const deploy = createCommand("deploy", {
     description: "Pack a file or a folder, and keep it running as a service. " +
       "A service that is already deployed gets a new release, which takes over without losing a call, or is rolled back.",
@@ -51,16 +42,15 @@ export function command({ roles }: Program): AnyCommand {
     .option("--breaking", "allow changes that break only the application's callers")
     .addOption(new Option("--replicas <count>").argParser(parseReplicas).hideHelp())
     .option("--prune", "remove the services that have left the application")
-    .action(async (path: string, { name, ...given }: DeployOptions) => {
+    .action(async (path: string, { name, ...given }: DeployFlags & { name?: string }) => {
       if (isAppFolder(path)) {
         assertAppOptions(deploy, APP_OPTIONS, "Write settings into a service's cell.toml, or deploy its folder alone");
-        return await (await import("./app/mod.ts")).deployApp(path, given);
+        return await (await import("./app/deploy_app.ts")).deployApp(program, path, given);
       }
       const stray = (["prune", "breaking"] as const).find((option) => given[option]);
       if (stray) throw new UsageError(`--${stray} is for an application, and ${path} has no cell.toml with [app]`);
-      const options: DeployOptions = withRoleVariables(given, path, roles);
-      const counted = { ...options, ...options.replicas !== undefined && { instances: options.replicas } };
-      assertKeepable(counted);
+      const options: DeployFlags = withRoleVariables(given, path, roles);
+      assertKeepable(options);
       const release = { mode: "deploy", source: deploySource(path, roles), name } as const;
       const remote = remoteSession();
       // Under `--remote`, deploy a role that has an `admit` hook by running the command on the server. The steps before
@@ -69,45 +59,8 @@ export function command({ roles }: Program): AnyCommand {
         if (options.envFile === undefined) return await remote.runOnServer();
         throw new UsageError(`--env-file: with --remote, give the variables of ${path} by --env`);
       }
-      const { buildAndDeploy } = await import("./pipeline.ts");
-      const { clusterTarget, isForCluster } = await import("./kept/cluster_target.ts");
-      const target = await isForCluster(release, options)
-        ? clusterTarget(release, counted)
-        : await nodesOf(release, options);
-      await buildAndDeploy(target, release, counted);
+      await (await import("./deploy_service.ts")).deployService(program, release, options);
     });
-}
-
-/** Returns the deploy target of a service that the cluster does not keep: one node, or all nodes with `--spread`. */
-async function nodesOf({ source, name }: Release, options: DeployOptions): Promise<SourceTarget> {
-  const { spread, instances, on } = options;
-  assertNoKeepOptions(options);
-  if (options.leaveData) throw new UsageError("--leave-data is for a service that the cluster keeps");
-  if (spread === undefined && options.replicas !== undefined) {
-    throw new UsageError("--replicas: write --keep for the cluster, or --instances for one node");
-  }
-  const replicas = spread === undefined ? instances : replicasOf(options);
-  const { admitRole, isSpreadByItself } = await import("./role_deploy_hooks.ts");
-  const isNeededHere = await admitRole(source, name, options);
-  if (spread === undefined && (on !== undefined || !await isSpreadByItself(source, instances))) {
-    return (await import("./node_target.ts")).nodeTarget(options);
-  }
-  const { SpreadTarget } = await import("./spread_target.ts");
-  return new SpreadTarget({ by: spread ?? "node", replicas: replicas!, isNeededHere }, options);
-}
-
-/**
- * Returns the replica count for `--spread`. Throws UsageError if it is missing, given twice, or combined with `--on`.
- */
-function replicasOf({ replicas, instances, on }: DeployOptions): number {
-  if (on !== undefined) throw new UsageError("--spread is over all nodes, --on is one: give one of them");
-  if (replicas !== undefined && instances !== undefined) {
-    throw new UsageError("--replicas and --instances say the same with --spread: give one of them");
-  }
-  const count = replicas ?? instances;
-  if (count === undefined) throw new UsageError("--spread: how many? --keep 6 makes it six on all nodes together");
-  if (count === 0) throw new UsageError("--spread: expected at least 1 replica");
-  return count;
 }
 
 function parseReplicas(text: string): number {

@@ -1,24 +1,17 @@
 import { MINUTE, parsePercentage, UsageError } from "../../lib/base/mod.ts";
-import { CELL_KEYS, type ServiceConfig } from "../../lib/project/package/mod.ts";
+import type { ReleaseOptions } from "../../lib/deploy/model/mod.ts";
+import type { TargetOptions } from "../../lib/deploy/targets/mod.ts";
+import { CELL_KEYS } from "../../lib/project/package/mod.ts";
 import type { AnyCommand } from "../command/command.ts";
-import { addKeyOptions } from "../options/key_options.ts";
-import { parseInstances } from "../options/parse_count.ts";
 import { durationWithin } from "../options/duration.ts";
+import type { EnvOptions } from "../options/env_options.ts";
+import { addKeyOptions } from "../options/key_options.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
+import { parseInstances } from "../options/parse_count.ts";
 import { collect } from "../options/repeatable.ts";
 
 /** The options of `cell deploy` and `cell swap`. */
-export interface ReleaseOptions extends Pick<ServiceConfig, "minReplicas" | "maxReplicas" | "idleMs"> {
-  instances?: number;
-  env?: string[];
-  envFile?: string[];
-  parallel?: true;
-  force?: true;
-  observe?: number;
-  canary?: number;
-  dryRun?: true;
-  detach?: true;
-  on?: string | undefined;
+export interface DeployFlags extends TargetOptions, EnvOptions {
   json?: true | undefined;
 }
 
@@ -43,6 +36,29 @@ export function addReleaseOptions<Command extends AnyCommand>(command: Command):
     .option("--on <node>", ON_NODE)
     .option("--json", "print { service, release, action, changes, ... }");
   return command;
+}
+
+/** Throws UsageError for options that contradict `--keep`. */
+export function assertKeepable({ keep, on, instances, replicas }: DeployFlags): void {
+  if (keep === undefined) return;
+  if (on !== undefined) {
+    throw new UsageError(
+      `--keep lets the cluster choose the nodes, --on names one. To keep it there: --where node=${on}`,
+    );
+  }
+  if ((replicas ?? instances) !== undefined) {
+    throw new UsageError("--keep says how many run in the cluster: leave out --instances and --replicas");
+  }
+}
+
+/** Throws UsageError if `--min`, `--max` and `--instances` contradict each other. */
+export function assertBounds({ instances, minReplicas: min, maxReplicas: max }: ReleaseOptions): void {
+  if (min !== undefined && max !== undefined && min > max) {
+    throw new UsageError(`--min ${min} is more than --max ${max}`);
+  }
+  if (instances !== undefined && max !== undefined && instances > max) {
+    throw new UsageError(`--instances ${instances} is more than --max ${max}`);
+  }
 }
 
 function parseCanary(text: string): number {

@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { orElse, UsageError } from "../../lib/base/mod.ts";
+import type { DeploySource } from "../../lib/deploy/model/mod.ts";
 import { isServiceName, NUCLEUS } from "../../lib/host/home/mod.ts";
 import { serviceSource } from "../../lib/project/package/mod.ts";
 import type { RoleEntry } from "../../lib/service/role/mod.ts";
@@ -11,9 +12,6 @@ const BUILT_IN: ReadonlyMap<string, string> = new Map([
   ["registry", "needs no deploy: every agent shares its packages. See cell registry --help"],
   ["codegen", "needs no deploy: cell generate writes clients, and cell expand models"],
 ]);
-
-/** The input of `cell deploy`: the path of a file or folder, or a role. */
-export type DeploySource = string | RoleEntry;
 
 /**
  * Resolves the operand of `cell deploy`. It tries, in order: an existing path, the file NAME.ts, the current folder's

@@ -1,15 +1,17 @@
 import { CellError, UsageError } from "../../lib/base/mod.ts";
+import { settleKept, upText } from "../../lib/deploy/rollout/mod.ts";
+import { settleStoreMembers } from "../../lib/deploy/targets/mod.ts";
 import { findMember, isIdOf, type KeptService } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, requireKept } from "../../lib/service/agent_client/mod.ts";
-import { type AnyCommand, createCommand } from "../command/command.ts";
+import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
+import { printingContext } from "../deploy_output/print_event.ts";
 import { parseDeployedName } from "../options/service_name.ts";
+import { openStore } from "../store/kv/open_store.ts";
 import { say } from "../terminal/stderr.ts";
 import { untilCopyFails } from "./kept/copy_failure.ts";
-import { settleKept } from "./kept/follow_rollout.ts";
-import { upText } from "./kept/status_text.ts";
 
 /** `cell move` */
-export function command(): AnyCommand {
+export function command(program: Program): AnyCommand {
   return createCommand("move", {
     description: "Move the replicas of a kept service from one node to another, with its settings and secrets. " +
       "The old instances end when the new ones answer: no call fails.",
@@ -43,15 +45,21 @@ export function command(): AnyCommand {
       // The move has just queried the source node, so that node's report of its files is up to date.
       const nodeStatuses = (await agent.kept(service))?.holders ?? [];
       if (detach) return say(`${service}: moving from ${from.name} to ${to.name}`);
-      const moved = await (copies === undefined ? settleKept(agent, service) : settleCopied(agent, service, to.name));
-      if (copies !== undefined && !moved.holders.some(({ nodeId, wanted }) => nodeId === to.id && wanted > 0)) {
+      const moved = await (copies === undefined
+        ? settleKept(printingContext(agent), service)
+        : settleCopied(agent, service, to.name));
+      if (
+        copies !== undefined && !moved.holders.some(({ nodeId, wanted }) =>
+          nodeId === to.id && wanted > 0
+        )
+      ) {
         throw new CellError(
           "UNAVAILABLE",
           `moving ${service}: ${to.name} has not taken it over yet. See cell data ${service}`,
         );
       }
       say(`${service} has moved from ${from.name} to ${to.name}: ${upText(moved)}`);
-      if (copies !== undefined) return await (await import("./kept/data_store.ts")).settleStoreMembers(agent);
+      if (copies !== undefined) return await settleStoreMembers(printingContext(agent), () => openStore(program));
       if ([...holders, ...nodeStatuses].some(({ nodeId, hasData }) => nodeId === from.id && hasData)) {
         say(`its files stay on ${from.name}, in data/${service}`);
       }
@@ -68,5 +76,5 @@ async function settleCopied(agent: AgentClient, service: string, target: string)
         `It keeps running where it is, and moves once the copy succeeds. See cell data ${service}`,
     );
   });
-  return await Promise.race([settleKept(agent, service), failure]).finally(() => settled.abort());
+  return await Promise.race([settleKept(printingContext(agent), service), failure]).finally(() => settled.abort());
 }

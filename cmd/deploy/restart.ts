@@ -1,24 +1,23 @@
+import { CellError, counted, onNode, pollWithin, SECOND } from "../../lib/base/mod.ts";
+import { downtimeOf, warnOfPorts } from "../../lib/deploy/consequences/mod.ts";
+import { followProgress, meansCluster } from "../../lib/deploy/rollout/mod.ts";
+import { NUCLEUS, ownerOf } from "../../lib/host/home/mod.ts";
 import type { NodeStatus } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, runningAgent, sayingWhere } from "../../lib/service/agent_client/mod.ts";
-import { CellError, counted, MS, SECOND } from "../../lib/base/mod.ts";
-import { NUCLEUS, ownerOf } from "../../lib/host/home/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
+import { downtimeNote } from "../deploy_output/downtime_note.ts";
+import { printingContext } from "../deploy_output/print_event.ts";
 import { warnOfNetwork, withNetwork } from "../observe/network_status_notes.ts";
-import { meansCluster } from "../options/means_cluster.ts";
-import { restartKept } from "./kept/lifecycle_commands.ts";
-import { followProgress } from "./follow_progress.ts";
-import { downtimeNote, downtimeOf } from "./downtime_note.ts";
-import { ON_NODE, onNode } from "../options/on_node_option.ts";
-import { warnOfPorts } from "./lost_port_warnings.ts";
+import { ON_NODE } from "../options/on_node_option.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
+import { restartKept } from "./kept/lifecycle_commands.ts";
 
 /**
  * The time that the agent has to re-execute its binary and adopt the running workers. It allows for a board with a busy
  * SD card.
  */
 const EXECUTE_MS_MAX = 60 * SECOND;
-const POLL_MS = 20 * MS;
 
 /** `cell restart` */
 export function command(): AnyCommand {
@@ -45,10 +44,10 @@ export function command(): AnyCommand {
       if (await meansCluster(agent, service, on)) return await restartKept(agent, service, detach);
       await sayingWhere(service, on, () => agent.restart(service));
       if (detach) return say(`${service}: restarting${onNode(on)}`);
-      const last = await followProgress(agent, service);
-      const gap = await downtimeNote(agent, service, await downtimeOf(agent, service));
+      const last = await followProgress(printingContext(agent), service);
+      const gap = await downtimeNote(agent, service, await downtimeOf(printingContext(agent), service));
       say(`${service}: restarted, ${counted(last?.up ?? 0, "instance")} up${onNode(on)}${gap}`);
-      await warnOfPorts(agent, service);
+      await warnOfPorts(printingContext(agent), service);
     });
 }
 
@@ -65,15 +64,15 @@ async function restartAgent(agent: AgentClient, node: string | undefined, detach
 
 /** Waits until the agent has restarted, and returns its new status. */
 async function successorOf(before: NodeStatus, node: string | undefined): Promise<NodeStatus> {
-  for (const startedAt = performance.now(); performance.now() - startedAt < EXECUTE_MS_MAX;) {
+  const ask = async (): Promise<NodeStatus | undefined> => {
     const status = await runningAgent(node).catch(notYet);
     if (status !== undefined && status.startedAt.getTime() !== before.startedAt.getTime()) return status;
     // The agent keeps the lock on its name while it re-executes its binary, so a free lock means that it has exited.
-    if (node === undefined && ownerOf({ service: NUCLEUS, number: undefined }) === undefined) {
-      throw new CellError("UNAVAILABLE", "restarting the nucleus: it has ended. See why: cell logs nucleus");
-    }
-    await Bun.sleep(POLL_MS);
-  }
+    if (node !== undefined || ownerOf({ service: NUCLEUS, number: undefined }) !== undefined) return undefined;
+    throw new CellError("UNAVAILABLE", "restarting the nucleus: it has ended. See why: cell logs nucleus");
+  };
+  const successor = await pollWithin(EXECUTE_MS_MAX, ask, (status) => status !== undefined);
+  if (successor !== undefined) return successor;
   throw new CellError(
     "DEADLINE_EXCEEDED",
     `restarting the nucleus: no new agent has answered within ${EXECUTE_MS_MAX / SECOND} s. See: cell logs nucleus`,

@@ -1,15 +1,14 @@
+import { onNode, SPECIES_PATTERN, UsageError } from "../../lib/base/mod.ts";
+import { removalWarnings } from "../../lib/deploy/consequences/mod.ts";
+import { decommissionRole, meansCluster, removeKept } from "../../lib/deploy/rollout/mod.ts";
 import { connectToAgent, sayingWhere, whereaboutsOf } from "../../lib/service/agent_client/mod.ts";
-import { SPECIES_PATTERN, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
-import { meansCluster } from "../options/means_cluster.ts";
-import { decommissionRole } from "./decommission_role.ts";
-import { confirmKeyRemoval } from "./kept/backup_key.ts";
-import { removeKept } from "./kept/lifecycle_commands.ts";
-import { ON_NODE, onNode } from "../options/on_node_option.ts";
+import { printingContext } from "../deploy_output/print_event.ts";
+import { ON_NODE } from "../options/on_node_option.ts";
 import { parseDeployedName, parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
-import { removalWarnings } from "../events/release_warnings.ts";
+import { confirmKeyRemoval } from "./kept/confirm_key_removal.ts";
 
 /** `cell rm` */
 export function command(program: Program): AnyCommand {
@@ -39,16 +38,16 @@ export function command(program: Program): AnyCommand {
           throw new UsageError("missing required argument 'service'. Write `cell rm <service>`");
         }
         if ((species ?? on) !== undefined) throw new UsageError("--species and --on are about one service: name it");
-        return await (await import("./stage/remove_stage.ts")).removeStage(program, stage, { app, deleteData, yes });
+        return await (await import("./app/rm_stage.ts")).rmStage(program, stage, { app, deleteData, yes });
       }
       if (app !== undefined || deleteData) {
         throw new UsageError("--app and --delete-data are for a whole stage: give --stage, and no service");
       }
       await using agent = await connectToAgent({ node: on });
-      if (species === undefined && on === undefined) warn(await removalWarnings(agent, service));
+      if (species === undefined && on === undefined) warn(await removalWarnings(printingContext(agent), service));
       if (await meansCluster(agent, service, on)) {
         if (species === undefined) await confirmKeyRemoval(agent, service, yes);
-        return await removeKept(agent, service, species);
+        return await removeKept(printingContext(agent), service, species);
       }
       if (species === undefined) await decommissionRole(program, agent, service, on);
       await sayingWhere(service, on, () => agent.remove(service, species));

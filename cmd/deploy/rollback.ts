@@ -1,30 +1,24 @@
 import { existsSync } from "node:fs";
 import { relative } from "node:path";
 import { UsageError } from "../../lib/base/mod.ts";
+import { beginRollback, type ReleaseHistory, releaseHistory } from "../../lib/deploy/rollout/mod.ts";
 import { isServiceName } from "../../lib/host/home/mod.ts";
 import { appFolderAround, isAppFolder } from "../../lib/project/app/mod.ts";
-import type { KeptRelease, KeptService } from "../../lib/service/agent_api/mod.ts";
-import { type AgentClient, connectToAgent, requireKept } from "../../lib/service/agent_client/mod.ts";
+import type { KeptRelease } from "../../lib/service/agent_api/mod.ts";
+import { connectToAgent } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
-import { meansCluster } from "../options/means_cluster.ts";
-import { stdoutStyle } from "../terminal/color.ts";
+import { printingContext } from "../deploy_output/print_event.ts";
+import { showRelease } from "../deploy_output/show_release.ts";
+import { saySiteAddresses } from "../deploy_output/site_addresses.ts";
 import { assertAppOptions } from "../options/app_options.ts";
-import { parseCount } from "../options/parse_count.ts";
 import { formatDuration } from "../options/duration.ts";
-import { knownParties, rollbackWarnings } from "../events/release_warnings.ts";
-import { parseDeployedName } from "../options/service_name.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
+import { parseCount } from "../options/parse_count.ts";
+import { parseDeployedName } from "../options/service_name.ts";
+import { stdoutStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
-import { lossWarnings } from "./change_summary.ts";
-import { droppedTableWarning } from "./kept/copy_warnings.ts";
-import { settleRelease } from "./kept/follow_rollout.ts";
-import { upText } from "./kept/status_text.ts";
-import { requireReleases, settleOnNode } from "./node_release.ts";
-import { saySiteAddresses } from "./site_addresses.ts";
-
-type History = Pick<KeptService, "releases" | "release" | "isRollingOut">;
 
 const RELEASE_NUMBER_MAX = 2 ** 31;
 /** The number of digits of a package's hash to show. */
@@ -65,43 +59,26 @@ export function command({ roles }: Program): AnyCommand {
     .action(async (service, { to, list, ...options }, command) => {
       if (isAppPath(service)) {
         assertAppOptions(command, ["dry-run", "json"], "Name the service instead of the folder");
-        return await (await import("./app/mod.ts")).rollBackApp(service, options);
+        return await (await import("./app/roll_back_app.ts")).rollBackApp(service, options);
       }
       if (options.dryRun) {
         throw new UsageError("--dry-run is for an application. --list shows the releases of a service");
       }
       if (list && to !== undefined) throw new UsageError("--list changes nothing, --to does: give one of them");
       await using agent = await connectToAgent({ node: options.on });
-      const isKept = await meansCluster(agent, service, options.on);
-      const before = isKept ? await requireKept(agent, service) : await historyOnNode(agent, service, options.on);
+      const before = await releaseHistory(agent, service, options.on);
       if (list) return await (options.json ? printJson(before.releases) : printLines(releaseLines(before, Date.now())));
-      // With `--on`, skip the check of event types. They are read from the release's package, which another node does
-      // not send.
-      const parties = options.on === undefined ? await knownParties(agent) : [];
-      // A rollback is an emergency, so it continues even if the preview fails.
-      const preview = await agent.previewRollback(service, to).catch(() => undefined);
-      const answer = await agent.rollback(service, to);
-      if (preview === undefined) say("the agent cannot say what this rollback removes");
-      else answer.warnings.push(...lossWarnings(preview, roles.find(({ name }) => name === preview.role)));
-      // Incompatible event types only cause warnings here, because a publisher and its handler have to be rolled back
-      // one after the other.
-      const earlier = before.releases.find(({ number }) => number === answer.again);
-      if (earlier !== undefined && answer.action !== "unchanged") {
-        answer.warnings.push(...await rollbackWarnings(agent, service, earlier.package, parties));
-      }
-      if ("copies" in before && before.copies !== undefined && answer.action !== "unchanged") {
-        say(`${service}: the data is not rewound`);
+      const begun = await beginRollback(printingContext(agent), service, before, { to, on: options.on, roles });
+      const { answer } = begun;
+      if (begun.meetsNewerData) {
         const { sayIfSchemaChanged } = await import("../data/restore_advice.ts");
-        if ((await agent.kept(service))?.copies === undefined) answer.warnings.push(droppedTableWarning(service));
-        else await sayIfSchemaChanged(service, answer.again ?? answer.release);
+        await sayIfSchemaChanged(service, answer.again ?? answer.release);
       }
-      const up = isKept
-        ? await settleRelease(agent, answer, options).then((kept) => kept && upText(kept))
-        : await settleOnNode(agent, answer, options);
+      const up = await showRelease(agent, answer, before.isKept, options);
       if (up === undefined) return;
       const what = answer.action === "unchanged" ? "runs already" : `is release ${answer.again} again`;
       say(`${service}: release ${answer.release} ${what}, ${up}`);
-      if (preview?.changes.some(({ key }) => key === "http.hosts")) await saySiteAddresses(agent, service, false);
+      if (begun.changesHosts) await saySiteAddresses(agent, service, false);
     });
 }
 
@@ -120,13 +97,7 @@ function isAppPath(text: string): boolean {
   return text !== "" && !isServiceName(text) && isAppFolder(text);
 }
 
-async function historyOnNode(agent: AgentClient, service: string, on: string | undefined): Promise<History> {
-  const releases = await requireReleases(agent, service, on);
-  const newest = (await agent.status()).services.find(({ name }) => name === service)?.releases.at(-1);
-  return { releases, release: releases[0]!.number, isRollingOut: newest?.role === "candidate" };
-}
-
-function releaseLines(history: History, nowMs: number): string[] {
+function releaseLines(history: ReleaseHistory, nowMs: number): string[] {
   const rows = history.releases.map((release) => [
     String(release.number),
     formatDuration(Math.max(0, nowMs - release.createdAt.getTime())),
@@ -137,7 +108,7 @@ function releaseLines(history: History, nowMs: number): string[] {
   return titledTable(COLUMNS, rows, stdoutStyle());
 }
 
-function noteOf(one: KeptRelease, { releases, release, isRollingOut }: History): string {
+function noteOf(one: KeptRelease, { releases, release, isRollingOut }: ReleaseHistory): string {
   const state = one.number === release && (isRollingOut ? "rolls out" : "current");
   return [state, repeatText(one, releases)].filter(Boolean).join(", ");
 }

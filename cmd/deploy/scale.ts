@@ -1,19 +1,18 @@
+import { counted, onNode, onOption, UsageError } from "../../lib/base/mod.ts";
+import { boundsText } from "../../lib/deploy/consequences/mod.ts";
+import { callScalingRpc, decommissionRole, followProgress, meansCluster } from "../../lib/deploy/rollout/mod.ts";
 import { STOPPED_NOTE } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, sayingWhere } from "../../lib/service/agent_client/mod.ts";
-import { counted, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
-import { meansCluster } from "../options/means_cluster.ts";
-import { stdoutStyle } from "../terminal/color.ts";
+import { printingContext } from "../deploy_output/print_event.ts";
+import { ON_NODE } from "../options/on_node_option.ts";
 import { parseInstances } from "../options/parse_count.ts";
-import { decommissionRole } from "./decommission_role.ts";
-import { scaleKept } from "./kept/lifecycle_commands.ts";
-import { followProgress } from "./follow_progress.ts";
-import { ON_NODE, onNode, onOption } from "../options/on_node_option.ts";
-import { callScalingRpc } from "./scaling_rpc.ts";
-import { boundsText, scalingLines } from "./scaling_explanation.ts";
 import { parseDeployedName } from "../options/service_name.ts";
+import { stdoutStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
+import { scaleKept } from "./kept/lifecycle_commands.ts";
+import { scalingLines } from "./scaling_explanation.ts";
 
 /** `cell scale` */
 export function command(program: Program): AnyCommand {
@@ -53,7 +52,7 @@ export function command(program: Program): AnyCommand {
       // Scaling to zero only stops a role. Its instances will return, so they are not decommissioned.
       if (count > 0) await decommissionRole(program, agent, service, on, count);
       await sayingWhere(service, on, () => agent.scale(service, count));
-      if (!detach) await followProgress(agent, service);
+      if (!detach) await followProgress(printingContext(agent), service);
       say(`${service}: ${counted(count, "instance")}${detach ? " wanted" : ""}${onNode(on)}`);
       await tellIfFixed(agent, service, on);
     });

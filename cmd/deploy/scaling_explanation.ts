@@ -1,9 +1,10 @@
+import { boundsText } from "../../lib/deploy/consequences/mod.ts";
 import type { ScalingReport } from "../../lib/service/agent_api/mod.ts";
 import { hasLoadRule, isScaling } from "../../lib/service/scaling_rules/mod.ts";
-import type { Style } from "../terminal/color.ts";
 import { formatDuration } from "../options/duration.ts";
-import { type Column, titledTable } from "../terminal/table.ts";
+import type { Style } from "../terminal/color.ts";
 import { onOneLine } from "../terminal/escape_controls.ts";
+import { type Column, titledTable } from "../terminal/table.ts";
 
 const left = (title: string): Column => ({ title, align: "left" });
 const right = (title: string): Column => ({ title, align: "right" });
@@ -33,11 +34,6 @@ export function scalingLines(report: ScalingReport, style: Style, now: Date): st
       ) => [formatDuration(Math.max(0, now.getTime() - at.getTime())), String(from), String(to), reason]),
     ),
   ];
-}
-
-/** Formats the replica bounds: `1 to 4 in the cluster`. */
-export function boundsText({ min, max, isKept }: ScalingReport): string {
-  return `${min} to ${max}${isKept ? " in the cluster" : ""}`;
 }
 
 function headline(report: ScalingReport, style: Style): string {

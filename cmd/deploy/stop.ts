@@ -1,11 +1,12 @@
+import { onNode } from "../../lib/base/mod.ts";
+import { followProgress, meansCluster } from "../../lib/deploy/rollout/mod.ts";
 import { connectToAgent, sayingWhere } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
-import { meansCluster } from "../options/means_cluster.ts";
-import { stopKept } from "./kept/lifecycle_commands.ts";
-import { followProgress } from "./follow_progress.ts";
-import { ON_NODE, onNode } from "../options/on_node_option.ts";
+import { printingContext } from "../deploy_output/print_event.ts";
+import { ON_NODE } from "../options/on_node_option.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
+import { stopKept } from "./kept/lifecycle_commands.ts";
 
 /** `cell stop` */
 export function command(): AnyCommand {
@@ -27,7 +28,7 @@ export function command(): AnyCommand {
       await using agent = await connectToAgent({ node: on });
       if (await meansCluster(agent, service, on)) return await stopKept(agent, service, detach);
       await sayingWhere(service, on, () => agent.stop(service));
-      if (!detach) await followProgress(agent, service);
+      if (!detach) await followProgress(printingContext(agent), service);
       say(`${service}: ${detach ? "stopping" : "stopped"}${onNode(on)}`);
     });
 }

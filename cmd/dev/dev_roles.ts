@@ -1,8 +1,9 @@
 import { PORT_MAX, succeeds } from "../../lib/base/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { findRole, type RoleEntry } from "../../lib/service/role/mod.ts";
-import { buildRelease, deployPackage, requestOf } from "../deploy/build_and_upload.ts";
 import { STORE } from "../store/kv/open_store.ts";
+import { startRole } from "../../lib/deploy/packages/mod.ts";
+import { printingContext } from "../deploy_output/print_event.ts";
 
 /** Starts the key-value store for `cell dev`, with a single Raft member. */
 export async function startStore(agent: AgentClient, roles: readonly RoleEntry[]): Promise<void> {
@@ -36,6 +37,6 @@ function isFree(port: number): boolean {
 }
 
 async function deployRole(agent: AgentClient, role: RoleEntry, env: Record<string, string>): Promise<void> {
-  await deployPackage(agent, requestOf("deploy", await buildRelease({ source: role }), env, { observe: 0 }), {});
+  await startRole(printingContext(agent), role, { variables: env, observe: 0 });
   await Array.fromAsync(agent.follow(role.name));
 }

@@ -13,16 +13,3 @@ export async function askEvents<T>(attempted: string, ask: (agent: AgentClient) 
     throw withoutEvents(attempted, error) ?? error;
   }
 }
-
-/**
- * Throws FAILED_PRECONDITION if the agent is too old for events. It would start a handler without announcing it to
- * publishers.
- */
-export async function assertKnowsEvents(target: AgentClient, service: string): Promise<void> {
-  try {
-    // This call only tests whether the agent has the method. No event has an empty name, so the answer is empty.
-    await target.eventParties("");
-  } catch (error) {
-    throw withoutEvents(`deploying ${service}`, error) ?? error;
-  }
-}

@@ -2,7 +2,7 @@
 import { answerWithin, SECOND } from "../../lib/base/mod.ts";
 import type { KeptService } from "../../lib/service/agent_api/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
-import { neededCopyWarnings } from "../deploy/kept/copy_warnings.ts";
+import { neededCopyWarnings } from "../../lib/deploy/consequences/mod.ts";
 
 /** The timeout for asking the agent, after which the command continues without the warning. */
 const ASK_MS_MAX = 5 * SECOND;

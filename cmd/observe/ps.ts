@@ -1,5 +1,5 @@
 import type { ServiceStatus } from "../../lib/service/agent_api/mod.ts";
-import { CellError, didYouMean, endingIn, UsageError } from "../../lib/base/mod.ts";
+import { CellError, didYouMean, endingIn, maskInstanceNumbers, UsageError } from "../../lib/base/mod.ts";
 import { NUCLEUS } from "../../lib/host/home/mod.ts";
 import {
   instanceSandboxes,
@@ -17,7 +17,6 @@ import { isListed, parseObservedName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { stdoutWidth } from "../terminal/tty.ts";
-import { maskInstanceNumbers } from "../terminal/mask_instance_numbers.ts";
 import { sayUnanswered } from "./unanswered_nodes.ts";
 
 /** `cell ps` */

@@ -1,10 +1,10 @@
 import { resolve } from "node:path";
 import { Option } from "@commander-js/extra-typings";
 import { UsageError } from "../../lib/base/mod.ts";
-import type { RoleEntry, RoleOption } from "../../lib/service/role/mod.ts";
+import { negatedFlag, type RoleEntry, type RoleOption } from "../../lib/service/role/mod.ts";
 import type { AnyCommand } from "../command/command.ts";
-import type { ReleaseOptions } from "../deploy/deploy_options.ts";
 import { remoteSession } from "../remote/current_session.ts";
+import type { EnvOptions } from "./env_options.ts";
 
 /**
  * Adds a role's options to a command. `cell deploy` accepts the options of all roles, but only each role's own help
@@ -27,11 +27,6 @@ export function addRoleOptions(command: AnyCommand, { options = [] }: RoleEntry,
   }
 }
 
-/** Returns the flag that turns a role's option off, such as `--no-tokens` for `--tokens`. */
-export function negatedFlag({ flags }: RoleOption): string {
-  return flags.replace("--", "--no-");
-}
-
 /** Converts a command's parsed options to the role's environment variables. */
 export function roleVariables({ options = [] }: RoleEntry, given: object): Record<string, string> {
   return Object.fromEntries(options.flatMap(({ flags, variable }) => {
@@ -44,7 +39,7 @@ export function roleVariables({ options = [] }: RoleEntry, given: object): Recor
  * Returns the options of `cell deploy` with the role's own options converted to `--env`. Throws UsageError for options
  * of another role.
  */
-export function withRoleVariables(given: ReleaseOptions, source: string, roles: readonly RoleEntry[]): ReleaseOptions {
+export function withRoleVariables(given: EnvOptions, source: string, roles: readonly RoleEntry[]): EnvOptions {
   const own = roles.find(({ name }) => name === source);
   for (const role of roles) {
     const variables = roleVariables(role, given);

@@ -41,7 +41,7 @@ export function command(): AnyCommand {
         : { dependenciesOf: dependenciesToCheck, expand: expandStale };
       const report = app === undefined
         ? await checkFiles(files, options)
-        : await (await import("../deploy/app/mod.ts")).checkApp(app, options);
+        : await (await import("../../lib/deploy/app/mod.ts")).checkApp(app, options);
       if (json) await printJson(report);
       else {
         warn(report.warnings);

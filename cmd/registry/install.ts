@@ -64,12 +64,12 @@ export function installCommand(): AnyCommand {
         throw new UsageError("--update is for the dependencies of a folder; a named service is always updated");
       }
       const { installByName, mirrorText } = await import("../../lib/registry/mod.ts");
-      const { environmentFor } = await import("../deploy/build_and_upload.ts");
-      const { installer } = await import("../deploy/install_target.ts");
+      const { environmentOf } = await import("../options/env_options.ts");
+      const { installer } = await import("./installer.ts");
       const installed = await installByName(service, {
         name: given.as,
         mirrors: (given.mirror ?? []).map((mirror) => mirrorText(mirror)),
-        env: environmentFor(given),
+        env: environmentOf(given),
         hosts: given.host === false ? [] : given.host && parseHosts(given.host, "--host"),
         node: on,
         isForced: force,
@@ -82,7 +82,7 @@ export function installCommand(): AnyCommand {
         await printLines(installReport(installed, on));
         const root = installed.find(({ isRoot }) => isRoot);
         if (root === undefined || !given.host || dryRun) return;
-        const { saySiteAddresses } = await import("../deploy/site_addresses.ts");
+        const { saySiteAddresses } = await import("../deploy_output/site_addresses.ts");
         await using agent = await connectToAgent({ node: on });
         return await saySiteAddresses(agent, root.name, false);
       }

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
-import { CellError, tolerating, UsageError } from "../../lib/base/mod.ts";
+import { CellError, onNode, onOption, tolerating, UsageError } from "../../lib/base/mod.ts";
 import { ownStage, serviceNameOf } from "../../lib/host/home/mod.ts";
 import {
   configFile,
@@ -14,8 +14,6 @@ import {
 import type { DependencyOptions, DeployReleases, InstallOutcome } from "../../lib/registry/mod.ts";
 import type { Schema } from "../../lib/schema/mod.ts";
 import type { DeployPreview } from "../../lib/service/agent_api/mod.ts";
-import { assertKeepsProduction, assertShared } from "../deploy/stage/stage_dependencies.ts";
-import { onNode, onOption } from "../options/on_node_option.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 
@@ -148,7 +146,8 @@ async function provideAndTell(source: Source, options: Options): Promise<Readonl
  */
 async function provide({ config: { dependencies = {} }, ...source }: Source, options: Options) {
   const { authorTitle, provideDependencies } = await import("../../lib/registry/mod.ts");
-  const { installer } = await import("../deploy/install_target.ts");
+  const { assertKeepsProduction, assertShared } = await import("../../lib/deploy/stage/mod.ts");
+  const { installer } = await import("./installer.ts");
   const { node: on, json, dryRun, isDeferred, previews } = options;
   const stage = ownStage();
   if (stage && options.install === "yes") assertShared(source.name, Object.keys(dependencies), stage);

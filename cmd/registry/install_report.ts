@@ -1,5 +1,5 @@
 import { authorTitle, type InstallOutcome } from "../../lib/registry/mod.ts";
-import { onOption } from "../options/on_node_option.ts";
+import { onOption } from "../../lib/base/mod.ts";
 
 /**
  * Formats the result of an installation. Requested services and changed dependencies get a line each. Dependencies that

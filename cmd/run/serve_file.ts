@@ -71,7 +71,7 @@ async function serveEntry(
   process.argv.splice(1, Infinity, resolve(file), ...args);
   const log = (line: string): void => say(line);
   warnUntrustedFiles([file]);
-  if (currentStage() !== undefined) (await import("../deploy/stage/source_stage.ts")).shareServicesOf(file);
+  if (currentStage() !== undefined) (await import("../../lib/deploy/stage/mod.ts")).shareServicesOf(file);
   const config = await configBeside(resolve(file), given);
   const { allow, isPublic, routing, drainTimeoutMs, env = {}, dependencies } = config;
   if (dependencies !== undefined) {

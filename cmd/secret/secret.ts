@@ -2,14 +2,9 @@ import type { SecretSetting, SecretStatus } from "../../lib/service/agent_api/mo
 import { type AgentClient, connectFleet, findKept, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { CellError, nameList, UsageError } from "../../lib/base/mod.ts";
 import { type AnyCommand, createCommand, createSubcommand } from "../command/command.ts";
-import { meansCluster } from "../options/means_cluster.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { confirmKeyChange } from "../data/key_change.ts";
 import { formatDuration } from "../options/duration.ts";
-import { settleRelease } from "../deploy/kept/follow_rollout.ts";
-import { upText } from "../deploy/kept/status_text.ts";
-import { requireReleases, settleOnNode, type SettleOptions, tooOldFor } from "../deploy/node_release.ts";
-import { replacedSecretWarnings } from "../deploy/replaced_variables.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
 import { collect } from "../options/repeatable.ts";
 import { isListed, parseDeployedName } from "../options/service_name.ts";
@@ -19,6 +14,11 @@ import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { warn } from "../terminal/warn.ts";
 import { readSecret, readSecretsFiles } from "./read_secret_value.ts";
+import { replacedSecretWarnings } from "../../lib/deploy/consequences/mod.ts";
+import type { SettleOptions } from "../../lib/deploy/model/mod.ts";
+import { meansCluster, requireReleases, tooOldFor } from "../../lib/deploy/rollout/mod.ts";
+import { showRelease } from "../deploy_output/show_release.ts";
+import type { PrintOptions } from "../deploy_output/print_event.ts";
 
 const COLUMNS: readonly Column[] = ["NAME", "SET", "BY", "READERS", "NOTE"].map((title) => ({ title, align: "left" }));
 /**
@@ -159,7 +159,7 @@ async function change(
   service: string,
   place: Place,
   secrets: SecretSetting[],
-  options: SettleOptions & { readonly yes?: boolean },
+  options: SettleOptions & PrintOptions & { readonly yes?: boolean },
 ): Promise<void> {
   await confirmKeyChange(agent, service, secrets, options.yes);
   const { name, value } = secrets[0]!;
@@ -176,9 +176,7 @@ async function change(
       `within a week takes ${secrets.length === 1 ? "it" : "them"} along`;
     return say(`${service}: ${what}${value === null ? "" : wait}`);
   }
-  const up = place === "node"
-    ? await settleOnNode(agent, answer, options)
-    : await settleRelease(agent, answer, options).then((kept) => kept && upText(kept));
+  const up = await showRelease(agent, answer, place !== "node", options);
   if (up === undefined) return;
   say(`${service}: ${what}${answer.action === "unchanged" ? " already" : ""}; release ${answer.release}, ${up}`);
 }

@@ -10,6 +10,9 @@ import { ChildCommand } from "./child_command.ts";
 import { DeployOnly } from "./deploy_only.ts";
 import { handlersOf, proxyOf, serveBytes } from "./service_proxy.ts";
 import { GREETING, HEARTBEAT_MS, type RunRequest, SERVER_COMMAND, SESSION_SCHEMA } from "../remote/protocol.ts";
+import { findRole } from "../../lib/service/role/mod.ts";
+import { STORE } from "../../lib/store/client/mod.ts";
+import { ROLES } from "../roles.ts";
 
 /** The number of missed heartbeats after which the server exits. A build on the client may delay several. */
 const MISSED_HEARTBEATS_MAX = 30;
@@ -50,7 +53,9 @@ export async function main(args: string[], { roles }: Program): Promise<void> {
        */
       async foundStore() {
         await using agent = await connectToAgent();
-        const node = await (await import("../deploy/kept/data_store.ts")).foundStore(agent);
+        const { foundStore } = await import("../../lib/deploy/targets/mod.ts");
+        const { printingContext } = await import("../deploy_output/print_event.ts");
+        const node = await foundStore(printingContext(agent), findRole(ROLES, STORE));
         return node ?? "";
       },
       async *backup(keys: boolean, data: boolean) {

@@ -33,6 +33,8 @@ export { OutcomeError } from "./negative_outcome_error.ts";
 export { UsageError } from "./usage_error.ts";
 export { holdsWithin, pollWithin, retryWithin } from "./wait_for_condition.ts";
 export { nameCell, nameList, nodesText } from "./name_list.ts";
+export { maskInstanceNumbers } from "./mask_instance_numbers.ts";
+export { onNode, onOption } from "./node_phrases.ts";
 export { periodicYield, YIELD_INTERVAL_MS } from "./periodic_yield.ts";
 export { Notifier } from "./notifier.ts";
 export { ByteReader } from "./byte_reader.ts";

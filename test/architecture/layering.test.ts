@@ -15,7 +15,7 @@ const LAYERS = [
   ["lib/project", "lib/store"],
   ["lib/cluster"],
   ["lib/events", "lib/dht", "lib/gateway", "lib/data"],
-  ["lib/registry"],
+  ["lib/registry", "lib/deploy"],
   ["lib/agent"],
   ["sdk"],
   ["cmd"],

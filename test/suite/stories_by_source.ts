@@ -1,3 +1,12 @@
+const DEPLOY_STORIES = [
+  "test/app",
+  "test/agent/deploy",
+  "test/agent/deploy_changes",
+  "test/agent/version_swap",
+  "test/stages",
+  "test/cluster/fleet",
+];
+
 /**
  * The stories that CI runs after a change in a folder, the most relevant first. A change also selects the rows of its parent
  * folders, and the stories that are in the changed folder itself.
@@ -9,14 +18,8 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   "cmd/cluster": ["test/cluster/commands", "test/cluster/join_tokens", "test/cluster/membership", "test/recipes"],
   "cmd/command": ["cmd/cli", "test/docs", "test/service/operator_shell_session"],
   "cmd/data": ["test/data", "test/recipes"],
-  "cmd/deploy": [
-    "test/app",
-    "test/agent/deploy",
-    "test/agent/deploy_changes",
-    "test/agent/version_swap",
-    "test/stages",
-    "test/cluster/fleet",
-  ],
+  "cmd/deploy": DEPLOY_STORIES,
+  "cmd/deploy_output": DEPLOY_STORIES,
   "cmd/dev": ["test/dev", "test/shop/laptop"],
   "cmd/dht": ["test/dht"],
   "cmd/domains": ["test/https"],
@@ -80,6 +83,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   ],
   "lib/cluster/fleet": ["test/cluster/fleet", "test/app", "test/data/placement"],
   "lib/data": ["test/data"],
+  "lib/deploy": DEPLOY_STORIES,
   "lib/dht": ["test/dht"],
   "lib/events": ["test/events", "test/home_stage/schedule_storm"],
   "lib/gateway": ["test/gateway", "test/programs"],

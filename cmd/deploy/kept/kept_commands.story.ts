@@ -4,7 +4,7 @@ import { CellError, SECOND } from "../../../lib/base/mod.ts";
 import type { FleetNode, FleetStatus, KeptHolder, KeptService } from "../../../lib/service/agent_api/mod.ts";
 import { SPECIES } from "../../testing/fake_agent.ts";
 import { FakeCluster } from "../../testing/fake_cluster.ts";
-import { progressCountText } from "./status_text.ts";
+import { progressCountText } from "../../../lib/deploy/rollout/mod.ts";
 
 const NAMES = ["ann", "bob", "cid"];
 

@@ -4,11 +4,12 @@ import { askNodes, connectToAgent } from "../../../lib/service/agent_client/mod.
 import { findRole } from "../../../lib/service/role/mod.ts";
 import type { StrandedStore } from "../../../lib/store/mod.ts";
 import type { Program } from "../../command/command.ts";
-import { buildRelease, deployPackage, requestOf, sendPackage } from "../../deploy/build_and_upload.ts";
 import { say } from "../../terminal/stderr.ts";
 import { warn } from "../../terminal/warn.ts";
 import { STORE } from "../kv/open_store.ts";
 import { isOnNode, knownNodes } from "./resolve_member.ts";
+import { startRole } from "../../../lib/deploy/packages/mod.ts";
+import { printingContext } from "../../deploy_output/print_event.ts";
 
 /**
  * Before the store is recovered, throws FAILED_PRECONDITION if a reachable node has a stopped Raft member. That member
@@ -82,10 +83,8 @@ export async function startReplacements({ roles }: Pick<Program, "roles">, count
   for (const { node, store } of await liveNodes()) {
     if (started >= count || store !== undefined) continue;
     try {
-      const built = await buildRelease({ source: findRole(roles, STORE) });
       await using agent = await connectToAgent({ node: node.id });
-      await sendPackage(agent, built);
-      await deployPackage(agent, requestOf("deploy", built, undefined, {}), {});
+      await startRole(printingContext(agent), findRole(roles, STORE));
       say(`${node.name} gets a member`);
       started++;
     } catch (error) {

@@ -12,6 +12,7 @@
  * This part loads neither the agent's database nor its supervisor.
  */
 export { isAbsent, runningAgent } from "./agent_status_probe.ts";
+export { answerOrWarning } from "./answer_or_warning.ts";
 export { ANSWER_MS_MAX, answeringMembers, askNodes, type NodeAnswer, NODES_AT_ONCE_MAX } from "./ask_nodes.ts";
 export { type AgentClient, connectToAgent } from "./connect_to_agent.ts";
 export { AgentBackedRole } from "./agent_backed_role.ts";

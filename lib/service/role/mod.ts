@@ -26,4 +26,4 @@
  */
 export { hostRole, roleHandlers } from "./host_role.ts";
 export { type Role, type RoleHost } from "./role_interface.ts";
-export { findRole, type RoleEntry, type RoleOption, roleSchema } from "./role_descriptor.ts";
+export { findRole, negatedFlag, type RoleEntry, type RoleOption, roleSchema } from "./role_descriptor.ts";

@@ -91,3 +91,8 @@ export async function roleSchema(entry: RoleEntry, service: string): Promise<Sch
     methods: { ...schema.methods, ...Object.fromEntries(idempotent) },
   };
 }
+
+/** Returns the flag that turns a role's option off, such as `--no-tokens` for `--tokens`. */
+export function negatedFlag({ flags }: RoleOption): string {
+  return flags.replace("--", "--no-");
+}

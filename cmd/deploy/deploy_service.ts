@@ -1,0 +1,71 @@
+import { mergedChanges, reportIfUnvisited } from "../../lib/deploy/consequences/mod.ts";
+import { execute, plan } from "../../lib/deploy/mod.ts";
+import type { Context, DeployOptions, Prepared, PreviewedRelease, Release } from "../../lib/deploy/model/mod.ts";
+import { stageOfSource } from "../../lib/deploy/stage/mod.ts";
+import { chooseTarget, connectToTarget, isLocalAgent } from "../../lib/deploy/targets/mod.ts";
+import { programSettings } from "../../lib/project/package/mod.ts";
+import { firstExample } from "../call/example_call.ts";
+import type { Program } from "../command/command.ts";
+import { sayEvent } from "../deploy_output/print_event.ts";
+import { sayPublicPorts } from "../deploy_output/public_addresses.ts";
+import { saySiteAddresses } from "../deploy_output/site_addresses.ts";
+import { sayNextRuns, scheduleExample } from "../events/schedules.ts";
+import { environmentOf } from "../options/env_options.ts";
+import { stderrStyle } from "../terminal/color.ts";
+import { say } from "../terminal/stderr.ts";
+import { printJson } from "../terminal/stdout.ts";
+import { deployContext } from "./deploy_context.ts";
+import { assertBounds, type DeployFlags } from "./deploy_options.ts";
+
+/** `cell deploy` and `cell swap` of one service. */
+export async function deployService(program: Program, named: Release, flags: DeployFlags): Promise<void> {
+  const release = { ...named, stage: stageOfSource(named.source) };
+  const target = await chooseTarget({ emit: sayEvent }, release, flags);
+  const given = { ...flags, ...flags.replicas !== undefined && { instances: flags.replicas } };
+  assertBounds(given);
+  const options = { ...given, variables: environmentOf(flags) };
+  // Connect before building, so that a missing agent is reported at once.
+  await using agent = await connectToTarget(target, options);
+  const context = deployContext(program, agent, flags);
+  await using planned = await plan(context, { release, target }, options);
+  const only = planned.services[0]!;
+  const { service, species, sha256, events } = only.built;
+  if (flags.dryRun) {
+    const changes = mergedChanges(only.previews);
+    if (flags.json) await printJson({ service, species, package: sha256, dryRun: true, changes });
+    return sayNextRuns(service, events);
+  }
+  let wantsExample = false;
+  for await (const event of execute(context, planned)) {
+    await context.emit(event);
+    wantsExample ||= event.kind === "up-on-node" ||
+      (event.kind === "up-in-cluster" && event.answer.action === "created" && !event.kept.isStopped);
+  }
+  await sayHowToVisit(context, only, options);
+  sayNextRuns(service, events);
+  if (wantsExample && !flags.json) sayExample(only);
+}
+
+/** Prints the addresses of a site, or the ports of a public gateway. */
+async function sayHowToVisit(
+  context: Context,
+  { source, built, previews, placement }: PreviewedRelease,
+  options: DeployOptions,
+): Promise<void> {
+  const { detach, observe, variables } = options;
+  if (programSettings(built.config).http !== undefined) {
+    if (previews.some(({ preview }) => preview?.isSwap) && !detach && observe !== 0) {
+      await reportIfUnvisited(context, built.service, placement.kind !== "node");
+    }
+    await saySiteAddresses(context.agent, built.service, detach === true);
+  }
+  if (typeof source !== "string" && variables?.["GATEWAY_PUBLIC"] === "true" && !detach) {
+    await sayPublicPorts(context.agent, placement.kind === "node" && isLocalAgent(context, options));
+  }
+}
+
+function sayExample({ source, built: { service, schema, config, events } }: Prepared): void {
+  const example = scheduleExample(service, events) ??
+    firstExample(service, schema, typeof source === "string" ? config : { role: source });
+  if (example !== undefined) say(stderrStyle().dim(`Try: ${example}`));
+}

@@ -1,0 +1,18 @@
+import { losesBackupKey } from "../../../lib/deploy/rollout/mod.ts";
+import { BACKUP_KEY_SECRET } from "../../../lib/project/package/mod.ts";
+import type { AgentClient } from "../../../lib/service/agent_client/mod.ts";
+import { confirm } from "../../terminal/confirm.ts";
+
+/** Asks before `cell rm` deletes the key of a backup. Throws like `confirm`. */
+export async function confirmKeyRemoval(
+  agent: AgentClient,
+  service: string,
+  isConfirmed: boolean | undefined,
+): Promise<void> {
+  if (!await losesBackupKey(agent, service)) return;
+  await confirm(
+    `The secret ${BACKUP_KEY_SECRET} of ${service} will be deleted. Without your own copy of it, nobody can restore the backup.\n` +
+      `A later deploy needs that key, too. To keep it in the cluster: cell stop ${service}`,
+    isConfirmed,
+  );
+}

@@ -1,0 +1,13 @@
+/**
+ * What an application has beyond its services: a scope, a lock, and a record in the cluster.
+ *
+ * Before each wave of a deploy, the agent records the state of the wave's services. A failed deploy and a rollback both
+ * restore that state (`restore_steps.ts`).
+ */
+export { type AppLock, lockApp } from "./app_lock.ts";
+export { type AppScope, deployedMembers, enterApp, membersOf, scopedName, shownPath } from "./app_scope.ts";
+export { checkApp, checkEntries, entriesOf, readAppTypes } from "./app_types.ts";
+export { findByHand, keepAsItRuns } from "./hand_deployments.ts";
+export { askedApp, removeStage } from "./remove_stage.ts";
+export { failuresOf, restoreSteps, reverseSteps } from "./restore_steps.ts";
+export { executeRollback, planRollback } from "./roll_back_app.ts";

@@ -1,0 +1,152 @@
+import { CellError, hasReason, mapConcurrent, stagedName, sum, toCellError, tolerating } from "../../base/mod.ts";
+import { currentStage } from "../../host/home/mod.ts";
+import { appFolderAround, readApp, readAppName } from "../../project/app/mod.ts";
+import { type AgentClient, connectToAgent, unlessTooOld } from "../../service/agent_client/mod.ts";
+import { deletePrefix, type StoreClient } from "../../store/client/mod.ts";
+import { type Context, report } from "../model/mod.ts";
+import { followRollout, removeKept } from "../rollout/mod.ts";
+import { type AskedApp, stageSelection } from "../stage/mod.ts";
+import { lockApp } from "./app_lock.ts";
+
+const ASKED_AT_ONCE = 16;
+
+/** What to remove of a stage. */
+export interface RemovalOptions {
+  /** Only this application's services. */
+  readonly asked: AskedApp | undefined;
+  readonly deleteData: boolean | undefined;
+  /** Is called for each service before any is removed, and throws to keep them all. */
+  approve(service: string): Promise<void>;
+  openStore(): Promise<StoreClient>;
+}
+
+/** How much of a stage was removed. */
+export interface StageRemoval {
+  readonly services: number;
+  readonly events: number;
+  /** Undefined if the keys stay. */
+  readonly keys: number | undefined;
+  readonly secrets: number;
+  /** The data folders that were found. They stay without `deleteData`. */
+  readonly folders: number;
+  /** The stage's services of other applications. */
+  readonly others: readonly string[];
+  /** Whether all nodes and the store have answered. */
+  readonly isComplete: boolean;
+}
+
+/**
+ * Removes the current stage. Each step looks up what is left to remove, so the command can be repeated. Store keys,
+ * delayed events and pending secrets are shared by all applications of the stage, and are deleted with its last
+ * service.
+ */
+export async function removeStage(context: Context, stage: string, options: RemovalOptions): Promise<StageRemoval> {
+  const { agent } = context;
+  const { asked } = options;
+  const appMembers = async () => await unlessTooOld(agent.appMembers()) ?? [];
+  // Lock the applications, because a concurrent deploy would recreate their services.
+  await using locks = new AsyncDisposableStack();
+  const apps = (await appMembers()).map(({ app }) => app).filter((app) =>
+    asked === undefined ? app.endsWith(`/${stage}`) : app === `${asked.name}/${stage}`
+  );
+  for (const app of new Set(apps.sort())) locks.use(await lockApp(context, app));
+  const kept = (await agent.fleet()).services.filter((one) => one.stage === stage).map(({ name }) => name);
+  const isMeant = stageSelection(stage, kept, await appMembers(), { asked, deletesData: options.deleteData === true });
+  const [services, others] = [kept.filter(isMeant), kept.filter((name) => !isMeant(name))];
+  const isLast = others.length === 0;
+  for (const service of services) await options.approve(service);
+  await Promise.all(
+    services.map((service) => options.deleteData ? removeQuietly(context, service) : removeKept(context, service)),
+  );
+
+  const delayed = isLast ? (await agent.delayedStatus()).map(({ event }) => event).filter(isInStage) : [];
+  const earlier = (await removedHandlers(agent)).filter((name) => isLast || isMeant(name));
+  const { count, silent } = await agent.purgeEvents([...services, ...earlier], delayed);
+  const { answers, missed } = await onEachNode(agent, silent, async (node) => {
+    const secrets = isLast ? await unlessTooOld(node.dropStageSecrets(stage)) ?? 0 : 0;
+    const folders = (await unlessTooOld(node.stageData(stage)) ?? []).filter(isMeant);
+    for (const service of options.deleteData ? folders : []) await node.deleteStageData(service);
+    return { secrets, folders: folders.length };
+  });
+  const keys = isLast ? await deleteKeys(options, missed) : undefined;
+  report(context, "stage-removal-incomplete", undefined, missed.map((what) => `${what}. Later, repeat this command`));
+
+  const [secrets, folders] = [sum(answers.map((one) => one.secrets)), sum(answers.map((one) => one.folders))];
+  return { services: services.length, events: count, keys, secrets, folders, others, isComplete: missed.length === 0 };
+}
+
+/** Like `removeKept`, but without the note that the service's files remain. */
+async function removeQuietly(context: Context, service: string): Promise<void> {
+  await context.agent.remove(service);
+  await followRollout(context, service);
+}
+
+/** Returns the application named by `--app`, or else the application that contains the working folder. */
+export function askedApp(name: string | undefined): AskedApp | undefined {
+  const folder = appFolderAround(".");
+  if (folder === undefined || (name !== undefined && name !== readAppName(folder))) {
+    return name === undefined ? undefined : { name, services: [] };
+  }
+  // A faulty service must not keep its stage from being removed.
+  const services = tolerating(CellError, () => readApp(folder).services) ?? [];
+  return { name: readAppName(folder), services: services.map(({ name }) => name) };
+}
+
+/** Runs `work` on each reachable node. `missed` in the result has a message for each other node. */
+async function onEachNode<Answer>(
+  agent: AgentClient,
+  silent: readonly string[],
+  work: (node: AgentClient) => Promise<Answer>,
+): Promise<{ answers: Answer[]; missed: string[] }> {
+  const members = await agent.members();
+  const away = new Set([
+    ...silent,
+    ...(await agent.fleet()).nodes.filter(({ isLive }) => !isLive).map(({ name }) => name),
+  ]);
+  const missed = [...away].map((name) =>
+    `${name} did not answer, and may still have events, secrets or files of the stage`
+  );
+  const others = members.filter(({ isSelf, name, state }) => !isSelf && state === "alive" && !away.has(name));
+  const answers = await mapConcurrent(others, ASKED_AT_ONCE, async ({ id, name }) => {
+    try {
+      await using other = await connectToAgent({ node: id });
+      return [await work(other)];
+    } catch (error) {
+      missed.push(`${name} may still have secrets or files of the stage: ${toCellError(error).message}`);
+      return [];
+    }
+  });
+  return { answers: [...answers.flat() as Answer[], await work(agent)], missed };
+}
+
+/**
+ * Returns the names of the current stage's services that were removed earlier, but whose handlers still have stored
+ * events.
+ */
+async function removedHandlers(agent: AgentClient): Promise<string[]> {
+  const names = (await agent.eventsStatus()).handlers.map(({ handler }) => handler.split(".")[0]!).filter(isInStage);
+  // Omit the services that still exist, because the name of a service outside the stage may also end in the stage's
+  // suffix.
+  const parties = await agent.eventParties();
+  return [...new Set(names)].filter((name) => !parties.some(({ service }) => service === name));
+}
+
+/**
+ * Deletes the current stage's keys from the store, and returns their number. The store's client sees only that stage's
+ * keys. If the store may be down, adds a message to `missed` instead.
+ */
+async function deleteKeys({ openStore }: RemovalOptions, missed: string[]): Promise<number | undefined> {
+  try {
+    await using store = await openStore();
+    return (await deletePrefix(store, "")).count;
+  } catch (error) {
+    if (toCellError(error).code !== "NOT_FOUND") throw error;
+    if (hasReason(error, "no-store")) return 0;
+    missed.push("no store for keys answers, so the stage may still have keys");
+    return undefined;
+  }
+}
+
+function isInStage(name: string): boolean {
+  return stagedName(name, currentStage()) === name;
+}

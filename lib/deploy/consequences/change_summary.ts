@@ -1,0 +1,186 @@
+/** What a deploy or a rollback changes in a service's settings, and which protections and variables it loses. */
+import { CellError, nameList, onNode } from "../../base/mod.ts";
+import type { BuiltPackage } from "../../project/package/mod.ts";
+import { type DeployPreview, type ServiceGuards, UNKNOWN_VALUE } from "../../service/agent_api/mod.ts";
+import { negatedFlag, type RoleEntry } from "../../service/role/mod.ts";
+import {
+  type Context,
+  type NamedChange,
+  type NodePreview,
+  report,
+  type Reporter,
+  type SettingChange,
+} from "../model/mod.ts";
+import { validationChanges } from "./input_validation_changes.ts";
+
+/** The key of a changed variable is this prefix and the variable's name. */
+export const VARIABLE_PREFIX = "env.";
+
+/** The key prefixes of the changes that are listed without their values. An option's key is its flag. */
+export const NAMED_PREFIXES = { options: "--", variables: VARIABLE_PREFIX } as const;
+
+/**
+ * Emits what the `packages` of a deploy change, and warns of changes that remove a protection or a variable. Only a dry
+ * run lists a first release's settings and a change of code. Throws FAILED_PRECONDITION for a dry run if an agent is
+ * too old to preview.
+ */
+export async function reportChanges(
+  context: Context,
+  answers: readonly NodePreview[],
+  packages: readonly Pick<BuiltPackage, "service" | "schema">[],
+  isDryRun: boolean,
+  role?: RoleEntry,
+): Promise<void> {
+  const old = answers.filter(({ preview }) => preview === undefined);
+  if (old.length > 0) {
+    const nodes = old.flatMap(({ node }) => node ?? []);
+    const where = nodes.length === 0 ? "" : ` on ${nameList(nodes)}`;
+    const line = `the agent${where} is too old to say what a deploy changes`;
+    if (isDryRun) throw new CellError("FAILED_PRECONDITION", `${line}. Upgrade it, or leave out --dry-run`);
+    report(context, "no-preview", undefined, line);
+  }
+  for (const [service, own] of Map.groupBy(answers, ({ preview }) => preview?.service)) {
+    if (service !== undefined) reportChangesOf(context, service, own, answers.length, isDryRun, role);
+  }
+  for (const one of packages) {
+    const changes = await validationChanges(context.agent, one);
+    if (changes.length > 0) context.emit({ kind: "validation-changes", changes });
+  }
+}
+
+function reportChangesOf(
+  context: Reporter,
+  service: string,
+  answers: readonly NodePreview[],
+  nodeCount: number,
+  isDryRun: boolean,
+  role: RoleEntry | undefined,
+): void {
+  const shown = mergedChanges(answers.filter(({ preview }) => isDryRun || !preview?.isNew));
+  const turnsOff = answers.flatMap(({ preview }) => preview?.turnsOff ?? []);
+  const named = withOptionNames(shown, role, turnsOff);
+  const changes = named.filter(({ key }) => isDryRun || key !== "package");
+  const isNew = answers.every(({ preview }) => preview?.isNew);
+  context.emit({ kind: "setting-changes", service, changes, nodeCount, isNew, isDryRun });
+  const ofAgents = answers.flatMap(({ preview }) => preview?.warnings ?? []);
+  // Only a dry run reports the sandbox warnings here. A real deploy reports them after the node has accepted the release.
+  const ofSandboxes = answers.flatMap(({ node, preview }) =>
+    preview?.sandboxWarnings?.map((line) => `${service}${onNode(node)}: ${line}`) ?? []
+  );
+  const why = role === undefined
+    ? "--env, --env-file and [cell.env] together replace all earlier variables"
+    : "The options and variables of a deploy replace all earlier ones";
+  report(context, "settings-lost", service, warningsOf(service, named, why));
+  report(context, "preview-warning", service, new Set(ofAgents));
+  if (isDryRun) report(context, "sandbox-weak", service, ofSandboxes);
+}
+
+/** Returns the changes that the agents have previewed, each one once. */
+export function mergedChanges(answers: readonly NodePreview[]): SettingChange[] {
+  const all = answers.flatMap(({ node, preview }) => preview?.changes.map((change) => ({ change, node })) ?? []);
+  return [...Map.groupBy(all, ({ change }) => JSON.stringify(change)).values()].map((same) => {
+    const nodes = same.flatMap(({ node }) => node ?? []);
+    return { ...same[0]!.change, ...nodes.length > 0 && { nodes } };
+  });
+}
+
+/** Renames the changes of variables that a role's option sets, so that they show the option's flag. */
+function withOptionNames(
+  changes: readonly SettingChange[],
+  role: RoleEntry | undefined,
+  turnsOff: readonly string[],
+): NamedChange[] {
+  return changes.map((change) => {
+    const option = role?.options?.find(({ variable }) => change.key === VARIABLE_PREFIX + variable);
+    if (option === undefined) return change;
+    const { flags, variable, guard } = option;
+    if (guard !== undefined && turnsOff.includes(variable)) return { ...change, key: flags, after: null, opens: guard };
+    const wasOff = guard !== undefined && change.after === null;
+    return { ...change, key: wasOff ? negatedFlag(option) : flags.split(" ")[0]! };
+  });
+}
+
+/** Returns the names of the options or variables, by their key's `prefix`, that are added, changed or removed. */
+export function changedNames(
+  changes: readonly SettingChange[],
+  prefix: string,
+  verb: "adds" | "changes" | "removes",
+): string[] {
+  const verbOf = ({ before, after }: SettingChange) =>
+    before === null ? "adds" : after === null ? "removes" : "changes";
+  return changes.filter((change) => change.key.startsWith(prefix) && verbOf(change) === verb)
+    .map(({ key }) => key.replace(VARIABLE_PREFIX, ""))
+    .map((name) => name === "*" ? "those that this node cannot read" : name);
+}
+
+/** Returns the warnings for a rollback: those of a deploy with these changes, and one for the loss of a backup. */
+export function lossWarnings(
+  { service, changes, turnsOff = [] }: DeployPreview,
+  role: RoleEntry | undefined,
+): string[] {
+  const why = "A rollback brings back those of the earlier release";
+  const lost = role?.options?.filter(({ variable, loss }) => loss && turnsOff.includes(variable)) ?? [];
+  return [
+    ...warningsOf(service, withOptionNames(changes, role, turnsOff), why),
+    ...backupWarnings(service, changes),
+    ...lost.map(({ flags, loss }) => `the earlier release has no ${flags}, so this rollback may ${loss}`),
+  ];
+}
+
+/** Returns a warning if a rollback ends the backup or changes its place. It needs the packages of both releases. */
+function backupWarnings(service: string, changes: readonly SettingChange[]): string[] {
+  const { before = null, after } = changes.find(({ key }) => key === "data.backup") ?? {};
+  if (before === null || hasUnknown(changes)) return [];
+  return [
+    `${service} will no longer back up to ${before}, because the earlier release names ${after ?? "no backup"}. ` +
+    "To continue that backup, deploy the earlier code with the newer [cell.data]",
+  ];
+}
+
+function hasUnknown(changes: readonly SettingChange[]): boolean {
+  return changes.some(({ before, after }) => before === UNKNOWN_VALUE || after === UNKNOWN_VALUE);
+}
+
+/** Returns the warnings for a service's changes. `why` explains the loss of options and variables. */
+function warningsOf(service: string, changes: readonly NamedChange[], why: string): string[] {
+  const losses = Object.entries(NAMED_PREFIXES).flatMap(([kind, prefix]) => {
+    const removed = changedNames(changes.filter(({ opens }) => opens === undefined), prefix, "removes");
+    return removed.length === 0 ? [] : [`${service} loses ${kind}: ${removed.join(", ")}. ${why}`];
+  });
+  const isUnknown = hasUnknown(changes);
+  return [
+    ...isUnknown ? [unknownGuardsWarning(service)] : [],
+    ...openingWarnings(service, {
+      access: !isUnknown && changes.some(({ key, after }) => key === "access.allow" && after === null),
+      sandbox: changes.some(({ key, before, after }) =>
+        key === "sandbox" && before === "own files" && after !== UNKNOWN_VALUE
+      ),
+    }),
+    ...new Set(changes.flatMap(({ key, opens }) => opens ? [`${service} loses ${key}, and may then ${opens}`] : [])),
+    ...losses,
+  ];
+}
+
+/**
+ * Returns warnings if a release drops the previous release's access list or sandbox. Returns none if either side is
+ * unknown.
+ */
+export function guardWarnings(service: string, before?: ServiceGuards | null, after?: ServiceGuards | null): string[] {
+  if (!before || !after) return [];
+  const isConfined = ({ capsid }: ServiceGuards): boolean => capsid !== undefined && capsid.sandbox !== "off";
+  const access = before.allow !== undefined && after.allow === undefined;
+  return openingWarnings(service, { access, sandbox: isConfined(before) && !isConfined(after) });
+}
+
+function openingWarnings(service: string, lifted: { access: boolean; sandbox: boolean }): string[] {
+  return [
+    lifted.access && `${service} opens to every caller: the release before has [cell.access], and this one has not`,
+    lifted.sandbox &&
+    `${service} gets to see the whole machine, and the release before saw only its own files. See [cell.capsid]`,
+  ].filter((line) => line !== false);
+}
+
+/** Returns the warning for replacing a release whose access list and sandbox are unknown. */
+export function unknownGuardsWarning(service: string): string {
+  return `${service} may lose [cell.access] and [cell.capsid]: the package of the release before cannot be read`;
+}

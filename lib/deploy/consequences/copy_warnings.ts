@@ -1,0 +1,48 @@
+/** Warnings for commands that leave a service with fewer copies of its data than `[cell.data]` asks for. */
+import { counted } from "../../base/mod.ts";
+import type { DataSettings } from "../../project/package/mod.ts";
+import type { FleetNode, KeptService } from "../../service/agent_api/mod.ts";
+
+/** Returns the warning for a release that drops `[cell.data]`. */
+export function droppedTableWarning(service: string): string {
+  return `the data of ${service} is NO LONGER COPIED or backed up, and is lost with its machine: ` +
+    "the release before has [cell.data], and this one has not";
+}
+
+/** Returns the warnings after a deploy if the cluster has too few nodes for the copies of the data. */
+export function fewNodesWarnings(
+  { name, unfit, copies: held = [] }: KeptService,
+  nodes: readonly FleetNode[],
+  { copies, minCopies }: DataSettings,
+): string[] {
+  const count = Math.max(nodes.length - unfit.length, 1);
+  const needed = minCopies ?? Math.min(held.length, copies, 2);
+  const loss = minCopies === 1
+    ? "The owner goes on alone without the other, but the loss of the owner"
+    : "The loss of either";
+  return [
+    count < copies &&
+    `${name} asks for ${copies} copies, and only ${counted(count, "node fits", "nodes fit")}` +
+      `${count === 1 ? ": its data is lost with that machine" : ""}. Nodes that join get the other copies`,
+    count < needed &&
+    `${name} answers no write while it has fewer than ${needed} copies. See min_copies in [cell.data]`,
+    nodes.length === 2 && count === 2 && copies > 1 &&
+    `two nodes cannot fail over by themselves. ${loss} stops the writes of ${name} until that node returns, ` +
+      `or you run: cell data takeover ${name}`,
+  ].filter((line) => line !== false);
+}
+
+/** Returns a warning for each service that has at most one current copy left without the node `nodeId`. */
+export function neededCopyWarnings(kept: readonly KeptService[], nodeId: string): string[] {
+  return kept.flatMap(({ name, copies = [] }) => {
+    const own = copies.find((copy) => copy.nodeId === nodeId && copy.isCurrent);
+    const others = copies.filter((copy) => copy !== own && copy.isCurrent && copy.isLive);
+    if (own === undefined || others.length > 1) return [];
+    return others.length === 0
+      ? `${own.node} has the only current copy of the data of ${name}, which does not run without it. See cell data ${name}`
+      : `without ${own.node}, only ${
+        others[0]!.node
+      } has the data of ${name}. Unless min_copies is 1, its writes stop ` +
+        `until there is a second copy, or you run: cell data takeover ${name}`;
+  });
+}

@@ -1,0 +1,24 @@
+/** What a change does to a service's files, copies, variables, events and scaling. Nothing here changes a service. */
+export {
+  changedNames,
+  lossWarnings,
+  mergedChanges,
+  NAMED_PREFIXES,
+  reportChanges,
+  unknownGuardsWarning,
+  VARIABLE_PREFIX,
+} from "./change_summary.ts";
+export { droppedTableWarning, fewNodesWarnings, neededCopyWarnings } from "./copy_warnings.ts";
+export { backlogWarnings, knownParties, removalWarnings, rollbackWarnings } from "./event_warnings.ts";
+export {
+  lostFilesWarnings,
+  warnOfFiles,
+  warnOfFilesElsewhere,
+  warnOfSeparateFiles,
+  warnOfUnmigratedFiles,
+} from "./file_warnings.ts";
+export { downtimeOf, warnOfNodes, warnOfPorts } from "./node_warnings.ts";
+export { warnOfBareNodes, warnOfTakeoverLosses, warnOfUnchangedNodes } from "./other_deployments.ts";
+export { replacedSecretWarnings, replacedVariableWarnings } from "./replaced_variables.ts";
+export { boundsText, withScalingWarnings } from "./scaling_warnings.ts";
+export { reportIfUnvisited } from "./unvisited_trial.ts";

@@ -1,0 +1,49 @@
+import { nameList } from "../../base/mod.ts";
+import { askNodes } from "../../service/agent_client/mod.ts";
+import { type Context, queryAdvice, report } from "../model/mod.ts";
+
+/**
+ * After a deploy to several nodes, reports each distinct warning of the nodes once, such as an unenforced limit or a
+ * lost port.
+ */
+export async function warnOfNodes(
+  context: Context,
+  service: string,
+  nodes: readonly { nodeId: string }[],
+): Promise<void> {
+  const members = (await context.agent.members()).filter(({ id }) => nodes.some(({ nodeId }) => nodeId === id));
+  // Nodes that do not answer are skipped, so that fetching warnings cannot fail a successful release.
+  const answers = await askNodes(members, async (other) => {
+    const [sandbox, ports] = await Promise.all([other.sandboxWarnings(service), other.portNews(service)]);
+    return ports === null ? sandbox : [...sandbox, ports];
+  });
+  const all = answers.flatMap(({ member, value = [] }) => value.map((line) => ({ line, node: member.name })));
+  for (const [line, same] of Map.groupBy(all, (one) => one.line)) {
+    report(context, "node-warning", service, `${service} on ${nameList(same.map(({ node }) => node))}: ${line}`);
+  }
+}
+
+/** Warns if a service lost ports in its last change, or was restarted to regain them. */
+export async function warnOfPorts(context: Context, service: string): Promise<void> {
+  const warning = await queryAdvice(
+    context,
+    service,
+    `whether ${service} has lost a port`,
+    context.agent.portNews(service),
+  );
+  if (warning !== null) report(context, "port-lost", service, `${service}: ${warning}`);
+}
+
+/**
+ * Returns the service's downtime in milliseconds while a release or a restart replaced its instances. Null if there was
+ * none, or if it is unknown.
+ */
+export async function downtimeOf(context: Context, service: string): Promise<number | null> {
+  const downtimeMs = await queryAdvice(
+    context,
+    service,
+    `whether ${service} had a downtime`,
+    context.agent.gap(service),
+  );
+  return downtimeMs === null ? null : Math.round(downtimeMs);
+}

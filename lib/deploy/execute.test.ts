@@ -1,0 +1,98 @@
+import { expect, test } from "bun:test";
+import { executeRollback, planRollback } from "./app/mod.ts";
+import { execute } from "./execute.ts";
+import { plan } from "./planner/mod.ts";
+import { FakeCluster, SHOP } from "./testing/fake_cluster.ts";
+
+test("one service is released without a record, and its failure is thrown as it is", async () => {
+  await using cluster = new FakeCluster();
+  await cluster.deploy(cluster.service("web"));
+  expect(cluster.changes).toEqual(["keep web"]);
+  const kinds = cluster.events.map(({ kind }) => kind).filter((kind) => kind !== "progress-ended");
+  expect(kinds.slice(-5)).toEqual(["step-began", "cluster-accepted", "release-outcome", "up-in-cluster", "step-ended"]);
+  cluster.failing.add("keep web");
+  await expect(cluster.deploy(cluster.service("web"))).rejects.toMatchObject({ code: "ABORTED" });
+  expect(cluster.changes).toEqual([]);
+});
+
+test("each wave is recorded before it rolls out, and removals follow the commit", async () => {
+  await using cluster = new FakeCluster();
+  await cluster.deploy(cluster.app(SHOP));
+  await cluster.deploy(cluster.app({ api: SHOP.api, db: SHOP.db }, 2), { prune: true });
+  expect(cluster.changes).toEqual([
+    "begin db",
+    "keep db",
+    "begin api",
+    "keep api",
+    "begin web",
+    "finish",
+    "remove web",
+  ]);
+});
+
+test("a failed wave is undone in reverse, and nothing later is released or pruned", async () => {
+  await using cluster = new FakeCluster();
+  await cluster.deploy(cluster.app({ ...SHOP, old: "" }));
+  const before = new Map(cluster.running);
+  // An earlier, interrupted deploy has changed `web`. This one does not reach it, and so must not restore it.
+  cluster.members.get("web")!.isPending = true;
+  cluster.failing.add("keep api");
+  await expect(cluster.deploy(cluster.app({ ...SHOP, jobs: "" }, 2), { prune: true }))
+    .rejects.toThrow("deploying shop: api failed, so the deploy was rolled back");
+  expect(cluster.changes.filter((one) => one.startsWith("restore"))).toEqual([
+    "restore api",
+    "restore db",
+    "restore jobs",
+  ]);
+  expect(cluster.running).toEqual(before);
+  expect(cluster.events).toContainEqual({ kind: "failed", service: "api", message: "cannot keep api" });
+  expect(cluster.events).toContainEqual(expect.objectContaining({ kind: "new-service-removed", service: "jobs" }));
+});
+
+test("a service that cannot be restored stays pending, and does not stop the others", async () => {
+  await using cluster = new FakeCluster();
+  cluster.failing.add("keep web").add("restore api");
+  await expect(cluster.deploy(cluster.app(SHOP))).rejects.toThrow("web failed, and api did not come back");
+  expect(cluster.changes.slice(-3)).toEqual(["restore web", "restore db", "cancel db web"]);
+});
+
+test.each([
+  ["db", []],
+  ["api", ["begin db", "keep db", "restore db", "cancel db"]],
+])("if the wave of %s cannot be recorded, only earlier waves are undone", async (service, changes) => {
+  await using cluster = new FakeCluster();
+  cluster.failing.add(`begin ${service}`);
+  await expect(cluster.deploy(cluster.app(SHOP))).rejects.toThrow(service);
+  expect(cluster.changes).toEqual(changes);
+});
+
+test("a deploy that has lost its lock neither goes on nor undoes", async () => {
+  await using cluster = new FakeCluster();
+  await using planned = await plan(cluster.context, cluster.app(SHOP), {});
+  const events = Array.fromAsync(execute(cluster.context, planned), ({ kind }) => {
+    if (kind === "step-ended") cluster.isLocked = false;
+  });
+  await expect(events).rejects.toThrow("the lock of shop is lost");
+  expect(cluster.changes).toEqual(["begin db", "keep db"]);
+});
+
+test("a backup key that the consumer has not handled is not stored", async () => {
+  await using cluster = new FakeCluster();
+  await using planned = await plan(cluster.context, cluster.service("db", '[cell.data]\nbackup = "/backups/db"'), {});
+  for await (const event of execute(cluster.context, planned)) {
+    cluster.events.push(event);
+    if (event.kind === "backup-key") break;
+  }
+  expect(cluster.events.at(-1)).toMatchObject({ kind: "backup-key", service: "db" });
+  expect(cluster.changes).toEqual([]);
+});
+
+test("a rollback restores callers first, and is refused after a first deploy", async () => {
+  await using cluster = new FakeCluster();
+  await cluster.deploy(cluster.app(SHOP));
+  await expect(planRollback(cluster.context, "shop", false)).rejects.toThrow("no earlier deploy");
+  await cluster.deploy(cluster.app(SHOP, 2));
+  await using planned = await planRollback(cluster.context, "shop", false);
+  expect(await executeRollback(cluster.context, planned)).toEqual(new Map());
+  expect(cluster.changes.slice(-3)).toEqual(["restore web", "restore api", "restore db"]);
+});

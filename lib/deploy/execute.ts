@@ -1,0 +1,114 @@
+import { assert, nameList } from "../base/mod.ts";
+import { type AppLock, failuresOf, keepAsItRuns, membersOf, restoreSteps } from "./app/mod.ts";
+import {
+  type Context,
+  type DeployContext,
+  type DeployEvent,
+  eventsOf,
+  type PreviewedRelease,
+  RolloutError,
+  type Step,
+} from "./model/mod.ts";
+import { type Plan, releasesIn } from "./planner/mod.ts";
+import { decommissionRole, removeKept } from "./rollout/mod.ts";
+import { applyRelease, provideStore } from "./targets/mod.ts";
+
+/** A wave of an application's deploy has failed, and the releases up to it were undone. */
+export class UndoneDeploy extends RolloutError {
+  /** Both maps have a message for each service. The `stuck` services could not be restored. */
+  constructor(
+    app: string,
+    readonly failures: ReadonlyMap<string, string>,
+    readonly stuck: ReadonlyMap<string, string>,
+  ) {
+    const outcome = stuck.size === 0
+      ? "so the deploy was rolled back"
+      : `and ${nameList([...stuck.keys()].sort())} did not come back`;
+    super(`deploying ${app}: ${nameList([...failures.keys()].sort())} failed, ${outcome}`);
+  }
+}
+
+type Failures = ReadonlyMap<string, string>;
+
+/**
+ * Runs the steps of a plan in order, and yields what happens. Throws the error of a failed step, or `UndoneDeploy` if
+ * a release of an application fails. No further step begins once the consumer has stopped.
+ */
+export function execute(caller: Omit<DeployContext, "emit">, plan: Plan): AsyncGenerator<DeployEvent, void, void> {
+  assert(!plan.options.dryRun, "the plan of a dry run is not executed");
+  return eventsOf(async (emit) => {
+    const context = { ...caller, emit };
+    const { steps, app, lock } = plan;
+    for (const [index, step] of steps.entries()) {
+      await emit({ kind: "step-began", step });
+      const failures = await runStep(context, plan, step).finally(() => emit({ kind: "step-ended", step }));
+      if (app && lock && failures?.size) throw await undo(context, app.name, lock, steps.slice(0, index + 1), failures);
+    }
+  });
+}
+
+/** Returns the failed releases of an application's wave. Any other failure is thrown, and undoes nothing. */
+async function runStep(context: DeployContext, plan: Plan, step: Step): Promise<Failures | void> {
+  const { agent } = context;
+  switch (step.kind) {
+    case "install-dependencies":
+      return await context.provideDependencies(step.path, step.name, {});
+    case "found-store":
+      return await provideStore(context, step.service);
+    case "adopt":
+      return await keepAsItRuns(context, step.built, step.from);
+    case "decommission":
+      return await decommissionRole({ roles: [step.role] }, agent, step.service, plan.options.on, step.remaining);
+    case "release":
+      return await releaseWave(context, plan, step.wave, step.releases);
+    case "commit":
+      await plan.lock?.confirm();
+      // The removals are recorded so that a rollback can tell the user.
+      if (step.removed.length > 0) await agent.beginAppStep(step.app, step.waves, step.removed);
+      return await agent.finishAppDeploy(step.app, step.services);
+    case "remove":
+      return void await Promise.all(step.services.map((service) => removeKept(context, service)));
+    default:
+      return step satisfies never;
+  }
+}
+
+async function releaseWave(
+  context: DeployContext,
+  { app, lock, options }: Plan,
+  wave: number,
+  releases: readonly PreviewedRelease[],
+): Promise<Failures | void> {
+  const apply = (release: PreviewedRelease): Promise<void> => applyRelease(context, release, options);
+  if (app === undefined) return void await Promise.all(releases.map(apply));
+  await lock?.confirm();
+  const services = releases.map(({ built }) => built.service);
+  const recorded = context.agent.beginAppStep(app.name, wave, services);
+  // Let a failure to record the first wave throw here, without a rollback. Any services that the agent has marked as
+  // pending then belong to an earlier, interrupted deploy.
+  if (wave === 0) await recorded;
+  return await failuresOf(services, (service) => recorded.then(() => apply(releases[services.indexOf(service)]!)));
+}
+
+/** Restores the services that the `begun` steps have changed. Returns the error that ends the deploy. */
+async function undo(
+  context: Context,
+  app: string,
+  lock: AppLock,
+  begun: readonly Step[],
+  failures: Failures,
+): Promise<UndoneDeploy> {
+  const { agent } = context;
+  for (const [service, whole] of failures) {
+    // A new service's log is removed with the service. The message already has the log's last lines.
+    const message = await agent.kept(service) === null ? whole.replace(/\nIts log: .*/, "") : whole;
+    context.emit({ kind: "failed", service, message });
+  }
+  await lock.confirm();
+  context.emit({ kind: "undoing", app });
+  const pending = (await membersOf(agent, app)).filter(({ isPending }) => isPending);
+  const changed = releasesIn(begun).map(({ built }) => built.service);
+  const stuck = await restoreSteps(context, lock, pending.filter(({ service }) => changed.includes(service)));
+  await agent.cancelAppDeploy(app, pending.map(({ service }) => service).filter((service) => !stuck.has(service)));
+  return new UndoneDeploy(app, failures, stuck);
+}

@@ -1,0 +1,98 @@
+/** A `warning` is something that the user may not want, a `note` explains, and a `detail` may be overlooked. */
+export type FindingLevel = "warning" | "note" | "detail";
+
+/** The code of each finding of a deploy, with its level. */
+export const FINDING_LEVELS = {
+  // The source and its build
+  "build-command": "note",
+  "build-note": "detail",
+  "build-warning": "warning",
+  "config-ignored": "warning",
+  "env-file-unread": "warning",
+  "guards-kept": "note",
+  "macro-expansion": "warning",
+  "untrusted-file": "warning",
+  "variable-replaced": "warning",
+
+  // The checks
+  "breaking-allowed": "warning",
+  "capacity-unknown": "warning",
+  "deploy-unfinished": "note",
+  "event-problems-forced": "warning",
+  "events-waiting": "warning",
+  "imports-unknown": "warning",
+  "secrets-deleted": "warning",
+  "service-problem": "warning",
+  "type-problems-forced": "warning",
+  "used-service-unfit": "warning",
+
+  // What a change does to the service
+  "advice-unavailable": "warning",
+  "also-deployed-elsewhere": "warning",
+  "count-follows-load": "note",
+  "files-elsewhere": "warning",
+  "files-left-behind": "warning",
+  "files-separate": "warning",
+  "files-unmigrated": "warning",
+  "guards-unknown": "warning",
+  "load-rule-dropped": "note",
+  "near-rule-dropped": "note",
+  "no-preview": "note",
+  "no-room-near-callers": "warning",
+  "node-warning": "warning",
+  "port-lost": "warning",
+  "preview-warning": "warning",
+  "sandbox-weak": "warning",
+  "scaling-rule-idle": "warning",
+  "settings-lost": "warning",
+  "starts-without-variables": "warning",
+  "trial-unvisited": "note",
+
+  // The target
+  "backup-key-missing": "warning",
+  "cluster-table-unused": "warning",
+  "copies-dropped": "warning",
+  "instances-share-node": "warning",
+  "keep-changed": "note",
+  "node-unfit": "note",
+  "released-without-preview": "warning",
+  "role-warning": "warning",
+  "sending": "detail",
+  "store-founded": "note",
+  "store-founding": "note",
+  "store-fragile": "warning",
+  "store-unavailable": "warning",
+  "too-few-nodes": "warning",
+  "would-adopt": "note",
+  "would-swap": "note",
+
+  // Stages
+  "stage-finds-files": "warning",
+  "stage-writes-outside": "warning",
+
+  // The roll-out
+  "data-not-rewound": "note",
+  "detached": "note",
+  "file-problem": "warning",
+  "left-after-failure": "note",
+  "node-absent": "note",
+  "release-warning": "warning",
+  "service-note": "note",
+  "species-still-called": "warning",
+
+  // Applications
+  "adopted": "note",
+  "stage-removal-incomplete": "warning",
+  "stays-removed": "warning",
+} as const satisfies Record<string, FindingLevel>;
+
+/** Identifies a kind of finding. Decisions read the code, never the text. */
+export type DeployFindingCode = keyof typeof FINDING_LEVELS;
+
+/** Something that a user should know about a deploy, and that does not stop it. */
+export interface DeployFinding {
+  readonly code: DeployFindingCode;
+  /** Undefined if it concerns no single service, or a source whose name is not known yet. */
+  readonly service: string | undefined;
+  readonly text: string;
+}

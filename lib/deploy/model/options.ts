@@ -1,0 +1,30 @@
+import type { ClusterConfig, ServiceConfig } from "../../project/package/mod.ts";
+
+/** The settings and the manner of a release. They have the names of the options of `cell deploy`. */
+export interface ReleaseOptions extends Pick<ServiceConfig, "minReplicas" | "maxReplicas" | "idleMs"> {
+  instances?: number;
+  parallel?: true;
+  force?: true;
+  observe?: number;
+  canary?: number;
+  dryRun?: true;
+  detach?: true;
+  on?: string | undefined;
+}
+
+/** All options of a deploy. */
+export interface DeployOptions extends ReleaseOptions, ClusterConfig {
+  /** The environment variables that the user gives besides those of cell.toml, if any. */
+  variables?: Record<string, string> | undefined;
+  leaveData?: true;
+  /** Removes the services that have left the application. */
+  prune?: true;
+  /** Allows changes that break only the application's own callers. */
+  breaking?: true;
+}
+
+/** Where a change is made, and whether to wait for it. */
+export interface SettleOptions {
+  readonly detach?: true | undefined;
+  readonly on?: string | undefined;
+}

@@ -1,0 +1,91 @@
+import type { BuildStage, BuiltPackage } from "../../project/package/mod.ts";
+import type {
+  DeployChange,
+  DeployPreview,
+  DeployRequest,
+  KeepRequest,
+  Member,
+  Spread,
+} from "../../service/agent_api/mod.ts";
+import type { RoleEntry } from "../../service/role/mod.ts";
+
+/** The input of `cell deploy`: the path of a file or folder, or a role. */
+export type DeploySource = string | RoleEntry;
+
+/** A source, and the name that it is deployed under. */
+export interface Release {
+  mode: DeployRequest["mode"];
+  /** A file, a folder with a cell.toml or an obvious entry, or a role. */
+  source: DeploySource;
+  /** The service's name. @default the name in cell.toml, else that of the file or the role */
+  name?: string | undefined;
+  /** Undefined in production. */
+  stage?: BuildStage | undefined;
+  /** Whether it is deployed with its whole application. */
+  isInApp?: boolean;
+}
+
+/** A release that has been built. */
+export interface Prepared extends Release {
+  readonly built: BuiltPackage;
+  /** Only the cluster gets the fields of a kept service. */
+  readonly request: KeepRequest;
+}
+
+/** One agent's preview of a deploy. `node` is set if several nodes are asked. */
+export interface NodePreview {
+  readonly node?: string;
+  /** The preview, or undefined if the agent is too old to make one. */
+  readonly preview: DeployPreview | undefined;
+}
+
+/** A change, with the nodes that it affects if several nodes were asked. */
+export type SettingChange = DeployChange & { nodes?: string[] };
+
+/**
+ * A change of a setting as the user sees it. If it turns off an option that restricts a built-in role, such as
+ * `--tokens`, `opens` describes what the role may do afterwards.
+ */
+export type NamedChange = SettingChange & { opens?: string };
+
+/** The parameters of a `--spread` deploy. */
+export interface Spreading {
+  by: Spread;
+  /** The total number of replicas on all nodes. */
+  replicas: number;
+  /**
+   * Whether this node must get at least one replica, because it has files of the role that the instances on other nodes
+   * wait for.
+   */
+  isNeededHere: boolean;
+}
+
+/** One node's share of the replicas. */
+export interface Share {
+  readonly member: Member;
+  readonly replicas: number;
+  readonly minReplicas: number | undefined;
+  readonly maxReplicas: number | undefined;
+}
+
+/** Where a release is to run: on one node, with a share on each node, or wherever the cluster keeps it. */
+export type Target =
+  | { readonly kind: "node" }
+  | { readonly kind: "cluster" }
+  | ({ readonly kind: "spread" } & Spreading);
+
+/** The nodes of a `--spread` deploy. */
+export interface SpreadPlacement {
+  readonly kind: "spread";
+  readonly shares: readonly Share[];
+  /** The ids of the nodes that have got the package, and have answered the preview. */
+  readonly previewed: readonly string[];
+  /** The nodes that get no share because they cannot be reached. */
+  readonly away: readonly Member[];
+}
+
+/** A release whose target has said what it would change. */
+export interface PreviewedRelease extends Prepared {
+  readonly placement: Exclude<Target, { kind: "spread" }> | SpreadPlacement;
+  readonly previews: readonly NodePreview[];
+}

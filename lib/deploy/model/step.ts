@@ -1,0 +1,32 @@
+import type { BuiltPackage } from "../../project/package/mod.ts";
+import type { RoleEntry } from "../../service/role/mod.ts";
+import type { PreviewedRelease } from "./release.ts";
+
+/** A service that a user deployed to a specific node ("by hand"), and that the cluster does not manage. */
+export interface HandDeployment {
+  /** The node that runs the service. Undefined means the node that the command talks to. */
+  readonly node: string | undefined;
+  readonly package: string;
+}
+
+/** One action of a plan. Only `release` is undone if the deploy fails. */
+export type Step =
+  /** Installs the services from the registry that the build has chosen. */
+  | { readonly kind: "install-dependencies"; readonly path: string; readonly name: string }
+  /** Creates the store, which `service` needs, unless the cluster has one. */
+  | { readonly kind: "found-store"; readonly service: string }
+  /** Makes the running code of a deployment by hand a kept release, to which a failed deploy can return. */
+  | { readonly kind: "adopt"; readonly built: BuiltPackage; readonly from: HandDeployment }
+  /** Prepares a role for the end of all but `remaining` of its instances on the node. */
+  | { readonly kind: "decommission"; readonly role: RoleEntry; readonly service: string; readonly remaining: number }
+  /** Rolls the releases of one wave out together. Waves count from 0. */
+  | { readonly kind: "release"; readonly wave: number; readonly releases: readonly PreviewedRelease[] }
+  /** Records that an application's deploy is complete after `waves` waves, and which services it removes. */
+  | {
+    readonly kind: "commit";
+    readonly app: string;
+    readonly waves: number;
+    readonly services: string[];
+    readonly removed: string[];
+  }
+  | { readonly kind: "remove"; readonly services: readonly string[] };

@@ -1,0 +1,47 @@
+import type { AppPlan, ServiceLinks } from "../../project/app/mod.ts";
+import type { BuiltPackage } from "../../project/package/mod.ts";
+import type { Schema } from "../../schema/mod.ts";
+import type { AppMember, KeptService, ServiceImports } from "../../service/agent_api/mod.ts";
+import type { AppScope } from "../app/mod.ts";
+import type { DeployOptions, HandDeployment, PreviewedRelease, Release, Target } from "../model/mod.ts";
+import { InheritedGuards } from "../packages/mod.ts";
+
+/** What to deploy: one release to the target that `chooseTarget` has chosen, or all services of an application. */
+export type Subject = { readonly release: Release; readonly target: Target } | { readonly scope: AppScope };
+
+/** A service of a plan. */
+export interface PlannedService extends PreviewedRelease {
+  /** Only an application skips a service as unchanged. Deploying one service again also retries a failed start. */
+  readonly action: "create" | "update" | "unchanged";
+  /** For an application's service: its state in the cluster, or else its deployment by hand. */
+  readonly kept?: KeptService | undefined;
+  readonly byHand?: HandDeployment | undefined;
+}
+
+/** How an application's folder relates to what it has deployed. */
+export interface AppOverview {
+  readonly name: string;
+  readonly order: AppPlan;
+  readonly members: readonly AppMember[];
+  readonly links: readonly ServiceLinks[];
+  /** The services that this deploy replaces or removes. */
+  readonly replaced: readonly string[];
+  /** Returns the imports of all other services. The nodes are asked at most once. */
+  outside(): Promise<ServiceImports[]>;
+}
+
+/** What is known of a deploy while it is planned. */
+export interface Draft {
+  readonly options: DeployOptions;
+  readonly target: Target;
+  /** Undefined for a single service. */
+  readonly scope: AppScope | undefined;
+  readonly guards: InheritedGuards;
+  /** Empty before the build, like `schemas`. */
+  readonly packages: readonly BuiltPackage[];
+  /** The types with which an application's services call each other. */
+  readonly schemas: ReadonlyMap<string, Schema>;
+  /** Empty before the preview, like `app`. */
+  readonly services: readonly PlannedService[];
+  readonly app: AppOverview | undefined;
+}

@@ -1,0 +1,116 @@
+import { CellError, MIB, SECOND } from "../../base/mod.ts";
+import type { BuiltPackage } from "../../project/package/mod.ts";
+import { type Handling, NO_EVENTS } from "../../schema/mod.ts";
+import { type Problem, problemLines, SchemaErrors } from "../../schema/typescript/mod.ts";
+import type { Capacity, Member } from "../../service/agent_api/mod.ts";
+import { connectToAgent } from "../../service/agent_client/mod.ts";
+import {
+  type DeclaredEvents,
+  eventIncompatibilities,
+  type Party,
+  readParties,
+  withoutEvents,
+} from "../../service/mod.ts";
+import { backlogWarnings, knownParties } from "../consequences/mod.ts";
+import { type Context, report } from "../model/mod.ts";
+import type { Draft } from "./draft.ts";
+import { needsAboveLimits } from "./handler_resources.ts";
+
+/** The timeout for asking a node's capacity, after which the capacity counts as unknown. */
+const ASK_MS_MAX = 5 * SECOND;
+
+/**
+ * Refuses a release whose event types conflict with the cluster's, or whose handlers need more resources than any node
+ * has. Throws SchemaErrors with source positions, or only warns with `force`. Also warns if a release affects waiting
+ * events.
+ */
+export async function checkEvents(context: Context, { packages, services, app, options }: Draft): Promise<void> {
+  // The own node knows the events of the whole cluster, whichever node gets the release.
+  await using own = options.on === undefined ? undefined : await connectToAgent();
+  const here = { ...context, agent: own ?? context.agent };
+  const together = (app?.replaced ?? []).map((service) => ({
+    service,
+    ...packages.find((built) => built.service === service)?.events ?? NO_EVENTS,
+  }));
+  for (const built of packages) {
+    if (services.some((one) => one.built === built && one.action === "unchanged")) continue;
+    const problems = await problemsOf(here, built, together).catch((error: unknown) => {
+      throw withoutEvents(`deploying ${built.service}`, error) ?? error;
+    });
+    if (problems.length === 0) continue;
+    if (!options.force) throw new SchemaErrors(problems.map((one) => ({ ...one, hint: "--force deploys it anyway" })));
+    report(context, "event-problems-forced", built.service, problemLines(problems));
+  }
+}
+
+/** `together` lists the releases of the same deploy, which are checked instead of the releases that they replace. */
+async function problemsOf(
+  context: Context,
+  { service, events, eventPlaces, config }: BuiltPackage,
+  together: readonly Party[],
+): Promise<Problem[]> {
+  const { agent } = context;
+  const declared = events && eventPlaces && { service, events, eventPlaces };
+  const parties = declared ? readParties(await agent.eventParties()) : await knownParties(context);
+  const texts = await backlogWarnings(agent, { service, ...declared?.events ?? NO_EVENTS }, parties);
+  report(context, "events-waiting", service, texts);
+  if (declared === undefined) return [];
+  const remaining = parties.filter((party) => !together.some((other) => other.service === party.service));
+  return [
+    ...eventIncompatibilities(declared, [...remaining, ...together]),
+    ...needsAboveLimits(declared, config),
+    ...await needsProblems(context, declared),
+  ];
+}
+
+async function needsProblems(context: Context, { service, events, eventPlaces }: DeclaredEvents): Promise<Problem[]> {
+  const { agent } = context;
+  const own = await agent.capacity();
+  const large = Object.entries(events.handles).filter(([, handler]) => !fits(handler, own));
+  if (large.length === 0) return [];
+  const others = (await agent.members()).filter(({ isSelf, state }) => !isSelf && state === "alive");
+  const answers = await Promise.all(others.map(capacityOf));
+  const nodes = [own, ...answers.filter((answer) => answer !== undefined)];
+  const problems = large.filter(([, handler]) => !nodes.some((node) => fits(handler, node))).map((
+    [method, handler],
+  ) => ({
+    ...eventPlaces.handles[method]!.needs!,
+    path: method,
+    message: tooLarge(handler, nodes),
+    hint: "",
+  }));
+  if (!answers.includes(undefined)) return problems;
+  const texts = problemLines(
+    problems.map((problem) => ({ ...problem, hint: "some nodes did not report their CPU and memory" })),
+  );
+  report(context, "capacity-unknown", service, texts);
+  return [];
+}
+
+/** Returns a node's capacity, or undefined if the node is unreachable, too old, or not managed by this node. */
+async function capacityOf({ id }: Member): Promise<Capacity | undefined> {
+  try {
+    await using agent = await connectToAgent({ node: id, timeoutMs: ASK_MS_MAX });
+    return await agent.capacity();
+  } catch (error) {
+    if (error instanceof CellError) return undefined;
+    throw error;
+  }
+}
+
+function fits({ needs = {} }: Handling, { cores, memoryBytes }: Capacity): boolean {
+  return (needs.cpu ?? 0) <= cores && (needs.memoryBytes ?? 0) <= memoryBytes;
+}
+
+function tooLarge({ needs = {} }: Handling, nodes: readonly Capacity[]): string {
+  const sizeText = (cores: number | undefined, bytes: number | undefined): string =>
+    [cores && `${cores} ${cores === 1 ? "core" : "cores"}`, bytes && `${Math.floor(bytes / MIB)} MB`]
+      .filter((part) => part).join(" and ");
+  const order = (a: Capacity, b: Capacity): number =>
+    (needs.memoryBytes === undefined ? 0 : b.memoryBytes - a.memoryBytes) || b.cores - a.cores;
+  const { cores, memoryBytes } = nodes.toSorted(order)[0]!;
+  return `needs: no node has ${sizeText(needs.cpu, needs.memoryBytes)}; the largest has ${
+    sizeText(cores, memoryBytes)
+  }. ` +
+    'Example: needs: { cpu: 0.5, memory: "256MB" }';
+}

@@ -1,0 +1,30 @@
+import { CellError, counted, plainName } from "../../base/mod.ts";
+import { currentStage } from "../../host/home/mod.ts";
+import type { Context } from "../model/mod.ts";
+import type { Draft } from "./draft.ts";
+
+/**
+ * Throws FAILED_PRECONDITION if secrets listed in `[cell] secrets` are not set, with the command that sets each. An
+ * environment variable of the same name counts as set.
+ */
+export async function checkSecrets({ agent, remote }: Context, draft: Draft): Promise<void> {
+  const { variables: env, on } = draft.options;
+  const services = draft.scope?.services ?? draft.packages;
+  const stage = currentStage();
+  const options = Object.entries({ stage, on }).map(([name, value]) => value ? ` --${name} ${value}` : "").join("");
+  const commands = (await Promise.all(services.map(async ({ service, config }) => {
+    const needed = new Set(config.secrets).difference(new Set(Object.keys({ ...config.env, ...env })));
+    if (needed.size === 0) return [];
+    for (const { name } of await agent.secrets(service)) needed.delete(name);
+    const isNew = needed.size > 0 && await agent.kept(service) === null;
+    return [...needed].map((name) =>
+      `cell secret set ${plainName(service, stage)} ${name}${isNew ? " --new" : ""}${options}`
+    );
+  }))).flat();
+  if (commands.length === 0) return;
+  const how = remote?.hostOption === undefined ? "" : ", with the same --remote";
+  const headline = `${
+    counted(commands.length, "secret is", "secrets are")
+  } missing, so nothing was changed. Run${how}:`;
+  throw new CellError("FAILED_PRECONDITION", [headline, ...commands].join("\n  "));
+}

@@ -1,0 +1,4 @@
+/** Makes the plan of a deploy: `plan.ts` has the sequence, `checks.ts` the checks, and `steps.ts` the resulting steps. */
+export type { AppOverview, Subject } from "./draft.ts";
+export { type Plan, plan } from "./plan.ts";
+export { releasesIn } from "./steps.ts";

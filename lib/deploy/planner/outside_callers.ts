@@ -1,0 +1,47 @@
+import { CellError, CLUSTER_SERVICES, nameList } from "../../base/mod.ts";
+import type { Change } from "../../schema/mod.ts";
+import type { ServiceImports } from "../../service/agent_api/mod.ts";
+import { connectToAgent } from "../../service/agent_client/mod.ts";
+import { type Context, report } from "../model/mod.ts";
+
+/**
+ * Returns the imports of all deployed services except `replaced`. Warns of running services whose imports no node
+ * reports.
+ */
+export async function outsideImports(context: Context, replaced: readonly string[]): Promise<ServiceImports[]> {
+  const { agent } = context;
+  const others = (await agent.members()).filter(({ isSelf, state }) => !isSelf && state === "alive");
+  const all = (await Promise.all([agent.serviceImports(), ...others.map(({ id }) => importsOn(id))])).flat();
+  const known = new Set([...replaced, ...CLUSTER_SERVICES, ...all.map(({ service }) => service)]);
+  const unknown = new Set((await agent.discover()).map(({ service }) => service)).difference(known);
+  if (unknown.size > 0) {
+    const text = `the imports of ${nameList([...unknown].sort())} are not known, and were not checked`;
+    report(context, "imports-unknown", undefined, text);
+  }
+  return all.filter(({ service }) => !replaced.includes(service));
+}
+
+/**
+ * Returns the services that import from `callee`. With `changes`, returns only those whose imports the changes break.
+ */
+export function callersOf(callee: string, all: readonly ServiceImports[], changes?: readonly Change[]): string[] {
+  const isBroken = (name: string): boolean =>
+    changes?.some(({ path, compatible }) =>
+      !compatible && (name === "*" || name === "default" || `${path}.`.startsWith(`${name}.`))
+    ) ?? true;
+  const callers = all.filter(({ imports }) => Object.hasOwn(imports, callee) && imports[callee]!.some(isBroken));
+  return [...new Set(callers.map(({ service }) => service))].sort();
+}
+
+/**
+ * Returns the imports of a node's services, or none if the node is unreachable, too old, or not managed by this node.
+ */
+async function importsOn(node: string): Promise<ServiceImports[]> {
+  try {
+    await using agent = await connectToAgent({ node });
+    return await agent.serviceImports();
+  } catch (error) {
+    if (error instanceof CellError) return [];
+    throw error;
+  }
+}

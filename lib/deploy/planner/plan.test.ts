@@ -1,0 +1,80 @@
+import { expect, test } from "bun:test";
+import { execute } from "../mod.ts";
+import { FakeCluster, SHOP } from "../testing/fake_cluster.ts";
+import { type Plan, plan } from "./plan.ts";
+import { releasesIn } from "./steps.ts";
+
+function outline({ steps }: Plan): string[] {
+  return steps.map((step) => [step.kind, ...releasesIn([step]).map(({ built }) => built.service)].join(" "));
+}
+
+test.each(["node", "cluster"] as const)("one service is a plan of one step, without a lock: %s", async (kind) => {
+  await using cluster = new FakeCluster();
+  await using planned = await plan(cluster.context, cluster.service("web", "", { kind }), {});
+  expect(outline(planned)).toEqual(["release web"]);
+  expect(planned.services).toMatchObject([{ action: "create", placement: { kind } }]);
+  expect(cluster).toMatchObject({ changes: [], isLocked: false });
+});
+
+test("an application founds the store, releases callees first, and is locked while its plan lives", async () => {
+  await using cluster = new FakeCluster();
+  await using planned = await plan(cluster.context, cluster.app({ ...SHOP, jobs: "[cell.data]" }), {});
+  expect(outline(planned)).toEqual(["found-store", "release db jobs", "release api", "release web", "commit"]);
+  expect(cluster).toMatchObject({ changes: [], isLocked: true });
+  await planned[Symbol.asyncDispose]();
+  expect(cluster.isLocked).toBe(false);
+});
+
+test("a dry run takes no lock, and cannot be executed", async () => {
+  await using cluster = new FakeCluster();
+  await using planned = await plan(cluster.context, cluster.app({ web: "" }), { dryRun: true });
+  expect(cluster.isLocked).toBe(false);
+  expect(() => execute(cluster.context, planned)).toThrow("dry run");
+});
+
+test("an unchanged service gets no step, unless its last deploy was interrupted", async () => {
+  await using cluster = new FakeCluster();
+  await cluster.deploy(cluster.app(SHOP));
+  cluster.members.get("api")!.isPending = true;
+  await using planned = await plan(cluster.context, cluster.app(SHOP), {});
+  expect(outline(planned)).toEqual(["release api", "commit"]);
+  expect(planned.findings.map(({ code }) => code)).toContain("deploy-unfinished");
+});
+
+test("a service alone and in an application gets the same findings and refusals", async () => {
+  await using cluster = new FakeCluster();
+  const web = 'secrets = ["KEY"]\n[cell.env]\nPORT = "1"';
+  for (const subject of [cluster.app({ web }), cluster.service("web", web)]) {
+    cluster.secrets.clear();
+    await expect(plan(cluster.context, subject, {})).rejects.toThrow("cell secret set web KEY --new");
+    cluster.secrets.add("web KEY");
+    await using planned = await plan(cluster.context, subject, {});
+    expect(planned.findings).toContainEqual({ code: "variable-replaced", service: "web", text: expect.any(String) });
+  }
+});
+
+test("an application with a missing secret is refused before its build", async () => {
+  await using cluster = new FakeCluster();
+  await expect(plan(cluster.context, cluster.app({ web: 'secrets = ["KEY"]' }), {})).rejects.toThrow("missing");
+  expect(cluster.events).toEqual([]);
+});
+
+const SITE = '[cell.http]\nhosts = ["shop.example.com"]';
+test.each([
+  ["both a and b claim shop.example.com/", { a: SITE, b: SITE }],
+  ["a uses b, which has no [cell.tcp]", { a: 'uses = ["b"]', b: "" }],
+])("an application is refused if %s", async (refusal, services) => {
+  await using cluster = new FakeCluster();
+  await expect(plan(cluster.context, cluster.app(services), {})).rejects.toThrow(refusal);
+});
+
+test("pruning comes last and names lost secrets, and its refusal releases the lock", async () => {
+  await using cluster = new FakeCluster();
+  await cluster.deploy(cluster.app({ web: "", old: "" }));
+  await expect(plan(cluster.context, cluster.app({ blog: "" }), { prune: true })).rejects.toThrow("every service");
+  expect(cluster.isLocked).toBe(false);
+  cluster.secrets.add("old KEY");
+  await using planned = await plan(cluster.context, cluster.app({ web: "" }, 2), { prune: true });
+  expect(outline(planned)).toEqual(["release web", "commit", "remove"]);
+  expect(planned.findings).toContainEqual(expect.objectContaining({ code: "secrets-deleted", service: "old" }));
+});

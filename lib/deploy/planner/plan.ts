@@ -1,0 +1,120 @@
+import { mapConcurrent } from "../../base/mod.ts";
+import { type AppLock, type AppScope, lockApp, readAppTypes, shownPath } from "../app/mod.ts";
+import { reportChanges } from "../consequences/mod.ts";
+import type {
+  Context,
+  DeployContext,
+  DeployFinding,
+  DeployOptions,
+  Prepared,
+  Release,
+  Step,
+  Target,
+} from "../model/mod.ts";
+import { buildRelease, InheritedGuards, prepareSource, requestOf } from "../packages/mod.ts";
+import { previewRelease, withGivenFlags } from "../targets/mod.ts";
+import { runChecks } from "./checks.ts";
+import type { AppOverview, Draft, PlannedService, Subject } from "./draft.ts";
+import { previewApp, reportOrder } from "./preview_app.ts";
+import { releasesIn, stepsOf } from "./steps.ts";
+
+/** The number of services packed concurrently. Each may start a child process that test-loads npm packages. */
+const PACKS_AT_ONCE = 2;
+
+/** What a deploy will do. An application's plan holds its lock, so that it stays valid until it is disposed. */
+export interface Plan extends AsyncDisposable {
+  readonly steps: readonly Step[];
+  readonly findings: readonly DeployFinding[];
+  readonly services: readonly PlannedService[];
+  readonly options: DeployOptions;
+  /** Undefined for a single service. */
+  readonly app: AppOverview | undefined;
+  /** Undefined for a single service, and in a dry run. */
+  readonly lock: AppLock | undefined;
+}
+
+/**
+ * Builds and checks a deploy, and returns its plan. Throws if a check or an agent refuses any part of it. It changes
+ * none of the subject's services, but installs the missing dependencies of a single one.
+ */
+export async function plan(caller: DeployContext, subject: Subject, options: DeployOptions): Promise<Plan> {
+  const findings: DeployFinding[] = [];
+  const context: DeployContext = {
+    ...caller,
+    emit(event) {
+      if (event.kind === "finding") findings.push({ code: event.code, service: event.service, text: event.text });
+      return caller.emit(event);
+    },
+  };
+  const { scope, releases, target } = partsOf(subject);
+  const guards = new InheritedGuards(context, target.kind !== "node");
+  const read: Draft = {
+    options,
+    target,
+    scope,
+    guards,
+    packages: [],
+    schemas: new Map(),
+    services: [],
+    app: undefined,
+  };
+  await runChecks(context, "read", read);
+
+  const built = await build(context, read, releases);
+  await runChecks(context, "built", built);
+
+  await using held = new AsyncDisposableStack();
+  const lock = scope && !options.dryRun ? held.use(await lockApp(context, scope.app)) : undefined;
+  await runChecks(context, "locked", built);
+
+  const previewed = await preview(context, built, releases);
+  await runChecks(context, "previewed", previewed);
+
+  const steps = stepsOf(previewed);
+  await summarize(context, previewed, steps);
+  const { services, app } = previewed;
+  const owned = held.move();
+  return { steps, findings, services, options, app, lock, [Symbol.asyncDispose]: () => owned.disposeAsync() };
+}
+
+function partsOf(subject: Subject): { scope?: AppScope; releases: Release[]; target: Target } {
+  if ("release" in subject) return { releases: [subject.release], target: subject.target };
+  const { scope } = subject;
+  const releases = scope.services.map(({ folder, name, stage }): Release => ({
+    mode: "deploy",
+    source: shownPath(folder),
+    name,
+    stage,
+    isInApp: true,
+  }));
+  return { scope, releases, target: { kind: "cluster" } };
+}
+
+async function build(context: DeployContext, draft: Draft, releases: readonly Release[]): Promise<Draft> {
+  const { scope, options, guards } = draft;
+  for (const release of releases) await prepareSource(context, release, options);
+  const schemas = scope === undefined ? draft.schemas : await readAppTypes(context, scope);
+  const packages = await mapConcurrent(releases, PACKS_AT_ONCE, (one) => buildRelease(context, one, options, guards));
+  return { ...draft, schemas, packages };
+}
+
+async function preview(context: DeployContext, draft: Draft, releases: readonly Release[]): Promise<Draft> {
+  const { scope, target, options, packages } = draft;
+  const prepared = releases.map((release, index): Prepared => {
+    const built = packages[index]!;
+    return { ...release, built, request: requestOf(release, built, options) };
+  });
+  if (scope !== undefined) return { ...draft, ...await previewApp(context, scope.app, prepared, options) };
+  const only = await previewRelease(context, target, prepared[0]!, options);
+  const action = only.previews.every((one) => one.preview?.isNew) ? "create" : "update";
+  return { ...draft, services: [{ ...only, action }] };
+}
+
+/** Emits the order of an application's services, and what each release changes. */
+async function summarize(context: Context, { app, services, options }: Draft, steps: readonly Step[]): Promise<void> {
+  if (app !== undefined) reportOrder(context, app, services, options);
+  for (const { source, built, previews } of releasesIn(steps)) {
+    const role = typeof source === "string" ? undefined : withGivenFlags(source, options.variables ?? {});
+    await reportChanges(context, previews, [built], options.dryRun === true, role);
+  }
+}

@@ -1,0 +1,141 @@
+import { CellError, mapConcurrent, nameList, serviceInStage } from "../../base/mod.ts";
+import { planDeploy, type ServiceLinks } from "../../project/app/mod.ts";
+import { type BuiltPackage, packageManifest, programSettings } from "../../project/package/mod.ts";
+import { NO_EVENTS } from "../../schema/mod.ts";
+import type { HttpSite, ServiceImports } from "../../service/agent_api/mod.ts";
+import { deployedMembers, findByHand, membersOf } from "../app/mod.ts";
+import { mergedChanges } from "../consequences/mod.ts";
+import {
+  type DeployContext,
+  type DeployOptions,
+  type Prepared,
+  type PreviewedRelease,
+  report,
+  type Reporter,
+} from "../model/mod.ts";
+import { refusalOf } from "../packages/mod.ts";
+import { chooseTarget, previewRelease } from "../targets/mod.ts";
+import type { AppOverview, PlannedService } from "./draft.ts";
+import { callersOf, outsideImports } from "./outside_callers.ts";
+
+/** The number of concurrent previews. An agent accepts only a few package uploads at a time. */
+const PREVIEWS_AT_ONCE = 3;
+
+/** Previews an application's services, and orders those that change. Throws if the cluster would refuse one. */
+export async function previewApp(
+  context: DeployContext,
+  name: string,
+  releases: readonly Prepared[],
+  options: DeployOptions,
+): Promise<{ services: PlannedService[]; app: AppOverview }> {
+  const { agent } = context;
+  const members = await membersOf(agent, name);
+  const deployed = deployedMembers(members);
+  const replaced = [...new Set([...releases.map(({ built }) => built.service), ...options.prune ? deployed : []])];
+  let imports: Promise<ServiceImports[]> | undefined;
+  const outside = (): Promise<ServiceImports[]> => imports ??= outsideImports(context, replaced);
+  // A new release may claim a host of these services: this deploy replaces or removes them, and no two new releases
+  // claim the same host.
+  const takesHostsFrom = deployed.filter((service) => replaced.includes(service));
+  const { services: fleet } = await agent.fleet();
+  const services = await mapConcurrent(releases, PREVIEWS_AT_ONCE, async (prepared): Promise<PlannedService> => {
+    const { service, sha256 } = prepared.built;
+    const kept = fleet.find(({ name, release }) => name === service && release !== null);
+    const byHand = kept === undefined ? await findByHand(agent, service) : undefined;
+    const request = { ...prepared.request, takesHostsFrom };
+    const one = await previewService(context, { ...prepared, request }, options, outside);
+    const isSame = kept?.releases[0]?.package === sha256 && mergedChanges(one.previews).length === 0 &&
+      !kept.isStopped &&
+      !kept.isRollingOut && !members.some((member) => member.service === service && member.isPending);
+    return { ...one, action: isSame ? "unchanged" : kept ?? byHand ? "update" : "create", kept, byHand };
+  });
+  const sites = await agent.sites();
+  const links = releases.map(({ built }) => linksOf(built, sites));
+  const order = planDeploy(links, new Set(namesWith(services, "create", "update")), deployed);
+  return { services, app: { name, order, members, links, replaced, outside } };
+}
+
+/** Emits the order of a deploy, and reports the problems of the services that it skips. */
+export function reportOrder(
+  context: Reporter,
+  { name: app, order, members }: AppOverview,
+  services: readonly PlannedService[],
+  { prune }: DeployOptions,
+): void {
+  if (members.some(({ isPending }) => isPending)) {
+    const text = `${app}: the last deploy did not finish. If this one fails, it takes back only its own changes`;
+    report(context, "deploy-unfinished", undefined, text);
+  }
+  const deployed = deployedMembers(members);
+  const joining = namesWith(services, "update", "unchanged").filter((name) => !deployed.includes(name));
+  const created = namesWith(services, "create");
+  context.emit({ kind: "app-ordered", app, order, created, joining, prunes: prune === true });
+  for (const name of order.unchanged) {
+    const problems = services.find(({ built }) => built.service === name)?.kept?.problems ?? [];
+    report(context, "service-problem", name, problems.map((problem) => `${name}: ${problem}`));
+  }
+}
+
+function namesWith(services: readonly PlannedService[], ...actions: PlannedService["action"][]): string[] {
+  return services.filter(({ action }) => actions.includes(action)).map(({ built }) => built.service);
+}
+
+/**
+ * Previews one service's deploy. `--breaking` allows a breaking change if no caller outside this deploy imports the
+ * broken part.
+ */
+async function previewService(
+  context: DeployContext,
+  prepared: Prepared,
+  options: DeployOptions,
+  outside: AppOverview["outside"],
+): Promise<PreviewedRelease> {
+  const { built, request } = prepared;
+  const { service } = built;
+  const target = await chooseTarget(context, prepared, options);
+  try {
+    return await previewRelease(context, target, prepared, options);
+  } catch (error) {
+    const changes = error instanceof CellError ? refusalOf(error.cause)?.changes : undefined;
+    // Refuse the breaking change if browsers or other clusters may call the service, because no package manifest lists
+    // those callers.
+    if (
+      changes === undefined || built.config.isPublic ||
+      changes.some(({ path, compatible }) => path === "[cell.http]" && !compatible)
+    ) throw error;
+    const callers = callersOf(service, await outside(), changes);
+    if (callers.length > 0) {
+      const why = `the new types of ${service} break ${nameList(callers)}, which this deploy does not replace`;
+      throw new CellError("FAILED_PRECONDITION", `${why}. Nothing was changed. --force deploys it anyway`);
+    }
+    if (!options.breaking) {
+      throw new CellError(
+        "FAILED_PRECONDITION",
+        `the new types of ${service} would break callers that use connect(), a gateway or a generated client. ` +
+          "Nothing was changed. If it has none, add --breaking",
+      );
+    }
+    const text = `${service} has breaking changes: calls with its old types fail until their callers are replaced`;
+    report(context, "breaking-allowed", service, text);
+    return await previewRelease(context, target, { ...prepared, request: { ...request, force: true } }, options);
+  }
+}
+
+function linksOf(
+  { service, sha256, config, events = NO_EVENTS }: BuiltPackage,
+  sites: readonly HttpSite[],
+): ServiceLinks {
+  const { uses, http } = programSettings(config);
+  const { imports, remoteImports, stage } = packageManifest(sha256);
+  const called = [...Object.keys({ ...imports, ...remoteImports }), ...uses];
+  return {
+    name: service,
+    calls: called.map((name) => serviceInStage(name, stage)),
+    publishes: Object.keys(events.publishes),
+    handles: Object.values(events.handles).map(({ on }) => on),
+    hostOwners: sites.filter(({ hosts, path }) =>
+      path === http?.path && hosts.some((host) => http.hosts.includes(host))
+    )
+      .map((site) => site.service),
+  };
+}

@@ -1,0 +1,25 @@
+import { CellError } from "../../base/mod.ts";
+import { type BuiltPackage, type ClusterConfig, packageManifest } from "../../project/package/mod.ts";
+import type { DeployOptions } from "../model/mod.ts";
+
+/**
+ * Throws FAILED_PRECONDITION if the command line asks for several replicas of a service that may be a database server,
+ * and cell.toml does not.
+ */
+export function assertOneDatabase(
+  { service, sha256, config }: BuiltPackage,
+  { keep, instances, maxReplicas }: DeployOptions,
+): void {
+  if (![keep, instances, maxReplicas].some(isSeveral) || isSeveral(config.cluster?.keep)) return;
+  if (!packageManifest(sha256).isSingle) return;
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `deploying several replicas of ${service}: a service with [cell.tcp], or with {data} in its command, has one replica, ` +
+      "because each node has its own data folder. If the replicas may have different data, set keep below [cell.cluster] " +
+      "in cell.toml",
+  );
+}
+
+function isSeveral(count: ClusterConfig["keep"]): boolean {
+  return count === "every-node" || (typeof count === "number" && count > 1);
+}

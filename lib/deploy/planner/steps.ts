@@ -1,0 +1,50 @@
+import { dataSettings } from "../../project/package/mod.ts";
+import { shownPath } from "../app/mod.ts";
+import type { DeployOptions, PreviewedRelease, Step } from "../model/mod.ts";
+import type { Draft, PlannedService } from "./draft.ts";
+
+/** Returns the steps of a deploy that has passed its checks. */
+export function stepsOf(draft: Draft): Step[] {
+  const { app, services } = draft;
+  const named = (name: string): PlannedService => services.find(({ built }) => built.service === name)!;
+  const waves = app?.order.steps.map((names) => names.map(named)) ?? [services];
+  return [
+    ...dependencySteps(draft),
+    // An application founds the store first, or else two services of one wave would both found it.
+    ...app === undefined ? [] : storeSteps(waves.flat()),
+    ...waves.flat().flatMap((service) => preparingSteps(service, draft.options)),
+    ...waves.map((releases, wave): Step => ({ kind: "release", wave, releases })),
+    ...closingSteps(draft),
+  ];
+}
+
+/** Returns the releases that the steps roll out, in their order. */
+export function releasesIn(steps: readonly Step[]): PreviewedRelease[] {
+  return steps.flatMap((step) => step.kind === "release" ? step.releases : []);
+}
+
+function dependencySteps({ scope }: Draft): Step[] {
+  return (scope?.services ?? []).filter(({ config }) => config.dependencies !== undefined)
+    .map(({ folder, name }) => ({ kind: "install-dependencies", path: shownPath(folder), name }));
+}
+
+function storeSteps(changed: readonly PlannedService[]): Step[] {
+  const first = changed.find(({ built, kept }) => dataSettings(built.config) && kept?.copies === undefined);
+  return first === undefined ? [] : [{ kind: "found-store", service: first.built.service }];
+}
+
+function preparingSteps({ source, built, byHand, placement }: PlannedService, { instances }: DeployOptions): Step[] {
+  if (byHand !== undefined) return [{ kind: "adopt", built, from: byHand }];
+  // Zero instances only stop a role. They will return, so they are not decommissioned.
+  if (typeof source === "string" || placement.kind !== "node" || !instances) return [];
+  return [{ kind: "decommission", role: source, service: built.service, remaining: instances }];
+}
+
+function closingSteps({ app, packages, options }: Draft): Step[] {
+  if (app === undefined) return [];
+  const removed = options.prune ? app.order.left : [];
+  const services = packages.map(({ service }) => service);
+  const commit: Step = { kind: "commit", app: app.name, waves: app.order.steps.length, services, removed };
+  // A removal cannot be undone, so it comes last.
+  return removed.length === 0 ? [commit] : [commit, { kind: "remove", services: removed }];
+}

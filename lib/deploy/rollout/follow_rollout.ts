@@ -1,0 +1,183 @@
+import { CellError, nameList } from "../../base/mod.ts";
+import type { KeepAnswer, KeptService } from "../../service/agent_api/mod.ts";
+import type { AgentClient } from "../../service/agent_client/mod.ts";
+import {
+  type AbsentNode,
+  type Context,
+  type KeptOutcome,
+  report,
+  type Reporter,
+  RolloutError,
+  type SettleOptions,
+  TaskProgress,
+} from "../model/mod.ts";
+import { withFailureLogs } from "./failure_logs.ts";
+import {
+  nodeReasonText,
+  nodesIn,
+  progressCountText,
+  resizedText,
+  stepText,
+  survivorText,
+  upText,
+} from "./status_text.ts";
+
+/** Emits a kept service's progress until it settles. Returns its final state, or null if it was removed. */
+export async function followRollout(context: Context, service: string): Promise<KeptService | null> {
+  using line = new TaskProgress(context);
+  let last: KeptService | null = null;
+  for await (const step of context.agent.followKept(service)) {
+    last = step.service;
+    if (!step.isSettled && last !== null) {
+      const text = `${service}: ${progressCountText(last)}${stepText(last)}`;
+      line.update(text, last.isRollingOut ? text : stepText(last));
+    }
+  }
+
+  return last;
+}
+
+/** Follows a change that creates no release, such as scaling. Throws unless every chosen node has applied it. */
+export async function settleKept(context: Context, service: string): Promise<KeptService> {
+  const kept = await followRollout(context, service);
+  if (kept === null) throw removedError(service);
+  assertComplete(await withFailureLogs(kept));
+  return kept;
+}
+
+/**
+ * Follows a deploy or a rollback, and emits its outcome. Throws unless the release runs on every chosen node. Returns
+ * the service, or undefined with `detach`.
+ */
+export async function settleRelease(
+  context: Context,
+  answer: KeepAnswer,
+  { detach }: SettleOptions,
+  before: KeptService | null = null,
+): Promise<KeptService | undefined> {
+  const { service, release } = answer;
+  const end = await endOfRollout(context, answer, detach === true);
+  await context.emit({ kind: "release-outcome", outcome: outcomeOf(answer, end.kept, end.absent, detach === true) });
+  if (!detach) return requireSuccess(context, answer, end, before);
+  report(context, "detached", service, `${service}: release ${release} is recorded; see cell status --all`);
+  return undefined;
+}
+
+/** Like `settleRelease`, for a release that only prepares or undoes what the user asked for. It emits no outcome. */
+export async function settleSideRelease(context: Context, answer: KeepAnswer): Promise<KeptService> {
+  return requireSuccess(context, answer, await endOfRollout(context, answer, false), null);
+}
+
+interface RolloutEnd {
+  readonly kept: KeptService;
+  readonly absent: readonly AbsentNode[];
+}
+
+async function endOfRollout(
+  context: Context,
+  { service, release, warnings }: KeepAnswer,
+  isDetached: boolean,
+): Promise<RolloutEnd> {
+  report(context, "release-warning", service, warnings);
+  const found = isDetached ? await context.agent.kept(service) : await followRollout(context, service);
+  if (found === null) throw removedError(service);
+  const kept = isDetached ? found : await withFailureLogs(found, release);
+  return { kept, absent: await absentNodes(context.agent, kept) };
+}
+
+function requireSuccess(
+  context: Reporter,
+  answer: KeepAnswer,
+  { kept, absent }: RolloutEnd,
+  before: KeptService | null,
+): KeptService {
+  const { service } = answer;
+  assertCurrent(answer, kept, before);
+  report(context, "service-note", service, kept.notes.map((note) => `${service}: ${note}`));
+  report(context, "node-absent", service, absent.map(({ node, reason }) => `${node} ${reason}`));
+  assertComplete(kept);
+  report(context, "file-problem", service, kept.fileProblems?.map((problem) => `${service}: ${problem}`) ?? []);
+  return kept;
+}
+
+/**
+ * Returns the nodes that report no status for the service because they are unreachable or too old. The former catch up
+ * when they return.
+ */
+async function absentNodes(agent: AgentClient, { holders }: KeptService): Promise<AbsentNode[]> {
+  const { nodes } = await agent.fleet();
+  return nodes.filter(({ id }) => !holders.some(({ nodeId }) => nodeId === id)).flatMap(({ name, isLive, canKeep }) => {
+    if (!isLive) {
+      return [{
+        node: name,
+        reason: `is not reachable from here. Perhaps ${name} is off; it catches up when it is back`,
+      }];
+    }
+    return canKeep ? [] : [{ node: name, reason: "gets no replica: its cell is too old for kept services" }];
+  });
+}
+
+function outcomeOf(
+  { id, ...answer }: KeepAnswer,
+  kept: KeptService,
+  absent: readonly AbsentNode[],
+  isDetached: boolean,
+): KeptOutcome {
+  const { keep, wanted, up, holders, undone, releases, notes } = kept;
+  return {
+    ...answer,
+    package: releases.find((release) => release.id === id)?.package ?? null,
+    keep,
+    wanted,
+    up: isDetached ? null : up,
+    nodes: holders,
+    skipped: nodesIn(kept, "skipped", "missing")
+      .map(({ node, nodeId, state, reason }) => ({ node, nodeId, reason: reason ?? state })),
+    absent,
+    notes,
+    undone: undone?.release === answer.release ? undone : null,
+  };
+}
+
+/** Throws if the release was undone or replaced by another release. */
+function assertCurrent({ release, id }: KeepAnswer, kept: KeptService, before: KeptService | null): void {
+  const { name, undone } = kept;
+  if (undone?.release === release) {
+    const log = `\nIts log: cell logs ${undone.node}/${name}`;
+    throw new RolloutError(
+      `${name}: release ${release} was undone on all nodes; ${survivorText(kept)}.${resizedText(before, kept)}\n` +
+        `It failed on ${undone.node}: ${undone.reason}${log}`,
+    );
+  }
+  if (kept.releases[0]?.id === id) return;
+  const other = kept.release === release ? "another release of this number" : `release ${kept.release}`;
+  const found = `${kept.release === null ? "no release" : other} runs`;
+  throw new RolloutError(`${name}: another change has superseded release ${release}; ${found}`);
+}
+
+/**
+ * Throws if a chosen node was skipped or failed, or if too few nodes are eligible. The error names the nodes, the
+ * reasons, and what still runs.
+ */
+function assertComplete(kept: KeptService): void {
+  const behind = nodesIn(kept, "skipped", "missing", "failed");
+  const { name, release, problems } = kept;
+  if (behind.length === 0 && (problems.length === 0 || kept.isStopped || kept.up >= kept.wanted)) return;
+  const failed = nodesIn(kept, "failed");
+  const nodes = nameList((failed.length > 0 ? failed : behind).map(({ node }) => node));
+  const how = failed.length > 0 ? `it fails on ${nodes}` : `it skipped ${nodes}`;
+  const lines = behind.length === 0 ? problems : behind.map(nodeReasonText);
+  throw new RolloutError(
+    [
+      `${name}: ${release === null ? "" : `release ${release}, `}${upText(kept)}${
+        behind.length === 0 ? "" : `, but ${how}`
+      }`,
+      ...lines.map((line) => `  ${line}`),
+      "The cluster goes on trying; cell status --all shows how far it is.",
+    ].join("\n"),
+  );
+}
+
+function removedError(service: string): CellError {
+  return new CellError("ABORTED", `${service} was removed meanwhile`);
+}

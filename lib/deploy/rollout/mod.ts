@@ -1,0 +1,18 @@
+/** Follows a change until it settles, on one node or in the cluster. Also rolls back and removes one service. */
+export { decommissionRole } from "./decommission_role.ts";
+export { followProgress, followRelease, othersBeside, progressText } from "./follow_progress.ts";
+export { followRollout, settleKept, settleRelease, settleSideRelease } from "./follow_rollout.ts";
+export { meansCluster } from "./means_cluster.ts";
+export { requireReleases, settleOnNode, tooOldFor } from "./node_release.ts";
+export { hasBackupKey, lateNodes, losesBackupKey, removeKept } from "./remove_kept.ts";
+export { beginRollback, type ReleaseHistory, releaseHistory } from "./roll_back_service.ts";
+export { callScalingRpc } from "./scaling_rpc.ts";
+export {
+  answeringNodes,
+  arrivalText,
+  nodeReasonText,
+  nodesIn,
+  progressCountText,
+  takeoverText,
+  upText,
+} from "./status_text.ts";

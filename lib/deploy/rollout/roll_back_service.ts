@@ -1,0 +1,65 @@
+import type { KeepAnswer, KeptService } from "../../service/agent_api/mod.ts";
+import { type AgentClient, requireKept } from "../../service/agent_client/mod.ts";
+import type { RoleEntry } from "../../service/role/mod.ts";
+import { droppedTableWarning, knownParties, lossWarnings, rollbackWarnings } from "../consequences/mod.ts";
+import { type Context, report } from "../model/mod.ts";
+import { meansCluster } from "./means_cluster.ts";
+import { requireReleases } from "./node_release.ts";
+
+/** A service's releases, on one node or in the cluster. */
+export interface ReleaseHistory extends Pick<KeptService, "releases" | "release" | "isRollingOut" | "copies"> {
+  readonly isKept: boolean;
+}
+
+/** A rollback that the agent has accepted. */
+export interface BegunRollback {
+  /** Its warnings include what the service loses. */
+  readonly answer: KeepAnswer;
+  readonly changesHosts: boolean;
+  /** Whether the earlier code goes on with copied data that a later release has written. */
+  readonly meetsNewerData: boolean;
+}
+
+/** Returns a service's releases. Throws like `meansCluster` and `requireReleases`. */
+export async function releaseHistory(
+  agent: AgentClient,
+  service: string,
+  on: string | undefined,
+): Promise<ReleaseHistory> {
+  if (await meansCluster(agent, service, on)) return { ...await requireKept(agent, service), isKept: true };
+  const releases = await requireReleases(agent, service, on);
+  const newest = (await agent.status()).services.find(({ name }) => name === service)?.releases.at(-1);
+  return { releases, release: releases[0]!.number, isRollingOut: newest?.role === "candidate", isKept: false };
+}
+
+/** Starts to bring back the release `to`, or else the one before the current release. */
+export async function beginRollback(
+  context: Context,
+  service: string,
+  before: ReleaseHistory,
+  { to, on, roles }: { to: number | undefined; on: string | undefined; roles: readonly RoleEntry[] },
+): Promise<BegunRollback> {
+  const { agent } = context;
+  // With `--on`, skip the check of event types. They are read from the release's package, which another node does not
+  // send.
+  const parties = on === undefined ? await knownParties(context) : [];
+  // A rollback is an emergency, so it continues even if the preview fails.
+  const preview = await agent.previewRollback(service, to).catch(() => undefined);
+  const answer = await agent.rollback(service, to);
+  if (preview === undefined) report(context, "no-preview", service, "the agent cannot say what this rollback removes");
+  else answer.warnings.push(...lossWarnings(preview, roles.find(({ name }) => name === preview.role)));
+  // Incompatible event types only cause warnings here, because a publisher and its handler have to be rolled back one
+  // after the other.
+  const earlier = before.releases.find(({ number }) => number === answer.again);
+  if (earlier !== undefined && answer.action !== "unchanged") {
+    answer.warnings.push(...await rollbackWarnings(agent, service, earlier.package, parties));
+  }
+  const changesHosts = preview?.changes.some(({ key }) => key === "http.hosts") ?? false;
+  if (before.copies === undefined || answer.action === "unchanged") {
+    return { answer, changesHosts, meetsNewerData: false };
+  }
+  report(context, "data-not-rewound", service, `${service}: the data is not rewound`);
+  const isCopied = (await agent.kept(service))?.copies !== undefined;
+  if (!isCopied) answer.warnings.push(droppedTableWarning(service));
+  return { answer, changesHosts, meetsNewerData: isCopied };
+}

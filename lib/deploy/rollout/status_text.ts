@@ -1,0 +1,98 @@
+import { formatPercentage, nameList, nodesText } from "../../base/mod.ts";
+import type { HolderState, KeepRequest, KeptHolder, KeptService } from "../../service/agent_api/mod.ts";
+import type { ReleaseOptions } from "../model/mod.ts";
+
+/** Formats the replica count: `2 of 3 up`, or `3 up, 2 wanted` while surplus instances are still running. */
+export function upText({ up, wanted }: KeptService): string {
+  return up > wanted ? `${up} up, ${wanted} wanted` : `${up} of ${wanted} up`;
+}
+
+/** Describes how a new release is rolled out. The text follows "release N" in a message. */
+export function arrivalText({ parallel, canary }: KeepRequest): string {
+  if (parallel) return "rolls out beside the old species";
+  if (canary === undefined) return "rolls out";
+  return `gets ${
+    formatPercentage(canary)
+  } of the cluster's calls, then rolls out unless it fails more often than the release before`;
+}
+
+/** The service's nodes that are in one of these states. */
+export function nodesIn({ holders }: KeptService, ...states: HolderState[]): KeptHolder[] {
+  return holders.filter(({ state }) => states.includes(state));
+}
+
+/** Returns the names of the nodes that have at least one instance up. */
+export function answeringNodes({ holders }: KeptService): string[] {
+  return holders.filter(({ up }) => up > 0).map(({ node }) => node);
+}
+
+/**
+ * The start of a line of progress. During a roll-out it counts the nodes that are done, because `up` includes the
+ * instances of the old release.
+ */
+export function progressCountText(kept: KeptService): string {
+  if (!kept.isRollingOut || kept.isStopped) return upText(kept);
+  const chosen = kept.holders.filter(({ wanted }) => wanted > 0);
+  return `rolling out release ${kept.release}, ${nodesIn(kept, "up").length} of ${chosen.length} nodes done`;
+}
+
+/** The end of a line of progress: `, starting on bob and cid`. */
+export function stepText(kept: KeptService): string {
+  const where = (state: HolderState): string[] => {
+    const nodes = nodesIn(kept, state).map(({ node }) => node);
+    return nodes.length === 0 ? [] : [`${state} on ${nameList(nodes)}`];
+  };
+  if (kept.isStopped) return ", stopping";
+  const parts = [
+    ...(kept.canary === undefined ? [] : [`a canary has ${formatPercentage(kept.canary)} of the calls`]),
+    ...kept.problems.filter((problem) => problem.startsWith("its data is being copied")),
+    ...where("starting"),
+    ...nodesIn(kept, "starting").flatMap(({ reason }) => reason === "before_release runs" ? [reason] : []),
+    ...where("leaving"),
+  ];
+  return parts.map((part) => `, ${part}`).join("");
+}
+
+/** Describes which release still serves calls, and where, after a release was undone. */
+export function survivorText(kept: KeptService): string {
+  const nodes = answeringNodes(kept);
+  const total = kept.holders.filter(({ wanted, up }) => wanted > 0 || up > 0).length;
+  if (kept.release === null && kept.byHand.length > 0) {
+    return `it is not kept, and its deployment by hand stays on ${nameList(kept.byHand)}`;
+  }
+  if (nodes.length > 0) return `the old release answers on ${nodesText(nodes, total)}`;
+  if (kept.release === null) return "it has no earlier release, so nothing of it runs";
+  if (kept.isStopped) return `release ${kept.release} stays stopped`;
+  const isAsleep = nodesIn(kept, "up").length > 0;
+  return `release ${kept.release} ${isAsleep ? "sleeps until it is called" : "does not answer yet"}`;
+}
+
+/**
+ * After a failed release was undone, describes whether the service's replica count and placement are back to those of
+ * `before`. They differ if a command such as `cell scale` ran during the roll-out, or if an older agent recorded the
+ * deploy.
+ */
+export function resizedText(before: KeptService | null, kept: KeptService): string {
+  if (before === null || before.release === null || before.isRollingOut) return "";
+  const [old, now] = [sizeOptionsOf(before), sizeOptionsOf(kept)];
+  const changed = (options: string[]) => options.filter((_, index) => old[index] !== now[index]).join(" ");
+  if (changed(now) === "") return "\nAny settings that came with it were undone too.";
+  return `\nThe service now has ${changed(now)}. To go back, deploy again with ${changed(old)}`;
+}
+
+function sizeOptionsOf({ keep, spread, where }: KeptService): string[] {
+  const conditions = (where.length === 0 ? ["any"] : where).map((condition) => `--where ${condition}`);
+  return [`--keep ${keep}`, `--spread ${spread}`, conditions.join(" ")];
+}
+
+/** Why a node does not run the current release: `cid: the disk is full`. */
+export function nodeReasonText({ node, state, reason }: KeptHolder): string {
+  return `${node}: ${reason ?? (state === "missing" ? "it does not answer" : state)}`;
+}
+
+/** Describes how a new release takes over from the running one. */
+export function takeoverText({ parallel, canary }: ReleaseOptions): string {
+  if (parallel) return "runs beside it";
+  if (canary === undefined) return "takes over";
+  return `gets ${formatPercentage(canary)} of the calls, then takes over unless they fail`;
+}

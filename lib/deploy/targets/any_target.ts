@@ -1,0 +1,45 @@
+import type { DeployContext, DeployOptions, Prepared, PreviewedRelease, Target } from "../model/mod.ts";
+import { withBackupKey } from "./backup_key.ts";
+import { previewInCluster, releaseInCluster } from "./cluster_target.ts";
+import { previewOnNode, releaseOnNode } from "./node_target.ts";
+import { keepingGuards } from "./role_guards.ts";
+import { previewSpread, releaseSpread } from "./spread_target.ts";
+
+/** Uploads a package to the agents of the target, and asks them what would change. Throws if they would refuse it. */
+export async function previewRelease(
+  context: DeployContext,
+  target: Target,
+  prepared: Prepared,
+  options: DeployOptions,
+): Promise<PreviewedRelease> {
+  const previewed = await previewOn(context, target, prepared, options);
+  return typeof prepared.source === "string" ? previewed : keepingGuards(context, previewed, prepared.source);
+}
+
+function previewOn(
+  context: DeployContext,
+  target: Target,
+  prepared: Prepared,
+  options: DeployOptions,
+): Promise<PreviewedRelease> {
+  switch (target.kind) {
+    case "node":
+      return previewOnNode(context, prepared, options);
+    case "spread":
+      return previewSpread(context, target, prepared, options);
+    case "cluster":
+      return previewInCluster(context, prepared, options);
+  }
+}
+
+/** Rolls a release out, and follows it unless it is detached. Throws if it fails. */
+export function applyRelease(context: DeployContext, release: PreviewedRelease, options: DeployOptions): Promise<void> {
+  switch (release.placement.kind) {
+    case "node":
+      return releaseOnNode(context, release, options);
+    case "spread":
+      return releaseSpread(context, release.placement, release, options);
+    case "cluster":
+      return withBackupKey(context, release.built, options, () => releaseInCluster(context, release, options));
+  }
+}

@@ -1,0 +1,182 @@
+import { CellError, toCellError, UsageError } from "../../base/mod.ts";
+import {
+  BACKUP_KEY_SECRET,
+  beforeReleaseOf,
+  dataSettings,
+  packageManifest,
+  programSettings,
+} from "../../project/package/mod.ts";
+import type { DeployPreview, KeepAnswer, KeepRequest, KeptService } from "../../service/agent_api/mod.ts";
+import { findKept, unlessTooOld } from "../../service/agent_client/mod.ts";
+import {
+  droppedTableWarning,
+  fewNodesWarnings,
+  mergedChanges,
+  reportIfUnvisited,
+  warnOfFiles,
+  warnOfNodes,
+  warnOfSeparateFiles,
+  warnOfTakeoverLosses,
+  warnOfUnmigratedFiles,
+  withScalingWarnings,
+} from "../consequences/mod.ts";
+import {
+  type Context,
+  type DeployContext,
+  type DeployEvent,
+  type DeployFinding,
+  type DeployOptions,
+  type Prepared,
+  type PreviewedRelease,
+  report,
+  RolloutError,
+} from "../model/mod.ts";
+import { namingBreaks, sendPackage, sizeOf } from "../packages/mod.ts";
+import { nodesIn, settleRelease } from "../rollout/mod.ts";
+import { checkStage } from "../stage/mod.ts";
+import { assertKeyCanBeShown } from "./backup_key.ts";
+import { provideStore, settleStoreMembers } from "./data_store.ts";
+import { ableMembers } from "./unfit_nodes.ts";
+
+const FIRST_DATA_ADVICE =
+  "\nIf it needs other data to start: deploy with --instances 0, then cell data push or cell data restore";
+
+const ADVICE = "--parallel keeps the old species beside it, --force replaces it anyway";
+
+/** Previews a release of a kept service, and adds its replica count and placement to the request. */
+export async function previewInCluster(
+  context: DeployContext,
+  prepared: Prepared,
+  options: DeployOptions,
+): Promise<PreviewedRelease> {
+  const { agent } = context;
+  const { built, isInApp } = prepared;
+  const { service, config } = built;
+  const request: KeepRequest = {
+    ...prepared.request,
+    ...sizeOf(options, config.cluster, isInApp),
+    ...options.canary !== undefined && { canary: options.canary },
+    ...options.leaveData && { leaveData: true },
+  };
+  // Refuse a backup key that is given as an environment variable. The deploy would generate a random key as a secret,
+  // which would override the variable.
+  if (dataSettings(config)?.backup !== undefined && request.env?.[BACKUP_KEY_SECRET] !== undefined) {
+    throw new UsageError(
+      `${BACKUP_KEY_SECRET} is a secret, not a variable. Set it with: cell secret set ${service} ${BACKUP_KEY_SECRET}`,
+    );
+  }
+  const before = await findKept(agent, service);
+  await checkStage(context, request.package, before);
+  await assertKeyCanBeShown(context, built);
+  await ableMembers(context, (await agent.members()).filter(({ state }) => state === "alive"), request);
+  const preview = await sendAndPreview(context, prepared, request, before);
+  // An agent that is too old to preview would ignore the canary's share, and send all calls to the new release.
+  if (preview === undefined && request.canary !== undefined) {
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      "--canary: the agent is too old for canaries of kept services. Upgrade it first",
+    );
+  }
+  if (before?.copies !== undefined && dataSettings(config) === undefined) {
+    if (!built.hasConfig) throw noConfigError(service);
+    report(context, "copies-dropped", service, droppedTableWarning(service));
+  }
+  if (before === null) {
+    if (options.dryRun && preview?.isNew === false) {
+      report(context, "would-adopt", service, `${service} would be taken over from a deployment by hand`);
+    }
+    const { allow, capsid } = packageManifest(request.package);
+    await warnOfTakeoverLosses(context, request, { ...allow && { allow }, ...capsid && { capsid } });
+  }
+  return { ...prepared, request, placement: { kind: "cluster" }, previews: [{ preview }] };
+}
+
+/**
+ * Previews the deploy. Under `--remote` it uploads the package first; the current release's package is uploaded only if
+ * the node needs it.
+ */
+async function sendAndPreview(
+  context: Context,
+  { built }: Prepared,
+  request: KeepRequest,
+  before: KeptService | null,
+): Promise<DeployPreview | undefined> {
+  const { agent } = context;
+  const preview = () => namingBreaks(context, request.service, () => unlessTooOld(agent.previewKeep(request)), ADVICE);
+  if (context.remote === undefined) return await preview();
+  const sendFirst = () => sendPackage(agent, built).then(preview);
+  return await (before?.releases[0]?.package === built.sha256 ? preview().catch(sendFirst) : sendFirst());
+}
+
+/** Records a release in the cluster, which places the replicas and rolls it out. Throws like `settleRelease`. */
+export async function releaseInCluster(
+  context: DeployContext,
+  { request, previews }: PreviewedRelease,
+  options: DeployOptions,
+): Promise<void> {
+  const { agent } = context;
+  const { service } = request;
+  const before = await findKept(agent, service);
+  const data = dataSettings(packageManifest(request.package));
+  if (data) {
+    await provideStore(context, service).catch((error: unknown) => {
+      // For a service that already has copies of its data, a store failure is only a warning. After
+      // `cell data takeover` the service runs without a store, and may need a new release.
+      if (before?.copies === undefined) throw error;
+      report(context, "store-unavailable", service, toCellError(error).message);
+    });
+  }
+  const record = () => namingBreaks(context, service, () => agent.keep(request), ADVICE);
+  const answer = {
+    ...await withScalingWarnings(context, request, undefined, record),
+    changes: mergedChanges(previews),
+  };
+  context.emit({ kind: "cluster-accepted", answer, request });
+  if (options.keep === undefined && request.keep !== undefined && before !== null && before.keep !== request.keep) {
+    const text = `${service}: keep goes from ${before.keep} to ${request.keep}, as cell.toml says`;
+    report(context, "keep-changed", service, text);
+  }
+  await warnOfFiles(context, service, before);
+  const recorded = data && await findKept(agent, service);
+  if (recorded) {
+    report(context, "too-few-nodes", service, fewNodesWarnings(recorded, (await agent.fleet()).nodes, data));
+  }
+  const kept = await settleRelease(context, answer, options, before).catch((error: unknown) => {
+    if (data && answer.action === "created" && error instanceof RolloutError) error.message += FIRST_DATA_ADVICE;
+    throw error;
+  });
+  if (kept === undefined) return;
+  if (data) await settleStoreMembers(context, context.openStore);
+  await warnOfNodes(context, service, nodesIn(kept, "up"));
+  const advice = kept.isStopped ? [] : await adviceOn(context, request, answer, before, kept);
+  context.emit({ kind: "up-in-cluster", answer, kept, advice });
+}
+
+/** Returns the findings about a release that runs on all its nodes. */
+async function adviceOn(
+  context: Context,
+  request: KeepRequest,
+  { action }: KeepAnswer,
+  before: KeptService | null,
+  kept: KeptService,
+): Promise<DeployFinding[]> {
+  const events: DeployEvent[] = [];
+  const collector: Context = { ...context, emit: (event) => void events.push(event) };
+  const manifest = packageManifest(request.package);
+  if (action !== "unchanged" && beforeReleaseOf(manifest)) warnOfUnmigratedFiles(collector, kept);
+  // Warn about replicas without the files only now, because a service that was `exactly-one` gets more replicas only
+  // after its new release has succeeded.
+  if (action === "swapping" && before?.keep === "exactly-one") warnOfSeparateFiles(collector, before, kept);
+  if (action === "swapping" && request.observeMs !== 0 && programSettings(manifest).http) {
+    await reportIfUnvisited(collector, kept.name, true);
+  }
+  return events.filter((event) => event.kind === "finding");
+}
+
+function noConfigError(service: string): CellError {
+  return new CellError(
+    "FAILED_PRECONDITION",
+    `deploying ${service}: it has [cell.data], and this source has no cell.toml, so its data would no longer be copied. ` +
+      "Put a cell.toml beside the source, with that table or without it",
+  );
+}

@@ -1,0 +1,42 @@
+import { packageSchema, readArchive } from "../../project/package/mod.ts";
+import type { DeployAnswer, DeployPreview, InstallRequest } from "../../service/agent_api/mod.ts";
+import { unlessTooOld } from "../../service/agent_client/mod.ts";
+import { reportChanges } from "../consequences/mod.ts";
+import type { Context, ReleaseOptions } from "../model/mod.ts";
+import { followAnswer, isLocalAgent, reportUp } from "./node_target.ts";
+
+/**
+ * Deploys packages from the registry to one node. The registry has planned them, and the agent takes all or none.
+ * Returns the agent's previews and, except in a dry run, its answers.
+ */
+export async function installReleases(
+  context: Context,
+  requests: InstallRequest[],
+  options: ReleaseOptions,
+): Promise<{ previews: DeployPreview[]; answers?: DeployAnswer[] }> {
+  const { agent } = context;
+  const packages = await Promise.all(
+    requests.map(async (one) => ({ service: one.name, schema: await packageSchema(one.package) })),
+  );
+  for (const { package: sha256 } of isLocalAgent(context, options) ? [] : requests) {
+    await agent.storePackage(sha256, readArchive(sha256));
+  }
+  const known = await unlessTooOld(agent.previewInstall(requests));
+  await reportChanges(
+    context,
+    (known ?? [undefined]).map((preview) => ({ preview })),
+    packages,
+    options.dryRun === true,
+  );
+  const previews = known ?? [];
+  if (options.dryRun) return { previews };
+  const answers = await agent.install(requests);
+  for (const [index, answer] of answers.entries()) {
+    // Following the progress of an unchanged service would report an earlier release's failure.
+    if (answer.action === "unchanged") continue;
+    const parallel = requests[index]!.parallel ? { parallel: true } as const : {};
+    const last = await followAnswer(context, answer, "deploy", { ...options, ...parallel });
+    await reportUp(context, answer, last?.up ?? 0);
+  }
+  return { previews, answers };
+}

@@ -1,0 +1,11 @@
+/**
+ * The places that a release can go to: one node, a share on each node, or the cluster. `chooseTarget` decides among
+ * them. Each has a preview, which changes no service, and a release. All that the release needs from the preview is in
+ * the `PreviewedRelease`.
+ */
+export { applyRelease, previewRelease } from "./any_target.ts";
+export { chooseTarget, connectToTarget, type TargetOptions } from "./choose_target.ts";
+export { foundStore, provideStore, settleStoreMembers } from "./data_store.ts";
+export { installReleases } from "./install_releases.ts";
+export { isLocalAgent } from "./node_target.ts";
+export { withGivenFlags } from "./role_guards.ts";

@@ -1,0 +1,35 @@
+import { CellError, unmetText } from "../../base/mod.ts";
+import { conditionsOfPackage, packageManifest } from "../../project/package/mod.ts";
+import type { DeployRequest, Member } from "../../service/agent_api/mod.ts";
+import { askNodes, unlessTooOld } from "../../service/agent_client/mod.ts";
+import { report, type Reporter } from "../model/mod.ts";
+
+/**
+ * Returns the members whose machines can run a package, and reports why the others cannot. A node that does
+ * not answer is included, so that the deploy reports it. Throws FAILED_PRECONDITION if no member is left.
+ */
+export async function ableMembers(
+  context: Reporter,
+  members: readonly Member[],
+  request: DeployRequest,
+): Promise<Member[]> {
+  const conditions = conditionsOfPackage(packageManifest(request.package), request.env);
+  if (conditions.length === 0) return [...members];
+  const answers = await askNodes(members, async (agent) => {
+    const reason = await unlessTooOld(
+      agent.unfitFor(conditions, request.env === undefined ? request.service : undefined),
+    );
+    return reason === undefined ? unmetText(conditions, {}) : reason;
+  });
+  const unfit = answers.flatMap(({ member, value }) => value ? [{ node: member.name, reason: value }] : []);
+  if (unfit.length > 0 && unfit.length === members.length) {
+    const lines = unfit.map(({ node, reason }) => `\n  ${node} ${reason}`).join("");
+    throw new CellError("FAILED_PRECONDITION", `deploying ${request.service}: no node fits:${lines}`, {
+      data: { unfit },
+    });
+  }
+  for (const { node, reason } of unfit) {
+    report(context, "node-unfit", request.service, `${node} gets no replica: it ${reason}`);
+  }
+  return answers.filter(({ value }) => !value).map(({ member }) => member);
+}
