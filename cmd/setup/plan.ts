@@ -7,7 +7,7 @@ import { AS_AGENT, type HostFacts, NODE_FILE } from "./host_facts.ts";
 import { quote } from "./host_shell.ts";
 import { AGENT_BINARY, AGENT_HOME, AGENT_USER, COMMAND_BINARY, PENDING_FOLDER, UNIT, UNIT_FILE } from "./layout.ts";
 import type { NodeConfig } from "./node_settings.ts";
-import { UNIT_TEXT } from "./systemd_unit.ts";
+import { needsRestart, UNIT_TEXT } from "./systemd_unit.ts";
 
 /** The timeout for the agent's start, which allows for a slow board. */
 const START_SECONDS_MAX = 90;
@@ -77,12 +77,12 @@ export function planSetup(facts: HostFacts, binary: Binary, config: NodeConfig):
       `printf %s ${quote(config.text)} | ${AS_AGENT} ${writeFile(`"$(realpath ${NODE_FILE})"`, "600")}`,
     );
   }
-  const isNewUnit = facts.unit !== UNIT_TEXT.trimEnd();
-  if (isNewUnit) {
+  const isRestarting = needsRestart(facts.unit);
+  if (facts.unit !== UNIT_TEXT.trimEnd()) {
     if (facts.unit) add(`save the present unit as ${UNIT_FILE}.old`, `cp ${UNIT_FILE} ${UNIT_FILE}.old`);
     add(
       `write ${UNIT_FILE}`,
-      markPending("unit"),
+      ...isRestarting ? [markPending("unit")] : [],
       `printf %s ${quote(UNIT_TEXT)} | ${writeFile(UNIT_FILE, "644")}`,
       "systemctl daemon-reload",
     );
@@ -91,7 +91,7 @@ export function planSetup(facts: HostFacts, binary: Binary, config: NodeConfig):
   const reload = facts.pending.includes("unit") ? ["systemctl daemon-reload"] : [];
   const done = `rm -rf ${PENDING_FOLDER}`;
   if (!facts.active) add("start the agent", ...reload, `systemctl start ${UNIT}`, AWAIT_AGENT, done);
-  else if (isNewUnit || reload.length > 0) {
+  else if (isRestarting || reload.length > 0) {
     const title = "stop the agent and its services, and start them again";
     add(title, ...reload, `systemctl restart ${UNIT}`, AWAIT_AGENT, done);
   } else if (config.added.length > 0 || facts.pending) {

@@ -13,6 +13,7 @@
  *                  `ipText`; `counted`, `shortened`, `abridged`, `nameList` and `formatSize` for messages
  *     waiting      `holdsWithin`, `pollWithin` and `retryWithin` for a condition; `DeadlineTimer`, `Notifier`,
  *                  `answerWithin`, `Deadline`, `KeyedMutex`, `mapConcurrent`, `backoffMs`, `periodicYield`
+ *     stopping     `stopBudget`: the time limits of a drain, a worker, the agent and its node
  *     limits       `TokenBucket`, `KeyedBuckets`, `ConnectionQuota`, `LineQuota`, `setBounded`, `validateOptions`
  *     collections  `MinHeap`, `sum`
  *     names        the patterns of the names of services, stages and nodes; the labels of nodes, and conditions on them;
@@ -36,6 +37,7 @@ export { nameCell, nameList, nodesText } from "./name_list.ts";
 export { maskInstanceNumbers } from "./mask_instance_numbers.ts";
 export { onNode, onOption } from "./node_phrases.ts";
 export { periodicYield, YIELD_INTERVAL_MS } from "./periodic_yield.ts";
+export { ANY_STOP_MS_MAX, DRAIN_GRACE_MS, DRAIN_TIMEOUT_MAX, programStopMs, stopBudget } from "./stop_budget.ts";
 export { Notifier } from "./notifier.ts";
 export { ByteReader } from "./byte_reader.ts";
 export { ByteWriter } from "./byte_writer.ts";

@@ -86,7 +86,6 @@ export {
 } from "./loader/mod.ts";
 export {
   countersOf,
-  DRAIN_GRACE_MS,
   drainOnSignals,
   forwardFinalCounters,
   type RunningService,

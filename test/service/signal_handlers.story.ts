@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { DRAIN_GRACE_MS } from "../../lib/service/mod.ts";
+import { DRAIN_GRACE_MS } from "../../lib/base/mod.ts";
 import { Machine } from "../harness/mod.ts";
 
 /** Something that keeps a process alive for ever. */

@@ -1,4 +1,4 @@
-import { MS, SECOND } from "../../base/mod.ts";
+import { DRAIN_GRACE_MS, MS, SECOND } from "../../base/mod.ts";
 
 /** The time limits that a release sets for its processes. */
 export interface ReleaseTimeouts {
@@ -14,7 +14,7 @@ export interface ReleaseTimeouts {
  * The limits of a release that sets none. A small board loads a large bundle in a few seconds; a process that has not
  * registered after 30 usually waits for something that will not come, such as a database at the top of a module.
  */
-export const DEFAULT_TIMEOUTS: ReleaseTimeouts = { startTimeoutMs: 30 * SECOND, drainTimeoutMs: 8 * SECOND };
+export const DEFAULT_TIMEOUTS: ReleaseTimeouts = { startTimeoutMs: 30 * SECOND, drainTimeoutMs: DRAIN_GRACE_MS };
 /**
  * How long a new instance must be up before the instances that it replaces are stopped. Early errors, such as a port in
  * use, occur within this time. It adds to every restart.
@@ -22,8 +22,6 @@ export const DEFAULT_TIMEOUTS: ReleaseTimeouts = { startTimeoutMs: 30 * SECOND, 
 export const SETTLE_MS = 100 * MS;
 /** The timeout for pinging a silent instance. An event loop that is blocked for longer serves no calls. */
 export const PING_TIMEOUT_MS = 5 * SECOND;
-/** How long a draining worker may run beyond its `drainTimeoutMs` before the agent kills it as hung. */
-export const EXIT_MS_MAX = 4 * SECOND;
 /** An instance is degraded if two heartbeats in a row are later than this. */
 export const EVENT_LOOP_LAG_MS_MAX = 1 * SECOND;
 /**

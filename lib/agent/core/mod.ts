@@ -66,7 +66,7 @@
  * `promote` and `abort` durably before it passes the new spec, and retries a failed write itself.
  */
 export type { Effect, Ending, ExitStatus, Failure, InstanceId, ResourceConflict } from "./effect.ts";
-export { DEFAULT_TIMEOUTS, EXIT_MS_MAX, type ReleaseTimeouts } from "./core_options.ts";
+export { DEFAULT_TIMEOUTS, type ReleaseTimeouts } from "./core_options.ts";
 export type { FoundInstance } from "./slot_table.ts";
 export type { ScalingAdvice, ServiceSpec, SwapMode } from "./service_spec.ts";
 export { SupervisorCore } from "./supervisor_core.ts";

@@ -1,6 +1,5 @@
 import { expect, test } from "bun:test";
-import { MINUTE, SECOND } from "../../base/mod.ts";
-import { EXIT_MS_MAX } from "./core_options.ts";
+import { MINUTE, SECOND, stopBudget } from "../../base/mod.ts";
 import { CRASH_LOOP_FAILURES } from "./crash_loop.ts";
 import { FINAL_CHECK_MS } from "./slot.ts";
 import { active, CoreHarness } from "./testing/core_harness.ts";
@@ -30,6 +29,6 @@ test.each(["started", "adopted"])("a process that was %s drains by its own relea
   if (how === "started") harness.spawned(1);
   harness.registered(1);
   expect(harness.did(harness.core.removeService("hello", harness.now))).toEqual(["drain 1"]);
-  expect(harness.wait(5 * MINUTE + EXIT_MS_MAX - 1)).toEqual([]);
+  expect(harness.wait(stopBudget(5 * MINUTE).workerMs - 1)).toEqual([]);
   expect(harness.wait(1)).toEqual(["kill 1"]);
 });

@@ -1,15 +1,9 @@
-import { MINUTE, SECOND } from "../../base/mod.ts";
+import { MINUTE, SECOND, stopBudget } from "../../base/mod.ts";
 import { restartWaitMs } from "./backoff.ts";
 import { failuresAfter, isCrashLoop } from "./crash_loop.ts";
 import { type Ending, type FailedInstance, type InstanceId } from "./effect.ts";
 import type { CallCounts } from "./error_rate.ts";
-import {
-  type CoreOptions,
-  DEFAULT_TIMEOUTS,
-  EVENT_LOOP_LAG_MS_MAX,
-  EXIT_MS_MAX,
-  SINGLE_LAG_MS_MAX,
-} from "./core_options.ts";
+import { type CoreOptions, DEFAULT_TIMEOUTS, EVENT_LOOP_LAG_MS_MAX, SINGLE_LAG_MS_MAX } from "./core_options.ts";
 import { Liveness } from "./liveness.ts";
 import type { SlotPhase } from "./slot_phase.ts";
 import type { StepContext } from "./step_context.ts";
@@ -336,7 +330,7 @@ export class Slot {
       case "up":
         return Math.min(this.hasSettled ? Infinity : this.since + options.settleMs, this.#liveness.nextAt(options));
       case "draining":
-        return Math.max(this.since, this.prolongedAt) + this.timeouts.drainTimeoutMs + EXIT_MS_MAX;
+        return Math.max(this.since, this.prolongedAt) + stopBudget(this.timeouts.drainTimeoutMs).workerMs;
       case "killing":
         return this.since + KILL_RETRY_MS;
       case "spawning":

@@ -1,5 +1,5 @@
-import { SECOND } from "../../base/mod.ts";
-import { type CoreOptions, EXIT_MS_MAX } from "./core_options.ts";
+import { SECOND, stopBudget } from "../../base/mod.ts";
+import type { CoreOptions } from "./core_options.ts";
 import type { Slot } from "./slot.ts";
 import type { StepContext } from "./step_context.ts";
 
@@ -28,7 +28,7 @@ export function dueOf(slot: Slot, context: StepContext): Due {
         ? kill(`failed to start: not ready after ${seconds(startTimeoutMs)} (start_timeout)`)
         : NOTHING;
     case "draining":
-      return kill(`did not end within ${seconds(drainTimeoutMs + EXIT_MS_MAX)}`);
+      return kill(`did not end within ${seconds(stopBudget(drainTimeoutMs).workerMs)}`);
     case "killing":
       return kill(slot.reason ?? "");
     case "crash-looping":

@@ -1,6 +1,5 @@
-import { holdsWithin, MS } from "../../base/mod.ts";
+import { holdsWithin, MS, stopBudget } from "../../base/mod.ts";
 import { commandOf, ProcessTree, reapChild, treeRootOf } from "../../host/sys/mod.ts";
-import { EXIT_MS_MAX } from "../core/mod.ts";
 import { timeoutsOf } from "./release_timeouts.ts";
 import { holdsLostLock, type InstanceProcess, instanceProcesses, isRunning } from "./process_scan.ts";
 import { askToEnd, isPidReused, killGroup } from "./signal.ts";
@@ -72,7 +71,7 @@ function abandonedTreeOf(pid: number): ProcessTree | undefined {
 export async function awaitDrain(worker: Pick<WorkerProcess, "pid" | "startTicks" | "hasLostName">): Promise<void> {
   // Signal only a worker whose lock file was lost. Any other worker without an instance lock is already draining.
   if (worker.hasLostName) askToEnd(worker);
-  const killAtMs = performance.now() + timeoutsOf(commandOf(worker.pid).at(-1)).drainTimeoutMs + EXIT_MS_MAX;
+  const killAtMs = performance.now() + stopBudget(timeoutsOf(commandOf(worker.pid).at(-1)).drainTimeoutMs).workerMs;
   await holdsWithin(Infinity, () => {
     const isAlive = !isPidReused(worker) &&
       (reapChild(worker.pid) === "running" || isRunning(worker.pid, worker.startTicks));

@@ -1,7 +1,6 @@
-import { orElse } from "../../base/mod.ts";
+import { orElse, programStopMs } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import { packageManifest, PROGRAM_FORMAT, programSettings, releaseSettings } from "../../project/package/mod.ts";
-import { stopTimeoutMs } from "../../service/proxy_protocol/mod.ts";
 import { DEFAULT_TIMEOUTS, type ReleaseTimeouts } from "../core/mod.ts";
 import { instanceProcesses } from "./process_scan.ts";
 
@@ -11,7 +10,7 @@ export function timeoutsOf(sha256: string | undefined): ReleaseTimeouts {
     const manifest = packageManifest(sha256 ?? "");
     const { startTimeoutMs, drainTimeoutMs } = releaseSettings(manifest);
     // Add the time to stop the service's external program, which is signalled only after its calls have drained.
-    const stopMs = programSettings(manifest).command === undefined ? 0 : stopTimeoutMs(drainTimeoutMs);
+    const stopMs = programSettings(manifest).command === undefined ? 0 : programStopMs(drainTimeoutMs);
     const boundsAllAttempts = manifest.format === PROGRAM_FORMAT;
     return { startTimeoutMs, drainTimeoutMs: drainTimeoutMs + stopMs, ...boundsAllAttempts && { boundsAllAttempts } };
   }, DEFAULT_TIMEOUTS);

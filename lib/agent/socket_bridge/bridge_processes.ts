@@ -1,14 +1,13 @@
 import { rmSync } from "node:fs";
-import { answerWithin, CellError, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, DRAIN_GRACE_MS, stopBudget, toCellError } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
-import { DRAIN_GRACE_MS } from "../../service/mod.ts";
 import { bridgeArguments, bridgeSocket, type BridgeTarget, removeBridgeSockets } from "./bridge_target.ts";
 
 /** The maximum number of bridges per agent. Each is a separate process. */
 export const BRIDGES_MAX = 64;
 
 /** How long a bridge process may take to drain and exit before it is killed as hung. */
-const END_MS_MAX = DRAIN_GRACE_MS + 2 * SECOND;
+const END_MS_MAX = stopBudget(DRAIN_GRACE_MS).bridgeMs;
 
 /**
  * Manages the agent's bridges: processes that forward a local Unix socket to a service on another node, one per target.

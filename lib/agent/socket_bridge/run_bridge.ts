@@ -1,7 +1,16 @@
-import { answerWithin, CellError, COMMAND_SERVICE, MINUTE, Notifier, SECOND } from "../../base/mod.ts";
+import {
+  answerWithin,
+  CellError,
+  COMMAND_SERVICE,
+  DRAIN_GRACE_MS,
+  holdsWithin,
+  MINUTE,
+  Notifier,
+  SECOND,
+} from "../../base/mod.ts";
 import { assertServiceName, markDescendants, serviceOfProcess } from "../../host/home/mod.ts";
 import { listenUnix } from "../../net/mod.ts";
-import { chooseDirectory, DRAIN_GRACE_MS, originOf } from "../../service/mod.ts";
+import { chooseDirectory, originOf } from "../../service/mod.ts";
 import { Bridge } from "./bridge.ts";
 import { bridgeSocket } from "./bridge_target.ts";
 
@@ -45,7 +54,7 @@ export async function runBridge([caller = "", service = "", species]: readonly s
 }
 
 async function allLeft(bridge: Bridge, clientLeft: Notifier): Promise<void> {
-  while (bridge.clients > 0) await clientLeft.after(clientLeft.count);
+  await holdsWithin(Infinity, () => bridge.clients === 0, { changed: clientLeft });
 }
 
 /** Marks this process as belonging to `caller`, so that the agent certifies it as that service. */

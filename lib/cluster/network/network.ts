@@ -1,5 +1,5 @@
 import { findMember } from "../../service/agent_api/mod.ts";
-import { CellError, type Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, DRAIN_GRACE_MS, type Notifier, toCellError } from "../../base/mod.ts";
 import { NODE_PORT } from "../../host/home/mod.ts";
 import {
   type AdoptedIdentity,
@@ -35,11 +35,6 @@ import {
 } from "./component_factories.ts";
 import { shutOut } from "./member_change_handlers.ts";
 import { NetworkContext, type NetworkInputs } from "./network_context.ts";
-
-/**
- * How long the calls that this agent relays may take to finish before it restarts. It equals an instance's drain time.
- */
-const RELAY_DRAIN_MS_MAX = 8 * SECOND;
 
 /** The inputs of a `Network`, and the callbacks for when it has to stop. */
 export interface NetworkOptions extends NetworkInputs {
@@ -221,7 +216,7 @@ export class Network implements CredentialsIssuer {
   /** Before a restart of the agent: lets the relayed calls finish, while the rest of the network still works for them. */
   async drainRelays(): Promise<void> {
     const { relayTable, reverseTunnels, remoteNodes } = this.#context;
-    const drained = relayTable.drain(RELAY_DRAIN_MS_MAX);
+    const drained = relayTable.drain(DRAIN_GRACE_MS);
     // Ignore failures: if a relay is too old or does not answer, its callers learn of the restart when the tunnel
     // drains.
     void Promise.allSettled(

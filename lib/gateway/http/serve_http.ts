@@ -1,4 +1,4 @@
-import { answerWithin, orElse, SECOND } from "../../base/mod.ts";
+import { answerWithin, DRAIN_GRACE_MS, orElse } from "../../base/mod.ts";
 import type { ListenAddress } from "../../host/home/mod.ts";
 import { TRACES_VARIABLE } from "../../rpc/recording/mod.ts";
 import { tracerFromEnvironment } from "../../rpc/tracing/mod.ts";
@@ -17,8 +17,6 @@ import { type ClientSocket, SOCKET_HANDLER } from "../websocket/mod.ts";
 import { decodedSegment, type RequestTarget, requestTarget } from "./request_target.ts";
 import { SiteHandler } from "./site_handler.ts";
 
-/** How long calls in flight may take when the gateway stops. */
-const DRAIN_MS_MAX = 8 * SECOND;
 const UPGRADED = 101;
 /** `localhost` or an IP address, which nearly always means the gateway itself. */
 const ADDRESS_HOST = /^(?:localhost|[\d.]+|\[.*\])(?::\d+)?$/;
@@ -67,7 +65,10 @@ export async function serveHttp(gateway: Gateway): Promise<Required<Pick<Started
       websocket: SOCKET_HANDLER,
       error: errorResponse,
     });
-    return { port: server.port!, close: () => answerWithin(server.stop(), DRAIN_MS_MAX, () => void server.stop(true)) };
+    return {
+      port: server.port!,
+      close: () => answerWithin(server.stop(), DRAIN_GRACE_MS, () => void server.stop(true)),
+    };
   });
   return {
     sites,

@@ -1,4 +1,4 @@
-import { orElse, SECOND, succeeds } from "../../base/mod.ts";
+import { DRAIN_GRACE_MS, orElse, SECOND, succeeds } from "../../base/mod.ts";
 import type { ListenAddress } from "../../host/home/mod.ts";
 import {
   canShareListeningSockets,
@@ -16,8 +16,6 @@ import { SocketHandover } from "./socket_handover.ts";
  * being sent.
  */
 const LINGER_MS_MAX = 1 * SECOND;
-/** How long requests in flight may take when the port closes. */
-const DRAIN_MS_MAX = 8 * SECOND;
 /** The first TLS entry, which the runtime uses for unknown names. It has no certificate, so their handshakes fail. */
 const NO_CERTIFICATE = { serverName: "invalid" };
 
@@ -113,7 +111,7 @@ export class PublicPort {
   /** Stops accepting, lets the requests end within a bound, and closes all connections. */
   async close(): Promise<void> {
     await this.stopAccepting();
-    await this.#retired.drain(DRAIN_MS_MAX);
+    await this.#retired.drain(DRAIN_GRACE_MS);
   }
 
   #accept(port: number, certificates: readonly ServedCertificate[] | undefined): AcceptingServer {

@@ -8,7 +8,7 @@ import {
   type Signatures,
 } from "../agent_api/mod.ts";
 import { lacksOnlyUnusedProperties } from "./older_agents.ts";
-import { CellError, MINUTE } from "../../base/mod.ts";
+import { ANY_STOP_MS_MAX, CellError, MINUTE } from "../../base/mod.ts";
 import { home, NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import { connectService } from "../client/mod.ts";
 import { connectRemoteAgent } from "./connect_to_other_node.ts";
@@ -28,8 +28,8 @@ const TRANSFERS_PACKAGES: readonly (keyof AgentMethods)[] = [
 
 /** The timeouts of the methods that may take longer than the default. */
 const TIMEOUTS_MS: ReadonlyMap<string, number> = new Map([
-  // The agent waits for the instances to drain. The longest `drain_timeout` is an hour.
-  ["remove", 61 * MINUTE],
+  // The agent waits for the instances to drain.
+  ["remove", ANY_STOP_MS_MAX],
   // The agent gives each transfer ten minutes, and may need two in a row.
   ...TRANSFERS_PACKAGES.map((method) => [method, 21 * MINUTE] as const),
 ]);

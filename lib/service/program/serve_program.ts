@@ -1,9 +1,9 @@
-import { CellError, SECOND } from "../../base/mod.ts";
+import { CellError, DRAIN_GRACE_MS, programStopMs, SECOND } from "../../base/mod.ts";
 import { type Claim, NETWORK_VARIABLE } from "../../host/home/mod.ts";
 import { type Handler, notStarted, type RpcServer } from "../../rpc/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
-import { type ProgramReport, stopTimeoutMs } from "../proxy_protocol/mod.ts";
-import { DRAIN_GRACE_MS, type ProgramHooks, type RunningService, serve, type ServeOptions } from "../server/mod.ts";
+import type { ProgramReport } from "../proxy_protocol/mod.ts";
+import { type ProgramHooks, type RunningService, serve, type ServeOptions } from "../server/mod.ts";
 import { HealthState, OUT_MS_MAX } from "./health_checks.ts";
 import { type ProgramOptions, type StartedProgram, startProgram } from "./start_program.ts";
 
@@ -87,7 +87,7 @@ class ProgramMonitor implements ProgramHooks {
   async stop(): Promise<void> {
     const { currentRun, child = currentRun?.(), close } = this.started;
     const { stopSignal } = this.options.settings;
-    const timeoutMs = stopTimeoutMs(this.serving.drainTimeoutMs ?? DRAIN_GRACE_MS);
+    const timeoutMs = programStopMs(this.serving.drainTimeoutMs ?? DRAIN_GRACE_MS);
     const code = child?.failureCode ?? 1;
     close?.();
     const hasEnded = await child?.stop(timeoutMs);

@@ -28,5 +28,5 @@ export {
   withoutProxyMethods,
   withProxyMethods,
 } from "./proxy_methods.ts";
-export { type ProgramReport, programReportIn, stopTimeoutMs } from "./program_report.ts";
+export { type ProgramReport, programReportIn } from "./program_report.ts";
 export { programEvents, programSchema } from "./program_schema.ts";

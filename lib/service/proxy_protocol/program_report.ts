@@ -1,10 +1,3 @@
-import { SECOND } from "../../base/mod.ts";
-
-/**
- * The minimum time for a program to stop, so that a database can shut down cleanly even with a short `drain_timeout`.
- */
-const STOP_MS_MIN = 5 * SECOND;
-
 /** An instance's report on its program, sent in `hello` as `routing.program`. */
 export interface ProgramReport {
   /** Why its health check fails. It takes no calls meanwhile. */
@@ -23,9 +16,4 @@ export function programReportIn(hello: { readonly routing?: unknown } | undefine
     exposed: Array.isArray(exposed) ? exposed.filter((address) => /^[\w.:[\]]+$/.test(String(address))) : [],
     ...typeof problem === "string" && { problem },
   };
-}
-
-/** How long a foreign program may take to end after its `stop_signal`, which comes when its calls have drained. */
-export function stopTimeoutMs(drainTimeoutMs: number): number {
-  return Math.max(drainTimeoutMs, STOP_MS_MIN);
 }

@@ -9,5 +9,5 @@
  */
 export { drainOnSignals } from "./drain_on_signals.ts";
 export { countersOf, forwardFinalCounters, takeFinalCounters } from "./final_counters.ts";
-export { DRAIN_GRACE_MS, type ProgramHooks, type RunningService, serve, type ServeOptions } from "./serve.ts";
+export { type ProgramHooks, type RunningService, serve, type ServeOptions } from "./serve.ts";
 export { oncePerEvent } from "./once_per_event.ts";

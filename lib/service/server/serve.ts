@@ -1,4 +1,4 @@
-import { type CellError, SECOND } from "../../base/mod.ts";
+import { type CellError, DRAIN_GRACE_MS } from "../../base/mod.ts";
 import { type Claim, ClaimMonitor, markProcess, NUCLEUS } from "../../host/home/mod.ts";
 import { type Listener, refusalLogLine } from "../../net/mod.ts";
 import { createServer, type Handler, type RpcServer, type ServerStats } from "../../rpc/mod.ts";
@@ -27,9 +27,6 @@ import { adviser, type ServiceRouting } from "../client/mod.ts";
 import { isProxyMethod, type ProgramReport } from "../proxy_protocol/mod.ts";
 import { logUncaughtErrors } from "../process/mod.ts";
 import { DEV_VARIABLE } from "../agent_api/mod.ts";
-
-/** The default drain timeout. It is below the 10 s after which container runtimes kill a process. */
-export const DRAIN_GRACE_MS = 8 * SECOND;
 
 /** A service that this process serves. */
 export interface RunningService {

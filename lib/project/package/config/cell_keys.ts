@@ -1,5 +1,7 @@
 import {
   DAY,
+  DRAIN_GRACE_MS,
+  DRAIN_TIMEOUT_MAX,
   MIB,
   parseConditions,
   parseDurationMs,
@@ -26,7 +28,6 @@ import {
   wholeNumber,
 } from "../../../host/toml/mod.ts";
 import { ROUTING_RULES, strategyNamed } from "../../../rpc/routing/mod.ts";
-import { DRAIN_GRACE_MS } from "../../../service/mod.ts";
 import { IDLE_MS_MIN } from "../../../service/agent_api/mod.ts";
 import {
   ACCESS_LIST,
@@ -180,7 +181,7 @@ export const CELL_KEYS = {
       default: 30 * SECOND,
       doc: "How long an instance may [take to start](../operating/releases.md#timeouts) before the agent kills it.",
     }),
-    drainTimeoutMs: key("cell.drain_timeout", duration("1s", "1h"), {
+    drainTimeoutMs: key("cell.drain_timeout", duration("1s", DRAIN_TIMEOUT_MAX), {
       default: DRAIN_GRACE_MS,
       doc:
         "How long the calls and signal handlers of an instance may [take to finish](../operating/releases.md#timeouts) when it has to end.",

@@ -1,0 +1,55 @@
+/**
+ * The time limits of stopping. Each party waits longer than the one that it waits for, so no drain is cut short from outside:
+ *
+ *     calls in flight  <  their worker  <  the agent  <  `cell down` or systemd
+ *     8 s by default      12 s             15 s          30 s
+ */
+import { assert } from "./errors.ts";
+import { parseDurationMs } from "./parse_duration.ts";
+import { SECOND } from "./unit_constants.ts";
+
+/** How long calls in flight may take when an instance, a gateway or a relay stops. The default of `drain_timeout`. */
+export const DRAIN_GRACE_MS = 8 * SECOND;
+/** The longest `drain_timeout`. */
+export const DRAIN_TIMEOUT_MAX = "1h";
+const DRAIN_TIMEOUT_MS_MAX = parseDurationMs(DRAIN_TIMEOUT_MAX);
+/** The least time for a program to stop, so that a database can shut down cleanly even with a short `drain_timeout`. */
+const PROGRAM_STOP_MS_MIN = 5 * SECOND;
+/** Container runtimes kill a process this long after SIGTERM. */
+const CONTAINER_STOP_MS = 10 * SECOND;
+
+/** The time limits of one stop, each counted from its beginning. */
+export interface StopBudget {
+  /** The agent kills a bridge to other nodes, which has no handlers to run after its drain. */
+  readonly bridgeMs: number;
+  /** The agent kills a worker as hung. */
+  readonly workerMs: number;
+  /** A stopping agent waits no longer for its workers. */
+  readonly agentMs: number;
+  /** The agent has also handed over its records and left the network. Otherwise it counts as hung. */
+  readonly nodeMs: number;
+}
+
+/** The time limits for stopping processes that may drain for `drainMs`. */
+export function stopBudget(drainMs: number): StopBudget {
+  const workerMs = drainMs + 4 * SECOND;
+  const agentMs = workerMs + 3 * SECOND;
+  return { bridgeMs: drainMs + 2 * SECOND, workerMs, agentMs, nodeMs: agentMs + 15 * SECOND };
+}
+
+/** How long a foreign program may take to end after its `stop_signal`, which comes when its calls have drained. */
+export function programStopMs(drainTimeoutMs: number): number {
+  return Math.max(drainTimeoutMs, PROGRAM_STOP_MS_MIN);
+}
+
+/** The limit for those who cannot know what a node runs, such as its systemd unit. It covers the slowest possible service. */
+export const ANY_STOP_MS_MAX: number = stopBudget(DRAIN_TIMEOUT_MS_MAX + programStopMs(DRAIN_TIMEOUT_MS_MAX)).nodeMs;
+
+assert(DRAIN_GRACE_MS < CONTAINER_STOP_MS, "the default drain ends before a container is killed");
+for (const drainMs of [DRAIN_GRACE_MS, DRAIN_TIMEOUT_MS_MAX]) {
+  const { bridgeMs, workerMs, agentMs, nodeMs } = stopBudget(drainMs);
+  assert(drainMs < bridgeMs && drainMs < workerMs, "a process is killed only after its drain");
+  assert(workerMs < agentMs, "the agent outlasts its workers");
+  assert(agentMs + stopBudget(DRAIN_GRACE_MS).bridgeMs < nodeMs, "the bridges have time to end after the workers");
+  assert(nodeMs <= ANY_STOP_MS_MAX, "the service manager outlasts the agent");
+}
