@@ -1,7 +1,7 @@
 import { type AgentClient, connectToAgent, isAbsent } from "../../lib/service/agent_client/mod.ts";
-import { abridged, answerWithin, CellError, counted, pollWithin, SECOND } from "../../lib/base/mod.ts";
+import { abridged, answerWithin, CellError, counted, pollWithin, SECOND, stopBudget } from "../../lib/base/mod.ts";
 import { type NameOwner, nameOwners, NUCLEUS } from "../../lib/host/home/mod.ts";
-import { extraDrainMs, isRunning, processEntry } from "../../lib/agent/process/mod.ts";
+import { isRunning, longestDrainMs, processEntry } from "../../lib/agent/process/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { keptOrWarn } from "../data/kept_or_warn.ts";
 import { ProgressLine } from "../terminal/progress_line.ts";
@@ -10,8 +10,6 @@ import { warn } from "../terminal/warn.ts";
 import { stayingEvents } from "../events/departing_node.ts";
 import { onlyDataWarnings } from "./absence_warnings.ts";
 
-/** The timeout of the whole shutdown, unless a service has a longer `drain_timeout` than the default. */
-const DOWN_MS_MAX = 30 * SECOND;
 /** The timeout for asking the agent which data stays on its node. */
 const ASK_MS_MAX = 5 * SECOND;
 /** The maximum number of services that a message lists. */
@@ -29,7 +27,7 @@ export function command(): AnyCommand {
     notes: "Services under `cell run` keep running. It is no error if no agent runs.",
   })
     .action(async () => {
-      const limitMs = DOWN_MS_MAX + extraDrainMs();
+      const limitMs = stopBudget(longestDrainMs()).nodeMs;
       const agent = await connectOrAbsent(limitMs);
       const deployed = deployedOwners();
       if (agent === undefined) return await endOrphans(deployed, limitMs);

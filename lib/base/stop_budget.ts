@@ -1,7 +1,7 @@
 /**
  * The time limits of stopping. Each party waits longer than the one that it waits for, so no drain is cut short from outside:
  *
- *     calls in flight  <  their worker  <  the agent  <  `cell down` or systemd
+ *     calls in flight  <  their worker  <  its round  <  `cell down` or systemd
  *     8 s by default      12 s             15 s          30 s
  */
 import { assert } from "./errors.ts";
@@ -12,7 +12,7 @@ import { SECOND } from "./unit_constants.ts";
 export const DRAIN_GRACE_MS = 8 * SECOND;
 /** The longest `drain_timeout`. */
 export const DRAIN_TIMEOUT_MAX = "1h";
-const DRAIN_TIMEOUT_MS_MAX = parseDurationMs(DRAIN_TIMEOUT_MAX);
+const DRAIN_TIMEOUT_MS_MAX = parseDurationMs(DRAIN_TIMEOUT_MAX)!;
 /** The least time for a program to stop, so that a database can shut down cleanly even with a short `drain_timeout`. */
 const PROGRAM_STOP_MS_MIN = 5 * SECOND;
 /** Container runtimes kill a process this long after SIGTERM. */
@@ -24,9 +24,9 @@ export interface StopBudget {
   readonly bridgeMs: number;
   /** The agent kills a worker as hung. */
   readonly workerMs: number;
-  /** A stopping agent waits no longer for its workers. */
+  /** A stopping agent waits no longer for one round of workers. */
   readonly agentMs: number;
-  /** The agent has also handed over its records and left the network. Otherwise it counts as hung. */
+  /** The agent counts as hung. It drains in two rounds: the owners of data, which need the store, and then all others. */
   readonly nodeMs: number;
 }
 
@@ -34,7 +34,7 @@ export interface StopBudget {
 export function stopBudget(drainMs: number): StopBudget {
   const workerMs = drainMs + 4 * SECOND;
   const agentMs = workerMs + 3 * SECOND;
-  return { bridgeMs: drainMs + 2 * SECOND, workerMs, agentMs, nodeMs: agentMs + 15 * SECOND };
+  return { bridgeMs: drainMs + 2 * SECOND, workerMs, agentMs, nodeMs: 2 * agentMs };
 }
 
 /** How long a foreign program may take to end after its `stop_signal`, which comes when its calls have drained. */
@@ -50,6 +50,6 @@ for (const drainMs of [DRAIN_GRACE_MS, DRAIN_TIMEOUT_MS_MAX]) {
   const { bridgeMs, workerMs, agentMs, nodeMs } = stopBudget(drainMs);
   assert(drainMs < bridgeMs && drainMs < workerMs, "a process is killed only after its drain");
   assert(workerMs < agentMs, "the agent outlasts its workers");
-  assert(agentMs + stopBudget(DRAIN_GRACE_MS).bridgeMs < nodeMs, "the bridges have time to end after the workers");
+  assert(2 * workerMs < nodeMs, "the node outlasts both rounds");
   assert(nodeMs <= ANY_STOP_MS_MAX, "the service manager outlasts the agent");
 }

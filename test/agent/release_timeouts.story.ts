@@ -2,7 +2,7 @@ import { afterAll, beforeAll, expect, test } from "bun:test";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { DEFAULT_TIMEOUTS } from "../../lib/agent/core/mod.ts";
-import { extraDrainMs, timeoutsOf } from "../../lib/agent/process/mod.ts";
+import { longestDrainMs, timeoutsOf } from "../../lib/agent/process/mod.ts";
 import { releaseSettings } from "../../lib/project/package/mod.ts";
 import { until } from "../harness/mod.ts";
 import { NodeMachine } from "./harness/mod.ts";
@@ -42,7 +42,7 @@ test("an instance drains by the drain_timeout of its own release", async () => {
   await machine.ok(["deploy", service("brief", 'drain_timeout = "10m"'), "--observe", "0"]);
   expect((await finished).stderr).toContain("UNAVAILABLE");
   expect((await machine.ok(["logs", "brief"])).stdout).toContain("draining, waiting up to 1 s for 1 call");
-  if (process.platform === "linux") expect(extraDrainMs()).toBe(600_000 - 8_000);
+  if (process.platform === "linux") expect(longestDrainMs()).toBe(600_000);
 });
 
 test("a release that misses its start_timeout is rolled back", async () => {

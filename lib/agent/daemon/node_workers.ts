@@ -1,16 +1,10 @@
-import { answerWithin, SECOND } from "../../base/mod.ts";
+import { answerWithin, stopBudget } from "../../base/mod.ts";
 import { type Claim, home } from "../../host/home/mod.ts";
 import type { DataLeases } from "../data_adapter/mod.ts";
-import { extraDrainMs, reapInheritedChildren, sweepSandboxes } from "../process/mod.ts";
+import { longestDrainMs, reapInheritedChildren, sweepSandboxes } from "../process/mod.ts";
 import { findWorkers, type Supervisor } from "../supervisor/mod.ts";
 import { isResumed } from "./binary_upgrade.ts";
 import type { Part } from "./lifecycle.ts";
-
-/**
- * The time limit of a shutdown, since container runtimes and service managers do not wait forever. It covers the
- * default drain of 12 s.
- */
-const SHUTDOWN_MS_MAX = 15 * SECOND;
 
 /** The workers and sandboxes that the previous agent has left. */
 export interface Inheritance extends ReturnType<typeof findWorkers> {
@@ -45,7 +39,7 @@ export class NodeWorkers implements Part {
   async stop(): Promise<void> {
     const { supervisor, inherited: { leaving } } = this;
     const packages = supervisor.deployed.all().flatMap(({ releases }) => releases.map((release) => release.package));
-    const limitMs = SHUTDOWN_MS_MAX + extraDrainMs(packages);
+    const limitMs = stopBudget(longestDrainMs(packages)).agentMs;
     await Promise.all([
       this.leases.end((service) => supervisor.endEarly(service), () => supervisor.end(limitMs), limitMs),
       answerWithin(Promise.all(leaving), limitMs),

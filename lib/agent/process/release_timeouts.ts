@@ -25,11 +25,11 @@ export function marksTree(sha256: string | undefined): boolean {
 }
 
 /**
- * Returns by how much the longest drain timeout of this node's workers exceeds the default. It considers the running
+ * Returns the longest drain timeout of this node's workers, and at least the default. It considers the running
  * workers' packages and `packages`, because only Linux can list the processes.
  */
-export function extraDrainMs(packages: readonly string[] = []): number {
+export function longestDrainMs(packages: readonly string[] = []): number {
   const running = instanceProcesses(home()).map(({ command }) => command.at(-1));
   const drainsMs = [...new Set([...packages, ...running])].map((sha256) => timeoutsOf(sha256).drainTimeoutMs);
-  return Math.max(0, ...drainsMs.map((drainMs) => drainMs - DEFAULT_TIMEOUTS.drainTimeoutMs));
+  return Math.max(DEFAULT_TIMEOUTS.drainTimeoutMs, ...drainsMs);
 }
