@@ -45,11 +45,11 @@ export class ClusterScope implements Scope {
   ) {}
 
   self(): string {
-    return this.fleet.session?.core.self.id ?? "";
+    return this.fleet.view?.self.id ?? "";
   }
 
   names(): string[] {
-    return this.fleet.session?.core.names() ?? [];
+    return this.fleet.view?.names() ?? [];
   }
 
   settingsOf(service: string): ScalingSettings | undefined {
@@ -67,7 +67,7 @@ export class ClusterScope implements Scope {
     const size = this.fleet.desiredState(service)?.size;
     if (size === undefined || size.policy.length === 0 || size.isStopped) return false;
     // A starting node does not know the placement yet.
-    return this.fleet.session?.core.spreader.isListening === false && this.settingsOf(service)!.mode !== "manual";
+    return this.fleet.view?.isListening === false && this.settingsOf(service)!.mode !== "manual";
   }
 
   isOnTrial(service: string): boolean {
@@ -110,13 +110,13 @@ export class ClusterScope implements Scope {
         ? 0
         : sum([...plan.ownShares].map(([node, share]) => plan.live.includes(node) ? 0 : share)),
       extra: own?.extra ?? 0,
-      isLive: (node) => this.fleet.session?.core.membership.get(node)?.isLive === true,
+      isLive: (node) => this.fleet.view?.node(node)?.isLive === true,
       isBlocked: performance.now() < (own?.blockedUntil ?? 0),
     };
   }
 
   onCalls(service: string, callers: CallsByNode): void {
-    this.#own.get(service)?.near?.onCalls(callers, (node) => this.fleet.session?.core.membership.has(node) === true);
+    this.#own.get(service)?.near?.onCalls(callers, (node) => this.fleet.view?.node(node) !== undefined);
   }
 
   notesOf(service: string): string[] {
@@ -139,7 +139,7 @@ export class ClusterScope implements Scope {
   }
 
   nameOf(node: string): string {
-    return this.fleet.session?.core.membership.get(node)?.name ?? node;
+    return this.fleet.view?.node(node)?.name ?? node;
   }
 
   publish(service: string, { record, extra }: Outcome): void {
@@ -224,11 +224,11 @@ export class ClusterScope implements Scope {
     const ownCount = beyondPlacement({ extra: own.extra, near: own.near?.record });
     const extras = [...new Map([...heard, [this.self(), ownCount]])].filter(([, count]) => count > 0);
     const told = extras.join();
-    if (told !== own.told) this.fleet.session?.core.setExtras(service, new Map(extras));
+    if (told !== own.told) this.fleet.view?.setExtras(service, new Map(extras));
     own.told = told;
   }
 
   #dropExtras(service: string): void {
-    if (this.#own.delete(service)) this.fleet.session?.core.setExtras(service, new Map());
+    if (this.#own.delete(service)) this.fleet.view?.setExtras(service, new Map());
   }
 }

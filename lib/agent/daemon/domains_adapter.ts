@@ -116,8 +116,8 @@ export class DomainsAdapter implements DomainsApi {
       authorityFor: (settings) => new AcmeClient(settings, fleet.ended),
       sites: () => local.sites.owners().sites(),
       gateways: () => this.#otherGateways(),
-      knowsCluster: () => fleet.session?.core.spreader.isListening !== true,
-      nodeId: () => fleet.session?.core.self.id ?? "",
+      knowsCluster: () => fleet.view?.isListening !== true,
+      nodeId: () => fleet.view?.self.id ?? "",
       removedNodes: () => cluster.network?.revoked() ?? [],
       wallMs: Date.now,
       steadyMs: () => performance.now(),
@@ -137,7 +137,7 @@ export class DomainsAdapter implements DomainsApi {
 
   #otherGateways(): PeerGateway[] {
     const remoteNodes = this.options.cluster.network?.remoteNodes;
-    const self = this.options.fleet.session?.core.self;
+    const self = this.options.fleet.view?.self;
     if (remoteNodes === undefined || self === undefined) return [];
     const nodes = new Map(remoteNodes.instances(GATEWAY).map(({ nodeId, node }) => [nodeId, node]));
     return [...nodes].map(([id, name]) => ({

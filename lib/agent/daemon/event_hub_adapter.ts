@@ -143,7 +143,7 @@ export class EventHubAdapter {
   }
 
   async #successors(): Promise<string[]> {
-    const { self } = (await this.fleet.opened("handing over events")).core;
+    const { self } = (await this.fleet.opened("handing over events")).view;
     return this.fleet.nodes().filter((node) =>
       node.id !== self.id && node.isLive && !node.spec?.isDrained && obeys(self, node)
     ).map(({ id }) => id);
@@ -152,9 +152,9 @@ export class EventHubAdapter {
   async #untilDrained(afterMs: number): Promise<boolean> {
     const earliestMs = performance.now() + afterMs;
     for (const { stepped } = this.fleet;; await stepped.after(stepped.count, undefined, SECOND)) {
-      const session = await this.fleet.informed();
-      if (this.local.isEnding || !session?.core.self.spec?.isDrained) return false;
-      if (performance.now() >= earliestMs && session.changes.held().length === 0) return true;
+      const view = (await this.fleet.informed())?.view;
+      if (this.local.isEnding || !view?.self.spec?.isDrained) return false;
+      if (performance.now() >= earliestMs && view.services.held().length === 0) return true;
     }
   }
 

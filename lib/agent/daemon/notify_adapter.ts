@@ -42,7 +42,7 @@ export class NotifyAdapter {
       path: notifyFile(),
       ended: fleet.ended,
       self: () => {
-        const self = { id: fleet.session?.core.self.id ?? "", name: cluster.name };
+        const self = { id: fleet.view?.self.id ?? "", name: cluster.name };
         return { ...self, managed: fleet.nodes().filter((other) => obeys(other, self)).length };
       },
       peers: () => this.#peers(),
@@ -56,7 +56,7 @@ export class NotifyAdapter {
   }
 
   #peers(): NotifyPeer[] {
-    const [self, network] = [this.fleet.session?.core.self, this.cluster.network];
+    const [self, network] = [this.fleet.view?.self, this.cluster.network];
     if (self === undefined || network === undefined) return [];
     const unfit = (why: string) => new CellError("FAILED_PRECONDITION", why);
     return this.fleet.nodes().filter(({ id }) => id !== self.id).map((node) => ({

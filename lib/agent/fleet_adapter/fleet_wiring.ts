@@ -1,7 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
-import { DesiredStateEditor, Fleet, FleetService, SecretMerger } from "../../cluster/fleet/mod.ts";
+import { DesiredStateEditor, type Fleet, FleetDriver, FleetService, SecretMerger } from "../../cluster/fleet/mod.ts";
 import { type NodeSettings, recordsFile } from "../../host/home/mod.ts";
 import { DataLeases } from "../data_adapter/mod.ts";
 import { neededReleases, type ReleaseCode, type StoredService } from "../state/mod.ts";
@@ -60,7 +60,7 @@ export class FleetWiring {
   readonly scope: ClusterScope;
   /** The objects that handle the agent's fleet methods. */
   readonly handlers: readonly object[];
-  readonly #driver: Fleet;
+  readonly #driver: FleetDriver;
   readonly #executor: OrderExecutor;
   readonly #standIns: StandInSockets;
   readonly #monitor: SpeciesMonitor;
@@ -80,7 +80,7 @@ export class FleetWiring {
       log,
     });
     const sealKey = (): Uint8Array => artifacts.key.publicKey;
-    const fleet = new Fleet({ path: recordsFile(), cluster, settings, host, artifacts, leases, sealKey, log });
+    const fleet = new FleetDriver({ path: recordsFile(), cluster, settings, host, artifacts, leases, sealKey, log });
     this.fleet = this.#driver = fleet;
 
     this.#standIns = new StandInSockets(local, (name, species) => this.#species.wakeHere(name, species), log);
@@ -118,7 +118,7 @@ export class FleetWiring {
       local,
       artifacts: this.artifacts,
       heldBack,
-      flush: async () => await this.fleet.session?.file.flush(),
+      flush: () => this.fleet.flushed(),
       outdatedSecrets: async (name, release) =>
         (await this.editor.missedSecrets(name, release)).map(({ name }) => name),
       onReloaded: (name) => {
@@ -165,7 +165,7 @@ export class FleetWiring {
   #createArtifacts(): FleetArtifacts {
     const { local, cluster, log } = this.options;
     return new FleetArtifacts({
-      self: () => this.fleet.session?.core.self ?? { id: "", name: cluster.name },
+      self: () => this.fleet.view?.self ?? { id: "", name: cluster.name },
       nodes: () =>
         this.fleet.nodes().flatMap((node) => node.spec === undefined ? [] : [{ ...node, sealKey: node.spec.sealKey }]),
       current: (service) => this.fleet.current(service),
@@ -173,7 +173,7 @@ export class FleetWiring {
       isObeyedBy: (service, node) => this.fleet.isObeyedBy(service, node),
       keeps: (sha256) => this.fleet.releaseArtifacts()?.some((release) => release.package === sha256) === true,
       failedFirstOf: (service) => {
-        const plan = this.fleet.session?.changes.current(service);
+        const plan = this.fleet.view?.services.current(service);
         return plan?.releases.length === 0 ? plan.code.id : undefined;
       },
       deployedSettings: () =>

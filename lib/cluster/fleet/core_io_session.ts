@@ -17,6 +17,7 @@ import {
   type Signed,
   type StoredEntry,
 } from "./core/mod.ts";
+import { FleetView } from "./fleet_view.ts";
 import { signingKeysOf } from "./signing_keys.ts";
 import { ownMachineLabels } from "./local_node_spec.ts";
 import { readRecordFile, RecordFile } from "./record_file.ts";
@@ -49,6 +50,7 @@ export class FleetSession {
   readonly core: FleetCore;
   readonly changes: ServiceChanges;
   readonly secrets: SecretEdits;
+  readonly view: FleetView;
   readonly file: RecordFile;
   readonly #timer = new DeadlineTimer(() => performance.now(), () => this.#tick());
   readonly #startedAtMs = Date.now();
@@ -81,6 +83,7 @@ export class FleetSession {
     });
     this.changes = new ServiceChanges(this.core, () => crypto.getRandomValues(new Uint8Array(8)).toHex(), Date.now);
     this.secrets = new SecretEdits(this.core, this.changes);
+    this.view = new FleetView(this.core, this.changes, (drafts) => this.commitDrafts(drafts));
     this.#stopWithoutFiles(former);
   }
 

@@ -12,7 +12,7 @@ import {
   type SecretChange,
   type Sizing,
 } from "./core/mod.ts";
-import type { Fleet } from "./fleet.ts";
+import type { FleetDriver } from "./fleet_driver.ts";
 import type { FleetSession } from "./core_io_session.ts";
 import { asExactlyOne, assertReplicas, sizingOf, withinBounds } from "./sizing_validation.ts";
 import {
@@ -35,7 +35,7 @@ import {
 
 /** The dependencies of a `DesiredStateEditor`. */
 export interface EditorOptions {
-  readonly fleet: Fleet;
+  readonly fleet: FleetDriver;
   readonly deploys: DeployPort;
   readonly artifacts: ArtifactsPort;
   readonly leases: LeasePort;

@@ -17,7 +17,7 @@ import { withRule } from "../../service/findings/mod.ts";
 import { type FleetCore, isCopyBeingReplaced, isRecordSubject, type MemberNode, whereaboutsOf } from "./core/mod.ts";
 import { readRepair } from "./read_repair.ts";
 import type { SecretMerger } from "./secret_merger.ts";
-import type { Fleet } from "./fleet.ts";
+import type { FleetDriver } from "./fleet_driver.ts";
 import type { DesiredStateEditor } from "./desired_state_editor.ts";
 import type { DeployPort } from "./agent_interfaces.ts";
 
@@ -31,7 +31,7 @@ const SERVICES_PER_SLICE = 20;
 
 /** The dependencies of a `FleetService`. */
 export interface FleetServiceOptions {
-  readonly fleet: Fleet;
+  readonly fleet: FleetDriver;
   readonly editor: DesiredStateEditor;
   readonly deploys: DeployPort;
   readonly merger: SecretMerger;
@@ -164,7 +164,7 @@ export class FleetService implements Omit<FleetApi, "releases"> {
   async *#steps<Step>(
     what: string,
     signal: AbortSignal | undefined,
-    poll: (session: NonNullable<Fleet["session"]>) => { step: Step; isLast: boolean },
+    poll: (session: NonNullable<FleetDriver["session"]>) => { step: Step; isLast: boolean },
   ): AsyncGenerator<Step, void, void> {
     const { fleet } = this.options;
     for (let told = ""; !signal?.aborted;) {

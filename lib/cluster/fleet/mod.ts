@@ -52,14 +52,14 @@
  * - A change is on the writer's disk before the caller or any other node sees it.
  * - Nodes that can reach each other converge on the same records, and then on exactly the planned instances.
  *
- * **The parts.** `core/` decides, without I/O. `Fleet` connects it to the network and the disk, `DesiredStateEditor`
+ * **The parts.** `core/` decides, without I/O. `FleetDriver` connects it to the network and the disk, `DesiredStateEditor`
  * makes changes, and `FleetService` implements the agent's methods. Packages, secrets, leases and processes are
- * accessed through `agent_interfaces.ts`.
+ * accessed through `agent_interfaces.ts`. The rest of the agent knows the driver as `Fleet`: it subscribes to changes,
+ * and reads the records through a `FleetView`.
  */
 export {
   type Absence,
-  absenceOf,
-  AppJournal,
+  type AppJournal,
   type Candidate,
   type CodeRecord,
   type CopyHint,
@@ -73,8 +73,6 @@ export {
   type Order,
   place,
   type Plan,
-  publishClaims,
-  recordedClaims,
   type Release,
   runningSpeciesOf,
   scoreOf,
@@ -86,11 +84,11 @@ export {
   type Sizing,
   type SupervisorPort,
 } from "./core/mod.ts";
-export { Fleet } from "./fleet.ts";
+export { FleetDriver } from "./fleet_driver.ts";
+export type { Fleet } from "./fleet_interface.ts";
 export { DesiredStateEditor } from "./desired_state_editor.ts";
 export { FleetService } from "./fleet_service.ts";
 export { canaryOf } from "./core/mod.ts";
-export { readRepair } from "./read_repair.ts";
 export { SecretMerger } from "./secret_merger.ts";
 export type { RuleCheck } from "./deploy_scaling_rules.ts";
 export type { ArtifactsPort, DeployPort, PreparedSettings, ReleaseArtifacts } from "./agent_interfaces.ts";

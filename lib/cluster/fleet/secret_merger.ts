@@ -1,7 +1,7 @@
 import { SECOND, toCellError } from "../../base/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import type { DesiredStateEditor } from "./desired_state_editor.ts";
-import type { Fleet } from "./fleet.ts";
+import type { FleetDriver } from "./fleet_driver.ts";
 
 /**
  * The delay before a release that lacks a secret change is checked again. The node that should republish it may have
@@ -17,7 +17,7 @@ export class SecretMerger {
   readonly #failures = new Map<string, string>();
 
   constructor(
-    private readonly fleet: Fleet,
+    private readonly fleet: FleetDriver,
     private readonly editor: DesiredStateEditor,
     private readonly log: (line: string) => void,
   ) {}

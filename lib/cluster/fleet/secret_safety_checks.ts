@@ -2,7 +2,7 @@
 import type { KeepRequest } from "../../service/agent_api/mod.ts";
 import { CellError, MS, SECOND } from "../../base/mod.ts";
 import { obeys } from "./core/mod.ts";
-import type { Fleet } from "./fleet.ts";
+import type { FleetDriver } from "./fleet_driver.ts";
 import type { FleetSession } from "./core_io_session.ts";
 import type { ArtifactsPort, DeployPort } from "./agent_interfaces.ts";
 
@@ -20,7 +20,7 @@ const POLL_MS_MAX = 500 * MS;
  * Returns warnings. Throws ABORTED at `untilMs`, by the monotonic clock.
  */
 export async function waitForSecretsRollout(
-  fleet: Fleet,
+  fleet: FleetDriver,
   artifacts: ArtifactsPort,
   service: string,
   untilMs: number,

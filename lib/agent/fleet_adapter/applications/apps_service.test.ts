@@ -11,7 +11,7 @@ eachInHome(() => initHome());
 function importsWith(stored: string[], kept?: string): Promise<ServiceImports[]> {
   const store = { services: () => [{ name: "shop", releases: stored.map((sha256) => ({ package: sha256 })) }] };
   const fleet = {
-    informed: () => Promise.resolve({ core: { names: () => ["shop"] } }),
+    informed: () => Promise.resolve({ view: { names: () => ["shop"] } }),
     current: (service: string) => kept && { service, package: kept },
   };
   const parts = { fleet, artifacts: { obtain: () => Promise.resolve() } };

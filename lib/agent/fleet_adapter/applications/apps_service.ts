@@ -1,5 +1,5 @@
 import { CellError, compareText, orElse, serviceInStage } from "../../../base/mod.ts";
-import { AppJournal, deployedSettings, readRepair, sha256OfText, type Signed } from "../../../cluster/fleet/mod.ts";
+import { type AppJournal, deployedSettings, type Signed } from "../../../cluster/fleet/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
 import { assertUserServiceName } from "../../../host/home/mod.ts";
 import { packageManifest, programSettings } from "../../../project/package/mod.ts";
@@ -32,10 +32,9 @@ export class AppsService implements AppsApi {
   }
 
   async appMembers(): Promise<AppMember[]> {
-    const core = (await this.parts.fleet.informed())?.core;
-    if (core === undefined) return [];
-    await readRepair(core, "");
-    return new AppJournal(core, sha256OfText).members();
+    const view = (await this.parts.fleet.informed())?.view;
+    await view?.syncApps();
+    return view?.apps().members() ?? [];
   }
 
   async *lockApp(app: string, heartbeats: AsyncIterable<boolean>): AsyncGenerator<string | null, void, void> {
@@ -63,13 +62,13 @@ export class AppsService implements AppsApi {
   async restoreAppMember(app: string, service: string): Promise<KeepAnswer | null> {
     assertNames(app, [service]);
     const { fleet, editor, artifacts } = this.parts;
-    const { core, changes } = await fleet.opened(`restoring ${service}`);
-    const record = new AppJournal(core, sha256OfText).latest(service);
+    const { view } = await fleet.opened(`restoring ${service}`);
+    const record = view.apps().latest(service);
     if (record?.app !== app) throw new CellError("NOT_FOUND", `restoring ${service}: ${app} has not deployed it`);
     const { release, sizing, isPending } = record;
     if (release > 0) return await editor.rollback(service, release, sizing ? deployedSettings(sizing) : {});
     if (!isPending) await editor.resize(service, () => ({ isStopped: true }));
-    else if (changes.current(service) !== undefined) {
+    else if (view.services.current(service) !== undefined) {
       await editor.withdraw(service, () => artifacts.manager.settings.waitAgain(service, fleet.current(service)));
     }
     return null;
@@ -85,7 +84,7 @@ export class AppsService implements AppsApi {
 
   async serviceImports(): Promise<ServiceImports[]> {
     const { fleet, artifacts } = this.parts;
-    const kept = (await fleet.informed())?.core.names().flatMap((name) => fleet.current(name) ?? []) ?? [];
+    const kept = (await fleet.informed())?.view.names().flatMap((name) => fleet.current(name) ?? []) ?? [];
     // Ignore failed downloads. The caller reports any running service that is missing from the result.
     await Promise.allSettled(kept.map((release) => artifacts.obtain({ ...release, settings: undefined })));
     const stored = this.local.store.services()
@@ -104,17 +103,13 @@ export class AppsService implements AppsApi {
 
   async #record(app: string, services: string[], draft: (journal: AppJournal) => Signed[]): Promise<void> {
     assertNames(app, services);
-    const session = await this.parts.fleet.opened(`deploying ${app}`);
-    const drafts = draft(new AppJournal(session.core, sha256OfText));
-    if (drafts.length === 0) return;
-    await session.commitDrafts(drafts);
-    // Sync the records with other nodes now: the lock's next owner may start on another node before gossip reaches it.
-    await readRepair(session.core, "");
+    const { view } = await this.parts.fleet.opened(`deploying ${app}`);
+    await view.recordApps(draft);
   }
 
   #leaseClaims(app: string, token: string): LeaseClaim[] {
     const { fleet } = this.parts;
-    const self = fleet.session?.core.self.id;
+    const self = fleet.view?.self.id;
     const live = fleet.nodes().filter(({ isLive }) => isLive).map(({ id }) => id).sort(compareText);
     return live.filter((id, index) => index < LOCK_NODES_MAX || id === self).map((id) => async (isWanted) => {
       if (id === self) return this.#leases.claim(app, token, this.cluster.name, isWanted);

@@ -1,13 +1,5 @@
 import { DAY, Notifier, programsIn, unmetText } from "../../../base/mod.ts";
-import {
-  AppJournal,
-  type Fleet,
-  ownMachineLabels,
-  publishClaims,
-  recordedClaims,
-  sha256OfText,
-  type SiteClaim,
-} from "../../../cluster/fleet/mod.ts";
+import { type Fleet, ownMachineLabels, type SiteClaim } from "../../../cluster/fleet/mod.ts";
 import { hasProgram } from "../../../project/package/mod.ts";
 import type { HttpSite, SitesApi } from "../../../service/agent_api/mod.ts";
 import type { ClusterSites, LocalServices } from "../../services/mod.ts";
@@ -16,7 +8,7 @@ import type { ClusterSites, LocalServices } from "../../services/mod.ts";
 export class SitesService implements SitesApi, ClusterSites {
   /** Notifies when a claim of any node has changed. */
   readonly changed: Notifier = new Notifier();
-  /** The value of `fleet.session` when this node last published the HTTP hosts that its services claim. */
+  /** The value of `fleet.view` when this node last published the HTTP hosts that its services claim. */
   #published: unknown;
 
   constructor(private readonly local: LocalServices, private readonly fleet: Fleet) {
@@ -30,8 +22,8 @@ export class SitesService implements SitesApi, ClusterSites {
 
   claims(): SiteClaim[] | undefined {
     this.#publish();
-    const core = this.fleet.session?.core;
-    return core && this.#withoutYielded(recordedClaims(core.context, core.self.id));
+    const { view } = this.fleet;
+    return view && this.#withoutYielded(view.claims());
   }
 
   /** Reads the claims of a local service that has changed, and republishes them. */
@@ -76,14 +68,13 @@ export class SitesService implements SitesApi, ClusterSites {
   }
 
   areSiblings(one: string, other: string): boolean {
-    const core = this.fleet.session?.core;
-    return core !== undefined && new AppJournal(core, sha256OfText).areSiblings(one, other);
+    return this.fleet.view?.apps().areSiblings(one, other) === true;
   }
 
   #publish(): void {
-    const { session } = this.fleet;
-    if (session === undefined || session === this.#published || this.local.isEnding) return;
-    publishClaims(this.local.sites.claims(), session.core.self.id, session.core.context, Date.now());
-    this.#published = session;
+    const { view } = this.fleet;
+    if (view === undefined || view === this.#published || this.local.isEnding) return;
+    view.publishClaims(this.local.sites.claims());
+    this.#published = view;
   }
 }

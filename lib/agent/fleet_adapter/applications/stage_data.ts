@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { CellError, holdsWithin, MINUTE, MS, STAGE_CONDITION, stageSuffix } from "../../../base/mod.ts";
-import { AppJournal, type Fleet, sha256OfText } from "../../../cluster/fleet/mod.ts";
+import type { Fleet } from "../../../cluster/fleet/mod.ts";
 import { assertUserServiceName, copiesFolder, dataDirectory, home, isServiceName } from "../../../host/home/mod.ts";
 import { namesIfReadable } from "../../../host/sys/mod.ts";
 import { packageManifest } from "../../../project/package/mod.ts";
@@ -20,13 +20,13 @@ const POLL_MS = 50 * MS;
  */
 export async function stageData(local: LocalServices, fleet: Fleet, stage: string): Promise<string[]> {
   const names = new Set([dataDirectory(), copiesFolder()].flatMap((folder) => namesIfReadable(folder)));
-  const core = (await fleet.informed())?.core;
-  if (core === undefined) return [];
-  const members = new AppJournal(core, sha256OfText).members();
+  const view = (await fleet.informed())?.view;
+  if (view === undefined) return [];
+  const members = view.apps().members();
   return [...names].filter((name) => isServiceName(name) && stageSuffix(name) === stage).filter((name) => {
     const release = local.store.service(name)?.releases.at(-1);
     if (release !== undefined) return packageManifest(release.package).stage !== undefined;
-    return core.plan(name)?.size.where.includes(STAGE_CONDITION) ??
+    return view.plan(name)?.size.where.includes(STAGE_CONDITION) ??
       members.some(({ service, app }) => service === name && app.endsWith(`/${stage}`));
   }).sort();
 }

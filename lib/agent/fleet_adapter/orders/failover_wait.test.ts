@@ -18,7 +18,7 @@ async function secondsWaited(ownerAt: (second: number) => string | undefined): P
       releases: [{}],
       reports: new Map(["attic", "cellar"].map((id) => [id, reportOf(id)])),
     }),
-    session: { core: { report: () => ({ service: { holders: [{ state: "starting" }], problems: [] } }) } },
+    view: { report: () => ({ service: { holders: [{ state: "starting" }], problems: [] } }) },
     ended: new AbortController().signal,
   };
   const wait = new FailoverWait({ fleet: fleet as unknown as Fleet, isHere: () => false, isElsewhere: () => false });

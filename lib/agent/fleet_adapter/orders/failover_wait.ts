@@ -62,7 +62,7 @@ export class FailoverWait {
     let limitMs = FAILOVER_MS_MAX;
     do {
       const plan = fleet.plan(service)!;
-      const { holders, problems, isRollingOut, copies } = fleet.session!.core.report(plan).service;
+      const { holders, problems, isRollingOut, copies } = fleet.view!.report(plan).service;
       const isTakenOver = (leaseOwnerOf(plan) ?? firstOwner) !== firstOwner;
       if (isTakenOver || (isRollingOut && copies !== undefined)) limitMs = START_MS_MAX;
       const haveAllFailed = holders.every(({ state }) => state === "failed" || state === "skipped");

@@ -6,11 +6,11 @@ import { LocalCommandRedirect, type LocalCommandRedirectOptions } from "./local_
 
 /** Looks up a service that the records of this node show as stopped. `others` is the search on the other nodes. */
 function lookupStopped(isListening: boolean, others: () => Promise<CatalogInstance[]>): Promise<CatalogInstance[]> {
-  const session = { core: { spreader: { isListening } } };
+  const view = { isListening };
   const options = {
     others: { lookup: others },
     failover: { untilRunning: () => Promise.resolve() },
-    fleet: { session, loaded: () => Promise.resolve(session), plan: () => ({ size: { isStopped: true } }) },
+    fleet: { view, loaded: () => Promise.resolve({ view }), plan: () => ({ size: { isStopped: true } }) },
     isHere: () => false,
   };
   return new LocalCommandRedirect(options as unknown as LocalCommandRedirectOptions).lookup("hello");

@@ -11,13 +11,7 @@ import type {
 } from "../../../service/agent_api/mod.ts";
 import { CellError, toCellError } from "../../../base/mod.ts";
 import { serviceAway } from "../../../rpc/routing/mod.ts";
-import {
-  type Absence,
-  absenceOf,
-  type DesiredStateEditor,
-  type Fleet,
-  type FleetService,
-} from "../../../cluster/fleet/mod.ts";
+import { type Absence, type DesiredStateEditor, type Fleet, type FleetService } from "../../../cluster/fleet/mod.ts";
 import { stoppedError } from "../../supervisor/mod.ts";
 import type { FailoverWait } from "./failover_wait.ts";
 import { assertStageReaches } from "../../../service/mod.ts";
@@ -108,7 +102,7 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
         throw toCellError(thrown).code === "NOT_FOUND" ? await this.#absenceError(service) ?? thrown : thrown;
       });
     }
-    const absence = absenceOf(service, fleet.session!.core);
+    const absence = fleet.view?.absenceOf(service);
     if (absence?.isAway) throw this.#errorOf(absence);
     throw retryableError(`the one instance of ${service} runs on another node`);
   }
@@ -126,10 +120,10 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
       throw this.#stoppedError(service) ?? error;
     });
     if (instances.length > 0 || isHere(service)) return instances;
-    const session = await fleet.loaded();
+    await fleet.loaded();
     const stopped = this.#stoppedError(service);
     if (stopped !== undefined) throw stopped;
-    const absence = session && absenceOf(service, session.core);
+    const absence = fleet.view?.absenceOf(service);
     if (absence !== undefined) throw this.#errorOf(absence);
     return instances;
   }
@@ -145,9 +139,9 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
    */
   async #removeHere(service: string, species: string | undefined): Promise<void> {
     const { fleet, node, editor, isHere } = this.options;
-    const { changes, core } = fleet.session ?? {};
-    const plan = species === undefined ? changes?.current(service) : undefined;
-    const isLast = plan !== undefined && core!.report(plan).service.byHand.every((name) => name === core!.self.name);
+    const { view } = fleet;
+    const plan = species === undefined ? view?.services.current(service) : undefined;
+    const isLast = plan !== undefined && view?.report(plan).service.byHand.every((name) => name === view.self.name);
     if (!isLast || isHere(service)) await node.remove(service, species);
     fleet.requestReconcile(service);
     if (isLast) await editor.remove(service);
@@ -159,7 +153,7 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
    */
   async #absenceError(service: string): Promise<CellError | undefined> {
     const { fleet, others } = this.options;
-    const absenceNow = () => fleet.session && absenceOf(service, fleet.session.core);
+    const absenceNow = () => fleet.view?.absenceOf(service);
     await fleet.loaded();
     if (absenceNow() === undefined) return undefined;
     const isAnswered = await others.lookup(service).then((instances) => instances.length > 0, () => true);
@@ -172,7 +166,7 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
    * and while this node has just started and not heard from the other nodes.
    */
   #errorOf({ message, isAway }: Absence): CellError {
-    if (isAway && !this.options.fleet.session?.core.spreader.isListening) return serviceAway(message);
+    if (isAway && !this.options.fleet.view?.isListening) return serviceAway(message);
     return retryableError(message);
   }
 
@@ -182,7 +176,7 @@ export class LocalCommandRedirect implements Routed, Pick<AgentApi, "deployScale
     if (!fleet.plan(service)?.size.isStopped) return undefined;
     const error = stoppedError(service);
     // A node that has just started may have missed a restart of the service, so its callers retry.
-    return fleet.session?.core.spreader.isListening ? retryableError(error.message) : error;
+    return fleet.view?.isListening ? retryableError(error.message) : error;
   }
 
   #isKept(service: string): Promise<boolean> {

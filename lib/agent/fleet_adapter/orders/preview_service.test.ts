@@ -23,8 +23,8 @@ async function takeoverChanges(current: string, next: () => string): Promise<Dep
   const key = new SealKey();
   const spec = { sealKey: key.publicKey, managers: ["*"] };
   const nodes = ["ann", "bob"].map((name) => ({ id: name[0]!.repeat(32), name, isLive: true, spec }));
-  const core = { self: nodes[0], records: { table: { get: () => ({ body: { isByHand: true } }) } } };
-  const fleet = { nodes: () => nodes, session: { core }, isKept: () => Promise.resolve(false) };
+  const view = { self: nodes[0], statusOf: () => ({ isByHand: true }) };
+  const fleet = { nodes: () => nodes, view, isKept: () => Promise.resolve(false) };
   const parts = { fleet, artifacts: { key } } as never;
   const nodeWith = (service: unknown) => ({ store: { service: () => service } }) as never;
   const served = Promise.withResolvers<Uint8Array>();

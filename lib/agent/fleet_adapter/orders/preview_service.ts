@@ -109,7 +109,7 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
 
   async #previewKeptRollback(service: string, to: number | undefined): Promise<DeployPreview> {
     const current = await this.#keptRelease(service);
-    const found = current && this.parts.fleet.session?.changes.earlier(service, to);
+    const found = current && this.parts.fleet.view?.services.earlier(service, to);
     if (current === undefined || found === undefined) {
       throw new CellError("NOT_FOUND", `rolling ${service} back: it has no release here or in the cluster`);
     }

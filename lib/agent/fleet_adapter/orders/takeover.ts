@@ -44,7 +44,7 @@ export async function deployedByHand(
   name: string,
 ): Promise<StoredService | undefined> {
   const service = await fleet.isKept(name) ? undefined : local.supervisor.deployed.get(name);
-  return service && (fleet.session === undefined || !hasKeptActive(service)) ? service : undefined;
+  return service && (fleet.view === undefined || !hasKeptActive(service)) ? service : undefined;
 }
 
 /** Whether one of a service's active releases was placed by the cluster, and not deployed to this node alone. */

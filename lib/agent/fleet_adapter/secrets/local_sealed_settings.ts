@@ -64,7 +64,7 @@ export class LocalSealedSettings implements SealedPort {
    */
   prune(): void {
     const { fleet } = this.parts;
-    if (fleet.session !== undefined || existsSync(recordsFile()) || !existsSync(sealedFolder())) return;
+    if (fleet.view !== undefined || existsSync(recordsFile()) || !existsSync(sealedFolder())) return;
     this.parts.artifacts.manager.prune();
   }
 

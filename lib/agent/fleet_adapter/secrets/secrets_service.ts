@@ -49,7 +49,7 @@ export class SecretsService implements SecretsApi {
     const { fleet } = this.parts;
     // The names of secrets and their recipient nodes are not confidential, so accept a release that any node has
     // written.
-    const kept = (await fleet.informed())?.core.plan(service)?.releases[0];
+    const kept = (await fleet.informed())?.view.plan(service)?.releases[0];
     const own = (await deployedByHand(this.local, fleet, service))?.releases.at(-1);
     const release = own === undefined ? kept : { package: own.package, settings: own.marks.sealed };
     if (release !== undefined && release.settings === undefined) return [];

@@ -83,10 +83,10 @@ export class TakeoverSettings {
    * asked.
    */
   async #nodesWith(service: string): Promise<Member[]> {
-    const core = this.parts.fleet.session?.core;
-    const others = this.parts.fleet.nodes().filter(({ id }) => id !== core?.self.id);
+    const { view } = this.parts.fleet;
+    const others = this.parts.fleet.nodes().filter(({ id }) => id !== view?.self.id);
     const answers = await Promise.all(others.map(async ({ id, isLive, spec }) => {
-      const status = core?.records.table.get("holding", service, id)?.body;
+      const status = view?.statusOf(service, id);
       if (status?.isByHand || (isLive && status?.isTakenOver)) return true;
       if (!isLive || status?.isHeld || spec?.guardsData) return false;
       const isStopped = (error: unknown) => toCellError(error).code === "FAILED_PRECONDITION";
@@ -101,7 +101,8 @@ export class TakeoverSettings {
    */
   async #ask(node: Member, service: string): Promise<HandedSettings | undefined> {
     if (!node.isLive) throw new CellError("UNAVAILABLE", `it is off, or only ${NOT_REACHABLE}`);
-    if (!obeys(this.parts.fleet.session!.core.self, node)) {
+    const self = this.parts.fleet.view?.self;
+    if (self === undefined || !obeys(self, node)) {
       throw new CellError("PERMISSION_DENIED", "it is not among the managers of this node");
     }
     const bytes = await this.#agentOf(node.id).takeoverSettings(service);

@@ -54,13 +54,13 @@ export class SpeciesMonitor {
 
   /** Re-evaluates a service whose records or local releases have changed, or all services. */
   review(service?: string): void {
-    const core = this.fleet.session?.core;
+    const { view } = this.fleet;
     // Leave the published files unchanged while the agent starts or stops, so that callers keep their current routing.
-    if (core === undefined) return;
-    for (const name of service === undefined ? new Set([...core.names(), ...namesWithFile()]) : [service]) {
+    if (view === undefined) return;
+    for (const name of service === undefined ? new Set([...view.names(), ...namesWithFile()]) : [service]) {
       try {
-        const code = core.records.table.get("code", name)?.body;
-        const plan = code?.phase === "rolling" && code.canary !== undefined ? core.plan(name) : undefined;
+        const code = view.codeOf(name);
+        const plan = code?.phase === "rolling" && code.canary !== undefined ? view.plan(name) : undefined;
         this.#publish(name, keptSpeciesOf(code, plan && keptCanaryOf(plan)));
       } catch (error) {
         this.log(`warn: telling callers of the species of ${name}: ${toCellError(error).message}`);
@@ -83,7 +83,7 @@ export class SpeciesMonitor {
 
   /** As `callsOf`, of any node; undefined if it does not answer. */
   async callsOn(node: string, service: string): Promise<ServiceCalls | undefined> {
-    if (node === this.fleet.session?.core.self.id) return await this.callsOf(service);
+    if (node === this.fleet.view?.self.id) return await this.callsOf(service);
     return await Promise.try(() => this.cluster.network?.remoteNodes.agentOf(node).serviceCalls(service))
       .catch(() => undefined);
   }
@@ -154,7 +154,7 @@ export class SpeciesMonitor {
     if (watch.compared?.canary !== kept.id) watch.compared = { canary: kept.id, nodes: new Map() };
     const { nodes } = watch.compared;
     const others = this.fleet.plan(service)?.reports.values().filter(({ node, status, isFresh }) =>
-      isFresh && status.up > 0 && status.attempt?.release !== kept.id && node.id !== this.fleet.session!.core.self.id
+      isFresh && status.up > 0 && status.attempt?.release !== kept.id && node.id !== this.fleet.view?.self.id
     );
     await Promise.all([...others?.take(COMPARED_NODES_MAX) ?? []].map(async ({ node: { id } }) => {
       const last = (await this.callsOn(id, service))?.species.find(({ species }) => species === canary.species);

@@ -30,9 +30,8 @@ export class SpeciesService implements SpeciesApi {
   }
 
   async speciesUse(service: string): Promise<SpeciesUse[]> {
-    const { releases, reports } = (await this.fleet.opened(`asking for the species of ${service}`)).changes.require(
-      service,
-    );
+    const { view } = await this.fleet.opened(`asking for the species of ${service}`);
+    const { releases, reports } = view.services.require(service);
     const holders = [...reports.values()].filter(({ node, status }) => node.isLive && status.isHeld);
     const answers = await Promise.all(holders.map(({ node }) => this.monitor.callsOn(node.id, service)));
     const timeOf = (agoMs: number): Date => new Date(Date.now() - agoMs);
@@ -55,7 +54,7 @@ export class SpeciesService implements SpeciesApi {
 
   async activateSpecies(service: string, species: string): Promise<boolean> {
     assertStageReaches(service);
-    const plan = (await this.fleet.informed())?.core.plan(service);
+    const plan = (await this.fleet.informed())?.view.plan(service);
     const kept = [plan?.releases ?? [], ...plan?.trial === undefined ? [] : [plan.releases.slice(1)]];
     if (!kept.flatMap(runningSpeciesOf).some((release) => release.species === species) || plan!.size.isStopped) {
       return false;

@@ -34,3 +34,4 @@ export { type DesiredState, desiredStateOf, type Plan, reportsOf } from "./servi
 export { isPersonal, isRecordSubject, readRecord, serviceOf } from "./signed_record.ts";
 export { publishClaims, recordedClaims, SiteOwners, siteText } from "./site_claims.ts";
 export type { FleetKeys, RecordWriter } from "./writer_certificates.ts";
+export type { ServiceStatusReport } from "./service_status_report.ts";

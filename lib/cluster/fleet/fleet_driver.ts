@@ -15,6 +15,7 @@ import {
   type SupervisorPort,
 } from "./core/mod.ts";
 import { FleetSession, type SessionOptions } from "./core_io_session.ts";
+import type { FleetView } from "./fleet_view.ts";
 import { localNodeSpec } from "./local_node_spec.ts";
 import type { ArtifactsPort, LeasePort, ReleaseArtifacts } from "./agent_interfaces.ts";
 
@@ -24,7 +25,7 @@ const BURST_MS = 20 * MS;
 /** The maximum time for which sending this node's final service statuses delays shutdown, as when it is partitioned. */
 const HAND_OVER_MS_MAX = 1 * SECOND;
 
-/** The dependencies of a `Fleet`. */
+/** The dependencies of a `FleetDriver`. */
 export interface FleetOptions {
   /** Where the records are kept. */
   readonly path: string;
@@ -60,7 +61,7 @@ export interface HeardNote {
  * network on or off, and costs nothing on a standalone machine without kept services. After a node leaves its cluster,
  * its kept services continue as single-node deployments.
  */
-export class Fleet {
+export class FleetDriver {
   /** Notified after each step of the core. */
   readonly stepped = new Notifier();
   readonly #subscribers: FleetSubscriber[] = [];
@@ -92,6 +93,11 @@ export class Fleet {
     return this.#session;
   }
 
+  /** The records as this node has them now; undefined while the fleet is not in use on this node. */
+  get view(): FleetView | undefined {
+    return this.#session?.view;
+  }
+
   /** Aborted when the agent ends. */
   get ended(): AbortSignal {
     return this.#ended.signal;
@@ -114,6 +120,11 @@ export class Fleet {
     this.#ended.abort();
     this.#begun.resolve();
     await this.#follow();
+  }
+
+  /** Resolves when the records that this node has accepted are on disk. */
+  async flushed(): Promise<void> {
+    await this.#session?.file.flush();
   }
 
   /** See `FleetCore.handOver`. To be called after `end`, when the workers have ended and the network is still on. */

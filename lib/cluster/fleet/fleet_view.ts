@@ -1,0 +1,111 @@
+import {
+  type Absence,
+  absenceOf,
+  AppJournal,
+  type CodeRecord,
+  type FleetCore,
+  type MemberNode,
+  type NodeStatus,
+  type Plan,
+  publishClaims,
+  recordedClaims,
+  type ServiceChanges,
+  type ServiceStatusReport,
+  type Signed,
+  type SiteClaim,
+} from "./core/mod.ts";
+import { readRepair } from "./read_repair.ts";
+import { sha256OfText } from "./sha256_of_text.ts";
+
+/**
+ * What the rest of the agent may read of the fleet's records, and the three things that it adds itself: its claims to
+ * hosts, the steps of applications, and extra instances. A new view replaces this one when the node's identity or
+ * network changes.
+ */
+export class FleetView {
+  constructor(
+    private readonly core: FleetCore,
+    /** The queries about kept services. `DesiredStateEditor` makes the changes. */
+    readonly services: Pick<ServiceChanges, "current" | "require" | "earlier" | "held">,
+    private readonly commit: (drafts: readonly Signed[]) => Promise<void>,
+  ) {}
+
+  /** This node. */
+  get self(): MemberNode {
+    return this.core.self;
+  }
+
+  /** Whether this node still waits for the other nodes' records, so that its own may be outdated. */
+  get isListening(): boolean {
+    return this.core.spreader.isListening;
+  }
+
+  /** Returns the member with this id. */
+  node(id: string): MemberNode | undefined {
+    return this.core.membership.get(id);
+  }
+
+  /** See `FleetCore.names`. */
+  names(): string[] {
+    return this.core.names();
+  }
+
+  /** See `FleetCore.plan`. */
+  plan(service: string): Plan | undefined {
+    return this.core.plan(service);
+  }
+
+  /** Returns how far the nodes have carried a plan out. */
+  report(plan: Plan): ServiceStatusReport {
+    return this.core.report(plan);
+  }
+
+  /** Says why a service that other nodes have has no instance; undefined if no other node has it. */
+  absenceOf(service: string): Absence | undefined {
+    return absenceOf(service, this.core);
+  }
+
+  /** Returns the record of a service's releases, without the cost of placing it. */
+  codeOf(service: string): CodeRecord | undefined {
+    return this.core.records.table.get("code", service)?.body;
+  }
+
+  /** Returns what a node last published about a service. */
+  statusOf(service: string, node: string): NodeStatus | undefined {
+    return this.core.records.table.get("holding", service, node)?.body;
+  }
+
+  /** See `FleetCore.setExtras`. */
+  setExtras(service: string, extras: ReadonlyMap<string, number>): void {
+    this.core.setExtras(service, extras);
+  }
+
+  /** Returns the claims of all nodes to HTTP hosts. */
+  claims(): SiteClaim[] {
+    return recordedClaims(this.core.context, this.self.id);
+  }
+
+  /** Replaces this node's claims to HTTP hosts. */
+  publishClaims(claims: readonly SiteClaim[]): void {
+    publishClaims(claims, this.self.id, this.core.context, Date.now());
+  }
+
+  /** Returns the journal of the applications' deploys. */
+  apps(): AppJournal {
+    return new AppJournal(this.core, sha256OfText);
+  }
+
+  /** Exchanges the records of applications with other nodes now, ahead of gossip. */
+  syncApps(): Promise<void> {
+    return readRepair(this.core, "");
+  }
+
+  /** Stores and publishes the entries that `draft` returns. Throws like `RecordFile.commit`. */
+  async recordApps(draft: (journal: AppJournal) => Signed[]): Promise<void> {
+    const drafts = draft(this.apps());
+    if (drafts.length === 0) return;
+    await this.commit(drafts);
+    // The next owner of the application's lock may start on another node before gossip reaches it.
+    await this.syncApps();
+  }
+}
