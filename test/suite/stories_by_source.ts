@@ -89,6 +89,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   "lib/gateway": ["test/gateway", "test/programs"],
   "lib/gateway/acme": ["test/https"],
   "lib/gateway/certificates": ["test/https"],
+  "lib/gateway/feed": ["test/gateway", "test/https", "test/programs"],
   "lib/gateway/notify": ["test/notify"],
   "lib/gateway/port": ["test/gateway/public", "test/https"],
   "lib/gateway/proxy": ["test/programs"],

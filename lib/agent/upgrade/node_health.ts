@@ -1,4 +1,4 @@
-import { CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, holdsWithin, MS, pollWithin, SECOND, toCellError } from "../../base/mod.ts";
 import { NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
 import type { Finding } from "../../service/agent_api/mod.ts";
@@ -33,11 +33,11 @@ export function agentPid(): number | undefined {
  */
 export async function readCondition(): Promise<Condition> {
   await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
-  const deadlineMs = performance.now() + SETTLE_MS_MAX;
   const [failing, seen] = [new Set<string>(), new Map<string, Finding>()];
   const store = new StoreMemberCheck();
   let isInStore = false;
-  for (let polls = 1;; polls++, await Bun.sleep(POLL_MS)) {
+  let polls = 0;
+  const look = async (): Promise<{ starting: { service: string }[]; problem: string | undefined }> => {
     const [{ services }, instances, findings] = [
       await agent.status(),
       await agent.instances(),
@@ -47,17 +47,21 @@ export async function readCondition(): Promise<Condition> {
     for (const finding of findings) seen.set(lineOf(finding), finding);
     isInStore ||= await store.problem(instances) === undefined;
     const starting = instances.filter(({ service, state }) => state === "starting" && !failing.has(service));
-    const problem = await networkProblem(agent);
-    const isSettled = polls >= PASSES_MIN && starting.length === 0 && problem === undefined;
-    if (!isSettled && performance.now() < deadlineMs) continue;
-    if (problem !== undefined) {
-      const advice =
-        "Repair that first (`cell doctor` on the node helps), or upgrade it by hand: see `cell help guide upgrading`";
-      throw new CellError("FAILED_PRECONDITION", `the node's network has a problem: ${problem}\n${advice}`);
-    }
-    for (const { service } of starting) failing.add(service);
-    return { failing: [...failing], findings: [...seen.values()], hasPeers: await seesPeers(agent), isInStore };
+    return { starting, problem: await networkProblem(agent) };
+  };
+  const { starting, problem } = await pollWithin(
+    SETTLE_MS_MAX,
+    look,
+    (last) => ++polls >= PASSES_MIN && last.starting.length === 0 && last.problem === undefined,
+    { intervalMs: POLL_MS },
+  );
+  if (problem !== undefined) {
+    const advice =
+      "Repair that first (`cell doctor` on the node helps), or upgrade it by hand: see `cell help guide upgrading`";
+    throw new CellError("FAILED_PRECONDITION", `the node's network has a problem: ${problem}\n${advice}`);
   }
+  for (const { service } of starting) failing.add(service);
+  return { failing: [...failing], findings: [...seen.values()], hasPeers: await seesPeers(agent), isInStore };
 }
 
 /**
@@ -67,7 +71,8 @@ export async function readCondition(): Promise<Condition> {
 export async function untilHealthy(before: Condition, replacedStartMs?: number): Promise<void> {
   const deadline = new HealthDeadline(performance.now());
   const store = new StoreMemberCheck();
-  for (let passes = 0; passes < PASSES_MIN; await Bun.sleep(POLL_MS)) {
+  let passes = 0;
+  await holdsWithin(Infinity, async () => {
     if (agentPid() === undefined) throw new CellError("FAILED_PRECONDITION", "the agent has ended");
     const problem = await findProblem(before, store, deadline, replacedStartMs).catch((error) =>
       toCellError(error).message
@@ -76,7 +81,8 @@ export async function untilHealthy(before: Condition, replacedStartMs?: number):
     if (problem !== undefined && performance.now() > deadline.atMs) {
       throw new CellError("FAILED_PRECONDITION", `the node is not healthy: ${problem}`);
     }
-  }
+    return passes >= PASSES_MIN;
+  }, { intervalMs: POLL_MS });
 }
 
 async function findProblem(
