@@ -23,6 +23,10 @@ const LAYERS = [
 ];
 const MODULES = LAYERS.flat().filter((path) => path.startsWith("lib/"));
 
+/** The folders of cmd and the files beside them, in the order of their table in the map of the code. */
+const COMMAND_FOLDERS = [...read("docs/internals/code-map.md").matchAll(/^\| `(cmd\/[\w.]+)` /gm)]
+  .map(([, folder = ""]) => folder);
+
 /** The folders whose code runs anywhere: no Bun, no Node, nothing from npm. */
 const PURE = [
   "lib/base",
@@ -131,6 +135,17 @@ test("a part imports, of its own module, only parts that are listed before it", 
     // The files of base lie beside its only part, the simulator, which uses them.
     moduleOf(from) === moduleOf(target) && moduleOf(from) !== "lib/base" && placeOf(target) > placeOf(from)
   );
+  expect(lines(broken)).toEqual([]);
+});
+
+test("the map of the code lists each folder of cmd once", () => {
+  const folders = SOURCES.filter((path) => isWithin(path, "cmd")).map((path) => path.split("/", 2).join("/"));
+  expect(COMMAND_FOLDERS.toSorted()).toEqual([...new Set(folders)].sort());
+});
+
+test("a folder of cmd imports only folders that the map of the code lists before it", () => {
+  const placeOf = (path: string): number => COMMAND_FOLDERS.findIndex((folder) => isWithin(path, folder));
+  const broken = CODE_IMPORTS.filter(({ from, target }) => isWithin(from, "cmd") && placeOf(target) > placeOf(from));
   expect(lines(broken)).toEqual([]);
 });
 
