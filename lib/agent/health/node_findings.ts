@@ -5,6 +5,7 @@ import { type LocalServices, withError } from "../services/mod.ts";
 import { diskFindings } from "./disk_findings.ts";
 import { programFindings } from "./program_findings.ts";
 import { GATEWAY, GatewayFindings, storeFindings } from "./role_findings.ts";
+import { secretFindings } from "./secret_findings.ts";
 import { deployedGateways, settingFindings } from "./setting_findings.ts";
 import { stateFindings } from "./state_findings.ts";
 import { unsandboxedInstalls } from "./unsandboxed_installs.ts";
@@ -44,6 +45,7 @@ export class NodeFindings {
       ...ofGateway,
       ...ofAgent,
       ...ofStore,
+      ...await secretFindings(this.local),
       ...diskFindings(),
       ...await settingFindings(nodeFile(), running),
     ].map(withRule);

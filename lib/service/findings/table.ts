@@ -104,6 +104,13 @@ export const FINDING_RULES = {
     meaning: "The agent or a gateway will refuse `node.toml` at its next start, or cannot listen where the file says.",
     advice: "Correct the file before the next reboot, then run `cell restart nucleus`.",
   },
+  "secret-missing": {
+    group: "node",
+    severity: "warning",
+    fails: "cluster",
+    meaning: "A deployed service lacks a secret that it lists in `[cell] secrets`.",
+    advice: "Run `cell secret set SERVICE NAME`, or take the name off the list and deploy.",
+  },
   "disk-full": {
     group: "node",
     severity: "problem",
