@@ -81,5 +81,10 @@ test.each([["local", []], ["kept", ["--keep", "1"]]])(
     const line =
       `${name}: its cell.toml requires the secret KEY, which is not set. Set it: cell secret set ${name} KEY`;
     expect((await node.ok(["secret", "rm", name, "KEY"])).stderr).toContain(line);
+    await node.ok(["health"]);
+    const { exit, stdout, stderr } = await node.cell(["health", "--all"]);
+    expect([exit, stdout + stderr]).toEqual([1, expect.stringContaining(line)]);
+    await node.ok(["secret", "set", name, "KEY"], { stdin: "3" });
+    expect((await node.cell(["health", "--all", "--json"])).stdout).not.toContain("secret-missing");
   },
 );
