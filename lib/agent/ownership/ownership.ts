@@ -96,8 +96,7 @@ export class Ownership implements FleetLeases {
   trialFailure(service: string): string | undefined {
     const copy = this.ports.copies().get(service);
     if (copy === undefined || !isInterrupted(copy) || this.#mode(service) !== "uncopied on trial") return undefined;
-    return "this node was interrupted while it owned the data, so its copy may be outdated. " +
-      "Deploy it with [cell.data], and remove that table when it runs";
+    return "its data's owner was interrupted. Let it run with [cell.data] before you remove that table";
   }
 
   /** Throws NOT_FOUND unless the records let this node have a copy of a service's data. */
