@@ -20,6 +20,9 @@
  * - No answered write is lost.
  * - There are never two owners that answer.
  * - The service returns when the faults end.
+ *
+ * The simulation judges only answers, disks and the store, so it also checks a change of the rules. A new setting, kind
+ * of node, fault or command is a row in the tables of `testing/fault_storm.ts`. `CELL_SEED` replays one storm.
  */
 export { type Hold, Ownership } from "./ownership.ts";
 export type { Copy, ServiceLeases } from "./ports.ts";

@@ -1,0 +1,107 @@
+import { MS, SECOND, tolerating } from "../../../base/mod.ts";
+import { Random } from "../../../base/sim/mod.ts";
+import { CURRENT } from "../../../cluster/fleet/core/testing/hello_service_fixture.ts";
+import { isOfKind, SERVICE } from "./releases.ts";
+import type { SimulatedNode } from "./simulated_node.ts";
+import { World, type WorldOptions } from "./world.ts";
+
+const ROUNDS = 14;
+/** Longer than a lease. */
+const FAULT_MS_MAX = 30 * SECOND;
+
+type Event = (node: SimulatedNode, world: World) => void;
+
+/** The clusters that a storm may hit. The node without traits is too old for `[cell.data]`. */
+const CLUSTERS: readonly WorldOptions["nodes"][] = [
+  [CURRENT],
+  [CURRENT, CURRENT],
+  [CURRENT, CURRENT, CURRENT],
+  [CURRENT, CURRENT, CURRENT],
+  [CURRENT, CURRENT, CURRENT, CURRENT],
+  [CURRENT, CURRENT, {}],
+];
+const SETTINGS: readonly WorldOptions["settings"][] = [
+  { copies: 3 },
+  { copies: 3 },
+  { copies: 3, minCopies: 1 },
+  { copies: 2 },
+  { copies: 1 },
+];
+
+const FAULTS: Record<string, Event> = {
+  "power cut": (node) => node.cutPower(),
+  "reboot": reboot,
+  "reboot of all": (_, world) => world.nodes.forEach(reboot),
+  "death of the agent": (node) => node.killAgent(),
+  "restart of the agent": (node) => node.startAgent(),
+  "crash of the worker": (node) => node.worker?.end(),
+  "stall of the agent": (node, { random }) => node.stallAgent(random.integer(0, FAULT_MS_MAX)),
+  "stall of the worker": (node, { random }) => node.worker?.process.stall(random.integer(0, FAULT_MS_MAX)),
+  "partition": (node, world) => world.nodes.forEach((other) => (world.cut(node, other), world.cut(other, node))),
+  "one-way cut": (node, world) => world.cut(node, world.random.pick(world.nodes)),
+  "lossy network": (_, world) => void (world.lossRate = 0.1),
+  "unavailable store": (_, { store }) => void (store.isDown = true),
+};
+
+const COMMANDS: Record<string, Event> = {
+  "move": ({ member }, { serving, random, nodes }) =>
+    member.move(SERVICE, serving?.member ?? member, random.pick(nodes).member),
+  "drain": ({ member, agent }) => member.commit("", [member.changes.drain(() => agent!.supervisor.hasData(), false)]),
+  "down and up": (node) => void node.agent!.end().then(() => node.startAgent()),
+  "stop": ({ member }) => member.resize(SERVICE, { isStopped: true }),
+  "good release": (node, world) => world.deploy(node, "good"),
+  "broken release": (node, world) => world.deploy(node, "broken"),
+  "uncopied release": (node, world) => world.deploy(node, "uncopied"),
+  "broken uncopied release": (node, world) => world.deploy(node, "broken uncopied"),
+  "hold": ({ agent }, { random }) => {
+    agent!.ownership.assertCopied(SERVICE);
+    agent!.process.after(random.integer(0, FAULT_MS_MAX), agent!.ownership.hold(SERVICE).end);
+  },
+};
+
+/** Runs random faults and commands, ends them, and waits for the service. Throws if an invariant is broken. */
+export function storm(seed: number): void {
+  const random = new Random(seed);
+  const world = new World({ seed, nodes: random.pick(CLUSTERS), settings: random.pick(SETTINGS) });
+  for (let round = 0; round < ROUNDS; round++) {
+    const node = (random.withProbability(0.6) ? world.serving : undefined) ?? random.pick(world.nodes);
+    const [name, event] = random.pick(Object.entries(node.isReady && random.withProbability(0.45) ? COMMANDS : FAULTS));
+    node.note(`* ${name}`);
+    tolerating(["FAILED_PRECONDITION", "INVALID_ARGUMENT", "NOT_FOUND"], () => event(node, world));
+    world.run(random.integer(0, random.pick([500 * MS, 4 * SECOND, FAULT_MS_MAX])));
+    if (random.withProbability(0.4)) repair(world);
+  }
+  repair(world);
+  awaitService(world);
+}
+
+function reboot(node: SimulatedNode): void {
+  node.cutPower();
+  node.startAgent();
+}
+
+function repair(world: World): void {
+  world.note("* repair");
+  world.repair();
+}
+
+/** Undoes only the commands that rightly keep a service down. All else has to come back by itself. */
+function awaitService(world: World): void {
+  const { nodes, invariants, options, store } = world;
+  const { member } = nodes[0]!;
+  const settle = (): void => world.until(() => world.isSettled, "the service does not return: its roll-out hangs");
+  world.until(() => nodes.every(({ isReady }) => isReady), "the agents do not start");
+  for (const node of nodes) node.member.undrain();
+  settle();
+  const { releases: [release], size } = member.core.plan(SERVICE)!;
+  // A release passes its trial untried if the service is stopped meanwhile.
+  if (isOfKind(release!, "broken")) world.deploy(nodes[0]!, "good");
+  else if (size.isStopped) member.resize(SERVICE, { isStopped: false });
+  settle();
+  const { answers } = invariants;
+  world.until(() => invariants.answers > answers, "the service does not return: it answers no call");
+  if (isOfKind(member.core.plan(SERVICE)!.releases[0]!, "uncopied")) return;
+  const copies = Math.min(options.settings.copies, options.nodes.filter(({ machine }) => machine).length);
+  world.until(() => store.stored.record?.inSync.length === copies, "the copies do not return");
+  world.untilWritten();
+}

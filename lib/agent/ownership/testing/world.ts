@@ -1,0 +1,144 @@
+import { drainMicrotasks } from "bun:jsc";
+import { COPIES_CONDITION, MINUTE, MS, SECOND } from "../../../base/mod.ts";
+import { Random, type Timeline } from "../../../base/sim/mod.ts";
+import type { NodeTraits } from "../../../cluster/fleet/core/testing/simulated_agent.ts";
+import { SimulatedFleet } from "../../../cluster/fleet/core/testing/simulated_fleet.ts";
+import type { ReplicaPorts } from "../../../data/replication/mod.ts";
+import { Invariants } from "./invariants.ts";
+import { type ReleaseKind, SERVICE } from "./releases.ts";
+import { SimulatedNode } from "./simulated_node.ts";
+import { SimulatedStore } from "./simulated_store.ts";
+
+const POLL_MS = 250 * MS;
+const DRIFT_MAX = 0.001;
+/** The store's members are the first nodes: three, or one in a smaller cluster. */
+const STORE_MEMBERS = 3;
+const SHOWN_NOTES = 80;
+
+/** How a world is made. */
+export interface WorldOptions {
+  readonly seed: number;
+  /** A node without a `machine` runs a Cell that is too old for `[cell.data]`. */
+  readonly nodes: readonly NodeTraits[];
+  /** The service's `[cell.data]`. */
+  readonly settings: NonNullable<ReturnType<ReplicaPorts["settings"]>>;
+}
+
+/**
+ * A cluster with one service that has `[cell.data]`. Gossip, `FleetCore`, `LeaseRenewer`, `Replica` and `Ownership` are
+ * the product's. The store, the supervisor, the workers and the disks are models.
+ */
+export class World {
+  readonly timeline: Timeline;
+  readonly random: Random;
+  readonly store: SimulatedStore;
+  readonly nodes: readonly SimulatedNode[];
+  readonly invariants = new Invariants();
+  /** The share of messages to the store and the copies that are lost, and that of those that are very late. */
+  lossRate = 0;
+  readonly #fleet: SimulatedFleet;
+  readonly #cuts: (readonly [SimulatedNode, SimulatedNode])[] = [];
+  readonly #notes: string[] = [];
+  #ids = 0;
+
+  /** The service runs, and has answered a write. */
+  constructor(readonly options: WorldOptions) {
+    const { seed, nodes } = options;
+    const random = this.random = new Random(seed ^ 0xda7a);
+    const skews = nodes.map(() => ({ offsetMs: random.integer(0, SECOND), drift: random.integer(-1, 1) * DRIFT_MAX }));
+    this.#fleet = new SimulatedFleet({ seed, nodes, skew: (index) => skews[index]! });
+    this.timeline = this.#fleet.gossip.timeline;
+    this.store = new SimulatedStore(this.timeline);
+    this.nodes = this.#fleet.nodes.map((member) => new SimulatedNode(this, member));
+    for (const node of this.nodes) node.startAgent();
+    this.until(() => this.nodes.every(({ isReady }) => isReady), "the agents do not start");
+    this.deploy(this.nodes[0]!, "good");
+    this.until(() => this.isSettled && this.invariants.written.size > 0, "the service does not start");
+  }
+
+  /** The node whose worker serves. */
+  get serving(): SimulatedNode | undefined {
+    return this.nodes.find(({ worker }) => worker?.isUp && !worker.isDraining);
+  }
+
+  /** Whether all agents run with the same records, and no release is on trial. */
+  get isSettled(): boolean {
+    return this.nodes.every(({ isReady }) => isReady) && this.#fleet.agrees() &&
+      this.nodes[0]!.member.core.placement.desiredState(SERVICE)?.code.phase !== "rolling";
+  }
+
+  /** `cell deploy` on a node. Throws FAILED_PRECONDITION where the command refuses. */
+  deploy({ member, member: { changes } }: SimulatedNode, kind: ReleaseKind): void {
+    const asked = { keep: "exactly-one", where: kind.includes("uncopied") ? [] : [COPIES_CONDITION] } as const;
+    changes.assertOneSetOfFiles(SERVICE, changes.sizing(SERVICE, asked));
+    changes.assertDataStays(SERVICE, changes.sizing(SERVICE, asked));
+    member.keep(SERVICE, `${kind} ${this.newId()}`, asked);
+  }
+
+  /** Throws if an invariant was broken meanwhile. */
+  run(durationMs: number): void {
+    const endMs = this.timeline.now + durationMs;
+    // All promises settle before the next event, so a seed always gives the same run.
+    for (drainMicrotasks(); this.timeline.nextAt <= endMs; drainMicrotasks()) this.timeline.step();
+    this.timeline.runUntil(endMs);
+    if (this.invariants.violation !== undefined) throw this.#failure(this.invariants.violation);
+  }
+
+  /** Runs until something holds. Throws `violation` if it does not in time. */
+  until(holds: () => boolean, violation: string, withinMs: number = 3 * MINUTE, pollMs: number = POLL_MS): void {
+    for (const endMs = this.timeline.now + withinMs; !holds(); this.run(pollMs)) {
+      if (this.timeline.now >= endMs) throw this.#failure(violation);
+    }
+  }
+
+  /** Runs until a further write is answered. */
+  untilWritten(): void {
+    const { size } = this.invariants.written;
+    this.until(() => this.invariants.written.size > size, "the service does not return: it answers no write");
+  }
+
+  /** Drops all messages in one direction. Datagrams still pass in the other. */
+  cut(from: SimulatedNode, to: SimulatedNode): void {
+    if (from === to) return;
+    this.#cuts.push([from, to]);
+    this.#fleet.gossip.network.cut(from.member.gossip.address, to.member.gossip.address);
+  }
+
+  /** Mends the network and the store, and starts the missing agents. */
+  repair(): void {
+    [this.lossRate, this.store.isDown] = [0, false];
+    for (const [from, to] of this.#cuts.splice(0)) {
+      this.#fleet.gossip.network.restoreLink(from.member.gossip.address, to.member.gossip.address);
+    }
+    for (const node of this.nodes) if (node.agent === undefined) node.startAgent();
+  }
+
+  areConnected(one: SimulatedNode, other: SimulatedNode): boolean {
+    return one === other || !this.#cuts.some((cut) => cut.includes(one) && cut.includes(other));
+  }
+
+  /** Whether a node reaches a majority of the store's members. */
+  reachesStore(node: SimulatedNode): boolean {
+    const members = this.nodes.slice(0, this.nodes.length < STORE_MEMBERS ? 1 : STORE_MEMBERS);
+    const reached = members.filter((member) => member.agent !== undefined && this.areConnected(node, member));
+    return !this.store.isDown && 2 * reached.length > members.length;
+  }
+
+  newId(): string {
+    return String(++this.#ids);
+  }
+
+  note(line: string): void {
+    if (this.invariants.violation !== undefined || this.#notes.at(-1)?.endsWith(line)) return;
+    this.#notes.push(`${(this.timeline.now / SECOND).toFixed(2)} ${line}`);
+  }
+
+  #failure(violation: string): Error {
+    const states = this.nodes.map(({ name, platter: { state }, agent, member }) => {
+      const problems = agent?.core?.plan(SERVICE) && member.status(SERVICE).problems;
+      return `${name}: ${JSON.stringify([state, agent?.ownership.copyOf(SERVICE)?.state, problems])}`;
+    });
+    const lines = [...this.#notes.slice(-SHOWN_NOTES), ...states, JSON.stringify(this.store.stored.record)];
+    return new Error(`invariant: ${violation}\n${lines.join("\n")}`);
+  }
+}
