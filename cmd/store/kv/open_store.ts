@@ -1,4 +1,4 @@
-import { CellError, MS, NOT_REACHABLE, withReason } from "../../../lib/base/mod.ts";
+import { CellError, MS, NOT_REACHABLE, retryWithin, withReason } from "../../../lib/base/mod.ts";
 import { findRole, roleSchema } from "../../../lib/service/role/mod.ts";
 import { STORE_TIMEOUT_MS, StoreClient } from "../../../lib/store/client/mod.ts";
 import { runningAgent } from "../../../lib/service/agent_client/mod.ts";
@@ -18,17 +18,11 @@ const POLL_MS = 200 * MS;
  */
 export async function openStore({ roles }: Pick<Program, "roles">, timeoutMs = STORE_TIMEOUT_MS): Promise<StoreClient> {
   const schema = await roleSchema(findRole(roles, STORE), STORE);
-  const untilMs = performance.now() + timeoutMs;
-  for (;;) {
-    try {
-      return await StoreClient.connect({ schema, timeoutMs });
-    } catch (error) {
-      if (!(error instanceof CellError) || error.code !== "NOT_FOUND") throw error;
-      if (!await isDeployedHere()) throw await noStoreError(error);
-      if (performance.now() > untilMs) throw error;
-    }
-    await Bun.sleep(POLL_MS);
-  }
+  return await retryWithin(timeoutMs, () => StoreClient.connect({ schema, timeoutMs }), async (error) => {
+    if (!(error instanceof CellError) || error.code !== "NOT_FOUND") return false;
+    if (!await isDeployedHere()) throw await noStoreError(error);
+    return true;
+  }, { intervalMs: POLL_MS });
 }
 
 /**

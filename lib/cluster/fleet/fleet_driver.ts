@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { answerWithin, CellError, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, CellError, holdsWithin, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import type { Cluster } from "../lifecycle/mod.ts";
 import type { NodeSettings } from "../../host/home/mod.ts";
 import {
@@ -169,10 +169,7 @@ export class FleetDriver {
 
   /** Resolves when `holds` returns true, or after the time that a starting node needs to sync and reconcile. */
   async until(holds: () => boolean): Promise<void> {
-    const untilMs = performance.now() + 2 * LISTEN_MS_MAX;
-    while (!holds() && performance.now() < untilMs && !this.ended.aborted) {
-      await this.stepped.after(this.stepped.count, this.ended, untilMs - performance.now());
-    }
+    await holdsWithin(2 * LISTEN_MS_MAX, holds, { changed: this.stepped, signal: this.ended });
   }
 
   /**

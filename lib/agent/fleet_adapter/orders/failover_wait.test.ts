@@ -10,7 +10,6 @@ import { FailoverWait } from "./failover_wait.ts";
 async function secondsWaited(ownerAt: (second: number) => string | undefined): Promise<number> {
   let second = 0;
   using _now = spyOn(performance, "now").mockImplementation(() => second * SECOND);
-  using _sleep = spyOn(Bun, "sleep").mockImplementation(() => Promise.resolve(void second++));
   const reportOf = (id: string) => ({ node: { id }, isFresh: true, status: { hasLease: id === ownerAt(second) } });
   const fleet = {
     plan: () => ({
@@ -19,6 +18,7 @@ async function secondsWaited(ownerAt: (second: number) => string | undefined): P
       reports: new Map(["attic", "cellar"].map((id) => [id, reportOf(id)])),
     }),
     view: { report: () => ({ service: { holders: [{ state: "starting" }], problems: [] } }) },
+    stepped: { after: () => Promise.resolve(void second++) },
     ended: new AbortController().signal,
   };
   const wait = new FailoverWait({ fleet: fleet as unknown as Fleet, isHere: () => false, isElsewhere: () => false });

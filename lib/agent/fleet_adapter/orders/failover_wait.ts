@@ -1,4 +1,4 @@
-import { CellError, MS, SECOND } from "../../../base/mod.ts";
+import { CellError, holdsWithin, MS, SECOND } from "../../../base/mod.ts";
 import type { Fleet, Plan } from "../../../cluster/fleet/mod.ts";
 
 /** The maximum wait for another node to get the lease: enough for the old lease to expire, and for an election. */
@@ -9,6 +9,7 @@ const FAILOVER_MS_MAX = 20 * SECOND;
  * minute after which a caller gives the agent up.
  */
 const START_MS_MAX = 55 * SECOND;
+/** An instance on another node appears without a step of the fleet. */
 const POLL_MS = 20 * MS;
 
 /** The dependencies of `FailoverWait`. */
@@ -60,7 +61,8 @@ export class FailoverWait {
     const startedAtMs = performance.now();
     const firstOwner = leaseOwnerOf(fleet.plan(service)!);
     let limitMs = FAILOVER_MS_MAX;
-    do {
+    await holdsWithin(Infinity, () => {
+      if (!this.#isFailingOver(service)) return true;
       const plan = fleet.plan(service)!;
       const { holders, problems, isRollingOut, copies } = fleet.view!.report(plan).service;
       const isTakenOver = (leaseOwnerOf(plan) ?? firstOwner) !== firstOwner;
@@ -72,8 +74,8 @@ export class FailoverWait {
           data: { started: false },
         });
       }
-      await Bun.sleep(POLL_MS);
-    } while (this.#isFailingOver(service));
+      return false;
+    }, { changed: fleet.stepped, intervalMs: POLL_MS });
   }
 }
 
