@@ -86,14 +86,27 @@ export function programsIn(conditions: readonly string[]): string[] {
     .filter((program) => PROGRAM_PATTERN.test(program));
 }
 
-/** Whether conditions allow only one replica on a node. */
-export function isOnePerNode(conditions: readonly string[]): boolean {
-  return conditions.includes(ONE_PER_NODE);
+/** A service's placement conditions, and what they say about it. Only `decodeConditions` sets these fields. */
+export interface Conditions {
+  /** The conditions that a node's labels have to meet: those of the user, and then those of the package. */
+  readonly where: readonly string[];
+  /** Whether the service's data is replicated (`[cell.data]`). */
+  readonly hasCopies: boolean;
+  /** Whether a node runs at most one replica. */
+  readonly isOnePerNode: boolean;
+  readonly hasBeforeRelease: boolean;
+  readonly isStaged: boolean;
 }
 
-/** Whether the conditions belong to a service with replicated data (`[cell.data]`). */
-export function hasCopies(conditions: readonly string[]): boolean {
-  return conditions.includes(COPIES_CONDITION);
+/** Reads the facts about a service that travel as conditions. The list stays as it is, because nodes sign it again. */
+export function decodeConditions(where: readonly string[]): Conditions {
+  return {
+    where,
+    hasCopies: where.includes(COPIES_CONDITION),
+    isOnePerNode: where.includes(ONE_PER_NODE),
+    hasBeforeRelease: where.includes(BEFORE_RELEASE_CONDITION),
+    isStaged: where.includes(STAGE_CONDITION),
+  };
 }
 
 /**

@@ -54,12 +54,12 @@ export {
 } from "./node_labels.ts";
 export {
   BEFORE_RELEASE_CONDITION,
+  type Conditions,
   COPIES_CONDITION,
   COPIES_TEXT,
   CRON_CONDITION,
-  hasCopies,
+  decodeConditions,
   isMachineTerm,
-  isOnePerNode,
   machineConditions,
   machineLabels,
   ONE_PER_NODE_TEXT,

@@ -1,4 +1,3 @@
-import { hasCopies } from "../../base/mod.ts";
 import type { DesiredState } from "../../cluster/fleet/core/mod.ts";
 import type { Placement } from "./ports.ts";
 
@@ -33,7 +32,7 @@ export interface Decision {
 
 /** Returns the mode that loaded records ask for. */
 export function modeOf(desired: DesiredState | undefined): Mode {
-  if (hasCopies(desired?.size.where ?? [])) return "copied";
+  if (desired?.size.hasCopies === true) return "copied";
   return desired?.code.phase === "rolling" ? "uncopied on trial" : "uncopied";
 }
 

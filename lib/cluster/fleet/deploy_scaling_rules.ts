@@ -1,4 +1,4 @@
-import { CellError, hasCopies, isOnePerNode } from "../../base/mod.ts";
+import { CellError } from "../../base/mod.ts";
 import type { KeepRequest, ScalingChange } from "../../service/agent_api/mod.ts";
 import {
   decodeRules,
@@ -33,7 +33,7 @@ export function withRules(sizing: Sizing, request: KeepRequest, check: RuleCheck
  */
 export function assertMayFollowCallers(
   service: string,
-  { keep, where, policy }: Sizing,
+  { keep, hasCopies, isOnePerNode, policy }: Sizing,
   before: Sizing | undefined,
   filesOn: string | undefined,
 ): void {
@@ -41,7 +41,7 @@ export function assertMayFollowCallers(
   // Refuse a service that has files only if this change adds the `near` setting. If it already had `near`, the files
   // just keep extra replicas from starting.
   const isNew = before === undefined || decodeRules(before.policy).rules.nearMs === undefined;
-  const why = hasCopies(where) || isOnePerNode(where)
+  const why = hasCopies || isOnePerNode
     ? "it has data, which a further replica would lack"
     : typeof keep !== "number"
     ? `it is kept as ${keep}, which fixes its replicas`

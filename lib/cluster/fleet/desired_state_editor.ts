@@ -1,5 +1,5 @@
 import type { KeepAnswer, KeepRequest, ScalingChange } from "../../service/agent_api/mod.ts";
-import { CellError, hasCopies, isMachineTerm, KeyedMutex } from "../../base/mod.ts";
+import { CellError, decodeConditions, isMachineTerm, KeyedMutex } from "../../base/mod.ts";
 import {
   canaryOf,
   type Change,
@@ -62,8 +62,8 @@ export class DesiredStateEditor {
       await this.#mergeIfPossible(session, service);
       const warnings = await waitForSecretsRollout(fleet, artifacts, service, untilMs);
       const { current, sizing, sizingNow, canary } = await this.#checked(session, request, species, check);
-      const wasCopied = hasCopies(fleet.plan(service)?.size.where ?? []);
-      if (hasCopies(sizing.where) && !wasCopied) await this.options.leases.assertPossible(service);
+      const wasCopied = fleet.plan(service)?.size.hasCopies === true;
+      if (sizing.hasCopies && !wasCopied) await this.options.leases.assertPossible(service);
       const env = request.env ?? (current === undefined ? deploys.environmentOf(service) : undefined);
       const continued = current === undefined
         ? inheritedSettings(session, deploys, request)
@@ -160,21 +160,22 @@ export class DesiredStateEditor {
   ): Promise<KeepAnswer> {
     const [{ changes }, { deploys }, earlier] = [session, this.options, first!];
     const { releases: [current], size, before, trial } = changes.require(service);
-    const asked = (before?.size ?? size).where;
+    const asked = before?.size ?? size;
     const where = withConditions(
-      restored?.where ?? asked,
+      restored?.where ?? asked.where,
       await conditionsBeside(service, await deploys.conditionsOf({ ...earlier, service }), beside, deploys),
     );
+    const conditions = decodeConditions(where);
     if (beside.length > 0) {
       assertMayOverlap(`rolling ${service} back beside its other species`, {
         keep: restored?.keep ?? size.keep,
-        where,
+        ...conditions,
       });
     }
-    if (hasCopies(where) && size.keep !== "exactly-one") await this.options.leases.assertPossible(service);
+    if (conditions.hasCopies && size.keep !== "exactly-one") await this.options.leases.assertPossible(service);
     // While a release is on trial, refuse a rollback that adds or removes `[cell.data]`. Such a rollback restores the
     // settings from before the trial, which would not fit the restored release.
-    if (before !== undefined && earlier.id !== trial?.id && hasCopies(where) !== hasCopies(asked)) {
+    if (before !== undefined && earlier.id !== trial?.id && conditions.hasCopies !== asked.hasCopies) {
       const why = `release ${earlier.number} differs in [cell.data], and a roll-out is under way. Roll that back first`;
       throw new CellError("FAILED_PRECONDITION", `rolling ${service} back: ${why}`, { data: { started: false } });
     }
@@ -185,13 +186,13 @@ export class DesiredStateEditor {
     const code = changes.rollback(service, earlier, settings, beside);
     const runsAlready = trial === undefined && current?.package === earlier.package && current.settings === settings;
     // Keep `exactly-one` during the rollback: the code that is being replaced has never run beside another instance.
-    const isExactlyOne = hasCopies(where) || (size.keep === "exactly-one" && !runsAlready);
+    const isExactlyOne = conditions.hasCopies || (size.keep === "exactly-one" && !runsAlready);
     const sizing = {
       ...restored ? changes.sizing(service, { ...restored, where }) : changes.require(service).size,
-      where,
+      ...conditions,
       ...isExactlyOne && { keep: "exactly-one" as const },
     };
-    if (where.join() !== asked.join()) {
+    if (where.join() !== asked.where.join()) {
       changes.assertPlaceable(service, sizing);
       changes.assertDataStays(service, sizing);
       changes.assertOneSetOfFiles(service, sizing);
@@ -282,7 +283,7 @@ export class DesiredStateEditor {
         return withinBounds(service, { ...withFixedNumber(before, count), isStopped: false }, true);
       }
       if (count === 1) return { isStopped: false };
-      const other = hasCopies(before.where)
+      const other = before.hasCopies
         ? "[cell.data] allows one instance"
         : "cell deploy FILE --keep COUNT ends the exactly-one guarantee";
       const advice = `cell stop ${service} ends it; ${other}`;
@@ -348,7 +349,7 @@ export class DesiredStateEditor {
       [...beside, ...proved.slice(0, Number(canary !== undefined))],
       deploys,
     );
-    const given = sizingOf(hasCopies(ofPackage) ? asExactlyOne(request) : request, before?.size.keep);
+    const given = sizingOf(decodeConditions(ofPackage).hasCopies ? asExactlyOne(request) : request, before?.size.keep);
     const asked = { ...given, where: withConditions(given.where ?? before?.size.where ?? [], conditions) };
     const sizingNow = () =>
       withRules(withinBounds(service, changes.sizing(service, asked), asked.keep !== undefined), request, check);
@@ -368,7 +369,7 @@ export class DesiredStateEditor {
     if (!request.leaveData) changes.assertDataStays(service, sizing);
     // An exactly-one service needs the Raft store for its lease. Do not check for the store if the service has
     // `[cell.data]`, because the deploy command then creates it after its preview.
-    if (sizing.keep === "exactly-one" && before?.size.keep !== sizing.keep && !hasCopies(sizing.where)) {
+    if (sizing.keep === "exactly-one" && before?.size.keep !== sizing.keep && !sizing.hasCopies) {
       await leases.assertPossible(service);
     }
     const [current] = before?.releases ?? [];

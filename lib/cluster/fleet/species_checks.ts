@@ -3,9 +3,7 @@ import type { KeepRequest } from "../../service/agent_api/mod.ts";
 import {
   BEFORE_RELEASE_CONDITION,
   CellError,
-  hasCopies,
   isMachineTerm,
-  isOnePerNode,
   ONE_PER_NODE_TEXT,
   SPECIES_CONDITION,
 } from "../../base/mod.ts";
@@ -30,13 +28,16 @@ export async function conditionsBeside(
 }
 
 /** Throws FAILED_PRECONDITION if one of these settings forbids two releases on a node. */
-export function assertMayOverlap(what: string, ...sizings: readonly Pick<Sizing, "keep" | "where">[]): void {
-  for (const { keep, where } of sizings) {
-    if (hasCopies(where)) {
+export function assertMayOverlap(
+  what: string,
+  ...sizings: readonly Pick<Sizing, "keep" | "hasCopies" | "isOnePerNode">[]
+): void {
+  for (const { keep, hasCopies, isOnePerNode } of sizings) {
+    if (hasCopies) {
       throw refusal(what, "a service with [cell.data] has one instance, so two releases cannot run");
     }
     if (keep === "exactly-one") throw refusal(what, "a service that is kept as exactly-one cannot run two releases");
-    if (isOnePerNode(where)) throw refusal(what, ONE_PER_NODE_TEXT);
+    if (isOnePerNode) throw refusal(what, ONE_PER_NODE_TEXT);
   }
 }
 

@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { CellError, holdsWithin, MINUTE, MS, STAGE_CONDITION, stageSuffix } from "../../../base/mod.ts";
+import { CellError, holdsWithin, MINUTE, MS, stageSuffix } from "../../../base/mod.ts";
 import type { Fleet } from "../../../cluster/fleet/mod.ts";
 import { assertUserServiceName, copiesFolder, dataDirectory, home, isServiceName } from "../../../host/home/mod.ts";
 import { namesIfReadable } from "../../../host/sys/mod.ts";
@@ -26,7 +26,7 @@ export async function stageData(local: LocalServices, fleet: Fleet, stage: strin
   return [...names].filter((name) => isServiceName(name) && stageSuffix(name) === stage).filter((name) => {
     const release = local.store.service(name)?.releases.at(-1);
     if (release !== undefined) return packageManifest(release.package).stage !== undefined;
-    return view.plan(name)?.size.where.includes(STAGE_CONDITION) ??
+    return view.plan(name)?.size.isStaged ??
       members.some(({ service, app }) => service === name && app.endsWith(`/${stage}`));
   }).sort();
 }

@@ -1,6 +1,6 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { CellError, hasCopies, hasReason, MINUTE, orElse, SECOND, setBounded, toCellError } from "../../../base/mod.ts";
+import { CellError, hasReason, MINUTE, orElse, SECOND, setBounded, toCellError } from "../../../base/mod.ts";
 import {
   type Ending,
   type LocalState,
@@ -235,13 +235,13 @@ export class OrderExecutor implements SupervisorPort {
    * takes seconds while callers wait. The worker verifies it too, and `#repairUnverified` follows if the worker fails.
    */
   async #obtainCode(request: Parameters<typeof codeOf>[0], order: Order, isFailover: boolean): Promise<Code> {
-    const { release: { settings }, where, isLeased } = order;
+    const { release: { settings }, where, isLeased, hasCopies } = order;
     const artifacts = { service: request.service, package: request.package, settings, where };
     const obtain = async (trustsStored: boolean): Promise<Code> => {
       await this.options.artifacts.obtain(artifacts, { trustsStored });
       if (trustsStored) this.#unverified.set(request.service, artifacts);
       else this.#unverified.delete(request.service);
-      return await codeOf(request, isLeased && hasCopies(where) ? "copied" : "here", { isVerified: true });
+      return await codeOf(request, isLeased && hasCopies ? "copied" : "here", { isVerified: true });
     };
     return await (isFailover ? obtain(true).catch(() => obtain(false)) : obtain(false));
   }

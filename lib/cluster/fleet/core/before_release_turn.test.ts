@@ -1,5 +1,4 @@
 import { expect, test } from "bun:test";
-import { BEFORE_RELEASE_CONDITION } from "../../../base/mod.ts";
 import { beforeReleaseTurn } from "./before_release_turn.ts";
 import { type Attempt, EMPTY_STATUS, type NodeStatus, type Release } from "./record_types.ts";
 import type { Report } from "./service_plan.ts";
@@ -25,7 +24,7 @@ function turns(
   const plan = {
     trial: isTried ? release : undefined,
     releases: [release, OLD],
-    size: nextSize(undefined, { ...DEFAULT_SIZING, where: [BEFORE_RELEASE_CONDITION] }, "size"),
+    size: nextSize(undefined, { ...DEFAULT_SIZING, hasBeforeRelease: true }, "size"),
     reports: new Map([["ann", report]]),
     live,
     stranded: [],

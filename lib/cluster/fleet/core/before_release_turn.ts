@@ -2,7 +2,6 @@
  * Chooses the one node that runs a release's `before_release` hook for the cluster: the first node of the roll-out that
  * is able to. Nodes report the hook's progress in `Attempt.hook`.
  */
-import { BEFORE_RELEASE_CONDITION } from "../../../base/mod.ts";
 import type { Release } from "./record_types.ts";
 import { attemptOf, type Plan, type Report } from "./service_plan.ts";
 import type { LocalState, Order } from "./supervisor_interface.ts";
@@ -24,7 +23,7 @@ export function beforeReleaseTurn(
   });
   // A release that only changes secrets does not run the `before_release` hook again, unless the release that it
   // replaces has the same code and was still on trial.
-  const isNew = release === trial && size.where.includes(BEFORE_RELEASE_CONDITION) &&
+  const isNew = release === trial && size.hasBeforeRelease &&
     (release.again === 0 || release.package !== releases[1]?.package);
   const isPending = local?.awaitingBeforeRelease?.includes(release.id) === true;
   if (!isNew && !isPending && runners.length === 0 && !isOwed(plan, release)) return undefined;

@@ -3,7 +3,7 @@
  * Each node gossips its copy's state as a `CopyHint`. The hints only choose which node asks the store, so a stale hint
  * can cause delay but never data loss.
  */
-import { hasCopies, programsIn, type Reach, takeoverAdvice, unmetCondition } from "../../../base/mod.ts";
+import { type Conditions, programsIn, type Reach, takeoverAdvice, unmetCondition } from "../../../base/mod.ts";
 import { type MemberNode, obeys, obeysAll, unfitness } from "./fleet_membership.ts";
 import { scoreOf } from "./placement.ts";
 import type { SizeRecord } from "./record_types.ts";
@@ -34,8 +34,8 @@ export function highestEpoch(reports: Iterable<Report>): number {
  * Reports whether a service's node is chosen among those with a replicated copy of its data. Otherwise it is chosen by
  * the location of its unreplicated files.
  */
-export function isPlacedByCopies(where: readonly string[], reports: Plan["reports"]): boolean {
-  if (!hasCopies(where)) return false;
+export function isPlacedByCopies({ hasCopies }: Conditions, reports: Plan["reports"]): boolean {
+  if (!hasCopies) return false;
   const epoch = highestEpoch(reports.values());
   // When the data is first replicated, a follower's report of its copy may arrive before the owner's report.
   const isFounding = reports.values().every(({ status: { copy } }) => copy?.state !== "owner") &&
@@ -70,7 +70,7 @@ export function copyPlanOf(
   reports: Plan["reports"],
   { membership, sha256 }: PlanContext,
 ): CopyPlan | undefined {
-  if (!isPlacedByCopies(size.where, reports)) return undefined;
+  if (!isPlacedByCopies(size, reports)) return undefined;
   const fits = (node: MemberNode): boolean => node.isLive && unfitness(node, size.where, authors) === undefined;
   const named = membership.get(moveTargetOf(size) ?? "");
   const target = named && fits(named) && reports.get(named.id)?.status.arrivedBy !== size.movesId ? named : undefined;

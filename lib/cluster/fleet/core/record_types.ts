@@ -1,5 +1,5 @@
 import type { Keep, Spread } from "../../../service/agent_api/mod.ts";
-import { SECOND } from "../../../base/mod.ts";
+import { type Conditions, SECOND } from "../../../base/mod.ts";
 
 /**
  * A random id of 16 hexadecimal digits for one version of a `CodeRecord` or `SizeRecord`. Unlike version numbers, ids
@@ -78,11 +78,10 @@ export const DEFAULT_REPLACE_AFTER_MS = 30 * SECOND;
  * The replicated record of a service's replica count, placement and scaling settings. Its `subject` is the service's
  * name.
  */
-export interface SizeRecord extends Lineage {
+export interface SizeRecord extends Lineage, Conditions {
   readonly kind: "size";
   readonly keep: Keep;
   readonly spread: Spread;
-  readonly where: readonly string[];
   /** How long to wait for a missing node before its replicas are replaced; Infinity for never. */
   readonly replaceAfterMs: number;
   /** Whether a user has given `replace_after`. */

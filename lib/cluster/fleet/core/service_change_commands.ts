@@ -3,9 +3,7 @@ import {
   CellError,
   counted,
   didYouMean,
-  hasCopies,
   isMachineTerm,
-  isOnePerNode,
   NOT_REACHABLE,
   ONE_PER_NODE_TEXT,
   SPECIES_CONDITION,
@@ -34,6 +32,7 @@ import { RELEASES_KEPT } from "./record_body_codec.ts";
 import { MOVES_MAX } from "./size_codec.ts";
 import { knowsSpecies, type MemberNode, obeys, obeysAll, unfitness } from "./fleet_membership.ts";
 import {
+  changedSizing,
   DEFAULT_SIZING,
   historyOf,
   movesAfter,
@@ -119,7 +118,7 @@ export class ServiceChanges {
   sizing(service: string, change: Partial<Sizing>): Sizing {
     const plan = this.current(service);
     const before = askedOf(plan?.size ?? DEFAULT_SIZING);
-    const after = { ...before, ...change };
+    const after = changedSizing(before, change);
     const isKept = plan !== undefined && plan.releases.length > 0;
     const { context, records } = this.core;
     // `--parallel` and `--canary` add the placement condition `SPECIES_CONDITION`. Ignore it if every node meets it,
@@ -171,7 +170,7 @@ export class ServiceChanges {
     if (plan !== undefined && isWaitingForFiles(plan) && !isSingle(sizing)) {
       throw refusal(`keeping more than one replica of ${service}: ${waitText(plan, this.core.context)}`);
     }
-    if (plan?.copies !== undefined && !hasCopies(sizing.where)) assertOwnerStays(plan);
+    if (plan?.copies !== undefined && !sizing.hasCopies) assertOwnerStays(plan);
     const left = this.#nodesLeft(service, sizing);
     if (left.length === 0) return;
     const asked = sizing.where.filter((condition) => !isMachineTerm(condition));
@@ -188,7 +187,7 @@ export class ServiceChanges {
    */
   assertOneSetOfFiles(service: string, sizing: Sizing): void {
     const reports = reportsOf(service, this.core.context);
-    if (!hasCopies(sizing.where) || isPlacedByCopies(sizing.where, reports)) return;
+    if (!sizing.hasCopies || isPlacedByCopies(sizing, reports)) return;
     const names = dataReportsOf(nextSize(undefined, sizing, this.newId()), reports.values()).map(({ node }) =>
       node.name
     );
@@ -202,12 +201,12 @@ export class ServiceChanges {
   }
 
   /** Throws FAILED_PRECONDITION if a service that is limited to one instance per node would need more. */
-  assertOnePerNode(service: string, { keep, where, policy }: Sizing): void {
-    if (!isOnePerNode(where)) return;
+  assertOnePerNode(service: string, { keep, where, isOnePerNode, policy }: Sizing): void {
+    if (!isOnePerNode) return;
     if (policy.length > 0) throw refusal(`keeping ${service} with a target for its load: ${ONE_PER_NODE_TEXT}`);
     const before = this.current(service)?.size;
     // Allow an unchanged replica count, even if too few nodes remain for it.
-    if (before?.keep === keep && isOnePerNode(before.where)) return;
+    if (before?.keep === keep && before.isOnePerNode) return;
     const { membership, self } = this.core;
     const count = [...membership.values()].filter((node) => unfitness(node, where, [self]) === undefined).length;
     if (typeof keep !== "number" || keep <= Math.max(count, 1)) return;
@@ -220,10 +219,13 @@ export class ServiceChanges {
    */
   adjusted(service: string, change: (before: Sizing) => Partial<Sizing>): Sizing {
     const { size } = this.require(service);
-    const sizing = { ...size, ...change(size) };
+    const sizing = changedSizing(size, change(size));
     if (size.trial === undefined) return sizing;
     const { before, keep } = size.trial;
-    const trial = { keep: sizing.keep === size.keep ? keep : sizing.keep, before: { ...before, ...change(before) } };
+    const trial = {
+      keep: sizing.keep === size.keep ? keep : sizing.keep,
+      before: changedSizing(before, change(before)),
+    };
     return { ...sizing, trial: { ...size.trial, ...trial } };
   }
 
@@ -478,11 +480,12 @@ export class ServiceChanges {
   }
 
   /** Returns the nodes whose files the service would leave behind under these settings. */
-  #nodesLeft(service: string, { where }: Sizing): MemberNode[] {
+  #nodesLeft(service: string, sizing: Sizing): MemberNode[] {
+    const { where } = sizing;
     const { context, records, self } = this.core;
     const plan = this.current(service);
     const byNode = reportsOf(service, context);
-    if (isPlacedByCopies(where, byNode)) return [];
+    if (isPlacedByCopies(sizing, byNode)) return [];
     const reports = byNode.values();
     if (plan !== undefined && plan.releases.length > 0) {
       if (plan.size.where.join() === where.join()) return [];

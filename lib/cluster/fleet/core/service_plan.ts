@@ -1,4 +1,4 @@
-import { isOnePerNode, programsIn, SECOND } from "../../../base/mod.ts";
+import { programsIn, SECOND } from "../../../base/mod.ts";
 import type {
   Author,
   CodeRecord,
@@ -207,7 +207,7 @@ export function replacedAtMs({ size, dataNode }: Pick<Plan, "size" | "dataNode">
 
 /** A node's part of a cluster-wide bound, such as `--min`. It is shared out like the replicas. */
 export function partOf({ service, size, pins, candidates }: Plan, count: number, node: string, sha256: Sha256): number {
-  const rules = { service, spread: size.spread, pins, isOnePerNode: isOnePerNode(size.where) };
+  const rules = { service, spread: size.spread, pins, isOnePerNode: size.isOnePerNode };
   return place(rules, candidates, count, sha256).filter((id) => id === node).length;
 }
 
@@ -367,7 +367,7 @@ function pinsOf(size: SizeRecord, reports: ReadonlyMap<string, Report>): Move[] 
 }
 
 function sharesOf(
-  { service, size: { keep, spread, where } }: DesiredState,
+  { service, size: { keep, spread, isOnePerNode } }: DesiredState,
   pins: readonly Move[],
   nodes: readonly MemberNode[],
   sha256: Sha256,
@@ -377,7 +377,7 @@ function sharesOf(
   }
   const count = keep === "exactly-one" ? 1 : keep;
   const shares = new Map<string, number>();
-  const rules = { service, spread, pins, isOnePerNode: isOnePerNode(where) };
+  const rules = { service, spread, pins, isOnePerNode };
   for (const id of place(rules, nodes, Math.max(count, 1), sha256)) {
     shares.set(id, (shares.get(id) ?? 0) + Math.sign(count));
   }

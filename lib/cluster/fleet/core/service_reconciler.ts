@@ -1,4 +1,4 @@
-import { isOnePerNode, MS, SECOND, unmetCondition } from "../../../base/mod.ts";
+import { MS, SECOND, unmetCondition } from "../../../base/mod.ts";
 import { beforeReleaseTurn } from "./before_release_turn.ts";
 import { type Canary, canaryOf, isCanaryStopped, lacksBaseline, observeMsOf } from "./canary.ts";
 import { oldSpeciesOf } from "./old_species.ts";
@@ -238,10 +238,10 @@ export class ServiceReconciler {
     // During a roll-out, the previous release runs with its own settings. The exception is `exactly-one`: if the new
     // release needs the lease, so does the previous one.
     const own = release === plan.trial ? plan : plan.before ?? plan;
-    const { where, minReplicas, maxReplicas, idleMs } = own.size;
+    const { where, hasCopies, isOnePerNode, minReplicas, maxReplicas, idleMs } = own.size;
     const share = Math.max(own.shares.get(self.id) ?? 0, least);
     const isLeased = size.keep === "exactly-one";
-    const shareMax = isOnePerNode(where) ? 1 : Infinity;
+    const shareMax = isOnePerNode ? 1 : Infinity;
     const replicas = isLeased ? 1 : Math.min(mayShrink ? share : Math.max(share, local?.replicas ?? 0), shareMax);
     const part = (count: number): number => partOf(own, count, self.id, this.options.sha256);
     const isRunning = local !== undefined && !local.isStopped && !local.isHeldBack && local.active === release.id;
@@ -253,6 +253,7 @@ export class ServiceReconciler {
       maySpeciesSleep: plan.maySpeciesSleep,
       canary: release === plan.trial ? canary : undefined,
       where,
+      hasCopies,
       observeMs: release === plan.trial ? observeMsOf(plan) : 0,
       replicas,
       minReplicas: minReplicas === undefined || isLeased ? undefined : Math.max(part(minReplicas), least),

@@ -1,4 +1,5 @@
 /** Pure functions that build the next version of a service's records. */
+import { decodeConditions } from "../../../base/mod.ts";
 import {
   type CodeRecord,
   DEFAULT_REPLACE_AFTER_MS,
@@ -18,7 +19,7 @@ import type { Plan } from "./service_plan.ts";
 export const DEFAULT_SIZING: Sizing = {
   keep: 1,
   spread: "node",
-  where: [],
+  ...decodeConditions([]),
   replaceAfterMs: DEFAULT_REPLACE_AFTER_MS,
   isReplaceAfterSet: false,
   isNeverOnWire: false,
@@ -41,6 +42,11 @@ export interface ReleaseEdit extends Omit<Release, "number"> {
   readonly canary?: number | undefined;
   /** The releases that have passed their trial, newest first. */
   readonly history: readonly Release[];
+}
+
+/** Returns the settings after `change`. The facts of `Conditions` follow a changed `where`. */
+export function changedSizing(before: Sizing, change: Partial<Sizing>): Sizing {
+  return { ...before, ...change, ...decodeConditions(change.where ?? before.where) };
 }
 
 /** Returns the `SizeRecord` that replaces `before`, with the settings `sizing`. */

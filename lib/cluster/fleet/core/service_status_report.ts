@@ -8,13 +8,11 @@ import type {
 } from "../../../service/agent_api/mod.ts";
 import {
   formatPercentage,
-  hasCopies,
   isMachineTerm,
   minorityWarning,
   NOT_REACHABLE,
   SECOND,
   SPECIES_CONDITION,
-  STAGE_CONDITION,
   stageSuffix,
   sum,
   unmetCondition,
@@ -63,7 +61,7 @@ export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanConte
   const canary = canaryOf(plan)?.share;
   const facts = {
     name,
-    ...size.where.includes(STAGE_CONDITION) && { stage: stageSuffix(name) ?? "" },
+    ...size.isStaged && { stage: stageSuffix(name) ?? "" },
     keep: size.keep,
     spread: size.spread,
     where: size.where.filter((condition) => !isMachineTerm(condition)),
@@ -105,7 +103,7 @@ export function reportOf(plan: Plan, tracker: RolloutTracker, context: PlanConte
   const service = {
     ...facts,
     ...(plan.dataNode !== undefined && filesWaitMs(size) === Infinity && { waitsFor: plan.dataNode.name }),
-    ...(hasCopies(size.where) && releases.length > 0 && { copies: copiesOf(plan) }),
+    ...(size.hasCopies && releases.length > 0 && { copies: copiesOf(plan) }),
     fileProblems: [...wait === undefined ? [] : [wait], ...forks.map(({ text }) => text)],
     problems: findings.map(({ text }) => text),
     ...findings.length > 0 && { findings },

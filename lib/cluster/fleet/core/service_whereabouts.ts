@@ -2,7 +2,7 @@
  * Looks up any service, kept or not, in the records: where it is deployed, where its files are, and why no instance
  * answers.
  */
-import { abbreviatedList, minorityWarning, NOT_REACHABLE, STAGE_CONDITION, stageSuffix } from "../../../base/mod.ts";
+import { abbreviatedList, minorityWarning, NOT_REACHABLE, stageSuffix } from "../../../base/mod.ts";
 import type { Whereabouts } from "../../../service/agent_api/mod.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import { type Report, reportsOf } from "./service_plan.ts";
@@ -25,7 +25,7 @@ export function whereaboutsOf(service: string, core: FleetCore): Whereabouts {
   const here = core.records.table.get("holding", service, core.self.id)?.body;
   const absence = absenceOf(service, core);
   const isByHand = here?.isByHand || others.some(({ status }) => status.isByHand);
-  const isStaged = !isByHand && core.plan(service)?.size.where.includes(STAGE_CONDITION);
+  const isStaged = !isByHand && core.plan(service)?.size.isStaged;
   return {
     ...isStaged && { stage: stageSuffix(service) ?? "" },
     absence: absence?.isAway ? absence.message : null,

@@ -1,6 +1,6 @@
 /** The encoding of a service's replica count, placement and scaling settings. */
 import type { Keep, Spread } from "../../../service/agent_api/mod.ts";
-import { type ByteReader, type ByteWriter, MalformedError } from "../../../base/mod.ts";
+import { type ByteReader, type ByteWriter, decodeConditions, MalformedError } from "../../../base/mod.ts";
 import { DEFAULT_REPLACE_AFTER_MS, NO_VERSION, type SizeRecord, type SizeTrial, type Sizing } from "./record_types.ts";
 import {
   bitsOf,
@@ -73,7 +73,7 @@ function readTrial(reader: ByteReader, { where, moves, policy }: Sizing): SizeTr
   const home = flags.hasHome ? reader.hex(16, "a node") : undefined;
   const before = {
     ...readSizing(reader),
-    ...(flags.isSameWhere && { where }),
+    ...(flags.isSameWhere && decodeConditions(where)),
     ...(flags.isSameMoves && { moves }),
     ...(flags.isSamePolicy && { policy }),
   };
@@ -95,7 +95,7 @@ export function writeSizing(writer: ByteWriter, size: Sizing): void {
 export function readSizing(reader: ByteReader): Sizing {
   const keep = readKeep(reader);
   const spread = readChoice(reader, SPREADS, "the spread");
-  const where = readList(reader, LIST_MAX, () => readWord(reader));
+  const conditions = decodeConditions(readList(reader, LIST_MAX, () => readWord(reader)));
   const writtenMs = readDuration(reader) ?? Infinity;
   const moves = readList(
     reader,
@@ -106,7 +106,8 @@ export function readSizing(reader: ByteReader): Sizing {
   const flags = readFlags(reader, SIZE_FLAGS);
   const replaceAfterMs = flags.isNeverOnWire ? DEFAULT_REPLACE_AFTER_MS : writtenMs;
   const rest = { restarts: reader.uint32("the restarts"), policy: readBytes(reader, POLICY_BYTES_MAX) };
-  return { keep, spread, where, replaceAfterMs, moves, movesId: readAppendedId(reader), ...limits, ...flags, ...rest };
+  const movesId = readAppendedId(reader);
+  return { keep, spread, ...conditions, replaceAfterMs, moves, movesId, ...limits, ...flags, ...rest };
 }
 
 function writeKeep(writer: ByteWriter, keep: Keep): void {

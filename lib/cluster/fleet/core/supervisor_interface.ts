@@ -47,6 +47,8 @@ export interface Order {
   /** Set if the release is to begin as a canary. */
   readonly canary: Canary | undefined;
   readonly where: readonly string[];
+  /** Whether the release has `[cell.data]`. */
+  readonly hasCopies: boolean;
   /** How long a new release is watched beside the old one. */
   readonly observeMs: number;
   readonly replicas: number;

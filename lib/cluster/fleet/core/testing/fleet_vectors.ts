@@ -1,6 +1,6 @@
 import { recordPayload } from "../../../gossip/broadcast_payload.ts";
 import { vectorWorld } from "../../../../net/identity/testing/mod.ts";
-import type { RecordBody } from "../mod.ts";
+import { HOOK_OWED, type RecordBody } from "../mod.ts";
 import { hasAuthor, signRecord, slotSubject } from "../signed_record.ts";
 import { placementVectors, scoresDigest } from "./placement_cases.ts";
 import {
@@ -32,6 +32,9 @@ export const VECTOR_BODIES: readonly RecordBody[] = [
   { kind: "note", bytes: Uint8Array.of(1, 2, 3) },
   SAMPLE_SECRET,
   { ...SAMPLE_CODE, canary: 0.05, releases: [{ ...NEWEST!, beside: [OLDER[0]!.number] }, ...OLDER] },
+  { ...SAMPLE_SIZE, where: ["_replicas!=many", "_data=1"], isOnePerNode: true, hasCopies: true },
+  { ...SAMPLE_NODE_STATUS, attempt: { state: "starting", release: SAMPLE_CODE.id, reason: "", hook: "due" } },
+  { ...SAMPLE_NODE_STATUS, attempt: HOOK_OWED },
   SAMPLE_EXTENSION,
   { ...SAMPLE_EXTENSION, payload: new Uint8Array() },
 ];
