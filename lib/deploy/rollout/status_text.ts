@@ -1,6 +1,7 @@
 import { formatPercentage, nameList, nodesText } from "../../base/mod.ts";
 import type { HolderState, KeepRequest, KeptHolder, KeptService } from "../../service/agent_api/mod.ts";
 import type { ReleaseOptions } from "../model/mod.ts";
+import { keptFindings } from "../../service/findings/mod.ts";
 
 /** Formats the replica count: `2 of 3 up`, or `3 up, 2 wanted` while surplus instances are still running. */
 export function upText({ up, wanted }: KeptService): string {
@@ -45,7 +46,7 @@ export function stepText(kept: KeptService): string {
   if (kept.isStopped) return ", stopping";
   const parts = [
     ...(kept.canary === undefined ? [] : [`a canary has ${formatPercentage(kept.canary)} of the calls`]),
-    ...kept.problems.filter((problem) => problem.startsWith("its data is being copied")),
+    ...keptFindings(kept).filter(({ code }) => code === "data-moving").map(({ text }) => text),
     ...where("starting"),
     ...nodesIn(kept, "starting").flatMap(({ reason }) => reason === "before_release runs" ? [reason] : []),
     ...where("leaving"),
