@@ -1,6 +1,7 @@
 import type { DrainProgress } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectFleet, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 import { CellError, nameList, UsageError } from "../../lib/base/mod.ts";
+import { STORE } from "../../lib/store/client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { onlyAuthorityWarnings } from "../node/absence_warnings.ts";
 import { askForAdvice } from "../terminal/advice_query.ts";
@@ -8,7 +9,7 @@ import { ProgressLine } from "../terminal/progress_line.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { handOverEvents } from "../events/departing_node.ts";
-import { openStore, STORE } from "../store/kv/open_store.ts";
+import { openStore } from "../store/kv/open_store.ts";
 import { neededCopyWarnings } from "../../lib/deploy/consequences/mod.ts";
 import { settleStoreMembers } from "../../lib/deploy/targets/mod.ts";
 import { printingContext } from "../deploy_output/print_event.ts";

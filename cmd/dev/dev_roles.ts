@@ -1,8 +1,8 @@
 import { PORT_MAX, succeeds } from "../../lib/base/mod.ts";
 import type { AgentClient } from "../../lib/service/agent_client/mod.ts";
 import { findRole, type RoleEntry } from "../../lib/service/role/mod.ts";
-import { STORE } from "../store/kv/open_store.ts";
 import { startRole } from "../../lib/deploy/packages/mod.ts";
+import { STORE } from "../../lib/store/client/mod.ts";
 import { printingContext } from "../deploy_output/print_event.ts";
 
 /** Starts the key-value store for `cell dev`, with a single Raft member. */

@@ -11,7 +11,7 @@ import { problemLines } from "../terminal/problem_lines.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
-import { warnUntrustedFiles } from "../terminal/warn_untrusted_files.ts";
+import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
 
 /** `cell check` */
 export function command(): AnyCommand {

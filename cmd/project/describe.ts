@@ -3,12 +3,12 @@ import { isFile } from "../../lib/project/mod.ts";
 import { describeSchema } from "../../lib/schema/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
-import { warnUntrustedFiles } from "../terminal/warn_untrusted_files.ts";
 import { readReference } from "./read_schema_reference.ts";
 import { styleSignatures } from "../terminal/method_signature_style.ts";
 import { say } from "../terminal/stderr.ts";
 import { print, printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
+import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
 
 /** `cell describe` */
 export function command(): AnyCommand {

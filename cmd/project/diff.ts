@@ -5,11 +5,11 @@ import { type AnyCommand, createCommand } from "../command/command.ts";
 import { EXIT } from "../command/exit_code.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { schemaChangeLine } from "../terminal/schema_change_line.ts";
-import { warnUntrustedFiles } from "../terminal/warn_untrusted_files.ts";
 import { readReference } from "./read_schema_reference.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
+import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
 
 /** `cell diff` */
 export function command(): AnyCommand {

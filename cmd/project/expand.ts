@@ -5,7 +5,7 @@ import { type AnyCommand, createCommand } from "../command/command.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
-import { warnUntrustedFiles } from "../terminal/warn_untrusted_files.ts";
+import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
 
 /** `cell expand` */
 export function command(): AnyCommand {

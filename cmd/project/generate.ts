@@ -12,7 +12,6 @@ import {
 import { isFile } from "../../lib/project/mod.ts";
 import type { Schema } from "../../lib/schema/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
-import { warnUntrustedFiles } from "../terminal/warn_untrusted_files.ts";
 import { ClientFile } from "./generated_client_file.ts";
 import { readReference } from "./read_schema_reference.ts";
 import { parseServiceName } from "../options/service_name.ts";
@@ -20,6 +19,7 @@ import { say } from "../terminal/stderr.ts";
 import { printData } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
 import { currentStage } from "../../lib/host/home/mod.ts";
+import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
 
 const NAMES = LANGUAGES.map(({ name }) => name);
 

@@ -4,7 +4,7 @@ import { type AnyCommand, createCommand } from "../command/command.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
-import { warnUntrustedFiles } from "../terminal/warn_untrusted_files.ts";
+import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
 
 /** `cell new` */
 export function command(): AnyCommand {

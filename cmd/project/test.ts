@@ -11,7 +11,7 @@ import { ProcessTree } from "../process/process_tree.ts";
 import { selfCommand } from "../process/self_exec_argv.ts";
 import { signalExitCode, SignalRelay } from "../process/signal_relay.ts";
 import { say } from "../terminal/stderr.ts";
-import { warnUntrustedFiles } from "../terminal/warn_untrusted_files.ts";
+import { warnUntrustedFiles } from "./warn_untrusted_files.ts";
 
 /** If the tests still run after this time, the command checks whether a macro has failed. */
 const MACRO_CHECK_AFTER_MS = 3 * SECOND;

@@ -8,9 +8,9 @@ import { reportError } from "../command/report_error.ts";
 import { parseServiceName } from "../options/service_name.ts";
 import { HAS_DEBUGGER } from "../process/debugger_variables.ts";
 import { selfCommand } from "../process/self_exec_argv.ts";
+import { warnUntrustedFiles } from "../project/warn_untrusted_files.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
-import { warnUntrustedFiles } from "../terminal/warn_untrusted_files.ts";
 import { warnOfFurtherServices } from "./further_services.ts";
 
 /** `cell run` */

@@ -11,7 +11,7 @@ import {
   type RunningService,
 } from "../../lib/service/mod.ts";
 import { selfCommand } from "../process/self_exec_argv.ts";
-import { warnUntrustedFiles } from "../terminal/warn_untrusted_files.ts";
+import { warnUntrustedFiles } from "../project/warn_untrusted_files.ts";
 import type { LocalProgram } from "./local_program.ts";
 import { announce, endWith } from "./banner_and_exit.ts";
 import { say } from "../terminal/stderr.ts";

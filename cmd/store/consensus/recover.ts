@@ -1,9 +1,8 @@
 import { counted, SECOND } from "../../../lib/base/mod.ts";
-import { restoreSnapshot } from "../../../lib/store/client/mod.ts";
+import { restoreSnapshot, STORE } from "../../../lib/store/client/mod.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../../command/command.ts";
 import { say } from "../../terminal/stderr.ts";
 import { warn } from "../../terminal/warn.ts";
-import { STORE } from "../kv/open_store.ts";
 
 /** `cell consensus recover` */
 export function recoverCommand(program: Program): AnyCommand {

@@ -2,11 +2,11 @@ import { CellError, NOT_REACHABLE, toCellError } from "../../../lib/base/mod.ts"
 import type { Member as Node, NodeStatus } from "../../../lib/service/agent_api/mod.ts";
 import { askNodes, connectToAgent } from "../../../lib/service/agent_client/mod.ts";
 import { findRole } from "../../../lib/service/role/mod.ts";
+import { STORE } from "../../../lib/store/client/mod.ts";
 import type { StrandedStore } from "../../../lib/store/mod.ts";
 import type { Program } from "../../command/command.ts";
 import { say } from "../../terminal/stderr.ts";
 import { warn } from "../../terminal/warn.ts";
-import { STORE } from "../kv/open_store.ts";
 import { isOnNode, knownNodes } from "./resolve_member.ts";
 import { startRole } from "../../../lib/deploy/packages/mod.ts";
 import { printingContext } from "../../deploy_output/print_event.ts";

@@ -1,8 +1,8 @@
 import { Argument } from "@commander-js/extra-typings";
 import { formatSize, SECOND } from "../../../lib/base/mod.ts";
-import { restoreSnapshot, saveSnapshot } from "../../../lib/store/client/mod.ts";
+import { restoreSnapshot, saveSnapshot, STORE } from "../../../lib/store/client/mod.ts";
 import { type AnyCommand, createSubcommand, type Program } from "../../command/command.ts";
-import { STORE, withStore } from "../kv/open_store.ts";
+import { withStore } from "../kv/open_store.ts";
 import { consistencyOption } from "../kv/store_options.ts";
 import { say } from "../../terminal/stderr.ts";
 

@@ -1,13 +1,11 @@
 import { CellError, MS, NOT_REACHABLE, retryWithin, withReason } from "../../../lib/base/mod.ts";
 import { findRole, roleSchema } from "../../../lib/service/role/mod.ts";
-import { STORE_TIMEOUT_MS, StoreClient } from "../../../lib/store/client/mod.ts";
+import { STORE, STORE_TIMEOUT_MS, StoreClient } from "../../../lib/store/client/mod.ts";
 import { runningAgent } from "../../../lib/service/agent_client/mod.ts";
 import type { Program } from "../../command/command.ts";
 import { markAnswered } from "../../command/exit_code.ts";
 import { knownNodes } from "../consensus/resolve_member.ts";
 
-/** The service name of the store. */
-export const STORE = "consensus";
 /** The polling interval while waiting for a member of the store. */
 const POLL_MS = 200 * MS;
 
