@@ -68,9 +68,11 @@ test("a pipe gets the answer of `call --raw` as it is; JSON, errors and descript
 test("all text leaves the commands through the writers, which show control characters", () => {
   const writers = ["stdout.ts", "stderr.ts", "alternate_screen.ts", "progress_line.ts"];
   // Help and version have nothing of others in them, and the ssh server writes frames, never to a terminal.
-  const passing = ["command.ts", "main_entry.ts", "server/serve.ts"];
+  const passing = ["command.ts", "main_entry.ts", "ssh_server/serve.ts"];
   for (const file of new Bun.Glob("**/*.ts").scanSync(join(import.meta.dir, ".."))) {
-    if (/test|\.story\./.test(file) || [...writers, ...passing].some((name) => file.endsWith(`/${name}`))) continue;
+    if (/test|\.story\./.test(file) || [...writers, ...passing].some((name) => `/${file}`.endsWith(`/${name}`))) {
+      continue;
+    }
     const source = readFileSync(join(import.meta.dir, "..", file), "utf8");
     expect(source, file).not.toMatch(/\bconsole\.|\bwriteSync\(|Bun\.stdout|process\.std(?:out|err)\.write/);
   }
