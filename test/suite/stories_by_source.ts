@@ -81,7 +81,12 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
     "test/cluster/dead_tls_connections",
     "test/home_stage",
   ],
-  "lib/cluster/fleet": ["test/cluster/fleet", "test/app", "test/data/placement"],
+  "lib/cluster/fleet": [
+    "test/cluster/fleet",
+    "test/app",
+    "test/data/placement",
+    "test/release/previous/extension_records",
+  ],
   "lib/data": ["test/data"],
   "lib/deploy": DEPLOY_STORIES,
   "lib/dht": ["test/dht"],
