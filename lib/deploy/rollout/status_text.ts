@@ -1,7 +1,7 @@
 import { formatPercentage, nameList, nodesText } from "../../base/mod.ts";
 import type { HolderState, KeepRequest, KeptHolder, KeptService } from "../../service/agent_api/mod.ts";
-import type { ReleaseOptions } from "../model/mod.ts";
 import { keptFindings } from "../../service/findings/mod.ts";
+import type { ReleaseOptions } from "../model/mod.ts";
 
 /** Formats the replica count: `2 of 3 up`, or `3 up, 2 wanted` while surplus instances are still running. */
 export function upText({ up, wanted }: KeptService): string {
