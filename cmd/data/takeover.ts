@@ -1,4 +1,4 @@
-import { CellError, MS, nameList, pollWithin, SECOND } from "../../lib/base/mod.ts";
+import { CellError, minorityWarning, MS, nameList, pollWithin, SECOND } from "../../lib/base/mod.ts";
 import { type AgentClient, connectToAgent, type DataSurvey, surveyData } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
@@ -79,7 +79,7 @@ function assertNeeded(service: string, { nodes: [furthest], silent }: DataSurvey
   }
 }
 
-function consequencesOf(service: string, { nodes, silent }: DataSurvey): string {
+function consequencesOf(service: string, { nodes, silent, reach }: DataSurvey): string {
   const { node, role } = nodes[0]!;
   const away = nameList(silent.map((one) => one.node));
   const source = role === "none"
@@ -87,12 +87,14 @@ function consequencesOf(service: string, { nodes, silent }: DataSurvey): string 
     : role === "files"
     ? `${node} has no complete copy. ${service} will start with the files there, which may be old or damaged.`
     : `${service} will go on with the copy on ${node}.`;
+  const minority = minorityWarning(reach);
   return [
+    ...minority === undefined ? [] : [`${minority}. If they are, a takeover loses writes that were answered.`],
     source,
     ...nodes.slice(1).filter((other) => other.role !== "none").map((other) =>
       `${other.node} (${other.role}) will set aside the files in which it differs.`
     ),
-    ...silent.filter(({ isOff }) => !isOff).map(({ node, reason }) =>
+    ...silent.filter(({ isFailed }) => !isFailed).map(({ node, reason }) =>
       `${node} seems to run, and does not answer: ${reason}`
     ),
     ...silent.length === 0 || role === "owner" ? [] : [

@@ -1,4 +1,13 @@
-import { CellError, holdsWithin, mapConcurrent, MS, nameList, SECOND, toCellError } from "../../lib/base/mod.ts";
+import {
+  CellError,
+  holdsWithin,
+  mapConcurrent,
+  MS,
+  nameList,
+  NOT_REACHABLE,
+  SECOND,
+  toCellError,
+} from "../../lib/base/mod.ts";
 import type { Domain, PublicNodeStatus } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 
@@ -35,7 +44,11 @@ export class PublicNodes implements AsyncDisposable {
     const [members, gateways] = await Promise.all([own.members(), own.discover("gateway")]);
     found.hasGateway = gateways.length > 0;
     const off = members.filter(({ state }) => state !== "alive").map(({ name }) => name);
-    if (off.length > 0) found.offNote = `These nodes are off: ${nameList(off)}. If one of them is public, start it. `;
+    if (off.length > 0) {
+      found.offNote = `These nodes are ${NOT_REACHABLE}, or are off: ${
+        nameList(off)
+      }. If one of them is public, check it. `;
+    }
     const asked = members.filter(({ id, isSelf }) => isSelf || gateways.some(({ nodeId }) => nodeId === id));
     await mapConcurrent(asked, NODES_AT_ONCE, async ({ id, name, isSelf }) => {
       try {

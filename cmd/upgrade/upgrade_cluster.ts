@@ -1,5 +1,5 @@
 import { blockingFindings, lacksCopies } from "../../lib/agent/upgrade/mod.ts";
-import { CellError, MINUTE, pollWithin, SECOND, toCellError } from "../../lib/base/mod.ts";
+import { CellError, MINUTE, NOT_REACHABLE, pollWithin, SECOND, toCellError } from "../../lib/base/mod.ts";
 import type { Finding, Member, UpgradeStatus } from "../../lib/service/agent_api/mod.ts";
 import {
   answeringMembers,
@@ -160,7 +160,7 @@ function forgottenNodes(nodes: readonly Survey[]): NodeResult[] {
   return [...new Set(names.map(({ name }) => name))].map((node) => ({
     node,
     result: "skipped",
-    reason: `it is off. If it is gone for good: cell members remove ${node}`,
+    reason: `it is ${NOT_REACHABLE}. Check that machine. If it is gone for good: cell members remove ${node}`,
   }));
 }
 

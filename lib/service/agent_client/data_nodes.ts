@@ -12,8 +12,8 @@ export interface DataSurvey {
   readonly kept: KeptService;
   /** The reports, with the most up-to-date copy first. */
   readonly nodes: readonly (NodeDataStatus & { readonly nodeId: string })[];
-  /** The nodes that have not answered. `isOff` says that gossip does not hear the node either. */
-  readonly silent: readonly { readonly node: string; readonly reason: string; readonly isOff: boolean }[];
+  /** The nodes that have not answered. `isFailed` says that gossip does not hear the node either. */
+  readonly silent: readonly { readonly node: string; readonly reason: string; readonly isFailed: boolean }[];
   readonly reach: Reach;
 }
 
@@ -25,14 +25,14 @@ export async function surveyData(service: string): Promise<DataSurvey> {
   const nodes: DataSurvey["nodes"][number][] = [];
   const silent: DataSurvey["silent"][number][] = [];
   await mapConcurrent(members, NODES_AT_ONCE, async ({ id, name, state, isSelf }) => {
-    if (state === "failed") return void silent.push({ node: name, reason: `it is ${NOT_REACHABLE}`, isOff: true });
+    if (state === "failed") return void silent.push({ node: name, reason: `it is ${NOT_REACHABLE}`, isFailed: true });
     try {
       await using other = isSelf ? undefined : await connectToAgent({ node: id, timeoutMs: ANSWER_MS_MAX });
       const status = await unlessTooOld((other ?? own).dataStatus(service));
       if (status !== undefined) nodes.push({ ...status, nodeId: id });
     } catch (error) {
       const { code, message } = toCellError(error);
-      if (code !== "NOT_FOUND") silent.push({ node: name, reason: message, isOff: false });
+      if (code !== "NOT_FOUND") silent.push({ node: name, reason: message, isFailed: false });
       else if (isSelf) throw error;
     }
   });
