@@ -21,6 +21,7 @@ export const ROLES: readonly RoleEntry[] = [{
     "queue",
     "rules",
     "status",
+    "standing",
     "findings",
     "members",
     "test_removal",

@@ -104,7 +104,13 @@ export { sum } from "./sum.ts";
 export { hashText, mixBits } from "./text_hash.ts";
 export { KeyedBuckets } from "./keyed_buckets.ts";
 export { TokenBucket } from "./token_bucket.ts";
-export { endingIn, isUnknownProperty, lacksCommand, withoutQuotedDetails } from "./older_error_sentences.ts";
+export {
+  endingIn,
+  isUnknownProperty,
+  lacksCommand,
+  olderStanding,
+  withoutQuotedDetails,
+} from "./older_error_sentences.ts";
 export { orElse, succeeds, tolerating } from "./tolerate_errors.ts";
 export { DAY, GIB, HOUR, KIB, MIB, MINUTE, MS, SECOND } from "./unit_constants.ts";
 export { abbreviatedList, abridged, counted, shortened } from "./pluralize_and_truncate.ts";

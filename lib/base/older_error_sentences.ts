@@ -109,3 +109,17 @@ export function lacksCommand({ message }: CellError, command: string): boolean {
 export function isUnknownProperty({ message }: { readonly message: string }): boolean {
   return message.startsWith("callers send a property that");
 }
+
+/** What the warnings of a member of the store say, if it lacks the method `standing`. */
+export function olderStanding(
+  warnings: readonly string[],
+): { is_blank: boolean; awaits_restore: boolean; is_replaced: boolean; log_end?: { index: number; term: number } } {
+  const says = (words: string): boolean => warnings.some((warning) => warning.startsWith(words));
+  const end = /log ends with entry (\d+) of term (\d+)/.exec(warnings.join());
+  return {
+    is_blank: says("there is no store yet"),
+    awaits_restore: says("the restore of a snapshot was not finished"),
+    is_replaced: says("this node has a store of its own"),
+    ...end !== null && { log_end: { index: Number(end[1]), term: Number(end[2]) } },
+  };
+}

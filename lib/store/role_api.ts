@@ -263,6 +263,22 @@ export declare function configure(limits: Limits): Promise<Required<Limits>>;
 
 export declare function status(): Promise<StoreStatus>;
 
+/** A member's status, with the facts by which a store is founded, recovered or removed. */
+export interface MemberStanding {
+  status: StoreStatus;
+  /** It has no data, and has found no store. */
+  is_blank: boolean;
+  /** It waits for the restore of a snapshot that was not finished. */
+  awaits_restore: boolean;
+  /** Clients use another store than this member's. */
+  is_replaced: boolean;
+  /** The last entry of its log, while it knows no leader and is not replaced. */
+  log_end?: { index: number; term: number };
+}
+
+/** The standing of the member that answers. */
+export declare function standing(): Promise<MemberStanding>;
+
 /** What needs a repair, for `cell health`: it has no majority, or clients use another store. */
 export declare function findings(): Promise<Finding[]>;
 export declare function members(): Promise<MemberStatus[]>;

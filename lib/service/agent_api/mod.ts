@@ -43,7 +43,6 @@ export type * from "./sandbox_api.ts";
 export * from "./scaling_api.ts";
 export type * from "./authority_api.ts";
 export { findMember, isIdOf, shortNodeId } from "./find_member.ts";
-export { NO_MAJORITY, OWN_STORE } from "./cluster_fault_warnings.ts";
 export { HEARTBEAT_PAGE_BYTES, HeartbeatPage, type IdleLoad } from "./shared_memory_heartbeat.ts";
 export { DELAYED_START_VARIABLE } from "./delayed_start_env_var.ts";
 export { IDLE_MS_MIN } from "./min_idle_time.ts";

@@ -1,8 +1,9 @@
 import { expect, test } from "bun:test";
-import { describeLogEnd, isLonger, logEndIn } from "./log_end.ts";
+import { olderStanding } from "../../base/mod.ts";
+import { describeLogEnd, isLonger } from "./log_end.ts";
 
 test("a later term beats a longer log, and the log of a successor beats both", () => {
   const [long, late, successor] = [{ index: 90, term: 2 }, { index: 50, term: 3 }, { index: 2 ** 40, term: 1 }];
   expect([isLonger(late, long), isLonger(long, late), isLonger(successor, late)]).toEqual([true, false, true]);
-  expect(logEndIn(["no majority", describeLogEnd(successor)])).toEqual(successor);
+  expect(olderStanding(["no majority", describeLogEnd(successor)]).log_end).toEqual(successor);
 });

@@ -14,12 +14,6 @@ export function describeLogEnd({ index, term }: Position): string {
   return `this member's log ends with entry ${index} of term ${term}`;
 }
 
-/** The position that `describeLogEnd` has put into one of the warnings; undefined if there is none. */
-export function logEndIn(warnings: readonly string[]): Position | undefined {
-  const found = /log ends with entry (\d+) of term (\d+)/.exec(warnings.join());
-  return found === null ? undefined : { index: Number(found[1]), term: Number(found[2]) };
-}
-
 /** Whether a log that ends at `a` is ahead of one that ends at `b`, by the rule of Raft's elections. */
 export function isLonger(a: Position, b: Position): boolean {
   const isIndexDecisive = a.term === b.term || Math.abs(a.index - b.index) > UNDECIDED_MAX;

@@ -13,7 +13,8 @@
  */
 export { chosenGroup, isRecoveryOf, isSuccessor, newGroupName, successorGroupName } from "./group_name.ts";
 export { isRecentSuccessor, knownRevision, noteRevision, successorRevision } from "./known_revision.ts";
-export { describeLogEnd, isLonger, logEndIn } from "./log_end.ts";
+export { askStanding } from "./ask_standing.ts";
+export { describeLogEnd, isLonger } from "./log_end.ts";
 export {
   clusterId,
   hasHeardCluster,

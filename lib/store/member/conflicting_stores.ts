@@ -1,6 +1,5 @@
 import { CellError } from "../../base/mod.ts";
 import { currentCall, ownRefusal } from "../../rpc/mod.ts";
-import { OWN_STORE } from "../../service/agent_api/mod.ts";
 import {
   chosenGroup,
   clusterId,
@@ -83,5 +82,7 @@ export class ConflictingStores {
 }
 
 const ENDING = "`cell consensus snapshot save old.snapshot` saves it, and `cell rm consensus` ends it";
-const REPLACED = `${OWN_STORE}, and clients use another one, that of the cluster: what was written here is ` +
+// Older versions of Cell read the first words.
+const REPLACED =
+  "this node has a store of its own, and clients use another one, that of the cluster: what was written here is " +
   `not there. ${ENDING}`;

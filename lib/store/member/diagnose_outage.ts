@@ -1,4 +1,4 @@
-import { NO_MAJORITY } from "../../service/agent_api/mod.ts";
+import { NOT_REACHABLE } from "../../base/mod.ts";
 import { type Configuration, isVoter, membersOf, type RaftStatus } from "../../raft/mod.ts";
 
 /**
@@ -18,8 +18,9 @@ export function diagnoseOutage(
   const reached = voters.filter((voter) => voter === id || isReached(voter));
   const found = `${reached.length} of ${voters.length} members ${reached.length === 1 ? "answers" : "answer"}`;
   if (lacksMajority(id, configuration, isReached)) {
-    return `${NO_MAJORITY}: ${found}. Start the others. If they run, cell members shows which nodes this one hears, ` +
-      "and at which addresses. If they are gone for good: cell consensus recover. See cell help guide store-members";
+    // Older versions of Cell read the first words.
+    return `no majority: ${found}. The others are ${NOT_REACHABLE}, and may still run. Check those machines; ` +
+      "cell members shows which nodes this one hears. If they are gone for good, see cell help guide store-members";
   }
   if (leaderId === undefined) return `the members have no leader at the moment (${found})`;
   return isVoter(configuration, id)

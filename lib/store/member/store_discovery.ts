@@ -1,4 +1,4 @@
-import { toCellError } from "../../base/mod.ts";
+import { ONLY_IF_GONE, toCellError } from "../../base/mod.ts";
 import type { Position } from "../../raft/mod.ts";
 import { KeyValueStore } from "../kv/mod.ts";
 import {
@@ -33,7 +33,7 @@ export const NO_STORE = "there is no store yet: cell deploy consensus founds it"
 export const INTERRUPTED_RESTORE = "the restore of a snapshot was not finished. Run it again: " +
   "cell consensus snapshot restore FILE";
 const WAITS_FOR_OTHERS = "this member came back from a backup, and waits for the others of its store. " +
-  "If they are gone for good, cell consensus recover makes a new store of the backup";
+  `${ONLY_IF_GONE}, make a new store of the backup: cell consensus recover`;
 
 /** Finds the store that this machine's members belong to, or decides to found a new store if that is safe. */
 export class StoreDiscovery {

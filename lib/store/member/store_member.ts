@@ -43,6 +43,7 @@ export class StoreMember {
       submit: (leader, submission) => this.links.submit(leader, submission),
       keepAlive: (leader, leases) => this.links.call(leader, "keep_leases", leases) as Promise<number[]>,
       diagnosis: () => this.diagnosis(),
+      lacksMajority: () => this.#lacksMajority(),
       isLedElsewhere: () => this.#isLedElsewhere,
     });
     const { commands, links, conflicts } = this;
@@ -256,10 +257,14 @@ export class StoreMember {
   /** See `findings` in `role_api.ts`. */
   findings(): KnownFinding[] {
     if (this.conflicts.isReplaced) return [{ code: "store-replaced", text: this.conflicts.warning! }];
-    const { id, failure, replica } = this.#lifecycle;
-    if (failure !== undefined || replica === undefined || replica.leaderId !== undefined) return [];
-    const isCutOff = lacksMajority(id!, replica.status().configuration, (member) => this.links.isAnswering(member));
+    const isCutOff = this.#lacksMajority() && this.replica.leaderId === undefined;
     return isCutOff ? [{ code: "store-no-majority", text: this.diagnosis() }] : [];
+  }
+
+  #lacksMajority(): boolean {
+    const { id, failure, replica } = this.#lifecycle;
+    if (failure !== undefined || replica === undefined) return false;
+    return lacksMajority(id!, replica.status().configuration, (member) => this.links.isAnswering(member));
   }
 
   #onTurn(nowMs: number): void {

@@ -1,6 +1,6 @@
 import { CellError, holdsWithin, MS, retryWithin, toCellError } from "../../base/mod.ts";
 import { type Change, type Configuration, DEFAULTS, isVoter, membersOf, type RaftStatus } from "../../raft/mod.ts";
-import { answerByMs, callerName, type StoreMember } from "../member/mod.ts";
+import { answerByMs, callerName, INTERRUPTED_RESTORE, NO_STORE, type StoreMember } from "../member/mod.ts";
 import { assertAbleToLead, assertMajorityWithout } from "./change_preconditions.ts";
 import { describeLogEnd, hasLeftCluster, locationOfMember, nodeOfMember, nodes } from "../identity/mod.ts";
 import { placementWarnings } from "./placement_warnings.ts";
@@ -40,6 +40,20 @@ export class GroupMembership {
       commit_index: commitIndex,
       applied_index: appliedIndex,
       warnings: leaderId === undefined ? this.#outageWarnings() : this.#warningsOf(configuration),
+    };
+  }
+
+  standing(): Api.MemberStanding {
+    const status = this.status();
+    const { logEnd, conflicts: { isReplaced } } = this.member;
+    const isStranded = status.leader === undefined && !isReplaced;
+    const diagnosis = isStranded ? this.member.diagnosis() : undefined;
+    return {
+      status,
+      is_blank: diagnosis === NO_STORE,
+      awaits_restore: diagnosis === INTERRUPTED_RESTORE,
+      is_replaced: isReplaced,
+      ...isStranded && logEnd !== undefined && { log_end: { index: logEnd.index, term: logEnd.term } },
     };
   }
 

@@ -2,10 +2,8 @@ import { answerWithin, MS, SECOND } from "../../base/mod.ts";
 import type { Position } from "../../raft/mod.ts";
 import { createClient, type RpcClient } from "../../rpc/mod.ts";
 import type { Directory, Endpoint } from "../../rpc/routing/mod.ts";
-import { OWN_STORE } from "../../service/agent_api/mod.ts";
 import { chooseDirectory } from "../../service/mod.ts";
-import { isLonger, logEndIn } from "../identity/mod.ts";
-import { INTERRUPTED_RESTORE, NO_STORE } from "../member/mod.ts";
+import { askStanding, isLonger } from "../identity/mod.ts";
 import type * as Api from "../role_api.ts";
 
 /** A member that takes longer to connect and to answer counts as silent. */
@@ -14,12 +12,11 @@ const ANSWER_MS_MAX = 3 * SECOND;
 const POLL_MS = 500 * MS;
 
 /** The status that one running member reports. */
-export interface MemberReport {
+export interface MemberReport extends Readonly<Api.MemberStanding> {
   /** Returns an open client of the member. It connects again if needed: a command closes a QUIC connection that is idle. */
   readonly connect: () => Promise<RpcClient>;
   /** The id of the member's node; undefined if it runs on this machine. */
   readonly nodeId: string | undefined;
-  readonly status: Api.StoreStatus;
   /** The store's members as this member knows them. Empty unless this member has a log and knows no leader. */
   readonly members: readonly Api.MemberStatus[];
   /** The last position of the member's log, if it has a copy of the store and no leader. */
@@ -76,15 +73,16 @@ export class MemberSurvey implements AsyncDisposable {
   async #ask(endpoint: Endpoint): Promise<MemberReport> {
     let client = await this.#dial(endpoint);
     const connect = async (): Promise<RpcClient> => client.draining ? client = await this.#dial(endpoint) : client;
-    const status = await client.call("status", []) as Api.StoreStatus;
+    const standing = await askStanding(client);
+    const { status } = standing;
     const isStranded = status.member !== undefined && status.leader === undefined;
     const members = isStranded ? await client.call("members", []).catch(() => []) as Api.MemberStatus[] : [];
     // A member that runs an older Cell does not report the term of its last log entry, so fall back to its current
     // term.
     const index = members.find(({ member }) => member === status.member)?.log_index;
-    const logEnd = logEndIn(status.warnings) ?? (index === undefined ? undefined : { index, term: status.term });
+    const logEnd = standing.log_end ?? (index === undefined ? undefined : { index, term: status.term });
     const nodeId = endpoint.id.includes("/") ? endpoint.id.split("/")[0] : undefined;
-    return { connect, nodeId, status, members, logEnd };
+    return { ...standing, connect, nodeId, members, logEnd };
   }
 }
 
@@ -108,18 +106,18 @@ export function isLed({ status }: MemberReport): boolean {
  * Reports whether a member that has the store's data runs a Cell version too old to create a replacement store. Such a
  * member does not report its log's end.
  */
-export function isOfEarlierRelease({ status: { warnings }, logEnd }: MemberReport): boolean {
-  return logEnd !== undefined && logEndIn(warnings) === undefined && !warnings[0]?.startsWith(OWN_STORE);
+export function isOfEarlierRelease({ logEnd, log_end, is_replaced }: MemberReport): boolean {
+  return logEnd !== undefined && log_end === undefined && !is_replaced;
 }
 
 /** Whether a member has no data and has found no store. */
-export function isBlank({ status }: MemberReport): boolean {
-  return status.warnings[0] === NO_STORE;
+export function isBlank({ is_blank }: MemberReport): boolean {
+  return is_blank;
 }
 
 /** Whether a member waits for a restore that was not finished. */
-export function awaitsRestore({ status }: MemberReport): boolean {
-  return status.warnings[0] === INTERRUPTED_RESTORE;
+export function awaitsRestore({ awaits_restore }: MemberReport): boolean {
+  return awaits_restore;
 }
 
 /** Makes a member start a new store from a snapshot. Returns the store's revision. */

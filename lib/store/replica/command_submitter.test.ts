@@ -28,6 +28,7 @@ class Follower implements SubmitterReplica {
     },
     keepAlive: () => Promise.try(() => this.renew()),
     diagnosis: () => "no majority",
+    lacksMajority: () => true,
     isLedElsewhere: () => this.isLedElsewhere,
   });
   /** What the leader says to a lease that is kept alive. */

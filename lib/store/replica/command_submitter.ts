@@ -1,4 +1,4 @@
-import { CellError, certainlyNotStarted, type Code, MS, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, certainlyNotStarted, type Code, MS, SECOND, toCellError, withReason } from "../../base/mod.ts";
 import { type Answer, decodeAnswer, encodeAnswer } from "../kv/mod.ts";
 import { ownRefusal } from "../../rpc/mod.ts";
 import { CommandLimiter } from "./command_limiter.ts";
@@ -33,6 +33,8 @@ export interface CommandSubmitterOptions {
   keepAlive(leader: string, leases: readonly number[]): Promise<readonly number[]>;
   /** Returns a message that explains why the store does not answer, and what to do. */
   diagnosis(): string;
+  /** Whether this member reaches too few of the others. */
+  lacksMajority(): boolean;
   /** Whether another member knows a leader, so that a call may succeed there. */
   isLedElsewhere(): boolean;
 }
@@ -260,7 +262,8 @@ export class CommandSubmitter {
   }
 
   #late(outcome: string): CellError {
-    return new CellError("UNAVAILABLE", `${this.options.diagnosis()}; ${outcome}`);
+    const error = new CellError("UNAVAILABLE", `${this.options.diagnosis()}; ${outcome}`);
+    return this.options.lacksMajority() ? withReason(error, { kind: "no-majority" }) : error;
   }
 
   #notDone(): CellError {

@@ -19,6 +19,10 @@ export class AdminAndPeerService {
     return Promise.resolve(this.membership.status());
   }
 
+  standing(): ReturnType<typeof Api.standing> {
+    return Promise.resolve(this.membership.standing());
+  }
+
   findings(): ReturnType<typeof Api.findings> {
     return Promise.resolve(this.member.findings());
   }

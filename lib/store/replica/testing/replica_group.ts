@@ -57,6 +57,7 @@ export class ReplicaGroup implements AsyncDisposable {
       submit: (leader, submission) => this.#submit(leader, submission),
       keepAlive: async (leader, leases) => await this.members.get(leader)!.replica.keepAlive(leases) ?? [],
       diagnosis: () => "no answer",
+      lacksMajority: () => false,
       isLedElsewhere: () => false,
     });
     const replica = parts.replica = await Replica.open({
