@@ -69,7 +69,7 @@ export function noOwnerText({ name, problems }: KeptService, silent: DataSurvey[
   const why = problems.length > 0 ? `: ${problems.join("; ")}` : ". See cell health --all";
   if (silent.length === 0) return `no node owns the data of ${name} now${why}`;
   const nodes = nameList(silent.map(({ node }) => node));
-  return `no owner of the data of ${name} is reachable from here (no answer from ${nodes})${why}`;
+  return `no owner of the data of ${name} is reachable from here (no answer from ${nodes}, where it may still run)${why}`;
 }
 
 function furthestFirst(one: NodeDataStatus, other: NodeDataStatus): number {

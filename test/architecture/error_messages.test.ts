@@ -1,0 +1,53 @@
+/**
+ * No decision reads the message of one of Cell's errors: it asks for the error's reason (`lib/base/error_reason.ts`).
+ * The rule reads the sources as text, so it finds only the usual forms of the mistake.
+ */
+import { expect, test } from "bun:test";
+import { read, SOURCES } from "./import_graph.ts";
+
+const SEARCH =
+  /\b(?:message|String\((?:error|thrown)\))[?!]?\.(?:includes|startsWith|endsWith|match|matchAll|search)\(|\.(?:test|exec)\([\w.?!()]*\bmessage\b|(?<!typeof [\w.]*)\bmessage [!=]== ["`][^"`]/g;
+
+/** The files that may search a message, and how often. */
+const ALLOWED: Readonly<Record<string, number>> = {
+  // The words of the runtime, the compiler or a certificate authority.
+  "lib/gateway/certificates/failure_text.ts": 3,
+  "lib/net/quic/listen_quic.ts": 1,
+  "lib/net/tls/inbound_handshake.ts": 1,
+  "lib/net/tls/tls_errors.ts": 1,
+  "lib/project/check/check_files.ts": 1,
+  "lib/project/check/checker_options.ts": 2,
+  "lib/project/check/explain_missing_service.ts": 1,
+  "lib/project/check/type_check.ts": 1,
+  "lib/project/package/bundler/bundle_errors.ts": 1,
+  "lib/project/package/bundler/run_bundler.ts": 2,
+  "lib/project/package/unbundled/pack_tree.ts": 2,
+  "lib/service/loader/import_error.ts": 2,
+  // Only the layout of a text depends on it, mostly so that it says nothing twice.
+  "cmd/call/invocation.ts": 1,
+  "cmd/cli/parse_command.ts": 1,
+  "lib/agent/backup/backup_error.ts": 1,
+  "lib/agent/doctor/checks/agent_check.ts": 1,
+  "lib/deploy/app/restore_steps.ts": 1,
+  "lib/host/logs/log_file.ts": 1,
+  "lib/registry/verify_release.ts": 1,
+  "lib/rpc/routing/errors/service_not_found.ts": 1,
+  "lib/schema/document/check_schema.ts": 1,
+  "lib/service/server/log_line.ts": 2,
+  // Mistakes in a user's options or types, which the same version of Cell has just described.
+  "cmd/cli/role_command.ts": 2,
+  "lib/project/macros/run_expansion.ts": 1,
+  "lib/project/macros/tagged_type_reader.ts": 1,
+};
+
+test("the rule finds what it forbids", () => {
+  const code = 'error.message.includes("a"); A.test(toCellError(error).message); message === "b"';
+  expect(code.match(SEARCH)).toHaveLength(3);
+  expect('typeof message === "string"; message === ""'.match(SEARCH)).toBeNull();
+});
+
+test("only the file for older versions searches the message of one of Cell's errors", () => {
+  const found = SOURCES.filter((path) => path !== "lib/base/older_error_sentences.ts")
+    .map((path) => [path, read(path).match(SEARCH)?.length ?? 0] as const);
+  expect(found.filter(([path, count]) => count > (ALLOWED[path] ?? 0))).toEqual([]);
+});
