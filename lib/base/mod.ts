@@ -97,7 +97,6 @@ export { formatPublicKey, parsePublicKey, publicKeyIn } from "./public_key_text.
 export { setBounded } from "./bounded_map_insert.ts";
 export { formatExactDuration } from "./format_exact_duration.ts";
 export { formatPercentage, parsePercentage } from "./parse_percentage.ts";
-export { rolloutNotice } from "./rollout_notice.ts";
 export { formatSize, parseSizeBytes } from "./parse_size.ts";
 export { SpareBuffer } from "./spare_buffer.ts";
 export { sum } from "./sum.ts";
