@@ -69,7 +69,7 @@ export class DomainsAdapter implements DomainsApi {
     const changed = node.certificatesFor(gateway, loaded);
     node.attach(gone);
     if (loaded !== "") this.#reported.notify();
-    // A new gateway or host need not wait for the timer.
+    // A new gateway gets the certificates of other nodes without waiting for the timer.
     if (changed !== null) void outsideCalls(() => this.#work(node));
     return changed;
   }
