@@ -127,9 +127,8 @@ test("a firewall is named with the ports to open", () => {
   );
 });
 
-test("the unit outlasts a program with the longest drain_timeout, and a node gets that limit without a restart", () => {
-  expect(Number(/^TimeoutStopSec=(\d+)$/m.exec(UNIT_TEXT)?.[1])).toBeGreaterThan(2 * 3600 + 20);
-  const unit = DONE.unit.replace(/^#.*\nTimeoutStopSec=.*/m, "TimeoutStopSec=30");
+test("a unit that lacks only NotifyAccess is replaced without stopping the services", () => {
+  const unit = DONE.unit.replace(/^#.*\nNotifyAccess=.*\n/m, "");
   const script = planSetup({ ...DONE, unit }, BINARY, PLAIN).map((step) => step.script).join("\n");
   expect(script).toEndWith("systemctl daemon-reload");
   expect(script).not.toMatch(/systemctl restart|touch /);

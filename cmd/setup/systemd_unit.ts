@@ -1,4 +1,4 @@
-import { ANY_STOP_MS_MAX, SECOND } from "../../lib/base/mod.ts";
+import { DRAIN_GRACE_MS, SECOND, stopBudget } from "../../lib/base/mod.ts";
 import { AGENT_BINARY, AGENT_HOME, AGENT_USER } from "./layout.ts";
 
 /** The text of the agent's systemd unit. */
@@ -20,8 +20,9 @@ ExecReload=/bin/kill -HUP $MAINPID
 SyslogIdentifier=cell-nucleus
 # Only the agent is signalled: it drains its services itself, and when it crashes they go on for the next one to adopt.
 KillMode=process
-# Enough for any drain_timeout. The agent sets itself the limit that its services need.
-TimeoutStopSec=${ANY_STOP_MS_MAX / SECOND}
+TimeoutStopSec=${stopBudget(DRAIN_GRACE_MS).nodeMs / SECOND}
+# A stopping agent asks for more time if a service has a longer drain_timeout.
+NotifyAccess=main
 # After a crash, not after cell down.
 Restart=on-failure
 RestartSec=1
@@ -39,8 +40,8 @@ WantedBy=multi-user.target
 Alias=cell.service
 `;
 
-/** Whether an agent that `unit` has started needs a restart for `UNIT_TEXT`. A reload of systemd applies a new stop timeout. */
+/** Whether an agent that `unit` has started needs a restart for `UNIT_TEXT`. `NotifyAccess` can wait for the next start. */
 export function needsRestart(unit: string): boolean {
-  const startSettings = (text: string): string => text.replace(/^(?:#|TimeoutStopSec=).*\n/gm, "").trimEnd();
+  const startSettings = (text: string): string => text.replace(/^(?:#|NotifyAccess=).*\n/gm, "").trimEnd();
   return startSettings(unit) !== startSettings(UNIT_TEXT);
 }

@@ -1,8 +1,9 @@
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import { existsSync } from "node:fs";
+import { closeSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { DEFAULT_TIMEOUTS } from "../../lib/agent/core/mod.ts";
 import { longestDrainMs, timeoutsOf } from "../../lib/agent/process/mod.ts";
+import { bindMessageSocket, receiveDescriptors } from "../../lib/host/sys/mod.ts";
 import { releaseSettings } from "../../lib/project/package/mod.ts";
 import { until } from "../harness/mod.ts";
 import { NodeMachine } from "./harness/mod.ts";
@@ -62,3 +63,22 @@ test("cell run drains by drain_timeout", async () => {
   await running.exited();
   expect(running.stderr).toContain("waiting up to 1 s for 1 call");
 });
+
+test.skipIf(process.platform !== "linux")(
+  "a stopping agent asks systemd for time, and hides its socket from workers",
+  async () => {
+    await using node = new NodeMachine();
+    using stack = new DisposableStack();
+    const path = join(node.folder, "notify");
+    const systemd = stack.adopt(bindMessageSocket(path), closeSync);
+    await node.ok(["up"], { env: { NOTIFY_SOCKET: path } });
+    node.write("slow/cell.toml", '[cell]\ndrain_timeout = "1m"\n');
+    const source = 'export function hasSocket(): boolean { return "NOTIFY_SOCKET" in process.env; }';
+    await node.ok(["deploy", node.write("slow/slow.ts", source)]);
+    expect(await node.call("slow", "hasSocket")).toBe(false);
+    const { pid } = await node.call("nucleus", "status") as { pid: number };
+    process.kill(pid, "SIGTERM");
+    const { bytes } = await until(() => receiveDescriptors(systemd), "the notification");
+    expect(Buffer.from(bytes).toString()).toBe("EXTEND_TIMEOUT_USEC=134000000");
+  },
+);

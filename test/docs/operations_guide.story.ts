@@ -26,7 +26,8 @@ test("both systemd units keep services running when one runs out of memory or th
   for (const unit of UNITS) {
     expect(settingsOf(unit)).toMatchObject({
       KillMode: "process",
-      TimeoutStopSec: settingsOf(SYSTEM)["TimeoutStopSec"],
+      TimeoutStopSec: "30",
+      NotifyAccess: "main",
       OOMPolicy: "continue",
       Delegate: "yes",
       Restart: "on-failure",

@@ -1,6 +1,6 @@
-import { CellError, formatExactDuration, stopBudget, toCellError } from "../../base/mod.ts";
+import { CellError, stopBudget, toCellError } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
-import { releaseSignals, withholdLowPorts } from "../../host/sys/mod.ts";
+import { notifySystemd, releaseSignals, withholdLowPorts } from "../../host/sys/mod.ts";
 import { longestDrainMs } from "../process/mod.ts";
 import { hostAgent, type HostedAgent } from "./host_agent.ts";
 import type { AgentOptions } from "./agent_options.ts";
@@ -27,7 +27,7 @@ export async function runNodeAgent(options: AgentOptions): Promise<void> {
       process.exit(SIGNAL_EXIT_CODES[signal]);
     }
     isEnding = true;
-    if (process.env["SYSTEMD_EXEC_PID"] === String(process.pid)) exitIfHung(SIGNAL_EXIT_CODES[signal], options.log);
+    askForTimeToStop(options.log);
     void hosted?.then(({ service }) => service.drain()).catch(tell);
   };
   const upgrade = () => void hosted?.then(({ agent }) => agent.upgrade()).catch(tell);
@@ -53,11 +53,11 @@ export async function runNodeAgent(options: AgentOptions): Promise<void> {
   }
 }
 
-/** Limits a stop to the time that this node's services need. The unit's own limit is hours, to suit any service. */
-function exitIfHung(exitCode: number, log: (line: string) => void): void {
-  const { nodeMs } = stopBudget(longestDrainMs());
-  setTimeout(() => {
-    log(`error: the nucleus has not stopped within ${formatExactDuration(nodeMs)}: ending at once`);
-    process.exit(exitCode);
-  }, nodeMs).unref();
+/** Asks systemd for the time that this node's services need. A longer timeout of the unit stays in force. */
+function askForTimeToStop(log: (line: string) => void): void {
+  try {
+    notifySystemd(`EXTEND_TIMEOUT_USEC=${Math.ceil(stopBudget(longestDrainMs()).nodeMs * 1000)}`);
+  } catch (error) {
+    log(`warn: asking systemd for the time to drain: ${toCellError(error).message}`);
+  }
 }

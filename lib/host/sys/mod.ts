@@ -11,6 +11,7 @@
  * - Confining this process: Landlock, seccomp, capabilities, a read-only /dev.
  * - Flushing the drive's cache on macOS, where fsync does not.
  * - Shared memory, and passing a descriptor to another process.
+ * - Notifying systemd.
  * - Suppressing ICMP errors on UDP sockets, and filtering incoming datagrams.
  * - Dropping a datagram that the kernel refuses to send.
  * - Aborting an unanswered TCP connect, and retransmitting lost segments sooner.
@@ -70,6 +71,7 @@ export {
   socketPair,
   wakeListener,
 } from "./sockets/descriptor_passing.ts";
+export { notifySystemd } from "./sockets/notify_systemd.ts";
 export { QUIET_ALLOCATOR } from "./memory/allocator_settings.ts";
 export { canOpenMemfdOf, createMemfd, receiveMemfd } from "./memory/memfd.ts";
 export { drainMicrotasks } from "./process/drain_microtasks.ts";

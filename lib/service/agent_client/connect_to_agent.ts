@@ -8,7 +8,7 @@ import {
   type Signatures,
 } from "../agent_api/mod.ts";
 import { lacksOnlyUnusedProperties } from "./older_agents.ts";
-import { ANY_STOP_MS_MAX, CellError, MINUTE } from "../../base/mod.ts";
+import { CellError, MINUTE, SERVICE_STOP_MS_MAX } from "../../base/mod.ts";
 import { home, NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import { connectService } from "../client/mod.ts";
 import { connectRemoteAgent } from "./connect_to_other_node.ts";
@@ -29,7 +29,7 @@ const TRANSFERS_PACKAGES: readonly (keyof AgentMethods)[] = [
 /** The timeouts of the methods that may take longer than the default. */
 const TIMEOUTS_MS: ReadonlyMap<string, number> = new Map([
   // The agent waits for the instances to drain.
-  ["remove", ANY_STOP_MS_MAX],
+  ["remove", SERVICE_STOP_MS_MAX],
   // The agent gives each transfer ten minutes, and may need two in a row.
   ...TRANSFERS_PACKAGES.map((method) => [method, 21 * MINUTE] as const),
 ]);

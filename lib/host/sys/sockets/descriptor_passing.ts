@@ -87,6 +87,19 @@ export function sendDescriptors(path: string, { bytes, descriptors }: Descriptor
   return errno === 0;
 }
 
+/** Sends a datagram without descriptors, and without waiting. A leading `@` names an abstract socket. Throws on failure. */
+export function sendUnixDatagram(path: string, bytes: Uint8Array): void {
+  // An abstract name begins with a zero, and does not end with one.
+  const address = path.startsWith("@") ? addressOf(`\0${path.slice(1)}`).subarray(0, -1) : addressOf(path);
+  const fd = newSocket(SOCK_DGRAM);
+  try {
+    const isSent = functions().connect(fd, address, address.length) === 0 && sendNow(fd, bytes);
+    if (!isSent) throw lastError(`sending to ${path}`, functions().errno());
+  } finally {
+    closeSync(fd);
+  }
+}
+
 /** The oldest message at a socket of `bindMessageSocket`; undefined when there is none. */
 export function receiveDescriptors(fd: number): DescriptorMessage | undefined {
   const message = prepare(MESSAGE_BYTES_MAX, 0);
