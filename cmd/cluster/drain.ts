@@ -11,7 +11,7 @@ import { warn } from "../terminal/warn.ts";
 import { handOverEvents } from "../events/departing_node.ts";
 import { openStore } from "../store/kv/open_store.ts";
 import { neededCopyWarnings } from "../../lib/deploy/consequences/mod.ts";
-import { settleStoreMembers } from "../../lib/deploy/targets/mod.ts";
+import { settleStoreMembers } from "../../lib/deploy/rollout/mod.ts";
 import { printingContext } from "../deploy_output/print_event.ts";
 
 const OFF_ADVICE =

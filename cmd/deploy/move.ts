@@ -1,12 +1,10 @@
 import { CellError, UsageError } from "../../lib/base/mod.ts";
-import { settleKept, upText } from "../../lib/deploy/rollout/mod.ts";
-import { settleStoreMembers } from "../../lib/deploy/targets/mod.ts";
+import { settleKept, settleStoreMembers, upText } from "../../lib/deploy/rollout/mod.ts";
 import { findMember, isIdOf, type KeptService } from "../../lib/service/agent_api/mod.ts";
 import { type AgentClient, connectToAgent, requireKept } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { printingContext } from "../deploy_output/print_event.ts";
 import { parseDeployedName } from "../options/service_name.ts";
-import { openStore } from "../store/kv/open_store.ts";
 import { say } from "../terminal/stderr.ts";
 import { untilCopyFails } from "./kept/copy_failure.ts";
 
@@ -45,21 +43,19 @@ export function command(program: Program): AnyCommand {
       // The move has just queried the source node, so that node's report of its files is up to date.
       const nodeStatuses = (await agent.kept(service))?.holders ?? [];
       if (detach) return say(`${service}: moving from ${from.name} to ${to.name}`);
-      const moved = await (copies === undefined
-        ? settleKept(printingContext(agent), service)
-        : settleCopied(agent, service, to.name));
-      if (
-        copies !== undefined && !moved.holders.some(({ nodeId, wanted }) =>
-          nodeId === to.id && wanted > 0
-        )
-      ) {
+      const context = printingContext(agent);
+      const moved = await (copies === undefined ? settleKept(context, service) : settleCopied(agent, service, to.name));
+      if (copies !== undefined && !moved.holders.some(({ nodeId, wanted }) => nodeId === to.id && wanted > 0)) {
         throw new CellError(
           "UNAVAILABLE",
           `moving ${service}: ${to.name} has not taken it over yet. See cell data ${service}`,
         );
       }
       say(`${service} has moved from ${from.name} to ${to.name}: ${upText(moved)}`);
-      if (copies !== undefined) return await settleStoreMembers(printingContext(agent), () => openStore(program));
+      if (copies !== undefined) {
+        const { openStore } = await import("../store/kv/open_store.ts");
+        return await settleStoreMembers(context, () => openStore(program));
+      }
       if ([...holders, ...nodeStatuses].some(({ nodeId, hasData }) => nodeId === from.id && hasData)) {
         say(`its files stay on ${from.name}, in data/${service}`);
       }

@@ -43,3 +43,7 @@ test.each(Object.entries(STARTS))("%s starts without the heavy modules of Cell a
   const heavy = [...importers].filter(([target, importer]) => isHeavy(target) && !isHeavy(importer));
   expect(heavy.map(([target, importer]) => `${importer} imports ${target}`)).toEqual([]);
 });
+
+test.each(["cmd/deploy/stop.ts", "cmd/deploy/move.ts", "cmd/cluster/drain.ts"])("%s loads no build", (entry) => {
+  expect(importersFrom([entry]).get("lib/deploy/packages/mod.ts")).toBeUndefined();
+});

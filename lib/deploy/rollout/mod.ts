@@ -16,3 +16,4 @@ export {
   takeoverText,
   upText,
 } from "./status_text.ts";
+export { settleStoreMembers } from "./store_members.ts";

@@ -32,10 +32,10 @@ import {
   RolloutError,
 } from "../model/mod.ts";
 import { namingBreaks, sendPackage, sizeOf } from "../packages/mod.ts";
-import { nodesIn, settleRelease } from "../rollout/mod.ts";
+import { nodesIn, settleRelease, settleStoreMembers } from "../rollout/mod.ts";
 import { checkStage } from "../stage/mod.ts";
 import { assertKeyCanBeShown } from "./backup_key.ts";
-import { provideStore, settleStoreMembers } from "./data_store.ts";
+import { provideStore } from "./data_store.ts";
 import { ableMembers } from "./unfit_nodes.ts";
 
 const FIRST_DATA_ADVICE =

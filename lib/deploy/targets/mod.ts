@@ -5,7 +5,7 @@
  */
 export { applyRelease, previewRelease } from "./any_target.ts";
 export { chooseTarget, connectToTarget, type TargetOptions } from "./choose_target.ts";
-export { foundStore, provideStore, settleStoreMembers } from "./data_store.ts";
+export { foundStore, provideStore } from "./data_store.ts";
 export { installReleases } from "./install_releases.ts";
 export { isLocalAgent } from "./node_target.ts";
 export { withGivenFlags } from "./role_guards.ts";
