@@ -1,4 +1,4 @@
-import { mergedChanges, reportIfUnvisited } from "../../lib/deploy/consequences/mod.ts";
+import { mergedChanges } from "../../lib/deploy/consequences/mod.ts";
 import { execute, plan } from "../../lib/deploy/mod.ts";
 import type { Context, DeployOptions, Prepared, PreviewedRelease, Release } from "../../lib/deploy/model/mod.ts";
 import { stageOfSource } from "../../lib/deploy/stage/mod.ts";
@@ -49,14 +49,11 @@ export async function deployService(program: Program, named: Release, flags: Dep
 /** Prints the addresses of a site, or the ports of a public gateway. */
 async function sayHowToVisit(
   context: Context,
-  { source, built, previews, placement }: PreviewedRelease,
+  { source, built, placement }: PreviewedRelease,
   options: DeployOptions,
 ): Promise<void> {
-  const { detach, observe, variables } = options;
+  const { detach, variables } = options;
   if (programSettings(built.config).http !== undefined) {
-    if (previews.some(({ preview }) => preview?.isSwap) && !detach && observe !== 0) {
-      await reportIfUnvisited(context, built.service, placement.kind !== "node");
-    }
     await saySiteAddresses(context.agent, built.service, detach === true);
   }
   if (typeof source !== "string" && variables?.["GATEWAY_PUBLIC"] === "true" && !detach) {

@@ -33,7 +33,7 @@ export function eventLines(event: DeployEvent, style: Style): string[] {
     case "cluster-accepted":
       return clusterAcceptedLines(event);
     case "up-in-cluster":
-      return [...event.advice.map((finding) => findingLine(finding, style)), upInClusterLine(event, style)];
+      return [upInClusterLine(event, style)];
     case "outside-spread": {
       const fact = `${event.service} also runs on ${event.nodes.join(", ")}, which this deploy does not include: `;
       return [`${style.yellow(fact)}cell rm ${event.service} --on NODE`];

@@ -1,6 +1,7 @@
 import { expect, test } from "bun:test";
 import { executeRollback, planRollback } from "./app/mod.ts";
 import { execute } from "./execute.ts";
+import type { DeployOptions } from "./model/mod.ts";
 import { plan } from "./planner/mod.ts";
 import { FakeCluster, SHOP } from "./testing/fake_cluster.ts";
 
@@ -13,6 +14,19 @@ test("one service is released without a record, and its failure is thrown as it 
   cluster.failing.add("keep web");
   await expect(cluster.deploy(cluster.service("web"))).rejects.toMatchObject({ code: "ABORTED" });
   expect(cluster.changes).toEqual([]);
+});
+
+test("only a trial that has ended without a request is a finding", async () => {
+  await using cluster = new FakeCluster();
+  const noteCount = async (path: string, options: DeployOptions = {}): Promise<number> => {
+    await cluster.deploy(cluster.service("web", `[cell.http]\npath = "${path}"`, { kind: "node" }), options);
+    return cluster.events.filter((event) => event.kind === "finding" && event.code === "trial-unvisited").length;
+  };
+  expect(await noteCount("/a")).toBe(0);
+  expect(await noteCount("/b")).toBe(1);
+  expect(await noteCount("/b")).toBe(0);
+  expect(await noteCount("/c", { observe: 0 })).toBe(0);
+  expect(await noteCount("/d", { detach: true })).toBe(0);
 });
 
 test("each wave is recorded before it rolls out, and removals follow the commit", async () => {

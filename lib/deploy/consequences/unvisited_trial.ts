@@ -1,11 +1,16 @@
+import { programSettings } from "../../project/package/mod.ts";
 import { askNodes } from "../../service/agent_client/mod.ts";
-import { type Context, report } from "../model/mod.ts";
+import { type Context, type PreviewedRelease, report } from "../model/mod.ts";
 
-/**
- * Tells the user if no HTTP request reached a new release's instances during the observation period after its deploy.
- */
-export async function reportIfUnvisited(context: Context, service: string, isOnAnyNode: boolean): Promise<void> {
+/** After a release with `[cell.http]` has replaced another, tells the user if no request reached it during its trial. */
+export async function reportIfUnvisited(
+  context: Context,
+  { built, request, placement }: PreviewedRelease,
+): Promise<void> {
+  if (request.observeMs === 0 || programSettings(built.config).http === undefined) return;
   const { agent } = context;
+  const { service } = built;
+  const isOnAnyNode = placement.kind !== "node";
   const found = isOnAnyNode ? await agent.discover(service) : [];
   const members = (await agent.members()).filter(({ id }) => found.some(({ nodeId }) => nodeId === id));
   const answers = isOnAnyNode

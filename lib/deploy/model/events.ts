@@ -46,8 +46,7 @@ interface EventFields {
   "node-accepted": { answer: DeployAnswer; mode: Release["mode"]; options: ReleaseOptions };
   "cluster-accepted": { answer: KeepAnswer; request: KeepRequest };
   "up-on-node": { answer: DeployAnswer; up: number; downtimeMs: number | null };
-  /** `advice` has the findings about the running release. */
-  "up-in-cluster": { answer: KeepAnswer; kept: KeptService; advice: readonly DeployFinding[] };
+  "up-in-cluster": { answer: KeepAnswer; kept: KeptService };
   /** `beside` are the releases of other species that go on. */
   "node-outcome": { outcome: NodeOutcome; beside: ServiceStatus["releases"] };
   /** It also precedes the error of a failed release. */

@@ -1,11 +1,5 @@
 import { CellError, toCellError, UsageError } from "../../base/mod.ts";
-import {
-  BACKUP_KEY_SECRET,
-  beforeReleaseOf,
-  dataSettings,
-  packageManifest,
-  programSettings,
-} from "../../project/package/mod.ts";
+import { BACKUP_KEY_SECRET, beforeReleaseOf, dataSettings, packageManifest } from "../../project/package/mod.ts";
 import type { DeployPreview, KeepAnswer, KeepRequest, KeptService } from "../../service/agent_api/mod.ts";
 import { findKept, unlessTooOld } from "../../service/agent_client/mod.ts";
 import {
@@ -23,8 +17,6 @@ import {
 import {
   type Context,
   type DeployContext,
-  type DeployEvent,
-  type DeployFinding,
   type DeployOptions,
   type Prepared,
   type PreviewedRelease,
@@ -111,10 +103,11 @@ async function sendAndPreview(
 /** Records a release in the cluster, which places the replicas and rolls it out. Throws like `settleRelease`. */
 export async function releaseInCluster(
   context: DeployContext,
-  { request, previews }: PreviewedRelease,
+  release: PreviewedRelease,
   options: DeployOptions,
 ): Promise<void> {
   const { agent } = context;
+  const { request, previews } = release;
   const { service } = request;
   const before = await findKept(agent, service);
   const data = dataSettings(packageManifest(request.package));
@@ -148,29 +141,24 @@ export async function releaseInCluster(
   if (kept === undefined) return;
   if (data) await settleStoreMembers(context, context.openStore);
   await warnOfNodes(context, service, nodesIn(kept, "up"));
-  const advice = kept.isStopped ? [] : await adviceOn(context, request, answer, before, kept);
-  context.emit({ kind: "up-in-cluster", answer, kept, advice });
+  if (!kept.isStopped) await reportOnRunning(context, release, answer, before, kept);
+  context.emit({ kind: "up-in-cluster", answer, kept });
 }
 
-/** Returns the findings about a release that runs on all its nodes. */
-async function adviceOn(
+/** Reports what is known only once a release runs on all its nodes. */
+async function reportOnRunning(
   context: Context,
-  request: KeepRequest,
+  release: PreviewedRelease,
   { action }: KeepAnswer,
   before: KeptService | null,
   kept: KeptService,
-): Promise<DeployFinding[]> {
-  const events: DeployEvent[] = [];
-  const collector: Context = { ...context, emit: (event) => void events.push(event) };
-  const manifest = packageManifest(request.package);
-  if (action !== "unchanged" && beforeReleaseOf(manifest)) warnOfUnmigratedFiles(collector, kept);
-  // Warn about replicas without the files only now, because a service that was `exactly-one` gets more replicas only
-  // after its new release has succeeded.
-  if (action === "swapping" && before?.keep === "exactly-one") warnOfSeparateFiles(collector, before, kept);
-  if (action === "swapping" && request.observeMs !== 0 && programSettings(manifest).http) {
-    await reportIfUnvisited(collector, kept.name, true);
-  }
-  return events.filter((event) => event.kind === "finding");
+): Promise<void> {
+  const manifest = packageManifest(release.request.package);
+  if (action !== "unchanged" && beforeReleaseOf(manifest)) warnOfUnmigratedFiles(context, kept);
+  if (action !== "swapping") return;
+  // A service that was `exactly-one` gets more replicas only after its new release has succeeded.
+  if (before?.keep === "exactly-one") warnOfSeparateFiles(context, before, kept);
+  await reportIfUnvisited(context, release);
 }
 
 function noConfigError(service: string): CellError {

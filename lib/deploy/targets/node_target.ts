@@ -2,6 +2,7 @@ import type { DeployAnswer, Progress } from "../../service/agent_api/mod.ts";
 import {
   downtimeOf,
   mergedChanges,
+  reportIfUnvisited,
   warnOfFilesElsewhere,
   warnOfPorts,
   withScalingWarnings,
@@ -49,9 +50,10 @@ export async function previewOnNode(
 /** Deploys on a single node. Throws ABORTED if the release fails or is replaced. */
 export async function releaseOnNode(
   context: Context,
-  { mode, source, built, request, previews }: PreviewedRelease,
+  release: PreviewedRelease,
   options: ReleaseOptions,
 ): Promise<void> {
+  const { mode, source, built, request, previews } = release;
   const answer = await withScalingWarnings(
     context,
     request,
@@ -68,6 +70,7 @@ export async function releaseOnNode(
   const gapMs = last === undefined ? null : await reportUp(context, answer, last.up);
   const outcome = { ...answer, package: built.sha256, up: last?.up ?? null, gapMs, changes: mergedChanges(previews) };
   await context.emit({ kind: "node-outcome", outcome, beside });
+  if (!options.detach && answer.action === "swapping") await reportIfUnvisited(context, release);
 }
 
 /** Emits a node's answer and warnings, and follows the release unless it is detached. Throws like `followRelease`. */

@@ -2,7 +2,13 @@ import { CellError, mapConcurrent, nameList, sum } from "../../base/mod.ts";
 import type { Change } from "../../schema/mod.ts";
 import type { Member, ScaledDeployRequest } from "../../service/agent_api/mod.ts";
 import { type AgentClient, askNodes, connectToAgent, NODES_AT_ONCE_MAX } from "../../service/agent_client/mod.ts";
-import { mergedChanges, warnOfBareNodes, warnOfNodes, withScalingWarnings } from "../consequences/mod.ts";
+import {
+  mergedChanges,
+  reportIfUnvisited,
+  warnOfBareNodes,
+  warnOfNodes,
+  withScalingWarnings,
+} from "../consequences/mod.ts";
 import {
   type Context,
   type Prepared,
@@ -69,6 +75,7 @@ export async function releaseSpread(
   if (others.length > 0) context.emit({ kind: "outside-spread", service, nodes: others });
   if (!options.detach) await settleRole(context, source, service, sum(shares.map(({ replicas }) => replicas)));
   assertNoneSkipped(service, nodes, away.map(({ name }) => name));
+  if (!options.detach && nodes.some(({ action }) => action === "swapping")) await reportIfUnvisited(context, release);
 }
 
 /** Deploys on a few nodes at a time, as one task. */
