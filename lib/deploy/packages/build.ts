@@ -15,6 +15,7 @@ import { type RoleEntry, roleSchema } from "../../service/role/mod.ts";
 import { replacedVariableWarnings } from "../consequences/mod.ts";
 import { type DeployContext, type DeployOptions, type Release, report, TaskProgress } from "../model/mod.ts";
 import { carriesOver } from "./carry_over.ts";
+import { deployedPackage } from "./deployed_package.ts";
 import { ignoredConfigWarning } from "./ignored_config_warning.ts";
 import { InheritedGuards } from "./inherited_guards.ts";
 
@@ -82,6 +83,7 @@ async function build(
     ...(name === undefined ? {} : { name }),
     // The build asks for the guards only if the source has no cell.toml.
     ...carriesOver("guards", { hasConfig: false, isInApp }) && { guardsOf: (service: string) => guards.of(service) },
+    deployedPackageOf: (service) => deployedPackage(context.agent, service),
     stage,
   });
   // Verify the recorded macro expansions, because the user may have edited a type during the build.

@@ -1,15 +1,10 @@
 import { CellError, orElse, toCellError } from "../../base/mod.ts";
 import { type BuiltPackage, packageManifest } from "../../project/package/mod.ts";
 import type { ServiceGuards } from "../../service/agent_api/mod.ts";
-import {
-  type AgentClient,
-  connectToAgent,
-  findKept,
-  unlessTooOld,
-  whereaboutsOf,
-} from "../../service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent, unlessTooOld, whereaboutsOf } from "../../service/agent_client/mod.ts";
 import { unknownGuardsWarning } from "../consequences/mod.ts";
 import { type Context, report } from "../model/mod.ts";
+import { deployedPackage } from "./deployed_package.ts";
 
 /** Finds the guards (access list and sandbox) that a source without a cell.toml inherits from the previous release. */
 export class InheritedGuards {
@@ -53,17 +48,16 @@ export class InheritedGuards {
   async #on(agent: AgentClient, service: string): Promise<ServiceGuards | undefined> {
     const known = await unlessTooOld(agent.guards(service));
     if (known) return known;
-    const release = (await findKept(agent, service))?.releases[0] ??
-      (await agent.status()).services.find(({ name }) => name === service)?.releases.at(-1);
-    if (release === undefined) return undefined;
+    const sha256 = await deployedPackage(agent, service);
+    if (sha256 === undefined) return undefined;
     const origins = await unlessTooOld(agent.origins()) ?? [];
     if (origins.some(({ name, origin }) => name === service && origin !== null)) return undefined;
-    const manifest = orElse(() => packageManifest(release.package), undefined);
+    const manifest = orElse(() => packageManifest(sha256), undefined);
     // Only warn if the agent is too old to report access lists and sandboxes. Refusing would block every deploy without
     // a cell.toml from another node to that agent.
     if (manifest === undefined && known === undefined) {
       report(this.context, "guards-unknown", service, unknownGuardsWarning(service));
-    } else if (manifest === undefined) this.#unread.push(release.package);
+    } else if (manifest === undefined) this.#unread.push(sha256);
     const { allow, capsid } = manifest ?? {};
     return { ...allow && { allow }, ...capsid && { capsid } };
   }

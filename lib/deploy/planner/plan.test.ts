@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { packageManifest } from "../../project/package/mod.ts";
 import { execute } from "../mod.ts";
 import { FakeCluster, SHOP } from "../testing/fake_cluster.ts";
 import { type Plan, plan } from "./plan.ts";
@@ -51,6 +52,16 @@ test("a service alone and in an application gets the same findings and refusals"
     await using planned = await plan(cluster.context, subject, {});
     expect(planned.findings).toContainEqual({ code: "variable-replaced", service: "web", text: expect.any(String) });
   }
+});
+
+test("a package without the list of secrets, as Cell 0.2.0 built it, stays until something else changes", async () => {
+  await using cluster = new FakeCluster();
+  cluster.secrets.add("web KEY");
+  await cluster.deploy(cluster.app({ web: "" }));
+  await cluster.deploy(cluster.app({ web: 'secrets = ["KEY"]' }));
+  expect(cluster.changes).not.toContain("keep web");
+  await cluster.deploy(cluster.app({ web: 'secrets = ["KEY"]' }, 2));
+  expect(packageManifest(cluster.running.get("web")!).secrets).toEqual(["KEY"]);
 });
 
 test("an application with a missing secret is refused before its build", async () => {

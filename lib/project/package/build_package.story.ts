@@ -50,6 +50,14 @@ test("who may call is part of the package, and another list makes another packag
   await expect(buildPackage(file)).rejects.toMatchObject({ code: "INVALID_ARGUMENT" });
 });
 
+test("the list of secrets does not change a package that is built for the registry", async () => {
+  await using place = new TestHome();
+  const file = place.write("shop/hello.ts", HELLO);
+  const { sha256 } = await buildPackage(file);
+  place.write("shop/cell.toml", '[cell]\nsecrets = ["KEY"]\n');
+  expect((await buildPackage(file)).sha256).toBe(sha256);
+});
+
 test("the hash of its manifest is the name of a package", async () => {
   await using place = new TestHome();
   const { path, sha256 } = await buildPackage(place.write("hello.ts", HELLO));

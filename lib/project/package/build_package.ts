@@ -1,6 +1,6 @@
 import { realpathSync } from "node:fs";
 import { basename } from "node:path";
-import { CellError, plainName, type Stage } from "../../base/mod.ts";
+import { CellError, plainName } from "../../base/mod.ts";
 import { assertUserServiceName } from "../../host/home/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { problemLines, type ReadResult } from "../../schema/typescript/mod.ts";
@@ -14,7 +14,7 @@ import type { ServiceConfig } from "./config/service_config.ts";
 import { programEvents, programSchema, withProxyMethods } from "../../service/proxy_protocol/mod.ts";
 import { commandWarnings, needsProgramFormat, ownsDataFolder, programSettings } from "./config/program_settings.ts";
 import { type ServiceIdentity, serviceSource, type SourceEntry } from "./find_source_entry.ts";
-import { writePackage } from "./store/write_package.ts";
+import { packageHash, writePackage } from "./store/write_package.ts";
 import { type BuildStage, byStagedEvent, stagedAccessList, stagedEvents } from "./config/stage_config.ts";
 
 /** The options of `buildPackage`. */
@@ -47,6 +47,11 @@ export interface BuildOptions {
   opened?: readonly string[];
   /** Gives a source without a `cell.toml` the access list and the sandbox of its service's current release. */
   guardsOf?: (service: string) => Promise<Pick<ServiceConfig, "allow" | "capsid">>;
+  /**
+   * Returns the hash of the package that the service runs now. Only a build with this option lists `[cell] secrets` in
+   * the manifest: a package of the registry must have the hash that Cell 0.2.0 builds too.
+   */
+  deployedPackageOf?: (service: string) => Promise<string | undefined>;
   /** Changes the configuration that the package gets. */
   configure?: (config: ServiceConfig) => ServiceConfig;
 }
@@ -83,7 +88,7 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
   assertUserServiceName(name);
   const given: ServiceConfig = hasConfig ? entry.config : { ...entry.config, ...await options.guardsOf?.(name) };
   const config = options.configure?.(given) ?? given;
-  if (entry.kind !== "typescript") return { ...await buildFolder({ ...entry, config }, stage), hasConfig };
+  if (entry.kind !== "typescript") return { ...await buildFolder({ ...entry, config }, options), hasConfig };
   const { file } = entry;
   // In a stage, the code still refers to its own service by the name without the stage.
   const plain = plainName(name, stage?.name);
@@ -97,7 +102,7 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
     remoteImports: source.remoteImports,
     services: code.services,
   });
-  const stored = store(name, stage, config, schema, code, {
+  const stored = await store(name, options, config, schema, code, {
     entry: basename(file),
     defaultClass,
     origins,
@@ -140,12 +145,12 @@ function programNotes(file: string, config: ServiceConfig): string[] {
 }
 
 /** Builds the package of a foreign program or a site. Its only methods come from `[cell.http]` or `[cell.tcp]`. */
-async function buildFolder({ name, config, folder }: ServiceIdentity, stage: Stage | undefined): Promise<BuiltPackage> {
+async function buildFolder({ name, config, folder }: ServiceIdentity, options: BuildOptions): Promise<BuiltPackage> {
   const settings = programSettings(config);
   const code = await (await import("./unbundled/mod.ts")).packFolder(realpathSync(folder), config);
   const schema = programSchema(name, settings);
   const events = programEvents(settings);
-  const stored = store(name, stage, config, schema, code, {
+  const stored = await store(name, options, config, schema, code, {
     entry: settings.command?.[0] ?? "",
     defaultClass: false,
     origins: {},
@@ -168,19 +173,19 @@ async function buildFolder({ name, config, folder }: ServiceIdentity, stage: Sta
   };
 }
 
-function store(
+async function store(
   service: string,
-  stage: Stage | undefined,
+  { stage, deployedPackageOf }: BuildOptions,
   config: ServiceConfig,
   schema: Schema,
   code: PackedCode,
   ofEntry: Pick<PackageManifest, "entry" | "defaultClass" | "origins" | "remoteImports" | "imports" | "events">,
-): StoredPackage {
+): Promise<StoredPackage> {
   const files = new Map(code.files);
   files.set(SCHEMA_FILE, new TextEncoder().encode(`${JSON.stringify(schema)}\n`));
   const isDatabase = ownsDataFolder(config);
   const { swap = isDatabase ? "after" : undefined, minReplicas = 1, maxReplicas = 1 } = config;
-  return writePackage({
+  const manifest: Omit<PackageManifest, "files"> = {
     format: needsProgramFormat(config) ? PROGRAM_FORMAT : code.tree === undefined ? PACKAGE_FORMAT : TREE_FORMAT,
     service,
     species: schema.species,
@@ -192,10 +197,13 @@ function store(
     ...(config.capsid === undefined ? {} : { capsid: config.capsid }),
     ...(swap === undefined ? {} : { swap }),
     ...(isDatabase && Math.max(minReplicas, maxReplicas) <= 1 && { isSingle: true }),
-    ...(config.secrets?.length ? { secrets: config.secrets.toSorted() } : {}),
     ...(config.settings === undefined ? {} : { settings: config.settings }),
     ...(code.tree === undefined ? {} : { tree: code.tree }),
-  }, files);
+  };
+  if (!config.secrets?.length || deployedPackageOf === undefined) return writePackage(manifest, files);
+  // Cell 0.2.0 listed no secrets. Adding the list alone would restart an unchanged service.
+  const isDeployed = await deployedPackageOf(service) === packageHash(manifest, files);
+  return writePackage(isDeployed ? manifest : { ...manifest, secrets: config.secrets.toSorted() }, files);
 }
 
 /** Returns a schema and code from the same version of the source, even while it is being edited. */

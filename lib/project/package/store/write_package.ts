@@ -16,14 +16,23 @@ export function writePackage(
   files: ReadonlyMap<string, Uint8Array>,
 ): StoredPackage {
   assertSize(manifest.service, files);
-  const hashes = Object.fromEntries([...files].map(([name, bytes]) => [name, sha256Of(bytes)]));
-  const manifestBytes = new TextEncoder().encode(manifestText({ ...manifest, files: hashes }));
+  const manifestBytes = encodeManifest(manifest, files);
   const sha256 = sha256Of(manifestBytes);
   if (atOnce(storedState(sha256)) === "whole") return { sha256, path: packagePath(sha256), isNew: false };
   using draft = new PackageDraft();
   for (const [name, bytes] of files) draft.add(name, bytes);
   draft.add(MANIFEST_FILE, manifestBytes);
   return atOnce(draft.place(sha256));
+}
+
+/** Returns the hash under which `writePackage` would store a package. */
+export function packageHash(manifest: Omit<PackageManifest, "files">, files: ReadonlyMap<string, Uint8Array>): string {
+  return sha256Of(encodeManifest(manifest, files));
+}
+
+function encodeManifest(manifest: Omit<PackageManifest, "files">, files: ReadonlyMap<string, Uint8Array>): Uint8Array {
+  const hashes = Object.fromEntries([...files].map(([name, bytes]) => [name, sha256Of(bytes)]));
+  return new TextEncoder().encode(manifestText({ ...manifest, files: hashes }));
 }
 
 function assertSize(service: string, files: ReadonlyMap<string, Uint8Array>): void {
