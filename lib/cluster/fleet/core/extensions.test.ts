@@ -4,11 +4,11 @@ import { forEachFixedSeed, seedCount, SOAK_LIMIT_MS } from "../../../base/testin
 import { sha256OfText } from "../sha256_of_text.ts";
 import { EXTENSION_PAYLOAD_BYTES_MAX } from "./conflict_codec.ts";
 import { Extensions, type ExtensionType } from "./extensions.ts";
-import { RecordStore, REFRESH_MS } from "./record_store.ts";
+import { RecordStore, REFRESH_MS, type StoredEntry } from "./record_store.ts";
 import type { RecordBody } from "./record_types.ts";
-import { EXTENSION_SLOTS, signRecord, slotSubject } from "./signed_record.ts";
+import { EXTENSION_SLOTS, hasAuthor, signRecord, slotSubject } from "./signed_record.ts";
 import { FakeAuthority, fakeSignature } from "./testing/fake_keys.ts";
-import { SAMPLE_CONFLICT, SAMPLE_EXTENSION, SAMPLE_TIME_MS } from "./testing/sample_records.ts";
+import { SAMPLE_CONFLICT, SAMPLE_EXTENSION, SAMPLE_SIZE, SAMPLE_TIME_MS } from "./testing/sample_records.ts";
 import { SimulatedFleet } from "./testing/simulated_fleet.ts";
 
 const REPORT: ExtensionType = { name: "example", version: 1, signers: "members" };
@@ -16,16 +16,17 @@ const [ANN, BOB, STRANGER] = ["aa".repeat(16), "bb".repeat(16), "cc".repeat(16)]
 const [ONE, TWO, NOTHING] = [Uint8Array.of(1), Uint8Array.of(2), new Uint8Array()];
 
 /** The node ann, which knows bob. */
-function ann(): { records: RecordStore; extensions: Extensions; clock: { nowMs: number } } {
+function ann(stored: StoredEntry[] = []): { records: RecordStore; extensions: Extensions; clock: { nowMs: number } } {
   const [authority, clock] = [new FakeAuthority(), { nowMs: SAMPLE_TIME_MS }];
   authority.keysOf(BOB, "bob");
   const options = { keys: authority.keysOf(ANN, "ann"), sha256: sha256OfText, wallMs: () => clock.nowMs };
-  const records = new RecordStore({ ...options, store() {}, onChange() {}, onWritten() {} }, []);
+  const records = new RecordStore({ ...options, store() {}, onChange() {}, onWritten() {} }, stored);
   return { records, clock, extensions: new Extensions(records, { ...options, self: ANN, isManager: () => true }) };
 }
 
 function signed(subject: string, body: RecordBody, writer = BOB, signer = writer, clock = SAMPLE_TIME_MS): Uint8Array {
-  const draft = { subject, clock, author: undefined, body, endorsements: 0, writer };
+  const author = hasAuthor(body.kind) ? { id: writer, name: "bob" } : undefined;
+  const draft = { subject, clock, author, body, endorsements: 0, writer };
   return signRecord(draft, (bytes) => fakeSignature(signer, bytes));
 }
 
@@ -53,6 +54,21 @@ test.each(
   ] as const,
 )("%s is refused as %s", (_, refusal, bytes) => {
   expect(ann().records.take(bytes)).toBe(refusal);
+});
+
+test("conflicting sizes with a slot's subject do not make a node overwrite its statement", () => {
+  const { records, extensions } = ann();
+  extensions.write(REPORT, "hello", ONE);
+  const { subject } = extensions.read(REPORT)[0]!;
+  for (const id of ["d1", "d2"]) records.take(signed(subject, { ...SAMPLE_SIZE, id: id.repeat(8) }));
+  expect(statements(extensions)).toEqual(["hello=1"]);
+});
+
+test("a record in a foreign slot, which a released version has stored, is dropped by the upgrade", () => {
+  const own = signed(slotSubject(ANN, 0), SAMPLE_EXTENSION, ANN);
+  const foreign = signed(slotSubject(ANN, 0), SAMPLE_EXTENSION, BOB, BOB, SAMPLE_TIME_MS + 1);
+  const { records } = ann([own, foreign].map((bytes) => ({ kind: "record", bytes })));
+  expect([...records.table.all()].map(({ writer }) => writer)).toEqual([ANN]);
 });
 
 test("a field beyond its bound is neither taken nor written", () => {

@@ -77,7 +77,8 @@ export class RecordStore {
     for (const { kind, bytes } of stored) {
       if (kind === "certificate") this.writers.restore(bytes);
       const record = kind === "record" ? ifWellFormed(() => readRecord(bytes)) : undefined;
-      if (record === undefined) continue;
+      // An earlier version of Cell may have stored the record without checking its subject.
+      if (record === undefined || hasForeignSubject(record, options.sha256)) continue;
       // A later entry with a much earlier clock has replaced a record that was wrongly dated in the future, so accept
       // it.
       const isRedated = (this.#held(record)?.clock ?? 0) - record.clock > MISDATED_MS - FUTURE_MS_MAX;

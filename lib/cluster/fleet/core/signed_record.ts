@@ -97,7 +97,8 @@ export function slotSubject(writer: string, slot: number): string {
 export function hasForeignSubject({ subject, body, writer }: Signed, sha256: Sha256): boolean {
   const [, owner, slot] = SLOT_SUBJECT_PATTERN.exec(subject) ?? [];
   if (body.kind === "extension") return owner !== writer || Number(slot) >= EXTENSION_SLOTS;
-  if (owner !== undefined && wireKindOf(body.kind) === wireKindOf("extension")) return true;
+  // This includes sizes: if two of them conflict, the receiver itself writes the conflict into the slot.
+  if (owner !== undefined) return true;
   return body.kind === "site" ? subject !== siteSubject(body, writer, sha256) : SITE_SUBJECT_PATTERN.test(subject);
 }
 
