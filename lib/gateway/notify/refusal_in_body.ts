@@ -8,11 +8,15 @@ import { answerWithin, KIB, orElse, SECOND } from "../../base/mod.ts";
 const BODY_BYTES_MAX = 16 * KIB;
 const BODY_MS_MAX = 2 * SECOND;
 
-/** The beginnings of refusals in plain text. healthchecks.io wraps its own as in "OK (not found)". */
+/**
+ * The beginnings of refusals. healthchecks.io wraps its own as in "OK (not found)". Many receivers repeat Cell's
+ * message, which may contain such words but never begins with them.
+ */
 const REFUSING_TEXTS = [
-  /^(?:ok \()?(?:(?:\w+[ _])?not[ _]found|no such|unknown|rate[ _]limit|too many requests)/i,
-  /^(?:error|failed|invalid|unauthorized|forbidden|access denied)(?:$|[ :._])/i,
-  /^webhook message delivery failed/i,
+  /^(?:ok \()?(?:(?:\w+[ _])?not[ _]found|no such|rate[ _]?limit(?:ed| exceeded)|too many requests)/i,
+  /^(?:unknown|invalid)[ _](?:auth|channel|check|key|monitor|payload|token|url|webhook)/i,
+  /^(?:error|failed)(?:$|:(?! *(?:0|no|none|null|false)\b))/i,
+  /^(?:unauthorized|forbidden|access denied|webhook message delivery failed)/i,
 ];
 
 /** What the user is told, by the first pattern that a refusal matches. */
@@ -24,31 +28,24 @@ const EXPLANATIONS = [
 /** Consumes a body, and explains the refusal in it, if any. It never quotes the body, which may repeat the secret URL. */
 export async function refusalIn(body: ReadableStream<Uint8Array>): Promise<string | undefined> {
   const text = (await beginningOf(body)).trim();
-  if (!isRefusal(text)) return undefined;
+  if (!isRefusal(orElse<unknown>(() => JSON.parse(text), text))) return undefined;
   return EXPLANATIONS.find(([pattern]) => pattern.test(text))?.[1] ??
     "the receiver answers with an error: check the URL";
 }
 
-function isRefusal(text: string): boolean {
-  if (!text.startsWith("{")) return REFUSING_TEXTS.some((pattern) => pattern.test(text));
-  const { ok, success, status, code, errcode, error, errors } = orElse<Record<string, unknown>>(
-    () => JSON.parse(text),
-    {},
-  );
+/** Judges an answer or its `error`. A field's name proves nothing: `"error":"none"` and `"code":1000` report success. */
+function isRefusal(answer: unknown): boolean {
+  if (typeof answer === "string") return REFUSING_TEXTS.some((pattern) => pattern.test(answer));
+  if (typeof answer !== "object" || answer === null) return false;
+  const { ok, success, status, code, errcode, error, msg } = answer as Record<string, unknown>;
   const verdict = ok ?? success;
   if (typeof verdict === "boolean") return !verdict;
-  if (typeof errcode === "number") return errcode !== 0;
-  return isFailureCode(status) || isFailureCode(code) || namesError(error) || namesError(errors);
+  if (typeof errcode === "number") return errcode !== 0 && errcode !== 200;
+  return error === true || [status, code].some(isHttpFailure) || [status, error, msg].some(isRefusal);
 }
 
-/** Receivers report success as 0, 1 or 200, so only the numbers from 400 on are failures. */
-function isFailureCode(code: unknown): boolean {
-  return typeof code === "string" ? /^(?:error|fail)/i.test(code) : typeof code === "number" && code >= 400;
-}
-
-function namesError(error: unknown): boolean {
-  if (typeof error === "string") return !/^(?:|0|ok|none|false|success)$/i.test(error);
-  return typeof error === "object" && error !== null ? Object.values(error).some(Boolean) : error === true;
+function isHttpFailure(code: unknown): boolean {
+  return typeof code === "number" && code >= 400 && code < 600;
 }
 
 /** Returns what arrives of a body within the bounds. A body that breaks off is no refusal by itself. */
