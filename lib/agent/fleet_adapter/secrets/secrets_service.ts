@@ -1,5 +1,5 @@
 import type { KeepAnswer, SecretsApi, SecretSetting, SecretStatus } from "../../../service/agent_api/mod.ts";
-import { CellError, stageSuffix } from "../../../base/mod.ts";
+import { answerWithin, CellError, SECOND, stageSuffix } from "../../../base/mod.ts";
 import type { Reader } from "../../../cluster/fleet/artifacts/mod.ts";
 import type { DesiredStateEditor, Fleet } from "../../../cluster/fleet/mod.ts";
 import { assertUserServiceName } from "../../../host/home/mod.ts";
@@ -7,6 +7,9 @@ import { changeSecrets, type LocalServices, missingSecrets, type SecretValues } 
 import type { ReleaseCode } from "../../state/mod.ts";
 import type { FleetArtifacts } from "../orders/fleet_artifacts.ts";
 import { deployedByHand } from "../orders/takeover.ts";
+
+/** How long the removal of a secret waits for the package that says whether the service requires it. */
+const DOWNLOAD_MS_MAX = 3 * SECOND;
 
 /** The parts of the agent that `SecretsService` uses. */
 export interface SecretsParts {
@@ -92,7 +95,8 @@ export class SecretsService implements SecretsApi {
     const current = fleet.current(service);
     if (answer === null || current === undefined || secrets.every(({ value }) => value !== undefined)) return answer;
     // A node without a replica may lack the package. The change is made, so a failed download only costs the warning.
-    await artifacts.obtain({ ...current, settings: undefined }, { trustsStored: true }).catch(() => {});
+    const download = artifacts.obtain({ ...current, settings: undefined }, { trustsStored: true });
+    await answerWithin(download.catch(() => {}), DOWNLOAD_MS_MAX);
     return await this.#warned(answer, secrets, { ...current, env: {}, marks: { sealed: current.settings } });
   }
 
