@@ -39,4 +39,9 @@ test("a worker that somebody killed is not taken for one that the kernel ended f
   setKills(7);
   pass(1);
   expect(watch.hasEnded(killed)).toBe(true);
+  // The kernel also counts a kill at the worker's own limit, for which the machine is not to blame.
+  setKills(8);
+  expect(watch.hasEnded({ ...killed, isOutOfMemory: false })).toBe(false);
+  expect(watch.hasEnded(killed)).toBe(false);
+  expect(watch.hasEnded({ ...killed, isOutOfMemory: true })).toBe(true);
 });

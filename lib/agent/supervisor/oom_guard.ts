@@ -43,12 +43,15 @@ export class OomGuard {
     this.#unclaimed = this.#count();
   }
 
-  /** Whether an exit was an OOM kill. Each kill is attributed to only one exit. */
-  hasEnded({ signal }: ExitStatus): boolean {
+  /**
+   * Whether the machine's lack of memory has ended a process. Each kill is attributed to only one exit. The kernel also
+   * counts a kill at a worker's own limit, so the limiter's verdict in `isOutOfMemory` takes precedence.
+   */
+  hasEnded({ signal, isOutOfMemory }: ExitStatus): boolean {
     this.#unclaimed += this.#count();
-    if (signal !== "SIGKILL" || this.#unclaimed === 0) return false;
-    this.#unclaimed--;
-    return true;
+    const isCounted = signal === "SIGKILL" && this.#unclaimed > 0;
+    if (isCounted) this.#unclaimed--;
+    return isOutOfMemory ?? isCounted;
   }
 
   /** Returns the number of OOM kills since the last poll. */
