@@ -65,3 +65,15 @@ test("a reason travels beside the data, and one that is unknown or malformed is 
     expect(reasonOf(read(encode({ code: "ABORTED", message: "why", reason })))).toBeUndefined();
   }
 });
+
+test("a reason loses a service that is no name, because it is passed on and remembered", () => {
+  for (const service of ["a".repeat(1000), "a\nb", 7]) {
+    const error = read(encode({ code: "ABORTED", message: "why", reason: { kind: "unserved", service } }));
+    expect(reasonOf(error)).toEqual({ kind: "unserved" });
+  }
+});
+
+test("the frame of an older server that lacks a method gets its reason", () => {
+  const frame = { code: "NOT_FOUND", message: "consensus has no method standing.", data: { started: false } };
+  expect(reasonOf(read(encode(frame)))).toEqual({ kind: "no-method", service: "consensus" });
+});

@@ -15,6 +15,8 @@ import { isTransientByDefault, markTransient, transientMark } from "./transient_
 const MESSAGE_LENGTH_MAX = 16 * 1024;
 /** The maximum size of an error's `data` on the wire. Larger values belong in a result. */
 const DATA_BYTES_MAX = 256 * 1024;
+/** Matches what a reason may name as its service. Handlers pass it on, and a gateway remembers it. */
+const SERVICE = /^[!-~]{1,200}$/;
 
 let codec: Codec | undefined;
 
@@ -70,5 +72,5 @@ export function readError(bytes: Uint8Array, start: number, end: number): CellEr
 function knownReason(sent: unknown): Reason | undefined {
   const { kind: name, service } = (sent ?? {}) as { kind?: unknown; service?: unknown };
   const kind = REASON_KINDS.find((known) => known === name);
-  return kind && (typeof service === "string" ? { kind, service } : { kind });
+  return kind && (typeof service === "string" && SERVICE.test(service) ? { kind, service } : { kind });
 }
