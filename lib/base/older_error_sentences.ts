@@ -22,6 +22,8 @@ const OWN_FIELDS: ReadonlySet<string> = new Set(["started", "tried", "errno", "l
 const OWN_REASONS: readonly unknown[] = ["silent nodes", "broken file", "gene"];
 /** Matches the log lines that an agent adds to the failure of an instance. */
 const LOG_LINES = /\nThe last lines of ([a-z][a-z0-9-]*)@\d+:\n/;
+/** Matches the list of the instances that a call has tried, which names their nodes. */
+const TRIED_LINES = /\n {2}tried [^\n]{1,200}?: [A-Z_]+: .*/s;
 
 const LOST: readonly Code[] = ["UNAVAILABLE", "UNAUTHENTICATED", "PERMISSION_DENIED", "RESOURCE_EXHAUSTED", "INTERNAL"];
 const ABSENT: readonly Code[] = [...LOST, "NOT_FOUND", "FAILED_PRECONDITION", "DEADLINE_EXCEEDED"];
@@ -78,11 +80,14 @@ export function olderReason({ code, message, data }: CellError): Reason | undefi
 
 /**
  * Cuts a message where it begins to quote the details of one of Cell's errors, unless `maySee` accepts that error's
- * service. An application that copies a message into an error of its own drops the reason, as an older worker does.
+ * service, which is "" if unknown.
+ *
+ * An application that copies a message into an error of its own drops the reason, as an older worker does.
  */
 export function withoutQuotedDetails(message: string, maySee: (service: string) => boolean): string {
   const log = LOG_LINES.exec(message);
   let shown = log === null || maySee(log[1]!) ? message : message.slice(0, log.index);
+  if (!maySee("")) shown = shown.replace(TRIED_LINES, "");
   for (const { kind, words } of SENTENCES) {
     const found = kind === "late" || kind === "no-method" ? null : words.exec(shown);
     if (found !== null && !maySee(found[1] ?? "")) shown = shown.slice(0, found.index + found[0].length);
@@ -113,13 +118,20 @@ export function isUnknownProperty({ message }: { readonly message: string }): bo
 /** What the warnings of a member of the store say, if it lacks the method `standing`. */
 export function olderStanding(
   warnings: readonly string[],
-): { is_blank: boolean; awaits_restore: boolean; is_replaced: boolean; log_end?: { index: number; term: number } } {
+): {
+  is_blank: boolean;
+  awaits_restore: boolean;
+  is_replaced: boolean;
+  misses_voters: boolean;
+  log_end?: { index: number; term: number };
+} {
   const says = (words: string): boolean => warnings.some((warning) => warning.startsWith(words));
   const end = /log ends with entry (\d+) of term (\d+)/.exec(warnings.join());
   return {
     is_blank: says("there is no store yet"),
     awaits_restore: says("the restore of a snapshot was not finished"),
     is_replaced: says("this node has a store of its own"),
+    misses_voters: warnings.some((warning) => warning.includes("cannot be reached")),
     ...end !== null && { log_end: { index: Number(end[1]), term: Number(end[2]) } },
   };
 }

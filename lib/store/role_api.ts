@@ -272,6 +272,8 @@ export interface MemberStanding {
   awaits_restore: boolean;
   /** Clients use another store than this member's. */
   is_replaced: boolean;
+  /** It knows a leader, but does not reach every voter. */
+  misses_voters: boolean;
   /** The last entry of its log, while it knows no leader and is not replaced. */
   log_end?: { index: number; term: number };
 }

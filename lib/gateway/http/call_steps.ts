@@ -4,7 +4,7 @@ import { compileMethod, describeMethod, type Method, type MethodCodec, type Sche
 import { exampleBody, HttpError } from "../http_mapping/mod.ts";
 import type { Grant } from "../access/mod.ts";
 import type { CallContext } from "./call_headers.ts";
-import { nestedError, unstartedError } from "./outage_errors.ts";
+import { nestedError, unstartedError, withoutQuotes } from "./outage_errors.ts";
 import type { StreamSlot } from "./service_clients.ts";
 
 const codecs = new WeakMap<Method, MethodCodec>();
@@ -90,8 +90,10 @@ export function forClient(thrown: unknown, target: Target): CellError {
   const isUnstarted = certainlyNotStarted(error);
   if (error instanceof HttpError) return error;
   if (!isUnstarted) return nestedError(error, target.grant);
-  if (error.code === "INVALID_ARGUMENT") return withExample(error, target);
-  return error.code === "CANCELLED" ? error : unstartedError(error, target.service, target.grant);
+  if (error.code === "INVALID_ARGUMENT") return withExample(withoutQuotes(error, target.grant), target);
+  return error.code === "CANCELLED"
+    ? withoutQuotes(error, target.grant)
+    : unstartedError(error, target.service, target.grant);
 }
 
 /** Adds the method's signature and an example body to an error about the arguments. */

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { CellError, type Code, unserved } from "../../base/mod.ts";
+import { CellError, type Code, unserved, withReason } from "../../base/mod.ts";
 import { EMPTY_GRANT } from "../access/mod.ts";
 import { errorResponse } from "../http_mapping/mod.ts";
 import { nestedError, unstartedError } from "./outage_errors.ts";
@@ -68,5 +68,14 @@ test("overload stays 429, without the instances that were tried", () => {
   for (const told of [nestedError(error, EMPTY_GRANT), unstartedError(error, "notes", EMPTY_GRANT)]) {
     expect(told.code).toBe("RESOURCE_EXHAUSTED");
     expect(JSON.stringify([told.message, told.data])).not.toContain("attic");
+  }
+});
+
+test("a call that runs out of time stays 504, without the instances that were tried", () => {
+  const data = { started: false, tried: [{ instance: "attic/notes@1" }] };
+  const message = "it was not sent\n  tried attic/notes@1: UNAVAILABLE: busy";
+  const error = withReason(new CellError("DEADLINE_EXCEEDED", message, { data }), { kind: "late" });
+  for (const told of [nestedError(error, EMPTY_GRANT), unstartedError(error, "notes", EMPTY_GRANT)]) {
+    expect([told.code, told.message, told.data]).toEqual(["DEADLINE_EXCEEDED", "it was not sent", { started: false }]);
   }
 });

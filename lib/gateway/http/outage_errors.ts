@@ -3,7 +3,14 @@
  * service that no node reports, or 400 for one that is stopped. Its message may have nodes, addresses, log lines and
  * advice for the operator, so only a client that may read the service's logs gets it.
  */
-import { CellError, type Code, hasReason, outageOf, withoutQuotedDetails } from "../../base/mod.ts";
+import {
+  CellError,
+  certainlyNotStarted,
+  type Code,
+  hasReason,
+  outageOf,
+  withoutQuotedDetails,
+} from "../../base/mod.ts";
 import { HttpError, refusal } from "../http_mapping/mod.ts";
 import type { Grant } from "../access/mod.ts";
 import { RETRY_AFTER } from "../proxy/mod.ts";
@@ -30,7 +37,9 @@ export function unstartedError(error: CellError, service: string, grant: Grant):
     const { tried, ...limits } = { ...data as { tried?: unknown } };
     return tried === undefined ? error : refusal(code, `${service} ${REFUSALS[code]}`, limits);
   }
-  return hasReason(error, "late") ? error : new Outage(service, `${service} is not available`, { started: false });
+  return hasReason(error, "late")
+    ? withoutQuotes(error, grant)
+    : new Outage(service, `${service} is not available`, { started: false });
 }
 
 /** Converts the error of a call that may have begun. An application's own error keeps its code and its data. */
@@ -50,10 +59,11 @@ function forObserver(error: CellError, service: string): CellError {
   return code in REFUSALS || code === "DEADLINE_EXCEEDED" ? error : new Outage(service, message, data);
 }
 
-/** Removes what an application has copied from one of Cell's errors into its own. */
-function withoutQuotes(error: CellError, grant: Grant): CellError {
+/** Removes the instances that were tried, and what an application has copied from one of Cell's errors into its own. */
+export function withoutQuotes(error: CellError, grant: Grant): CellError {
   const shown = withoutQuotedDetails(error.message, (service) => grant.maySee(service));
   if (shown.length === error.message.length) return error;
   const { lines, tried } = (error.data ?? {}) as { lines?: unknown; tried?: unknown };
-  return new CellError(error.code, shown, { data: (lines ?? tried) === undefined ? error.data : undefined });
+  if ((lines ?? tried) === undefined) return new CellError(error.code, shown, { data: error.data });
+  return certainlyNotStarted(error) ? refusal(error.code, shown) : new CellError(error.code, shown);
 }

@@ -5,6 +5,7 @@ import { dataDirectory } from "../../host/home/mod.ts";
 import { connectToAgent } from "../../service/agent_client/mod.ts";
 import { connectService } from "../../service/mod.ts";
 import {
+  askStanding,
   hasHeardCluster,
   hasMemberLog,
   isAlone,
@@ -54,10 +55,9 @@ export async function settleStore(service: string, instances: number): Promise<s
   const client = await connectService(service);
   try {
     const hasBegunEmpty = await found(service, () => client.call("found", []));
-    const status = () => client.call("status", []) as Promise<Api.StoreStatus>;
     const members = () => client.call("members", []) as Promise<Api.MemberStatus[]>;
-    const warnings = await settledWarnings({ members, status }, instances);
-    const { member, revision, bytes } = await status();
+    const warnings = await settledWarnings({ members, standing: () => askStanding(client) }, instances);
+    const { member, revision, bytes } = await client.call("status", []) as Api.StoreStatus;
     if (member !== undefined) noteRevision(service, revision);
     // Also detect an empty store that this deploy did not found explicitly, because the member on a standalone machine
     // founds one by itself.

@@ -7,9 +7,6 @@ import { placementWarnings } from "./placement_warnings.ts";
 import type { Replica } from "../replica/mod.ts";
 import type * as Api from "../role_api.ts";
 
-/** The phrase that marks a warning about unreachable members. */
-export const UNREACHED = "cannot be reached";
-
 /** The time after which a leadership transfer is requested again. */
 const TRANSFER_MS = DEFAULTS.electionTimeoutMs * 1.2;
 /** The retry delay for a change that found no leader. */
@@ -53,6 +50,8 @@ export class GroupMembership {
       is_blank: diagnosis === NO_STORE,
       awaits_restore: diagnosis === INTERRUPTED_RESTORE,
       is_replaced: isReplaced,
+      misses_voters: status.leader !== undefined &&
+        this.#silentAmong(this.member.replica.status().configuration.voters).length > 0,
       ...isStranded && logEnd !== undefined && { log_end: { index: logEnd.index, term: logEnd.term } },
     };
   }
@@ -269,13 +268,18 @@ export class GroupMembership {
     return [this.member.diagnosis(), ...(logEnd === undefined ? [] : [describeLogEnd(logEnd)])];
   }
 
+  #silentAmong(voters: readonly string[]): string[] {
+    return voters.filter((id) => id !== this.member.id && !this.member.links.isAnswering(id));
+  }
+
   #warningsOf({ voters }: Configuration): string[] {
     const conflict = this.member.conflicts.warning;
     const warnings = conflict === undefined ? [] : [conflict];
-    const away = voters.filter((id) => id !== this.member.id && !this.member.links.isAnswering(id));
+    const away = this.#silentAmong(voters);
     if (away.length > 0) {
       const advice = `For a machine that is gone for good: cell consensus remove ${away[0]}`;
-      warnings.push(`${away.join(", ")} ${UNREACHED}. ${advice}`);
+      // Older versions of Cell read "cannot be reached".
+      warnings.push(`${away.join(", ")} cannot be reached. ${advice}`);
     }
     return [...warnings, ...placementWarnings(voters)];
   }

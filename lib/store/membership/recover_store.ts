@@ -1,5 +1,5 @@
 import { CellError, HOUR, ONLY_IF_GONE, SECOND } from "../../base/mod.ts";
-import { isAlone, isRecentSuccessor } from "../identity/mod.ts";
+import { askStanding, isAlone, isRecentSuccessor } from "../identity/mod.ts";
 import { RECOVERY_WAIT_MS } from "../member/mod.ts";
 import type * as Api from "../role_api.ts";
 import {
@@ -76,7 +76,7 @@ export async function recoverStore(
   const members = reports.length + added;
   const warnings = await settledWarnings({
     members: async () => await (await chosen.connect()).call("members", []) as Api.MemberStatus[],
-    status: async () => await (await chosen.connect()).call("status", []) as Api.StoreStatus,
+    standing: async () => await askStanding(await chosen.connect()),
   }, members);
   return { revision, members, warnings };
 }
