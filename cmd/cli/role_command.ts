@@ -1,4 +1,4 @@
-import { CellError, UsageError } from "../../lib/base/mod.ts";
+import { amended, CellError, UsageError } from "../../lib/base/mod.ts";
 import { hostRole, type RoleEntry, roleSchema } from "../../lib/service/role/mod.ts";
 import { drainOnSignals } from "../../lib/service/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
@@ -44,10 +44,10 @@ export function roleCommand(entry: RoleEntry, subcommands: readonly AnyCommand[]
  */
 function forCommand(error: unknown, { name: role, options = [] }: RoleEntry): unknown {
   if (!(error instanceof CellError)) return error;
-  const { code, message, data } = error;
+  const { code, message } = error;
   if (code === "INVALID_ARGUMENT" && options.some(({ variable }) => message.includes(variable))) {
     return new UsageError(message);
   }
-  const hint = `cell deploy FILE --name ${role}`;
-  return message.includes(hint) ? new CellError(code, message.replace(hint, `cell deploy ${role}`), { data }) : error;
+  if (code !== "ALREADY_EXISTS") return error;
+  return amended(error, { message: message.replace(`cell deploy FILE --name ${role}`, `cell deploy ${role}`) });
 }

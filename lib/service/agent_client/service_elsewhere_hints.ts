@@ -1,4 +1,4 @@
-import { CellError, SECOND } from "../../base/mod.ts";
+import { amended, CellError, SECOND } from "../../base/mod.ts";
 import { connectToAgent } from "./connect_to_agent.ts";
 import { whereaboutsOf } from "./fleet_queries.ts";
 
@@ -57,8 +57,8 @@ export async function sayingWhere<T>(service: string, on: string | undefined, ac
     return await act();
   } catch (error) {
     if (!(error instanceof CellError) || error.code !== "NOT_FOUND") throw error;
-    const { code, message, data, retryable } = error;
-    const saying = (text: string) => new CellError(code, text, { data, retryable, cause: error });
+    const { message } = error;
+    const saying = (text: string): CellError => amended(error, { message: text });
     // Name the node, because the remote agent's message only says "here".
     if (on !== undefined) throw saying(`node ${on}: ${message}`);
     const nodes = await otherNodesWith(service);
