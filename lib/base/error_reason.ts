@@ -7,6 +7,7 @@
  */
 import { CellError, type CellErrorOptions } from "./errors.ts";
 import { olderReason } from "./older_error_sentences.ts";
+import { markForFrameworks } from "./outage_response.ts";
 
 /** The kinds of reasons. Their names are on the wire. A receiver ignores a kind that it does not know. */
 export const REASON_KINDS = [
@@ -45,7 +46,9 @@ const reasons = new WeakMap<CellError, Reason>();
 
 /** Gives an error its reason, if there is one, and returns the error. */
 export function withReason(error: CellError, reason: Reason | undefined): CellError {
-  if (reason !== undefined) reasons.set(error, reason);
+  if (reason === undefined) return error;
+  reasons.set(error, reason);
+  if (OUTAGES.has(reason.kind)) markForFrameworks(error);
   return error;
 }
 

@@ -1,4 +1,4 @@
-import { expect, test } from "bun:test";
+import { expect, spyOn, test } from "bun:test";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Hono } from "hono";
@@ -124,6 +124,16 @@ test("an outage that fetch or a route lets pass is a plain 503", async () => {
     const { status, text, headers } = await serve({ exported }).get("/");
     expect([status, text, headers.get("retry-after")]).toEqual([503, "503 Service Unavailable\n", "5"]);
   }
+});
+
+test("an outage that reaches a framework is a 503 too, and is logged", async () => {
+  using logged = spyOn(console, "error").mockImplementation(() => {});
+  const outage = unserved(new CellError("NOT_FOUND", "ask attic"), "notes");
+  const { status, text } = await serve({ exported: new Hono().get("/", () => Promise.reject(outage)) }).get("/");
+  expect([status, text]).toEqual([503, "503 Service Unavailable\n"]);
+  expect(logged).toHaveBeenCalledWith(outage);
+  expect(outage).toHaveProperty("status", 503);
+  expect(JSON.stringify(outage) + Bun.inspect(outage)).not.toMatch(/status"?: ?503/);
 });
 
 test("the export's own error handler answers, and a body that fails breaks the response", async () => {

@@ -1,4 +1,4 @@
-import { CellError, outageOf } from "../../base/mod.ts";
+import { CellError, outageOf, outageResponse } from "../../base/mod.ts";
 import { thrownText } from "../errors/mod.ts";
 import type { RequestHead, SocketMessage } from "../proxy_protocol/mod.ts";
 import { type FetchExport, hasRoutes } from "./fetch_export.ts";
@@ -105,9 +105,7 @@ export class FetchSource implements Source {
       error = thrown;
     }
     this.log(`error: ${request} failed: ${thrownText(error)}`);
-    return outageOf(error) === undefined
-      ? new Response("Internal Server Error", { status: 500 })
-      : new Response("503 Service Unavailable\n", { status: 503, headers: { "Retry-After": "5" } });
+    return outageOf(error) === undefined ? new Response("Internal Server Error", { status: 500 }) : outageResponse();
   }
 }
 
