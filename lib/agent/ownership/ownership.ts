@@ -83,9 +83,9 @@ export class Ownership implements FleetLeases {
   copyOf(service: string): CopyHint | undefined {
     const { hint, problem } = this.#replica(service) ?? {};
     if (hint !== undefined || problem === undefined || this.#mode(service) !== "copied") return hint;
-    // This node has lost its copy. Without a hint, placement would take it for the first owner, and wait for it.
-    const reports = this.ports.placement()?.plan(service)?.reports.values();
-    return reports?.some(({ status }) => status.copy?.state === "ready") ? { epoch: 0, state: "behind" } : undefined;
+    // The chosen node has lost its copy. Without a hint, placement would take it for the first owner, and wait for it.
+    const isAwaited = this.#isPlacedHere(service) && this.#otherCopies(service).includes("ready");
+    return isAwaited ? { epoch: 0, state: "behind" } : undefined;
   }
 
   isPreparing(service: string): boolean {
@@ -158,8 +158,7 @@ export class Ownership implements FleetLeases {
     const holds = [...this.#holds].filter((hold) => hold.service === service);
     if (holds.length === 0) return false;
     if (this.ports.copies().get(service)?.isReplacing() || holds.some(({ isPinned }) => isPinned)) return true;
-    const placement = this.ports.placement();
-    return placement?.plan(service)?.shares.has(placement.selfId) === true;
+    return this.#isPlacedHere(service);
   }
 
   /**
@@ -176,6 +175,18 @@ export class Ownership implements FleetLeases {
 
   #replica(service: string): Copy["replica"] | undefined {
     return this.ports.copies().get(service)?.replica;
+  }
+
+  #isPlacedHere(service: string): boolean {
+    const placement = this.ports.placement();
+    return placement?.plan(service)?.shares.has(placement.selfId) === true;
+  }
+
+  /** Returns the states that the other nodes last reported of their copies. */
+  #otherCopies(service: string): CopyHint["state"][] {
+    const placement = this.ports.placement();
+    return [...placement?.plan(service)?.reports.values() ?? []]
+      .filter(({ node }) => node.id !== placement?.selfId).flatMap(({ status }) => status.copy?.state ?? []);
   }
 
   #mode(service: string): Mode {

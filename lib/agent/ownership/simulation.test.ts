@@ -77,3 +77,15 @@ test("a follower takes over from an owner that returns without its copy", () => 
   world.untilWritten();
   expect(world.serving?.name).toBe(follower.name);
 });
+
+test("a node that has given up a surplus copy reports none", () => {
+  const world = new World({ seed: 1, nodes: [CURRENT, CURRENT, CURRENT], settings: { copies: 2 } });
+  world.until(() => world.store.stored.record!.isComplete, "the copies are not made");
+  const { member } = world.serving!;
+  member.move(SERVICE, member, world.nodes.find(({ platter }) => platter.state === undefined)!.member);
+  const countCopies = (): number => world.nodes.filter(({ platter }) => platter.state !== undefined).length;
+  world.until(() => countCopies() === 3, "the target gets no copy");
+  world.until(() => countCopies() === 2, "the surplus copy stays");
+  world.run(2 * SECOND);
+  expect(member.status(SERVICE).copies).toHaveLength(2);
+});
