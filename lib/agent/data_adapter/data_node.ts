@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { CellError, orElse } from "../../base/mod.ts";
 import { finishReplacement } from "../../data/backup/mod.ts";
 import type { Capture } from "../../data/capture/mod.ts";
-import { FolderCopy } from "../../data/copy/mod.ts";
+import { FolderCopy, ID_FILE } from "../../data/copy/mod.ts";
 import { type OwnerRecord, Replica, type ReplicaPorts } from "../../data/replication/mod.ts";
 import { checkDataDisk, copiesFolder, dataDirectory, home, isServiceName, PermitFile } from "../../host/home/mod.ts";
 import { namesIfReadable } from "../../host/sys/mod.ts";
@@ -95,8 +95,7 @@ export class DataNode implements DataApi {
       settings,
       nodeName: ports.nodeName,
       backup: () => this.transfers.backupStatus(service),
-      // One of the files is the copy's id.
-      hasFiles: () => namesIfReadable(folder).length > 1,
+      hasFiles: () => namesIfReadable(folder).some((name) => name !== ID_FILE),
       isReplacing: () => this.transfers.isReplacing(service),
     };
     this.#copies.set(service, copy);

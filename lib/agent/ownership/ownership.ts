@@ -81,21 +81,22 @@ export class Ownership implements FleetLeases {
   }
 
   copyOf(service: string): CopyHint | undefined {
-    const { hint, problem } = this.#replica(service) ?? {};
+    const copy = this.ports.copies().get(service);
+    const { hint, problem } = copy?.replica ?? {};
     if (hint !== undefined || problem === undefined || this.#mode(service) !== "copied") return hint;
     // The chosen node has lost its copy. Without a hint, placement would take it for the first owner, and wait for it.
     const isAwaited = this.#isPlacedHere(service) && this.#otherCopies(service).includes("ready");
-    return isAwaited ? { epoch: 0, state: "behind" } : undefined;
+    // Files that are no copy may be newer than all copies, so only the user may give them up.
+    return isAwaited && !copy?.hasFiles() ? { epoch: 0, state: "behind" } : undefined;
   }
 
   isPreparing(service: string): boolean {
     return this.#mode(service) === "copied" && (this.#replica(service)?.isPreparing ?? true);
   }
 
-  /** An interrupted owner recovers only under a release with `[cell.data]`, and no other release may use its files. */
+  /** Only a release with `[cell.data]` can recover the data of an owner that was interrupted or has lost its copy. */
   trialFailure(service: string): string | undefined {
-    const copy = this.ports.copies().get(service);
-    if (copy === undefined || !isInterrupted(copy) || this.#mode(service) !== "uncopied on trial") return undefined;
+    if (this.#mode(service) !== "uncopied on trial" || !this.#needsRecovery(service)) return undefined;
     return "its data's owner was interrupted. Let it run with [cell.data] before you remove that table";
   }
 
@@ -175,6 +176,16 @@ export class Ownership implements FleetLeases {
 
   #replica(service: string): Copy["replica"] | undefined {
     return this.ports.copies().get(service)?.replica;
+  }
+
+  /** Whether this node was interrupted as the owner, or only followers are left of the previous release's copies. */
+  #needsRecovery(service: string): boolean {
+    const copy = this.ports.copies().get(service);
+    if (copy?.disk.isIntact() && copy.disk.state?.role !== "follower") return isInterrupted(copy);
+    if (!this.ports.placement()?.desiredState(service)?.size.trial?.before.hasCopies) return false;
+    const others = this.#otherCopies(service);
+    if (others.includes("owner") || others.includes("detached")) return false;
+    return others.includes("ready") || copy?.replica.hint?.state === "ready";
   }
 
   #isPlacedHere(service: string): boolean {

@@ -4,6 +4,7 @@ import { forEachSeed } from "../../base/sim/mod.ts";
 import { seedCount, SOAK_LIMIT_MS } from "../../base/testing/mod.ts";
 import { CURRENT } from "../../cluster/fleet/core/testing/hello_service_fixture.ts";
 import { LEASE_MS } from "../../cluster/fleet/exactly_one/lease_renewer.ts";
+import { Platter } from "../../data/replication/testing/simulated_disk.ts";
 import { storm } from "./testing/fault_storm.ts";
 import { SERVICE } from "./testing/releases.ts";
 import type { SimulatedNode } from "./testing/simulated_node.ts";
@@ -69,13 +70,25 @@ test("a release without [cell.data] is undone if the owner crashes before it has
   expect(world.serving?.platter.state?.role).toBe("detached");
 });
 
-test("a follower takes over from an owner that returns without its copy", () => {
+test("a follower takes over from an owner that returns empty, also if a release drops [cell.data] meanwhile", () => {
   const { world, owner, follower } = withTwoCopies();
   owner.cutPower();
-  owner.platter.state = undefined;
+  world.deploy(follower, "uncopied");
+  Object.assign(owner.platter, new Platter());
   owner.startAgent();
   world.untilWritten();
   expect(world.serving?.name).toBe(follower.name);
+});
+
+test("no follower displaces files that are no copy, since they may be newer", () => {
+  const { world, owner } = withTwoCopies();
+  owner.cutPower();
+  owner.platter.state = undefined;
+  owner.platter.rows.add("written without [cell.data]");
+  owner.startAgent();
+  world.run(2 * LEASE_MS);
+  expect(world.serving?.name).toBeUndefined();
+  expect(owner.agent!.ownership.problem(SERVICE)).toStartWith("its copy is not in sync");
 });
 
 test("a node that has given up a surplus copy reports none", () => {

@@ -10,3 +10,4 @@
  */
 export { FolderCopy } from "./folder_copy.ts";
 export { isTail } from "./set_aside.ts";
+export { ID_FILE } from "./state_file.ts";
