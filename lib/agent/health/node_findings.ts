@@ -1,3 +1,4 @@
+import { answerWithin, MS } from "../../base/mod.ts";
 import { nodeFile } from "../../host/home/mod.ts";
 import type { Finding, NodeStatus } from "../../service/agent_api/mod.ts";
 import { type KnownFinding, withRule } from "../../service/findings/mod.ts";
@@ -9,6 +10,9 @@ import { secretFindings } from "./secret_findings.ts";
 import { deployedGateways, settingFindings } from "./setting_findings.ts";
 import { stateFindings } from "./state_findings.ts";
 import { unsandboxedInstalls } from "./unsandboxed_installs.ts";
+
+/** The timeout for reading sealed variables. A node that has lost them asks other nodes. */
+const SEALED_MS_MAX = 750 * MS;
 
 /** The agent, with the findings of its parts. */
 interface AgentSource {
@@ -28,13 +32,15 @@ export class NodeFindings {
     const { services, network } = this.agent.status();
     const instances = this.local.instances();
     const ofStates = stateFindings(services, instances.map(withError), network);
-    const [ofGateway, ofStore, { failing, exposed }, ofAgent] = await Promise.all([
+    const [ofGateway, ofStore, { failing, exposed }, ofAgent, ofSecrets = [], gateways] = await Promise.all([
       this.#gateway.ask(instances),
       storeFindings(instances),
       programFindings(instances),
       this.agent.findings(),
+      answerWithin(secretFindings(this.local), SEALED_MS_MAX),
+      answerWithin(deployedGateways(this.local), SEALED_MS_MAX),
     ]);
-    const running = { isNetworkOn: network.state === "on", gateways: deployedGateways(supervisor), ofGateway };
+    const isNetworkOn = network.state === "on";
     return [
       ...ofStates,
       ...unsandboxedInstalls(supervisor),
@@ -45,9 +51,9 @@ export class NodeFindings {
       ...ofGateway,
       ...ofAgent,
       ...ofStore,
-      ...await secretFindings(this.local),
+      ...ofSecrets,
       ...diskFindings(),
-      ...await settingFindings(nodeFile(), running),
+      ...gateways === undefined ? [] : await settingFindings(nodeFile(), { isNetworkOn, gateways, ofGateway }),
     ].map(withRule);
   }
 

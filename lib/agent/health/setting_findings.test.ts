@@ -1,8 +1,11 @@
 import { expect, test } from "bun:test";
 import { writeFileSync } from "node:fs";
 import { initHome, nodeFile } from "../../host/home/mod.ts";
+import { packRole } from "../../project/package/mod.ts";
+import schema from "../../gateway/role_schema.json";
 import { TestHome } from "../../service/testing/mod.ts";
-import { type Running, settingFindings } from "./setting_findings.ts";
+import type { LocalServices } from "../services/mod.ts";
+import { deployedGateways, type Running, settingFindings } from "./setting_findings.ts";
 
 const PROXY = '[gateway]\ntrusted_proxies = ["127.0.0.1"]';
 const ALL_OFF = "[gateway]\nhttp = false\nconsul = false\ndns = false";
@@ -40,6 +43,28 @@ test("a gateway that a command has deployed is checked with its name and options
     .toEqual([expect.stringContaining("all false")]);
   expect(await textsFor("[gateway]\npublic = true", { gateways: [{ name: "inner", env: {} }] }))
     .toEqual([expect.stringContaining("the gateway inner will fail")]);
+});
+
+test("the options of a kept gateway count, although they are sealed", async () => {
+  await using _home = new TestHome();
+  initHome();
+  const { sha256 } = packRole({ role: "gateway", schema: schema as never, swap: "after" });
+  const env = { GATEWAY_TOKENS: "true" };
+  const local = {
+    supervisor: { deployed: { all: () => [{ name: "gateway", releases: [{ package: sha256, env: {} }] }] } },
+    sealed: { variablesOf: () => Promise.resolve(env) },
+  } as unknown as LocalServices;
+  expect(await deployedGateways(local)).toEqual([{ name: "gateway", env }]);
+});
+
+test.each([
+  '[gateway]\nacme_url = "https://me:s3cr3t@ca.test"',
+  '[network]\nseeds = ["s3cr3t token"]',
+  "[network]\ntoken = s3cr3t",
+])("the finding about %j has the line, and not the value", async (toml) => {
+  const [text] = await textsFor(toml);
+  expect(text).toContain("node.toml:4");
+  expect(text).not.toContain("s3cr3t");
 });
 
 test("a listener that is closed already is not reported twice", async () => {

@@ -1,12 +1,15 @@
 /** Reads `node.toml` as the next start will, so that a bad edit is known before a reboot takes the sites down. */
-import { errorCode, toCellError } from "../../base/mod.ts";
+import { errorCode, orElse, toCellError } from "../../base/mod.ts";
 import { gatewaySettings, isLoopback, TABLE_VARIABLE, wantedListeners } from "../../gateway/settings/mod.ts";
 import { type GatewaySettings, type NetworkSettings, readNodeFile } from "../../host/home/mod.ts";
 import { roleOf } from "../../project/package/mod.ts";
 import type { Finding } from "../../service/agent_api/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
-import type { Supervisor } from "../supervisor/mod.ts";
+import type { LocalServices } from "../services/mod.ts";
 import { GATEWAY } from "./role_findings.ts";
+
+/** The end of an error that quotes a refused value. That may be a password, and findings are posted to chats. */
+const QUOTED_VALUE = /(?:, found|:) ".*/s;
 
 /** A gateway of this node. Its variables hold the options that override `[gateway]`. */
 interface DeployedGateway {
@@ -23,12 +26,16 @@ export interface Running {
 }
 
 /** The gateways that a command has deployed. The agent's own follows `[gateway]`, and goes with that table. */
-export function deployedGateways({ deployed }: Supervisor): DeployedGateway[] {
-  return deployed.all().flatMap(({ name, releases }) => {
+export async function deployedGateways({ supervisor, sealed }: LocalServices): Promise<DeployedGateway[]> {
+  const gateways: DeployedGateway[] = [];
+  for (const { name, releases } of supervisor.deployed.all()) {
     const release = releases.at(-1);
-    if (release === undefined || roleOf(release.package) !== GATEWAY || TABLE_VARIABLE in release.env) return [];
-    return [{ name, env: release.env }];
-  });
+    if (release === undefined || TABLE_VARIABLE in release.env) continue;
+    // An unreadable package must not fail the health check of a node whose services run.
+    if (orElse(() => roleOf(release.package), undefined) !== GATEWAY) continue;
+    gateways.push({ name, env: await sealed.variablesOf(name, release) });
+  }
+  return gateways;
 }
 
 /** Finds the settings in the `node.toml` at `path` with which the agent, its network or a gateway would not start. */
@@ -92,6 +99,7 @@ async function isForeign(host: string): Promise<boolean> {
 
 /** The finding has no service: an older guard would blame the new binary for a new line that begins with "gateway: ". */
 function refusal(subject: string, why: string): KnownFinding {
-  const text = `with this node.toml ${subject} will fail at its next start: ${why.replace(/\s*\n\s*/g, " ")}`;
+  const shown = why.replace(QUOTED_VALUE, "").replace(/\s*\n\s*/g, " ");
+  const text = `with this node.toml ${subject} will fail at its next start: ${shown}`;
   return { code: "setting-refused", subject, text };
 }
