@@ -59,11 +59,12 @@ export function findingsPage(): string[] {
   return [INTRODUCTION, ...sections];
 }
 
-function consequencesText({ severity, fails, blocksUpgrade, isQuiet }: FindingRule): string {
+function consequencesText({ severity, fails, blocksUpgrade, isQuiet, isPerNode }: FindingRule): string {
   return [
     `Severity: ${severity}.`,
     fails && `Fails \`cell health${fails === "cluster" ? " --all" : ""}\`.`,
     blocksUpgrade && "Rolls an upgrade back if it is new.",
+    isPerNode && "Is posted for each node.",
     isQuiet && "Is never posted.",
   ].filter(Boolean).join(" ");
 }

@@ -71,6 +71,19 @@ test("findings whose subjects differ only in a digit are two problems", () => {
     .toEqual(["jobs: step1 has dead letters (pi)", "jobs: step2 has dead letters (pi)"]);
 });
 
+test.each([["listener-closed", 2], ["dead-letters", 2], ["host-taken", 1], ["store-no-majority", 1]] as const)(
+  "%s on two nodes makes %d problems",
+  (code, count) => {
+    const [onPi] = reported({ code, service: "shop", text: "lorem" });
+    expect(problemsOf([onPi!, { ...onPi!, nodes: ["vps"] }])).toHaveLength(count);
+  },
+);
+
+test("a title names its service once", () => {
+  const failing = reported({ code: "health-check-failing", service: "shop", text: "shop@1 fails its check: 500" });
+  expect(problemsOf(failing)[0]!.title).toBe("shop@1 fails its check (pi)");
+});
+
 test("a word that is also a failed node's name makes no finding an effect of that outage", () => {
   const outage = { ...troublesAfter("failed")[0]!, nodes: ["backup"] };
   const failing = reported({ code: "backup-failing", service: "shop", text: "its backup in /x fails" });

@@ -72,7 +72,7 @@ function problemsByCause(byCause: ReadonlyMap<string | undefined, readonly Troub
     const title = titleOf(trouble);
     return {
       key: keyOf(trouble),
-      ...isReported && { older: { key: olderKeyOf(trouble), subject } },
+      ...isReported && { older: { key: olderKeyOf(trouble), subject, node: ownNodeOf(trouble) } },
       level: isOutage(trouble) ? "outage" : ruleOf(trouble).severity === "past" ? "past" : trouble.level,
       nodes,
       title,
@@ -115,7 +115,12 @@ function effectKeyOf(trouble: Trouble): string {
 function keyOf(trouble: Trouble): string {
   const { isReported, code, subject = "" } = trouble;
   const bounded = subject.length > TITLE_LENGTH_MAX ? Bun.hash(subject).toString(16) : subject;
-  return isReported ? `${nameOf(trouble)} ${code} ${bounded}`.trimEnd() : nameOf(trouble);
+  return isReported ? [nameOf(trouble), code, bounded, ownNodeOf(trouble)].filter(Boolean).join(" ") : nameOf(trouble);
+}
+
+/** The node of a finding that is posted for each node. */
+function ownNodeOf(trouble: Trouble): string | undefined {
+  return ruleOf(trouble).isPerNode && trouble.nodes[0];
 }
 
 function olderKeyOf(trouble: Trouble): string {
@@ -129,7 +134,8 @@ function nameOf({ service, nodes }: Trouble): string {
 /** The title of a finding has the first clause of its text, without the figures and advice that follow. */
 function titleOf(trouble: Trouble): string {
   const { service, nodes, headline, detail, isReported } = trouble;
-  const what = isReported ? `: ${detail?.split(/[.,:;]\s/)[0]}` : ` ${headline}`;
+  const lead = ruleOf(trouble).namesService ? "" : `${nameOf(trouble)}: `;
+  const what = isReported ? `${lead}${detail?.split(/[.,:;]\s/)[0]}` : `${nameOf(trouble)} ${headline}`;
   const where = service === null || nodes.length === 0 ? "" : ` (${nodes.join(", ")})`;
-  return shortened(nameOf(trouble) + what + where, TITLE_LENGTH_MAX);
+  return shortened(what + where, TITLE_LENGTH_MAX);
 }

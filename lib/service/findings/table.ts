@@ -16,6 +16,8 @@ export interface FindingRule {
   readonly blocksUpgrade?: true;
   /** Whether notifications leave it out although the dashboard shows it. */
   readonly isQuiet?: true;
+  /** Whether it is posted for each node that has it. Otherwise the nodes report one and the same fault of a service. */
+  readonly isPerNode?: true;
   /** Whether its text begins with the service or instance, and so needs no "SERVICE: " before it. */
   readonly namesService?: true;
   /** For the reference page, in Markdown: what has happened, and what to do. */
@@ -86,6 +88,7 @@ export const FINDING_RULES = {
     fails: "node",
     blocksUpgrade: true,
     namesService: true,
+    isPerNode: true,
     meaning: "A program fails its health check.",
     advice: "Read `cell logs SERVICE`, and check what the program depends on.",
   },
@@ -127,6 +130,7 @@ export const FINDING_RULES = {
     group: "node",
     severity: "warning",
     namesService: true,
+    isPerNode: true,
     meaning: "Installed code runs without a sandbox, and can read the node's keys.",
     advice: "`cell doctor` says what adds a sandbox. Then run `cell restart SERVICE`.",
   },
@@ -140,6 +144,7 @@ export const FINDING_RULES = {
     group: "node",
     severity: "warning",
     blocksUpgrade: true,
+    isPerNode: true,
     meaning: "A port of a service has been closed since its last restart or deploy.",
     advice: 'Read `cell logs SERVICE`. If the port was taken, set `swap = "after"` in `cell.toml`.',
   },
@@ -153,6 +158,7 @@ export const FINDING_RULES = {
     group: "node",
     severity: "warning",
     blocksUpgrade: true,
+    isPerNode: true,
     meaning: "The gateway cannot open one of its ports, and keeps trying.",
     advice: "Free the port, or choose another address in `[gateway]` of `node.toml`.",
   },
@@ -160,6 +166,7 @@ export const FINDING_RULES = {
     group: "node",
     severity: "warning",
     blocksUpgrade: true,
+    isPerNode: true,
     meaning: "A proxy publishes the whole gateway, with all services and logs.",
     advice: "Set `tokens = true` in `[gateway]` of `node.toml`, and restart the gateway.",
   },
@@ -195,6 +202,7 @@ export const FINDING_RULES = {
     group: "node",
     severity: "warning",
     blocksUpgrade: true,
+    isPerNode: true,
     meaning: "Certificates cannot be written, and a restart would lose them.",
     advice: "Repair the disk or the permissions of the home.",
   },
@@ -212,6 +220,7 @@ export const FINDING_RULES = {
     severity: "warning",
     fails: "cluster",
     blocksUpgrade: true,
+    isPerNode: true,
     meaning: "A node has a store of its own, and clients use that of the cluster.",
     advice: "`cell consensus status` on that node says how to save its keys and end it.",
   },
@@ -245,6 +254,7 @@ export const FINDING_RULES = {
   "files-set-aside": {
     group: "node",
     severity: "warning",
+    isPerNode: true,
     meaning: "Files that differed from the owner's were moved to a folder of their own.",
     advice: "Copy what you need, and delete that folder.",
   },
@@ -263,6 +273,7 @@ export const FINDING_RULES = {
   "dead-letters": {
     group: "node",
     severity: "warning",
+    isPerNode: true,
     meaning: "A handler has given up on events.",
     advice: "`cell events dead` lists them with their errors.",
   },

@@ -10,14 +10,14 @@ export function withReportedKeys(problems: readonly Problem[], told: readonly To
   return problems.map((problem) => {
     const { key, older } = problem;
     const reported = older && !open.has(key) ? open.get(older.key) : undefined;
-    if (reported === undefined || (reported.title !== problem.title && !names(reported.title, older!.subject))) {
-      return problem;
-    }
+    if (reported === undefined || !names(reported, problem)) return problem;
     open.delete(reported.key);
     return { ...problem, key: reported.key };
   });
 }
 
-function names(title: string, subject: string | undefined): boolean {
-  return subject === undefined || `${title} `.includes(` ${subject} `);
+function names(reported: Told, { title, older }: Problem): boolean {
+  const { subject, node } = older!;
+  if (node !== undefined && !reported.nodes.includes(node)) return false;
+  return reported.title === title || subject === undefined || `${reported.title} `.includes(` ${subject} `);
 }

@@ -27,8 +27,8 @@ const FLAPPING_MS = 10 * MINUTE;
 export interface Problem {
   /** Identifies the problem, even when its text and numbers change. */
   readonly key: string;
-  /** The key that a sender of cfcee229 gives the problem, if that differs, and the subject of its finding. */
-  readonly older?: { readonly key: string; readonly subject: string | undefined };
+  /** The key that a sender of cfcee229 gives the problem, if that differs, and what tells apart those with that key. */
+  readonly older?: { readonly key: string; readonly subject: string | undefined; readonly node?: string | undefined };
   /** The severity. "past" is a fault that has already ended, and "outage" is a node that does not answer. */
   readonly level: "past" | "warn" | "bad" | "outage";
   readonly nodes: readonly string[];
