@@ -118,7 +118,7 @@ export const FINDING_RULES = {
     group: "node",
     severity: "problem",
     meaning: "A disk of the home has no room, so changes fail and log lines are lost.",
-    advice: "Delete files on that disk, or enlarge it.",
+    advice: "Enlarge the disk, or delete files outside the home. The home's `data` and `keys` cannot be replaced.",
   },
   "disk-read-only": {
     group: "node",
@@ -146,7 +146,7 @@ export const FINDING_RULES = {
     blocksUpgrade: true,
     isPerNode: true,
     meaning: "A port of a service has been closed since its last restart or deploy.",
-    advice: 'Read `cell logs SERVICE`. If the port was taken, set `swap = "after"` in `cell.toml`.',
+    advice: 'Read `cell logs SERVICE`. If the port was taken, set `swap = "after"` in `cell.toml` and deploy.',
   },
   "host-taken": {
     group: "node",
@@ -160,7 +160,8 @@ export const FINDING_RULES = {
     blocksUpgrade: true,
     isPerNode: true,
     meaning: "The gateway cannot open one of its ports, and keeps trying.",
-    advice: "Free the port, or choose another address in `[gateway]` of `node.toml`.",
+    advice:
+      "Free the port. Or change the address in `[gateway]` of `node.toml`, and run `cell restart nucleus`. An option of `cell deploy gateway` overrides the file.",
   },
   "proxy-without-tokens": {
     group: "node",
@@ -168,14 +169,16 @@ export const FINDING_RULES = {
     blocksUpgrade: true,
     isPerNode: true,
     meaning: "A proxy publishes the whole gateway, with all services and logs.",
-    advice: "Set `tokens = true` in `[gateway]` of `node.toml`, and restart the gateway.",
+    advice:
+      "Set `tokens = true` in `[gateway]` of `node.toml`, and run `cell restart nucleus`. Its clients then need a token.",
   },
   "certificate-missing": {
     group: "node",
     severity: "warning",
     blocksUpgrade: true,
     meaning: "A published host has no certificate.",
-    advice: "`cell domains` gives the reason. Check the host's DNS record and port 80.",
+    advice:
+      "`cell domains` gives the reason. Check the host's DNS record and port 80, then run `cell domains renew HOST`.",
   },
   "certificate-not-renewed": {
     group: "node",
@@ -196,7 +199,7 @@ export const FINDING_RULES = {
     severity: "warning",
     blocksUpgrade: true,
     meaning: "Two public nodes share no certificates or challenges.",
-    advice: "Add each node to `managers` in the other's `node.toml`.",
+    advice: "Add each node to `managers` in the other's `node.toml`, and run `cell restart nucleus` on both.",
   },
   "certificates-not-stored": {
     group: "node",
@@ -275,7 +278,8 @@ export const FINDING_RULES = {
     severity: "warning",
     isPerNode: true,
     meaning: "A handler has given up on events.",
-    advice: "`cell events dead` lists them with their errors.",
+    advice:
+      "`cell events dead` lists them with their errors. Repair the cause and run `cell events retry ID`, or give one up with `cell events drop ID`.",
   },
   "events-unreadable": {
     group: "node",
@@ -287,7 +291,7 @@ export const FINDING_RULES = {
     group: "node",
     severity: "warning",
     meaning: "The last run of a schedule has failed.",
-    advice: "`cell events dead` has the error.",
+    advice: "`cell events dead` has the error. Repair it, and run `cell events retry ID`.",
   },
   "schedule-overdue": {
     group: "node",
@@ -299,7 +303,7 @@ export const FINDING_RULES = {
     group: "node",
     severity: "warning",
     meaning: "A node went silent during a run of a schedule.",
-    advice: "Bring the node back, or remove it with `cell members remove`.",
+    advice: "Bring the node back. If it is gone for good, run `cell members remove NODE`.",
   },
 
   "key-copied": {
@@ -307,7 +311,8 @@ export const FINDING_RULES = {
     severity: "problem",
     fails: "cluster",
     meaning: "Two machines run with one node's key, as after cloning a card.",
-    advice: "Stop one of them, and let it join from an empty home.",
+    advice:
+      "On the copy, run `cell down`, move the home aside, and join with a new token. Do not use `cell members remove`, which would shut out the original too.",
   },
   "authority-demoted": {
     group: "network",
@@ -325,7 +330,7 @@ export const FINDING_RULES = {
     group: "network",
     severity: "warning",
     meaning: "`node.toml` has another name than the one that the node joined with.",
-    advice: "Write the former name into `id` again.",
+    advice: "Write the former name into `id` again, and run `cell restart nucleus`.",
   },
 
   "rolling-out": {
@@ -339,7 +344,7 @@ export const FINDING_RULES = {
     group: "kept",
     severity: "note",
     meaning: "A release runs as a canary.",
-    advice: "Complete the deploy, or run `cell rollback SERVICE`.",
+    advice: "Wait. After the time of `--observe`, the release rolls out or is undone by itself.",
   },
   "no-release": {
     group: "kept",
@@ -436,7 +441,7 @@ export const FINDING_RULES = {
     group: "cluster",
     severity: "note",
     meaning: "A drained node cannot be reached.",
-    advice: "Start it when its maintenance is over, or remove it.",
+    advice: "When its maintenance is over, start it and run `cell drain NODE --undo`.",
   },
   "node-unmanaged": {
     group: "cluster",
@@ -469,7 +474,8 @@ export const FINDING_RULES = {
     severity: "problem",
     fails: "node",
     meaning: "This node's agent hangs, or does not run.",
-    advice: "Read `cell logs nucleus`, and start it with `cell up`.",
+    advice:
+      "Read `cell logs nucleus`. If the agent hangs, end its process with `kill -9 PID`. Then run `cell up`, unless systemd starts it.",
   },
 
   "instance-silent": {
