@@ -51,7 +51,10 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   "cmd/terminal": ["test/service/operator_shell_session"],
   "cmd/upgrade": ["test/upgrade"],
   "cmd/version": ["cmd/cli", "test/upgrade"],
-  "docs": ["test/docs", "test/recipes", "test/tutorials"],
+  "docs": ["test/docs"],
+  "docs/cluster": ["test/recipes", "test/tutorials/replacing_the_vps"],
+  "docs/operating": ["test/recipes"],
+  "docs/start": ["test/tutorials"],
   "examples": [
     "test/docs",
     "test/shop",
