@@ -8,8 +8,8 @@ import type { Running } from "./running_process.ts";
 const ROOT = join(import.meta.dir, "../..");
 
 /**
- * What the commands' tests run: the binary that CELL_BINARY names or that was built from the sources as they are, else Bun
- * with main.ts, which does the same and starts much later.
+ * The command that starts `cell` in tests. It is the binary if CELL_BINARY is set or the build is up to date. Otherwise
+ * Bun runs main.ts, which is much slower to start.
  */
 export const COMMAND = "CELL_BINARY" in process.env || isBuilt() ? [BINARY] : [process.execPath, join(ROOT, "main.ts")];
 

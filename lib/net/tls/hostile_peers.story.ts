@@ -164,7 +164,7 @@ test("who says nothing keeps nobody out, not even at its own address", async () 
   expect(elsewhere.isClosed).toBe(false);
 });
 
-test("the places for unauthenticated peers are so many altogether, and those who proved who they are take none", async () => {
+test("the total of unauthenticated peers is limited, and authenticated peers do not count", async () => {
   const listener = await world.listen({ limits: { unauthenticatedMax: 10, unauthenticatedPerAddressMax: 10 } });
   for (let count = 0; count < 12; count++) await world.dial(listener);
   expect(listener.unauthenticated).toBe(0);
@@ -176,7 +176,7 @@ test("the places for unauthenticated peers are so many altogether, and those who
   expect(listener.unauthenticated).toBe(9);
 });
 
-test("whoever connects too fast is turned away before anything is computed for it", async () => {
+test("connections above the rate limit are closed before the handshake", async () => {
   const listener = await world.listen({ limits: { connectionsPerSecondPerAddress: 5 } });
   const hello = await clientHello();
   const attackers = await Promise.all(Array.from({ length: 30 }, () => attack(listener, hello)));

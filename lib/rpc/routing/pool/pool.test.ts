@@ -613,7 +613,7 @@ inLongRun(
       }
       if (service.instances.size === 0) service.start(1, { release });
       for (const client of flying) client.endCall();
-      // What could not be reached while it was busy dying is not passed over for longer.
+      // Wait until the pool no longer skips the instances that it failed to reach.
       for (let round = 0; round < 2; round++) await world.pass(PASSED_OVER_MS_MAX);
       for (let round = 0; round < 4; round++) await world.pass(REFRESH_MS);
       const running = [...service.instances.values()];
