@@ -9,11 +9,17 @@ beforeEach(() => void (folder = mkdtempSync(`${tmpdir()}/cell-hosts-`)));
 afterEach(() => rmSync(folder, { recursive: true }));
 
 /** The hosts of a gateway that has just started on the node `shop`. */
-async function started({ running = [] as string[], stopped = [] as string[] } = {}): Promise<AllowedHosts> {
+async function started(
+  { running = [] as string[], stopped = [] as string[], awaitsSites = false } = {},
+): Promise<AllowedHosts> {
   const self = { name: "shop", address: "first.example.com:9043" };
   const state = { self, instances: [], deployed: running, stopped } as unknown as ClusterState;
   const options = { listed: ["api", "gateway"], addresses: ["Second.example.com."], folder };
-  const hosts = new AllowedHosts(options, { state }, await UserServices.of({ state }, [], "gateway"));
+  const hosts = new AllowedHosts(
+    options,
+    { state, feed: { awaitsSites } },
+    await UserServices.of({ state }, [], "gateway"),
+  );
   hosts.cedeNames();
   return hosts;
 }
@@ -56,4 +62,10 @@ test("the node's addresses name a listener that asks for tokens; another one adv
     expect(hosts.serviceIn(host, true), host).toBeUndefined();
     expect(() => hosts.serviceIn(host, false), host).toThrow("it needs tokens = true");
   }
+});
+
+test("an unknown Host is an outage while the agent has not listed the sites", async () => {
+  const hosts = await started({ awaitsSites: true });
+  expect(() => hosts.serviceIn("shop.example.com", false)).toThrow(expect.objectContaining({ code: "UNAVAILABLE" }));
+  expect(hosts.serviceIn("localhost", false)).toBeUndefined();
 });

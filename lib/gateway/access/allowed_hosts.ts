@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { hostname } from "node:os";
 import { join } from "node:path";
-import { orElse } from "../../base/mod.ts";
+import { orElse, SECOND } from "../../base/mod.ts";
 import { isServiceName, parseHostPort } from "../../host/home/mod.ts";
 import { namesIfReadable } from "../../host/sys/mod.ts";
 import type { ClusterView, UserServices } from "../cluster/mod.ts";
@@ -51,7 +51,7 @@ export class AllowedHosts {
 
   constructor(
     private readonly options: HostOptions,
-    private readonly view: Pick<ClusterView, "state">,
+    private readonly view: Pick<ClusterView, "state"> & { readonly feed: Pick<ClusterView["feed"], "awaitsSites"> },
     private readonly services: Pick<UserServices, "exists">,
   ) {
     const files = namesIfReadable(options.folder).filter((file) => file.endsWith(EXTENSION));
@@ -72,7 +72,10 @@ export class AllowedHosts {
     }
   }
 
-  /** The service that a Host names; undefined if it names the gateway. Throws PERMISSION_DENIED for an unknown one. */
+  /**
+   * The service that a Host names; undefined if it names the gateway. Throws PERMISSION_DENIED for an unknown one, or
+   * UNAVAILABLE while it may belong to a site that the agent has yet to list.
+   */
   serviceIn(header: string | null, needsToken: boolean): string | undefined {
     if (header === this.#lastOwn) return undefined;
     const [, bracketed, plain] =
@@ -93,6 +96,7 @@ export class AllowedHosts {
     // Accept the node's public names only if tokens are required, because a proxy may publish a single service under
     // such a name. The catalog does not need them for a loopback gateway, which it lists by IP address.
     if (needsToken && this.#addresses().includes(name)) return undefined;
+    if (this.view.feed.awaitsSites) throw refusal("UNAVAILABLE", "the gateway is starting", { retryAfterMs: SECOND });
     throw unknownHost(header ?? "", needsToken);
   }
 

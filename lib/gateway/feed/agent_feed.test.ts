@@ -120,6 +120,17 @@ test("a frozen agent delays only the first request, and is given up for the next
   expect(feed.state.sites).toEqual([]);
 });
 
+test("the sites are awaited only from an agent that runs and can list them", async () => {
+  const feed = await following(Object.assign(new FakeAgent(), { published: new Error("not yet") }));
+  expect(feed.awaitsSites).toBe(true);
+  agent.ending.abort();
+  await pass(2 * SECOND);
+  expect(feed.awaitsSites).toBe(false);
+  agent = Object.assign(new FakeAgent(true), { published: new CellError("UNIMPLEMENTED", "no such method") });
+  await pass(2 * SECOND);
+  expect([feed.isAbsent, feed.awaitsSites]).toEqual([false, false]);
+});
+
 test("the stream ends with its signal, even while its readings hang", async () => {
   const source = Object.assign(new FakeAgent(), { isFrozen: true });
   const next = gatewayUpdates(source, { [Symbol.asyncIterator]: () => ({ next: () => NEVER }) }, stopping.signal)

@@ -46,6 +46,11 @@ export class AgentFeed {
     return this.#isAbsent;
   }
 
+  /** Whether an agent runs but has not listed the sites yet, as when it hangs while the gateway starts. */
+  get awaitsSites(): boolean {
+    return this.#state.sites === undefined && !this.#isAbsent;
+  }
+
   /** Follows the agent until the gateway stops. Resolves with the first state, or when no agent gives one. */
   async follow(): Promise<void> {
     void this.#keepConnected();
@@ -146,7 +151,7 @@ function olderAgentSource(agent: AgentClient): FeedSource {
     members,
     discover,
     watch,
-    sites,
+    sites: () => sites().catch((error: unknown) => isTooOld(error) ? [] : Promise.reject(error)),
     certificates,
     services: async () => (await agent.status()).services,
     changes: [],

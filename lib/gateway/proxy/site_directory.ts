@@ -18,6 +18,11 @@ export class SiteDirectory {
 
   constructor(private readonly feed: AgentFeed) {}
 
+  /** Whether an agent has listed the sites. Until then, any host may be a site's. */
+  get isKnown(): boolean {
+    return this.feed.state.sites !== undefined;
+  }
+
   /** Returns the site of a service that is addressed by its name instead of a published host. */
   ofService(service: string): SiteMatch | undefined {
     return this.#current().ofService(service);

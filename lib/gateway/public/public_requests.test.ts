@@ -3,7 +3,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { SECOND } from "../../base/mod.ts";
-import { AgentFeed } from "../feed/mod.ts";
+import type { GatewayUpdate } from "../../service/agent_api/mod.ts";
+import type { PortHandlers } from "../port/mod.ts";
 import { CALLS_MAX, SiteDirectory } from "../proxy/mod.ts";
 import { PublicRequests } from "./public_requests.ts";
 
@@ -25,7 +26,8 @@ afterEach(() => {
   else process.env["CELL_HOME"] = homeBefore;
 });
 
-test("no limit holds up a valid challenge", async () => {
+/** The plain listener of a gateway that has heard `state` from its agent. */
+function listenerWith(state: GatewayUpdate): PortHandlers {
   const gateway = {
     name: "gateway",
     settings: { publicRate: 1 },
@@ -34,11 +36,20 @@ test("no limit holds up a valid challenge", async () => {
     gateAt() {},
   };
   const proxy = { headOf: () => ({ method: "GET", address: "192.0.2.1" }) };
-  const serving = { sites: new SiteDirectory(new AgentFeed(stopping.signal)), proxy, handlerFor() {} };
-  const { http } = new PublicRequests(gateway as never, serving as never, {
+  const serving = { sites: new SiteDirectory({ state, confirm() {} } as never), proxy, handlerFor() {} };
+  return new PublicRequests(gateway as never, serving as never, {
     isPlain: () => false,
     challengeAnswer: (token) => Promise.resolve(token === "valid" ? "answer" : undefined),
-  });
+  }).http;
+}
+
+test("a gateway that has not heard of the sites yet answers 503, not 404", async () => {
+  const response = await listenerWith({}).fetch(new Request("http://a.example/"), { pendingRequests: 1 } as never);
+  expect([response?.status, response?.headers.has("Retry-After")]).toEqual([503, true]);
+});
+
+test("no limit holds up a valid challenge", async () => {
+  const http = listenerWith({ sites: [] });
   const statusOf = async (token: string, pendingRequests = 1): Promise<number | undefined> => {
     const request = new Request(`http://a.example/.well-known/acme-challenge/${token}`);
     return (await http.fetch(request, { pendingRequests } as never))?.status;

@@ -111,6 +111,7 @@ export class PublicRequests {
     if (!this.#rates.admits(head.address, nowMs)) return statusResponse(429, { "Retry-After": "1" });
     if (visit.match?.site === undefined) {
       await this.serving.sites.refresh();
+      if (!this.serving.sites.isKnown) return statusResponse(503, RETRY_AFTER);
       visit.match = this.#published(authority, target);
     }
     if (visit.match === undefined) return statusResponse(404);
