@@ -27,6 +27,7 @@ test.each([
   ["[network]\nport = 9000\ngossip_port = 9000", /the network will fail.*both 9000/],
   [PROXY, /the gateway will fail.*tokens = true/],
   ["[gateway]\npublic = true\npublic_https = 80", /the gateway will fail.*both have the port 80/],
+  ["[gateway]\nconsul = 8080", /http or consul of the gateway will fail.*both have the port 8080/],
   [FOREIGN_HTTP, /http of the gateway will fail/],
 ])("%j is a finding before any restart", async (toml, text) => {
   expect(await textsFor(toml)).toEqual([expect.stringMatching(text)]);
@@ -70,4 +71,15 @@ test.each([
 test("a listener that is closed already is not reported twice", async () => {
   const closed = { code: "listener-closed", service: "gateway", subject: "http", text: "" };
   expect(await textsFor(FOREIGN_HTTP, { ofGateway: [closed] })).toEqual([]);
+  expect(await textsFor("[gateway]\nconsul = 8080", { ofGateway: [closed] })).toEqual([]);
+});
+
+test.each([
+  ["public = true\nhttp = 80", process.platform === "linux"],
+  ['http = "0.0.0.0:8600"', process.platform === "linux"],
+  ['http = "0.0.0.0:9000"\nconsul = "[::1]:9000"', false],
+  ['consul = "127.0.0.2:8080"', false],
+  ["http = 0\nconsul = 0", false],
+])("the listeners of %j collide: %p", async (keys, collide) => {
+  expect(await textsFor(`[gateway]\n${keys}`)).toHaveLength(Number(collide));
 });

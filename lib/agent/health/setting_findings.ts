@@ -1,7 +1,8 @@
 /** Reads `node.toml` as the next start will, so that a bad edit is known before a reboot takes the sites down. */
+import { isIPv4 } from "node:net";
 import { errorCode, orElse, toCellError } from "../../base/mod.ts";
 import { gatewaySettings, isLoopback, TABLE_VARIABLE, wantedListeners } from "../../gateway/settings/mod.ts";
-import { type GatewaySettings, type NetworkSettings, readNodeFile } from "../../host/home/mod.ts";
+import { type GatewaySettings, type ListenAddress, type NetworkSettings, readNodeFile } from "../../host/home/mod.ts";
 import { roleOf } from "../../project/package/mod.ts";
 import type { Finding } from "../../service/agent_api/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
@@ -75,15 +76,30 @@ async function gatewayRefusals(
   const gateway = name === GATEWAY ? "the gateway" : `the gateway ${name}`;
   try {
     const findings: KnownFinding[] = [];
-    for (const [listener, { host }] of wantedListeners(gatewaySettings(env, table, name))) {
-      const isClosed = current.some(({ service, subject }) => service === name && subject === listener);
-      if (isClosed || !await isForeign(host)) continue;
-      findings.push(refusal(`${listener} of ${gateway}`, `${host} is no address of this machine`));
+    const listeners = [...wantedListeners(gatewaySettings(env, table, name))]
+      .filter(([listener]) => !current.some(({ service, subject }) => service === name && subject === listener));
+    for (const [index, [listener, address]] of listeners.entries()) {
+      const [rival] = listeners.slice(0, index).find(([, other]) => collide(address, other)) ?? [];
+      if (await isForeign(address.host)) {
+        findings.push(refusal(`${listener} of ${gateway}`, `${address.host} is no address of this machine`));
+      } else if (rival !== undefined) {
+        findings.push(refusal(`${rival} or ${listener} of ${gateway}`, `both have the port ${address.port}`));
+      }
     }
     return findings;
   } catch (error) {
     return [refusal(gateway, toCellError(error).message)];
   }
+}
+
+/** Whether only one of two listeners can open. */
+function collide(a: ListenAddress, b: ListenAddress): boolean {
+  return a.port !== 0 && a.port === b.port && (occupies(a.host, b.host) || occupies(b.host, a.host));
+}
+
+/** Whether a listener at `host` takes its port at `other` too. Outside Linux, a wildcard leaves single addresses free. */
+function occupies(host: string, other: string): boolean {
+  return host === other || (process.platform === "linux" && (host === "::" || (host === "0.0.0.0" && isIPv4(other))));
 }
 
 /** Whether the kernel refuses to bind an address. The list of interfaces would miss floating addresses. */
