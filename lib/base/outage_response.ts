@@ -1,18 +1,25 @@
 /** What the visitor of a site gets when the application's handler lets an outage pass. */
 
 const STATUS = 503;
+const RETRY = { "Retry-After": "5" };
+
+/** The body of the response for an outage. */
+export const OUTAGE_TEXT = "503 Service Unavailable\n";
+/** Marks the page that a framework has made of an outage. The worker replaces its body, which may name nodes. */
+export const OUTAGE_HEADER = "cell-outage";
 
 /** The response for an outage. It names nothing inside the cluster. */
 export function outageResponse(): Response {
-  return new Response("503 Service Unavailable\n", { status: STATUS, headers: { "Retry-After": "5" } });
+  return new Response(OUTAGE_TEXT, { status: STATUS, headers: RETRY });
 }
 
 /**
- * Makes the default error handler of a web framework answer an error with 503. Express reads `status`. Hono calls
- * `getResponse`, and then does not log the error itself. Neither property is enumerable.
+ * Makes the default error handler of a web framework answer an error with 503. Express reads `status` and `headers`.
+ * Hono calls `getResponse`, and then does not log the error itself. No property is enumerable.
  */
 export function markForFrameworks(error: Error): void {
-  for (const [name, value] of Object.entries({ status: STATUS, getResponse })) {
+  const headers = { ...RETRY, [OUTAGE_HEADER]: "1" };
+  for (const [name, value] of Object.entries({ status: STATUS, headers, getResponse })) {
     if (!(name in error)) Reflect.defineProperty(error, name, { value, writable: true, configurable: true });
   }
 }

@@ -1,10 +1,10 @@
-import { CellError, errorCode, toCellError } from "../../base/mod.ts";
+import { CellError, errorCode, OUTAGE_HEADER, OUTAGE_TEXT, toCellError } from "../../base/mod.ts";
 import { ownRefusal } from "../../rpc/mod.ts";
 import type { RequestHead, ResponseHead } from "../proxy_protocol/mod.ts";
 import type { Connection, ConnectionUser } from "./connection.ts";
 import type { ConnectionPool, ConnectionWaiter } from "./connection_pool.ts";
 import { NO_BYTES, type Reply } from "./reply.ts";
-import { describeRequest, headerOf, type RequestBody } from "./request.ts";
+import { describeRequest, headerOf, type RequestBody, withoutHeaders } from "./request.ts";
 import { ResponseParser } from "./response_parser.ts";
 
 const LINE_END = Buffer.from("\r\n");
@@ -81,6 +81,7 @@ export class Exchange implements ConnectionWaiter, ConnectionUser {
       return this.#break((error as Error).message);
     }
     if (parser.head === undefined) return;
+    if (isOutagePage(parser.head)) return this.#replaceOutagePage(parser.head);
     if (reply.status === undefined) reply.start(parser.head);
     reply.write(bytes, parser.isDone);
     if (parser.isDone) {
@@ -118,6 +119,12 @@ export class Exchange implements ConnectionWaiter, ConnectionUser {
     }
   }
 
+  #replaceOutagePage({ status, headers }: ResponseHead): void {
+    const kept = withoutHeaders(headers, (name) => name === OUTAGE_HEADER || name.startsWith("content-"));
+    this.#leave();
+    this.reply.sendText(this.head.method, status, OUTAGE_TEXT, kept);
+  }
+
   #break(reason: string): void {
     const message = `the response to ${describeRequest(this.head)} is broken: ${reason}`;
     this.#leave();
@@ -130,4 +137,8 @@ export class Exchange implements ConnectionWaiter, ConnectionUser {
     this.#connection?.close();
     this.#connection = undefined;
   }
+}
+
+function isOutagePage({ status, headers }: ResponseHead): boolean {
+  return status === 503 && headerOf(headers, OUTAGE_HEADER) !== undefined;
 }

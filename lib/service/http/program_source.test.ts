@@ -1,6 +1,6 @@
 import { expect, test } from "bun:test";
 import type { Socket } from "node:net";
-import { MIB } from "../../base/mod.ts";
+import { CellError, MIB, unserved } from "../../base/mod.ts";
 import { until } from "../../rpc/testing/test_service.ts";
 import { answerOf, headOf, httpFixtures } from "./testing/served_http.ts";
 
@@ -18,6 +18,24 @@ test("a program gets the request as it is, and its small answer is one part", as
     "GET /a/../b?c HTTP/1.1\r\nhost: web\r\nx: 1\r\nx: \xe9\r\n\r\n",
     "POST / HTTP/1.1\r\nhost: web\r\ncontent-length: 3\r\n\r\nabc",
   ]);
+});
+
+test("a framework's page about an outage is replaced, and the program's own 503 is not", async () => {
+  const outage: Error & { headers?: object } = unserved(new CellError("NOT_FOUND", "ask attic"), "notes");
+  // Express copies the error's headers, and shows its message.
+  const copied = Object.entries(outage.headers ?? {}).map(([name, value]) => `${name}: ${value}\r\n`).join("");
+  const page = (headers: string): string => `HTTP/1.1 503 No\r\n${headers}Content-Length: 9\r\n\r\nask attic`;
+  const marked = page(`${copied}Access-Control-Allow-Origin: *\r\nContent-Encoding: gzip\r\n`);
+  const web = serve(await rawProgram((text, socket) => socket.write(text.includes("/own") ? page("") : marked)));
+  const headers = Object.entries({
+    "retry-after": "5",
+    "access-control-allow-origin": "*",
+    "content-type": "text/plain;charset=utf-8",
+    "content-length": "24",
+  }).flat();
+  const plain = { status: 503, text: "503 Service Unavailable\n", parts: [{ head: { headers } }] };
+  expect(await web.get("/")).toMatchObject(plain);
+  expect(await web.get("/own")).toMatchObject({ status: 503, text: "ask attic" });
 });
 
 test("a head that could be read as another request never reaches the program", async () => {
