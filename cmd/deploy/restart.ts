@@ -1,4 +1,4 @@
-import { CellError, counted, onNode, pollWithin, SECOND } from "../../lib/base/mod.ts";
+import { answerWithin, CellError, counted, onNode, pollWithin, SECOND } from "../../lib/base/mod.ts";
 import { downtimeOf, warnOfPorts } from "../../lib/deploy/consequences/mod.ts";
 import { followProgress, meansCluster } from "../../lib/deploy/rollout/mod.ts";
 import { NUCLEUS, ownerOf } from "../../lib/host/home/mod.ts";
@@ -10,6 +10,7 @@ import { printingContext } from "../deploy_output/print_event.ts";
 import { warnOfNetwork, withNetwork } from "../observe/network_status_notes.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
 import { parseDeployedName } from "../options/service_name.ts";
+import { stderrStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
 import { restartKept } from "./kept/lifecycle_commands.ts";
 
@@ -18,6 +19,8 @@ import { restartKept } from "./kept/lifecycle_commands.ts";
  * SD card.
  */
 const EXECUTE_MS_MAX = 60 * SECOND;
+/** The wait for findings. An agent that cannot give them is restarted all the same. */
+const FINDINGS_MS_MAX = 3 * SECOND;
 
 /** `cell restart` */
 export function command(): AnyCommand {
@@ -53,7 +56,11 @@ export function command(): AnyCommand {
 
 async function restartAgent(agent: AgentClient, node: string | undefined, detach: boolean): Promise<void> {
   const before = await agent.status();
+  const findings = await answerWithin(agent.findings().catch(() => []), FINDINGS_MS_MAX) ?? [];
   await agent.restart(NUCLEUS);
+  for (const { code, text } of findings) {
+    if (code === "setting-refused") say(`${stderrStyle().yellow("warn:")} ${text}`);
+  }
   if (detach) return say(`nucleus: restarting${onNode(node)}`);
   const status = await withNetwork(await successorOf(before, node), node);
   const { pid, version, services } = status;

@@ -47,6 +47,7 @@ test.concurrent("each handler's dead letters are posted, and so is a setting tha
   for (const title of ["jobs: jobs.step1", "jobs: jobs.step2", "node pi: with this node.toml the gateway will fail"]) {
     await until(() => receiver.messages.join().includes(`Warning: ${title}`), title, 3 * MINUTE);
   }
+  expect((await pi.ok(["restart", "nucleus"])).stderr).toContain("warn: with this node.toml the gateway will fail");
 });
 
 test.concurrent("a single machine adds, keeps, tries and removes URLs, and never shows one", async () => {

@@ -4,6 +4,7 @@ import type { NodeStatus } from "../../service/agent_api/mod.ts";
 import type { RoleHost } from "../../service/role/mod.ts";
 import type { AgentProcess } from "../api/mod.ts";
 import { assertRestoreFinished, recoverRestore } from "../backup/mod.ts";
+import { assertNetworkStarts } from "../health/mod.ts";
 import { evictStaleAgents } from "../process/mod.ts";
 import { StateStore } from "../state/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
@@ -99,12 +100,13 @@ export class Agent implements AgentProcess {
 
   /** Checks the binary and re-executes it. Resolves before the `exec`, so that the caller gets a reply. */
   async upgrade(): Promise<void> {
-    const { options, host: { claim }, parts: { services } } = this;
+    const { options, host: { claim }, parts: { cluster, services } } = this;
     const what = "executing the binary anew";
     services.assertOpen(what);
     assertAtHome(what, claim);
     // Validate the home's settings now. The new binary could not report an error to the caller.
-    initHome();
+    const { network } = initHome();
+    if (cluster.condition.state === "on") await assertNetworkStarts(what, network);
     const version = await checkBinary(options);
     services.assertOpen(what);
     options.log(`executing ${options.command[0]} anew: version ${version} after ${options.version}`);

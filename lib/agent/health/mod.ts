@@ -7,3 +7,4 @@
  */
 export { hasFullDisk } from "./disk_findings.ts";
 export { NodeFindings } from "./node_findings.ts";
+export { assertNetworkStarts } from "./setting_findings.ts";

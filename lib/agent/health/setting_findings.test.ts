@@ -5,7 +5,7 @@ import { packRole } from "../../project/package/mod.ts";
 import schema from "../../gateway/role_schema.json";
 import { TestHome } from "../../service/testing/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
-import { deployedGateways, type Running, settingFindings } from "./setting_findings.ts";
+import { assertNetworkStarts, deployedGateways, type Running, settingFindings } from "./setting_findings.ts";
 
 const PROXY = '[gateway]\ntrusted_proxies = ["127.0.0.1"]';
 const ALL_OFF = "[gateway]\nhttp = false\nconsul = false\ndns = false";
@@ -82,4 +82,12 @@ test.each([
   ["http = 0\nconsul = 0", false],
 ])("the listeners of %j collide: %p", async (keys, collide) => {
   expect(await textsFor(`[gateway]\n${keys}`)).toHaveLength(Number(collide));
+});
+
+test("a restart is refused if the network would not come back", async () => {
+  await using _home = new TestHome();
+  const { network } = initHome();
+  await assertNetworkStarts("restarting", network);
+  await expect(assertNetworkStarts("restarting", { ...network, port: 9000, gossipPort: 9000 }))
+    .rejects.toMatchObject({ code: "FAILED_PRECONDITION", message: expect.stringContaining("both 9000") });
 });

@@ -1,6 +1,6 @@
 /** Reads `node.toml` as the next start will, so that a bad edit is known before a reboot takes the sites down. */
 import { isIPv4 } from "node:net";
-import { errorCode, orElse, toCellError } from "../../base/mod.ts";
+import { CellError, errorCode, orElse, toCellError } from "../../base/mod.ts";
 import { gatewaySettings, isLoopback, TABLE_VARIABLE, wantedListeners } from "../../gateway/settings/mod.ts";
 import { type GatewaySettings, type ListenAddress, type NetworkSettings, readNodeFile } from "../../host/home/mod.ts";
 import { roleOf } from "../../project/package/mod.ts";
@@ -54,6 +54,16 @@ export async function settingFindings(path: string, running: Running): Promise<K
   } catch (error) {
     return [refusal("the agent", toCellError(error).message)];
   }
+}
+
+/** Throws FAILED_PRECONDITION if a restart with these settings would cut the node off from those who could repair it. */
+export async function assertNetworkStarts(what: string, network: NetworkSettings): Promise<void> {
+  const [refused] = await networkRefusals(network);
+  if (refused === undefined) return;
+  throw new CellError(
+    "FAILED_PRECONDITION",
+    `${what}: ${refused.text}. Correct the file. The running agent continues.`,
+  );
 }
 
 function nextGateways(deployed: readonly DeployedGateway[], table?: GatewaySettings): readonly DeployedGateway[] {

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { HOUR, MINUTE, SECOND } from "../../base/mod.ts";
 import { findingOfOlderLine, lineOf } from "../../service/findings/mod.ts";
-import { blockingFindings, failingServices, HealthDeadline } from "./health_rules.ts";
+import { blockingFindings, failingServices, HealthDeadline, settingsObstacle } from "./health_rules.ts";
 
 const WELL = { failing: [], problems: [] };
 
@@ -63,4 +63,10 @@ test("a service fails if it is down or between two crashes, and not if it starts
     "down",
     "loops",
   ]);
+});
+
+test("a refused setting keeps an upgrade from beginning, and another warning does not", () => {
+  const other = { code: "secret-missing", text: "no KEY" };
+  expect(settingsObstacle([other])).toBeUndefined();
+  expect(settingsObstacle([other, { code: "setting-refused", text: "bad port" }])).toStartWith("bad port\nCorrect");
 });

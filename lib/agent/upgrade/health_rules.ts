@@ -55,6 +55,12 @@ export function blockingFindings(findings: readonly Finding[], before: Baseline)
   });
 }
 
+/** Why an upgrade must not begin. The old binary refuses such a setting too, so a rollback would not help. */
+export function settingsObstacle(findings: readonly Finding[]): string | undefined {
+  const texts = findings.filter(({ code }) => code === "setting-refused").map(({ text }) => text);
+  return texts.length === 0 ? undefined : [...texts, "Correct node.toml on that node first"].join("\n");
+}
+
 /** Whether a finding says that copies of a service's data are out of sync. */
 export function lacksCopies({ code }: Finding): boolean {
   return code === "writes-failing" || code === "copies-missing";

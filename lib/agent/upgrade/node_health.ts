@@ -3,7 +3,7 @@ import { NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
 import type { Finding } from "../../service/agent_api/mod.ts";
 import { askFindings, lineOf } from "../../service/findings/mod.ts";
-import { type Baseline, blockingFindings, failingServices, HealthDeadline } from "./health_rules.ts";
+import { type Baseline, blockingFindings, failingServices, HealthDeadline, settingsObstacle } from "./health_rules.ts";
 import { StoreMemberCheck } from "./store_member_check.ts";
 
 /** How long to wait before an upgrade for services to start and network problems to clear. */
@@ -29,7 +29,7 @@ export function agentPid(): number | undefined {
 
 /**
  * Polls the node's health briefly, and returns it as the baseline for an upgrade. Throws FAILED_PRECONDITION if its
- * network has a problem.
+ * network has a problem, or if the next start will refuse a setting.
  */
 export async function readCondition(): Promise<Condition> {
   await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
@@ -60,8 +60,11 @@ export async function readCondition(): Promise<Condition> {
       "Repair that first (`cell doctor` on the node helps), or upgrade it by hand: see `cell help guide upgrading`";
     throw new CellError("FAILED_PRECONDITION", `the node's network has a problem: ${problem}\n${advice}`);
   }
+  const findings = [...seen.values()];
+  const obstacle = settingsObstacle(findings);
+  if (obstacle !== undefined) throw new CellError("FAILED_PRECONDITION", obstacle);
   for (const { service } of starting) failing.add(service);
-  return { failing: [...failing], findings: [...seen.values()], hasPeers: await seesPeers(agent), isInStore };
+  return { failing: [...failing], findings, hasPeers: await seesPeers(agent), isInStore };
 }
 
 /**
