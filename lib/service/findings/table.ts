@@ -240,7 +240,7 @@ export const FINDING_RULES = {
     severity: "warning",
     blocksUpgrade: true,
     meaning: "A service's data has fewer copies in sync than `copies` asks for.",
-    advice: "Bring back the named nodes, add a node, or lower `copies`.",
+    advice: "Bring back any unreachable node, add a node, or lower `copies`.",
   },
   "single-copy-writes": {
     group: "node",
