@@ -5,7 +5,7 @@ const RETRY = { "Retry-After": "5" };
 
 /** The body of the response for an outage. */
 export const OUTAGE_TEXT = "503 Service Unavailable\n";
-/** Marks the page that a framework has made of an outage. The worker replaces its body, which may name nodes. */
+/** Marks a response about an outage. If it is a framework's default page, which may name nodes, the worker replaces it. */
 export const OUTAGE_HEADER = "cell-outage";
 
 /** The response for an outage. It names nothing inside the cluster. */
@@ -14,12 +14,14 @@ export function outageResponse(): Response {
 }
 
 /**
- * Makes the default error handler of a web framework answer an error with 503. Express reads `status` and `headers`.
- * Hono calls `getResponse`, and then does not log the error itself. No property is enumerable.
+ * Makes the default error handler of a web framework answer an error with 503. Express and Fastify read `statusCode`
+ * and `headers`. Hono calls `getResponse`, and then does not log the error itself. No property is enumerable.
+ *
+ * The error gets no `status`: many handlers of applications show visitors the message of an error that has one.
  */
 export function markForFrameworks(error: Error): void {
   const headers = { ...RETRY, [OUTAGE_HEADER]: "1" };
-  for (const [name, value] of Object.entries({ status: STATUS, headers, getResponse })) {
+  for (const [name, value] of Object.entries({ statusCode: STATUS, headers, getResponse })) {
     if (!(name in error)) Reflect.defineProperty(error, name, { value, writable: true, configurable: true });
   }
 }

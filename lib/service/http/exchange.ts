@@ -81,8 +81,10 @@ export class Exchange implements ConnectionWaiter, ConnectionUser {
       return this.#break((error as Error).message);
     }
     if (parser.head === undefined) return;
-    if (isOutagePage(parser.head)) return this.#replaceOutagePage(parser.head);
-    if (reply.status === undefined) reply.start(parser.head);
+    if (reply.status === undefined) {
+      if (isOutagePage(parser.head, bytes)) return this.#replaceOutagePage(parser.head);
+      reply.start(parser.head);
+    }
     reply.write(bytes, parser.isDone);
     if (parser.isDone) {
       const isClean = parser.keepsAlive && parser.rest.length === 0 && this.#isSent && !connection.isBackedUp;
@@ -139,6 +141,11 @@ export class Exchange implements ConnectionWaiter, ConnectionUser {
   }
 }
 
-function isOutagePage({ status, headers }: ResponseHead): boolean {
-  return status === 503 && headerOf(headers, OUTAGE_HEADER) !== undefined;
+/** Whether a default error handler has answered an outage. An application's own handler may copy the mark too. */
+function isOutagePage({ status, headers }: ResponseHead, firstBytes: Uint8Array): boolean {
+  if (status !== 503 || headerOf(headers, OUTAGE_HEADER) === undefined) return false;
+  const isOfExpress = headerOf(headers, "content-security-policy") === "default-src 'none'" &&
+    headerOf(headers, "content-type") === "text/html; charset=utf-8";
+  const isOfFastify = new TextDecoder().decode(firstBytes).startsWith('{"statusCode":503,"code":');
+  return isOfExpress || isOfFastify;
 }

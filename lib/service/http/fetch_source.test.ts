@@ -132,8 +132,9 @@ test("an outage that reaches a framework is a 503 too, and is logged", async () 
   const { status, text } = await serve({ exported: new Hono().get("/", () => Promise.reject(outage)) }).get("/");
   expect([status, text]).toEqual([503, "503 Service Unavailable\n"]);
   expect(logged).toHaveBeenCalledWith(outage);
-  expect(outage).toHaveProperty("status", 503);
-  expect(JSON.stringify(outage) + Bun.inspect(outage)).not.toMatch(/status"?: ?503/);
+  expect(outage).toHaveProperty("statusCode", 503);
+  expect(outage).not.toHaveProperty("status");
+  expect(JSON.stringify(outage) + Bun.inspect(outage)).not.toMatch(/statusCode"?: ?503/);
 });
 
 test("the export's own error handler answers, and a body that fails breaks the response", async () => {

@@ -24,9 +24,16 @@ test("a framework's page about an outage is replaced, and the program's own 503 
   const outage: Error & { headers?: object } = unserved(new CellError("NOT_FOUND", "ask attic"), "notes");
   // Express copies the error's headers, and shows its message.
   const copied = Object.entries(outage.headers ?? {}).map(([name, value]) => `${name}: ${value}\r\n`).join("");
-  const page = (headers: string): string => `HTTP/1.1 503 No\r\n${headers}Content-Length: 9\r\n\r\nask attic`;
-  const marked = page(`${copied}Access-Control-Allow-Origin: *\r\nContent-Encoding: gzip\r\n`);
-  const web = serve(await rawProgram((text, socket) => socket.write(text.includes("/own") ? page("") : marked)));
+  const page = (headers: string, body = "ask attic"): string =>
+    `HTTP/1.1 503 No\r\n${headers}Content-Length: ${body.length}\r\n\r\n${body}`;
+  const ofExpress = "Content-Security-Policy: default-src 'none'\r\nContent-Type: text/html; charset=utf-8\r\n";
+  const pages: Record<string, string> = {
+    "/": page(`${copied}${ofExpress}Access-Control-Allow-Origin: *\r\nContent-Encoding: gzip\r\n`),
+    "/fastify": page(copied, '{"statusCode":503,"code":"NOT_FOUND","message":"ask attic"}'),
+    "/own-error": page(ofExpress),
+    "/own-handler": page(copied),
+  };
+  const web = serve(await rawProgram((text, socket) => socket.write(pages[text.split(" ")[1]!]!)));
   const headers = Object.entries({
     "retry-after": "5",
     "access-control-allow-origin": "*",
@@ -35,7 +42,10 @@ test("a framework's page about an outage is replaced, and the program's own 503 
   }).flat();
   const plain = { status: 503, text: "503 Service Unavailable\n", parts: [{ head: { headers } }] };
   expect(await web.get("/")).toMatchObject(plain);
-  expect(await web.get("/own")).toMatchObject({ status: 503, text: "ask attic" });
+  expect((await web.get("/fastify")).text).toBe(plain.text);
+  for (const path of ["/own-error", "/own-handler"]) {
+    expect(await web.get(path)).toMatchObject({ status: 503, text: "ask attic" });
+  }
 });
 
 test("a head that could be read as another request never reaches the program", async () => {
