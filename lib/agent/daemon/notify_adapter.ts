@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { CellError, toCellError } from "../../base/mod.ts";
+import { CellError, NOT_REACHABLE, toCellError } from "../../base/mod.ts";
 import { type Fleet, obeys } from "../../cluster/fleet/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import type { NotifyNode, NotifyPeer } from "../../gateway/notify/mod.ts";
@@ -62,7 +62,7 @@ export class NotifyAdapter {
     return this.fleet.nodes().filter(({ id }) => id !== self.id).map((node) => ({
       name: node.name,
       async exchange(json: string): Promise<string> {
-        if (!node.isLive) throw unfit("it is away, and gets the changes when it returns");
+        if (!node.isLive) throw unfit(`it is ${NOT_REACHABLE}, and gets the changes when it returns`);
         if (!obeys(self, node)) throw unfit(`it is not among the managers of ${self.name}`);
         if (node.spec && !obeys(node, self)) throw unfit(`${self.name} is not among its managers`);
         return await network.remoteNodes.agentOf(node.id).exchangeNotify(json).catch((error: unknown) => {

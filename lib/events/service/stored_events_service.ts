@@ -1,4 +1,4 @@
-import { answerWithin, backoffMs, CellError, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, backoffMs, CellError, NOT_REACHABLE, SECOND, toCellError } from "../../base/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { CRON_EVENT } from "../../schema/mod.ts";
 import type {
@@ -180,7 +180,9 @@ export class StoredEventsService implements StoredEventsApi {
       const name = link.nameOf(id);
       try {
         if (live.has(id)) { for await (const page of pagesOf(id, name)) yield { problem: null, ...page }; }
-        else if (this.hub.reporter.lastTotalsOf(id)?.dead !== 0) yield { ...empty, problem: `${name}: it is away` };
+        else if (this.hub.reporter.lastTotalsOf(id)?.dead !== 0) {
+          yield { ...empty, problem: `${name}: it is ${NOT_REACHABLE}` };
+        }
       } catch (error) {
         yield { ...empty, problem: `${name}: ${toCellError(error).message}` };
       }
