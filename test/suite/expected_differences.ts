@@ -30,5 +30,9 @@ export const EXPECTED_DIFFERENCES: Readonly<Record<string, readonly Difference[]
       "on a machine without a sandbox, doctor advises bubblewrap, and installed code shows in health and --json",
     ],
     reason: "`cell health --json` has the new field `findings`, and the test allows no further field.",
+  }, {
+    file: "cmd/guide/guide.test.ts",
+    titles: ["the binary lists every page for users under a topic of its own"],
+    reason: "The manual has new pages, and the test allows only those of its own commit.",
   }],
 };
