@@ -11,6 +11,7 @@ import { finishSchema, type Param, type Schema } from "../../schema/mod.ts";
 import { connectService } from "../../service/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import { hostAgent } from "../daemon/host_agent.ts";
+import { LocalRoles } from "./local_roles.ts";
 
 /** Says what it was given. */
 class Mirror implements Role {
@@ -114,6 +115,16 @@ test("a role whose types have changed with the program is renewed when the agent
     return others.length === 0 && release?.species === schema.species && release.role === "active";
   }, () => `the new release to be active:\n${lines.join("\n")}`);
   expect((await agent.health()).problems).toEqual([]);
+});
+
+test("the renewal of a role whose old process ends first has no trial, which failing calls could roll back", async () => {
+  await using _home = new TestHome();
+  const stored = { name: "mirror", releases: [{ package: await packageOf(mirror()), marks: {} }] };
+  const roles = new LocalRoles({ roles: [mirror({ swap: "after" })], memoryBytes: 512 * MIB });
+  const seen: unknown[] = [];
+  const note = (what: unknown): Promise<number> => Promise.resolve(seen.push(what));
+  await roles.renew({ deployed: { all: () => [stored] } } as never, note, note);
+  expect(seen).toMatchObject([{ service: "mirror", observeMs: 0 }]);
 });
 
 test("with little memory, a role that needs a process of its own gets one", async () => {

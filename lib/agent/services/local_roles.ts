@@ -96,9 +96,12 @@ export class LocalRoles {
         // Do not redeploy a role that the cluster manages (marked `kept`), because only the cluster may change its
         // package.
         const isNew = renewed.sha256 !== sha256 && releases.at(-1)!.marks.kept === undefined;
+        // If the old process ends first, a rollback would only start this binary under the old schema. And calls may fail
+        // for other reasons, as in a store that waits for its members. So there is no trial.
+        const trial = entry.swap === "after" && { observeMs: 0 };
         // Force the deploy even if the role's schema has changed. Only the old binary implemented the old schema, so no
         // process could go on serving it.
-        if (isNew) await deploy({ service: name, package: renewed.sha256, mode: "deploy", force: true });
+        if (isNew) await deploy({ service: name, package: renewed.sha256, mode: "deploy", force: true, ...trial });
         else if (runsOtherProgram(name, supervisor)) await restartWhenUp(name, supervisor);
       } catch (error) {
         log(`error: renewing the role ${name}: ${toCellError(error).message}`);
