@@ -1,4 +1,4 @@
-import { amended, CellError, UsageError } from "../../lib/base/mod.ts";
+import { amended, CellError, hasReason, UsageError } from "../../lib/base/mod.ts";
 import { hostRole, type RoleEntry, roleSchema } from "../../lib/service/role/mod.ts";
 import { drainOnSignals } from "../../lib/service/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
@@ -42,12 +42,10 @@ export function roleCommand(entry: RoleEntry, subcommands: readonly AnyCommand[]
  * Adapts a role's error to the command line: an invalid option becomes a UsageError, and hints do not name a file to
  * deploy.
  */
-function forCommand(error: unknown, { name: role, options = [] }: RoleEntry): unknown {
+function forCommand(error: unknown, { name: role }: RoleEntry): unknown {
   if (!(error instanceof CellError)) return error;
   const { code, message } = error;
-  if (code === "INVALID_ARGUMENT" && options.some(({ variable }) => message.includes(variable))) {
-    return new UsageError(message);
-  }
+  if (hasReason(error, "role-option")) return new UsageError(message);
   if (code !== "ALREADY_EXISTS") return error;
   return amended(error, { message: message.replace(`cell deploy FILE --name ${role}`, `cell deploy ${role}`) });
 }

@@ -29,6 +29,8 @@ export const REASON_KINDS = [
   "misspelt",
   /** The environment names a transport that does not exist. */
   "transport-variable",
+  /** An option of a role, or its variable, has a wrong value. */
+  "role-option",
 ] as const;
 
 /** Why an error occurred. */

@@ -34,10 +34,6 @@ const ALLOWED: Readonly<Record<string, number>> = {
   "lib/rpc/routing/errors/service_not_found.ts": 1,
   "lib/schema/document/check_schema.ts": 1,
   "lib/service/server/log_line.ts": 2,
-  // Mistakes in a user's options or types, which the same version of Cell has just described.
-  "cmd/cli/role_command.ts": 1,
-  "lib/project/macros/run_expansion.ts": 1,
-  "lib/project/macros/tagged_type_reader.ts": 1,
 };
 
 test("the rule finds what it forbids", () => {

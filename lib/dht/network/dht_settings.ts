@@ -1,5 +1,5 @@
 import { isIP } from "node:net";
-import { optionError, parseBoolean, PORT_MAX } from "../../base/mod.ts";
+import { optionError, parseBoolean, PORT_MAX, withReason } from "../../base/mod.ts";
 import { meaningsOf } from "../../host/home/mod.ts";
 import type { Limited } from "../core/mod.ts";
 
@@ -36,13 +36,13 @@ export function readDhtSettings(env: Environment, nodeHost: string): DhtSettings
   const one = <T>(name: string, expected: string, read: (word: string) => T | undefined): T | undefined => {
     const word = words(name).at(-1);
     const value = word === undefined ? undefined : read(word.toLowerCase());
-    if (word !== undefined && value === undefined) throw wrong(name, expected, word);
+    if (word !== undefined && value === undefined) throw wrong(nameOf(name), expected, word);
     return value;
   };
   const isOn = (name: string): boolean => one(name, "true or false", parseBoolean) ?? false;
   const hosts = words("host").map((host) => host.replace(/^\[(.*)\]$/, "$1").replace(/^localhost$/i, "127.0.0.1"));
   const wrongHost = hosts.find((host) => isIP(host) === 0);
-  if (wrongHost !== undefined) throw wrong("host", "an IP address of this machine", wrongHost);
+  if (wrongHost !== undefined) throw wrong(nameOf("host"), "an IP address of this machine", wrongHost);
   const isPublic = isOn("public");
   return {
     hosts: hosts.length > 0 ? [...new Set(hosts)] : nodeHost === "::" ? ["0.0.0.0", "::"] : [nodeHost],
@@ -65,7 +65,7 @@ export function parseBootstrapNode(text: string, what: string): string {
   const [meaning] = meaningsOf(text.trim(), DHT_PORT);
   // Reject a bare port number, which a resolver would read as an IP address.
   if (meaning !== undefined && !/^\d+:\d+$/.test(meaning)) return meaning;
-  throw optionError(what, `HOST:PORT, such as 192.0.2.7:${DHT_PORT}`, JSON.stringify(text.slice(0, 80)));
+  throw wrong(what, `HOST:PORT, such as 192.0.2.7:${DHT_PORT}`, text);
 }
 
 function variableOf(name: string): string {
@@ -76,6 +76,6 @@ function nameOf(name: string): string {
   return `--${name} (${variableOf(name)})`;
 }
 
-function wrong(name: string, expected: string, found: string): Error {
-  return optionError(nameOf(name), expected, JSON.stringify(found.slice(0, 80)));
+function wrong(what: string, expected: string, found: string): Error {
+  return withReason(optionError(what, expected, JSON.stringify(found.slice(0, 80))), { kind: "role-option" });
 }

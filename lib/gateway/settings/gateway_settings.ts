@@ -1,4 +1,4 @@
-import { CellError, optionError, orElse, parseBoolean } from "../../base/mod.ts";
+import { CellError, optionError, orElse, parseBoolean, withReason } from "../../base/mod.ts";
 import { GATEWAY_DEFAULTS, type GatewaySettings, NODE_KEYS } from "../../host/home/mod.ts";
 import type { RoleHost } from "../../service/role/mod.ts";
 import { isLoopback, wantedListeners } from "./listen_addresses.ts";
@@ -26,11 +26,10 @@ export function gatewaySettings(
     const { read, expected } = NODE_KEYS.gateway[key].type;
     const value = orElse(() => read(valueOf(words)) as GatewaySettings[Key] | undefined, undefined);
     if (value !== undefined) return value;
-    throw optionError(
-      `--${name.replace("_", "-")} (${variable})`,
-      expected,
-      JSON.stringify(words.join(",").slice(0, 80)),
-    );
+    const found = JSON.stringify(words.join(",").slice(0, 80));
+    throw withReason(optionError(`--${name.replace("_", "-")} (${variable})`, expected, found), {
+      kind: "role-option",
+    });
   };
   const last = (words: string[]): string => words.at(-1)!;
   const acmeEmail = setting("acmeEmail", last);

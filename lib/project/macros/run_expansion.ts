@@ -103,7 +103,8 @@ async function applyWithServices(scope: ExpandScope, types: TaggedTypes, source:
   } catch (error) {
     if (!(error instanceof SchemaErrors)) throw error;
     const files = new Set(scope.types.map(({ file }) => file));
-    const named = [...types.services].filter((name) => error.message.includes(`"cell:${name}"`));
+    const modules = new Set(error.problems.map(({ missing }) => missing?.module));
+    const named = [...types.services].filter((name) => modules.has(`cell:${name}`));
     if (named.length === 0) throw error;
     for (const name of named) {
       const service = await connectService(name, { timeoutMs: MACRO_TIMEOUT_MS });

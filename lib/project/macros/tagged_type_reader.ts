@@ -38,7 +38,7 @@ export class TaggedTypes {
       const reading = await this.#read(tag, added, this.scope.followed.missing).catch((error: unknown) => {
         // The type itself needs a missing file. Read it again without the empty placeholder, so that the error names
         // that file.
-        if (!(error instanceof SchemaErrors) || !error.message.includes("exports no type named")) throw error;
+        if (!(error instanceof SchemaErrors) || !error.problems.some(({ missing }) => missing?.name)) throw error;
         return this.#read(tag, added, []);
       });
       this.#latest.set(tag.on, { count: added.length, reading });

@@ -30,6 +30,8 @@ export interface Problem {
   hint: string;
   /** The source line with a line below that marks the place. */
   excerpt: string;
+  /** The module whose missing types may be the cause, and the type's name if the module lacks only that one. */
+  missing?: { readonly module: string; readonly name?: string };
 }
 
 /** Thrown when a file cannot be read as a service. Lists all of its problems. */

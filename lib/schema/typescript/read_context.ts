@@ -58,10 +58,15 @@ export class ProblemList {
   readonly warnings = new Map<string, Problem>();
   private readonly found = new Map<string, Problem>();
 
-  add(place: Place, message: string, hint: string): void {
+  add(place: Place, message: string, hint: string, missing?: Problem["missing"]): void {
     const file = place.node.getSourceFile();
     const start = place.node.getStart(file);
-    this.addAt(file, start, place.node.getEnd() - start, { path: place.path, message, hint });
+    this.addAt(file, start, place.node.getEnd() - start, {
+      path: place.path,
+      message,
+      hint,
+      ...missing && { missing },
+    });
   }
 
   /** Records a warning at a location. */
@@ -75,7 +80,7 @@ export class ProblemList {
     file: ts.SourceFile,
     offset: number,
     length: number,
-    { path = "", message, hint = "" }: { path?: string; message: string; hint?: string },
+    { path = "", message, hint = "", missing }: Partial<Problem> & { message: string },
     list = this.found,
   ): void {
     const key = `${file.fileName}:${offset}:${message}`;
@@ -86,6 +91,7 @@ export class ProblemList {
       path: shortened(path),
       message,
       hint,
+      ...missing && { missing },
     });
   }
 

@@ -32,12 +32,14 @@ export function reportAny(context: ReadContext, place: Place, written: Written):
   const culprit = written === undefined ? undefined : findUnresolved(context, written);
   if (culprit?.module?.hasTypes) {
     const { node, name, module } = culprit;
-    problems.add({ ...place, node }, `"${module.specifier}" exports no type named ${name}`, "");
+    const missing = { module: module.specifier, name };
+    problems.add({ ...place, node }, `"${module.specifier}" exports no type named ${name}`, "", missing);
     return;
   }
   if (culprit?.module !== undefined) {
     const { specifier } = culprit.module;
-    problems.add(place, `the type comes from "${specifier}", whose types are not known`, adviceFor(specifier));
+    const message = `the type comes from "${specifier}", whose types are not known`;
+    problems.add(place, message, adviceFor(specifier), { module: specifier });
     return;
   }
   if (culprit !== undefined && context.isPageOnly(culprit.name)) {
@@ -59,7 +61,8 @@ export function reportAny(context: ReadContext, place: Place, written: Written):
   const advice = unknownRemote === undefined
     ? ANYTHING
     : `if it comes from "cell:${unknownRemote}", run \`cell check\` first; otherwise ${ANYTHING}`;
-  problems.add(place, "the type is any, which says nothing about what crosses the wire", advice);
+  const missing = unknownRemote === undefined ? undefined : { module: `cell:${unknownRemote}` };
+  problems.add(place, "the type is any, which says nothing about what crosses the wire", advice, missing);
 }
 
 /** Returns the advice for a module without types. */

@@ -79,6 +79,7 @@ export function findMethods(context: ReadContext): ServiceSource {
         module === undefined
           ? "write its type, or /** @internal */ in front of it if it is no method"
           : adviceFor(module),
+        module === undefined ? undefined : { module },
       );
     } else if (type.getCallSignatures().length === 0 || isPublisher(type)) continue;
     else if (!isCallableObject(context, type)) addMethod(context, found.methods, method, symbol);
@@ -110,7 +111,7 @@ function reportUnknownExport(context: ReadContext, exported: ts.Symbol, node: ts
   if (context.source.unresolved.some((missing) => missing.specifier === module)) return;
   const place: Place = { path: exported.name, node, depth: 0 };
   if (module?.startsWith("cell:")) {
-    context.problems.add(place, `the types of "${module}" are not known`, adviceFor(module));
+    context.problems.add(place, `the types of "${module}" are not known`, adviceFor(module), { module });
   } else {
     context.problems.add(place, `${exported.name} is exported, but there is nothing with that name`, "");
   }

@@ -105,6 +105,7 @@ test("a name that a module does not export is no type", async () => {
     "a.ts": `export interface A { a: string }`,
   });
   expect(problem!.message).toBe('"./a.ts" exports no type named B');
+  expect(problem!.missing).toEqual({ module: "./a.ts", name: "B" });
 });
 
 test("an unknown service that no signature depends on is no problem", async () => {
