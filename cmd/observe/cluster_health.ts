@@ -86,7 +86,7 @@ function entryOf(finding: Finding): Entry {
 
 function keptEntries(kept: KeptService): Entry[] {
   const notes = kept.notes.map((text): KnownFinding => ({ code: "kept-note", service: kept.name, text }));
-  // A canary may run for hours, and whoever has started it needs no warning.
+  // A canary may run for hours, and the operator who started it needs no warning.
   return [...keptFindings(kept), ...notes].map((finding) =>
     finding.code === "canary-running" ? { ...entryOf(finding), list: "none" } : entryOf(finding)
   );

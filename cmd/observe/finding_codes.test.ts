@@ -19,7 +19,7 @@ const PAGE = findingsPage();
 const ABOUT = { service: "hello", text: "lorem ipsum" };
 const PI = fakeMember("pi");
 
-/** What each consumer makes of a finding that reaches it as those of `group` do. */
+/** Each consumer's response to a finding that reaches it as those of `group` do. */
 function consequencesOf(finding: Finding, group: FindingRule["group"]): object {
   const findings = group === "kept" ? [] : [finding];
   const kept: KeptService[] = group === "kept"

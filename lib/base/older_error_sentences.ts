@@ -115,7 +115,7 @@ export function isUnknownProperty({ message }: { readonly message: string }): bo
   return message.startsWith("callers send a property that");
 }
 
-/** What the warnings of a member of the store say, if it lacks the method `standing`. */
+/** Reads a store member's state from its warnings, if it lacks the method `standing`. */
 export function olderStanding(
   warnings: readonly string[],
 ): {

@@ -1,4 +1,4 @@
-/** What the visitor of a site gets when the application's handler lets an outage pass. */
+/** The response to a site's visitor when the application's handler lets an outage pass. */
 
 const STATUS = 503;
 const RETRY = { "Retry-After": "5" };

@@ -3,7 +3,7 @@
  * only what it knows. Behind a cut line the majority goes on, and advice that treats it as dead would lose its writes.
  */
 
-/** What a node knows of another that does not answer. */
+/** The words for a node that does not answer. */
 export const NOT_REACHABLE = "not reachable from here";
 
 /** The words before advice that is safe only if the nodes that do not answer have stopped. */
@@ -22,7 +22,7 @@ export function minorityWarning({ reached, all }: Reach): string | undefined {
   return `${all - reached} of ${all} nodes are ${NOT_REACHABLE}, and may be serving without this one`;
 }
 
-/** What to do about data that lacks its owner or its copies. A node in the minority advises no takeover. */
+/** The advice for data that lacks its owner or its copies. A node in the minority advises no takeover. */
 export function takeoverAdvice(service: string, purpose: string, reach: Reach): string {
   const minority = minorityWarning(reach);
   if (minority !== undefined) return `${minority}. Check them and the network first. See cell help guide data`;

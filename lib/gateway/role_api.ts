@@ -17,5 +17,5 @@ export interface Status {
 /** The listeners of this gateway. */
 export declare function status(): Promise<Status>;
 
-/** What needs a repair, for `cell health`: a closed listener, or a proxy without tokens. */
+/** The gateway's findings, for `cell health`: a closed listener, or a proxy without tokens. */
 export declare function findings(): Promise<Finding[]>;

@@ -1,4 +1,4 @@
-/** What a visitor and an operator are told while parts of the cluster do not answer. */
+/** The answers to a visitor and an operator while parts of the cluster do not answer. */
 import { afterAll, beforeAll, expect, setDefaultTimeout, test } from "bun:test";
 import { MINUTE } from "../../lib/base/mod.ts";
 import { type ClusterNode, TestCluster, until } from "../harness/mod.ts";

@@ -28,7 +28,7 @@ export interface ScalingHost {
   now(): number;
 }
 
-/** What autoscaling needs from the rest of the agent. */
+/** The parts of the agent that autoscaling needs. */
 export interface ScalingOptions {
   /** Returns the scope in which kept services are scaled. */
   clusterScope(): Scope;

@@ -19,7 +19,7 @@ import { NotifyAdapter } from "./notify_adapter.ts";
 import { PeerAgentAdapter } from "./peer_agent_adapter.ts";
 import { RoleRenewal } from "./role_renewal.ts";
 
-/** What the agent's parts are built from. */
+/** The inputs from which the agent's parts are built. */
 export interface AgentPartsOptions extends AgentOptions {
   readonly agent: AgentProcess;
   readonly claim: Claim;

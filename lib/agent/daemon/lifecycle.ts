@@ -1,4 +1,4 @@
-/** What a part of the agent does at each turn of the agent's life. A part has only the hooks that it needs. */
+/** The hooks that the agent calls as it starts and stops. A part has only the hooks that it needs. */
 export interface Part {
   /** Upward, before the agent answers calls. If it throws, the start fails. */
   open?(): unknown;

@@ -18,7 +18,7 @@ interface DeployedGateway {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/** What runs on the node now. */
+/** The node's running state. */
 export interface Running {
   readonly isNetworkOn: boolean;
   readonly gateways: readonly DeployedGateway[];

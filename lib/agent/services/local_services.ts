@@ -9,7 +9,7 @@ import { endingError, type Supervisor } from "../supervisor/mod.ts";
 import type { SealedPort } from "./sealed_port.ts";
 import { instanceStatus, serviceStatus } from "./service_status.ts";
 
-/** What the services of this node need from the rest of the agent. */
+/** The parts of the agent that this node's services need. */
 export interface LocalServicesPorts {
   sealed(): SealedPort;
   clusterSites(): ClusterSites;

@@ -18,7 +18,7 @@ import { readRepair } from "./read_repair.ts";
 import { sha256OfText } from "./sha256_of_text.ts";
 
 /**
- * What the rest of the agent may read of the fleet's records, and the three things that it adds itself: its claims to
+ * The fleet's records as the rest of the agent reads them, and the three things that it adds itself: its claims to
  * hosts, the steps of applications, and extra instances. A new view replaces this one when the node's identity or
  * network changes.
  */

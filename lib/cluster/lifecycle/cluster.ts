@@ -98,7 +98,7 @@ export class Cluster {
     return networkCondition(this.#networkFacts());
   }
 
-  /** What impairs the network while it is on. */
+  /** The network's problems while it is on. */
   findings(): KnownFinding[] {
     return networkFindings(this.#networkFacts());
   }

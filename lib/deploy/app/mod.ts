@@ -1,5 +1,5 @@
 /**
- * What an application has beyond its services: a scope, a lock, and a record in the cluster.
+ * Beyond its services, an application has a scope, a lock, and a record in the cluster.
  *
  * Before each wave of a deploy, the agent records the state of the wave's services. A failed deploy and a rollback both
  * restore that state (`restore_steps.ts`).

@@ -10,7 +10,7 @@ import { lockApp } from "./app_lock.ts";
 
 const ASKED_AT_ONCE = 16;
 
-/** What to remove of a stage. */
+/** The parts of a stage to remove. */
 export interface RemovalOptions {
   /** Only this application's services. */
   readonly asked: AskedApp | undefined;

@@ -1,4 +1,4 @@
-/** What a deploy or a rollback changes in a service's settings, and which protections and variables it loses. */
+/** The settings that a deploy or a rollback changes, and the protections and variables that the service loses. */
 import { CellError, nameList, onNode } from "../../base/mod.ts";
 import type { BuiltPackage } from "../../project/package/mod.ts";
 import { type DeployPreview, type ServiceGuards, UNKNOWN_VALUE } from "../../service/agent_api/mod.ts";

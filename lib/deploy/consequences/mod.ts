@@ -1,4 +1,4 @@
-/** What a change does to a service's files, copies, variables, events and scaling. Nothing here changes a service. */
+/** A change's effects on a service's files, copies, variables, events and scaling. Nothing here changes a service. */
 export {
   changedNames,
   lossWarnings,

@@ -10,7 +10,7 @@ export interface Reporter {
   emit(event: DeployEvent): void | Promise<void>;
 }
 
-/** What any change of a service needs. */
+/** The context of any change of a service. */
 export interface Context extends Reporter {
   /** The agent of this node, or of the node that the option `on` names. */
   readonly agent: AgentClient;
@@ -18,7 +18,7 @@ export interface Context extends Reporter {
   readonly remote: { readonly client: RpcClient; readonly hostOption: string | undefined } | undefined;
 }
 
-/** What `plan` and `execute` need from the program that calls them. */
+/** The context that a program gives to `plan` and `execute`. */
 export interface DeployContext extends Context {
   /** The role that serves the store. */
   readonly storeRole: RoleEntry;

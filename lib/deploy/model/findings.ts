@@ -26,7 +26,7 @@ export const FINDING_LEVELS = {
   "type-problems-forced": "warning",
   "used-service-unfit": "warning",
 
-  // What a change does to the service
+  // A change's effects on the service
   "advice-unavailable": "warning",
   "also-deployed-elsewhere": "warning",
   "count-follows-load": "note",

@@ -15,7 +15,7 @@ interface Rule {
 }
 
 /**
- * What becomes of a setting that neither the options nor cell.toml give: it keeps its value, unless a circumstance
+ * The rule for a setting that neither the options nor cell.toml give: it keeps its value, unless a circumstance
  * resets it. All settings without a row belong to the package, and never carry over.
  */
 const CARRY_OVER = {

@@ -6,7 +6,7 @@ import type { AppScope } from "../app/mod.ts";
 import type { DeployOptions, HandDeployment, PreviewedRelease, Release, Target } from "../model/mod.ts";
 import { InheritedGuards } from "../packages/mod.ts";
 
-/** What to deploy: one release to the target that `chooseTarget` has chosen, or all services of an application. */
+/** A deploy of one release to the target that `chooseTarget` has chosen, or all services of an application. */
 export type Subject = { readonly release: Release; readonly target: Target } | { readonly scope: AppScope };
 
 /** A service of a plan. */
@@ -30,7 +30,7 @@ export interface AppOverview {
   outside(): Promise<ServiceImports[]>;
 }
 
-/** What is known of a deploy while it is planned. */
+/** The facts about a deploy while it is planned. */
 export interface Draft {
   readonly options: DeployOptions;
   readonly target: Target;

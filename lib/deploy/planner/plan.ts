@@ -21,7 +21,7 @@ import { releasesIn, stepsOf } from "./steps.ts";
 /** The number of services packed concurrently. Each may start a child process that test-loads npm packages. */
 const PACKS_AT_ONCE = 2;
 
-/** What a deploy will do. An application's plan holds its lock, so that it stays valid until it is disposed. */
+/** The steps of a deploy. An application's plan holds its lock, so that it stays valid until it is disposed. */
 export interface Plan extends AsyncDisposable {
   readonly steps: readonly Step[];
   readonly findings: readonly DeployFinding[];

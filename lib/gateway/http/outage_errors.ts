@@ -1,5 +1,5 @@
 /**
- * What an HTTP client learns of a failure inside the cluster. The error's own code would blame the client: 404 for a
+ * The error for an HTTP client at a failure inside the cluster. The error's own code would blame the client: 404 for a
  * service that no node reports, or 400 for one that is stopped. Its message may have nodes, addresses, log lines and
  * advice for the operator, so only a client that may read the service's logs gets it.
  */

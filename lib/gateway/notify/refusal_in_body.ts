@@ -19,7 +19,7 @@ const REFUSING_TEXTS = [
   /^(?:unauthorized|forbidden|access denied|webhook message delivery failed)/i,
 ];
 
-/** What the user is told, by the first pattern that a refusal matches. */
+/** The advice for the user, by the first pattern that a refusal matches. */
 const EXPLANATIONS = [
   [/not[ _]found|no such|unknown (?!error)/i, 'the receiver answers "not found": check the URL'],
   [/rate[ _]?limit|too many/i, 'the receiver answers "rate limited", and has ignored the request'],

@@ -1,6 +1,6 @@
-/** What a code means, and what follows from it. */
+/** The meaning and the consequences of a code. */
 export interface FindingRule {
-  /** Who finds it. `scripts/reference/findings_page.ts` describes the groups. */
+  /** The part that finds it. `scripts/reference/findings_page.ts` describes the groups. */
   readonly group: "state" | "node" | "network" | "kept" | "cluster" | "dashboard";
   /**
    * A "problem" is red on the dashboard and pauses the heartbeat, and a "warning" is yellow. "past" is a warning about a

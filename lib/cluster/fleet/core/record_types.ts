@@ -176,7 +176,7 @@ export interface Attempt {
 }
 
 /**
- * What a node reports for a stopped service whose `before_release` has not run yet. It names no release, so it blocks
+ * A node's report for a stopped service whose `before_release` has not run yet. It names no release, so it blocks
  * no roll-out.
  */
 export const HOOK_OWED: Attempt = { release: NO_VERSION, state: "standby", reason: "", hook: "owed" };
@@ -391,7 +391,7 @@ export interface ExtensionRecord {
   readonly type: string;
   /** The version of the payload's format, from 0 to 255. Each type counts for itself. */
   readonly version: number;
-  /** What the statement is about, such as a service. A node has one statement for each type and key. */
+  /** The statement's subject, such as a service. A node has one statement for each type and key. */
   readonly key: string;
   /** When the writer made the statement. Unlike the record's clock, it stays when the record is refreshed. */
   readonly atMs: number;

@@ -577,7 +577,8 @@ function assertOwnerStays({ service, copies, reports }: Plan): void {
   const { node, status } = reports.get(copies!.candidates[0]?.id ?? "") ?? {};
   if (status?.copy?.state === "owner" && !node!.spec?.isDrained && !copies!.isMoving) return;
   throw refusal(
-    `taking [cell.data] from ${service}: the owner of its data is away, drained or changing, so it could start without ` +
+    `taking [cell.data] from ${service}: the owner of its data is not reachable from here, drained or changing, ` +
+    `so it could start without ` +
       `its files. Try again when it runs where it is to stay. See cell data ${service}`,
   );
 }

@@ -5,7 +5,7 @@ import type { InstanceCgroup } from "./instance_cgroup.ts";
 import type { InstanceProcessTree } from "./instance_process_tree.ts";
 import type { Enforcers } from "./enforcer_selection.ts";
 
-/** What `end` returns if the machine has run out of memory, and the worker was within its own limit. */
+/** The result of `end` if the machine has run out of memory, and the worker was within its own limit. */
 export const MACHINE_OUT_OF_MEMORY = "killed by the kernel, since memory was short";
 
 /**
