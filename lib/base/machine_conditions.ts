@@ -12,6 +12,7 @@ const DATA = "_data";
 const CRON = "_cron";
 const STAGE = "_stage";
 const SPECIES = "_species";
+const FORMAT_8 = "_format8";
 const LACKS = "_lacks/";
 /** Marks a service that has at most one replica per node. Every node meets this condition. */
 const ONE_PER_NODE = "_replicas!=many";
@@ -32,6 +33,9 @@ export const STAGE_CONDITION: string = `${STAGE}=1`;
 
 /** The placement condition that selects nodes that can run a service's old species (schema versions) or a canary. */
 export const SPECIES_CONDITION: string = `${SPECIES}=1`;
+
+/** The placement condition that selects nodes that read manifests of format 8. */
+export const FORMAT_8_CONDITION: string = `${FORMAT_8}=1`;
 
 /** The error text for an attempt to deploy a service with `[cell.data]` as anything but exactly-one. */
 export const COPIES_TEXT: string =
@@ -71,6 +75,7 @@ export function machineLabels(platform: string, lacking: readonly string[]): Lab
     [CRON]: "1",
     [STAGE]: "1",
     [SPECIES]: "1",
+    [FORMAT_8]: "1",
     ...Object.fromEntries(lacking.map((name) => [LACKS + name, "1"])),
   };
 }
@@ -121,6 +126,7 @@ export function unmetText(conditions: readonly string[], labels: Labels): string
   if (unmet === CRON_CONDITION) return "runs a cell that is too old for schedules";
   if (unmet === STAGE_CONDITION) return "runs a cell that is too old for stages";
   if (unmet === SPECIES_CONDITION) return "runs a cell that is too old for --parallel and --canary";
+  if (unmet === FORMAT_8_CONDITION) return "runs a cell that is too old for the keys failover and writable";
   if (unmet === COPIES_CONDITION) {
     const isLinux = labels[PLATFORM]?.startsWith("linux-") ?? true;
     return isLinux

@@ -59,6 +59,7 @@ export {
   COPIES_TEXT,
   CRON_CONDITION,
   decodeConditions,
+  FORMAT_8_CONDITION,
   isMachineTerm,
   machineConditions,
   machineLabels,

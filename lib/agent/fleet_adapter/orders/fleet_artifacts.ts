@@ -1,6 +1,7 @@
 import {
   abridged,
   COPIES_CONDITION,
+  FORMAT_8_CONDITION,
   type Labels,
   machineConditions,
   NOT_REACHABLE,
@@ -128,7 +129,7 @@ export class FleetArtifacts implements ArtifactsPort {
     }
     // Leave nodes that are too old for the package's format out of the warning about missing copies. They cannot store
     // the package, and the deploy already names them.
-    const ofFormat = [...machineConditions({}), COPIES_CONDITION].filter((condition) =>
+    const ofFormat = [...machineConditions({}), COPIES_CONDITION, FORMAT_8_CONDITION].filter((condition) =>
       release.where.includes(condition)
     );
     const able = this.options.nodes().filter(({ labels }) => unmetCondition(ofFormat, labels) === undefined);

@@ -268,6 +268,11 @@ export const CELL_KEYS = {
       unset: "2, or 1 until a second copy has existed",
       doc: "With fewer copies in sync, answers that follow a write wait and then fail.",
     }),
+    failover: key("cell.data.failover", oneOf(["automatic", "manual"]), {
+      default: "automatic",
+      doc:
+        "Whether another node takes over from a lost owner by itself. With [manual failover](../services/data.md#manual-failover), the owner runs without a majority.",
+    }),
     exclude: key("cell.data.exclude", listOf(text('a list of patterns such as ["tmp/", "*.log"]'), 64), {
       default: [],
       doc: "Files that are neither copied nor backed up, written as in `.gitignore`.",

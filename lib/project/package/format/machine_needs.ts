@@ -4,13 +4,14 @@ import {
   CellError,
   COPIES_CONDITION,
   CRON_CONDITION,
+  FORMAT_8_CONDITION,
   machineConditions,
   STAGE_CONDITION,
 } from "../../../base/mod.ts";
 import { beforeReleaseOf } from "../config/before_release.ts";
 import { dataSettings } from "../config/data_settings.ts";
 import { programSettings } from "../config/program_settings.ts";
-import { hasSchedule, type PackageManifest, PROGRAM_FORMAT } from "./manifest.ts";
+import { hasSchedule, needsFormat8, type PackageManifest, PROGRAM_FORMAT } from "./manifest.ts";
 
 /** The variables of a service. */
 type Variables = { readonly [name: string]: string } | undefined;
@@ -26,6 +27,7 @@ export function conditionsOfPackage(manifest: PackageManifest, env?: Variables):
     ...dataSettings(manifest) === undefined ? [] : [COPIES_CONDITION],
     ...hasSchedule(manifest) ? [CRON_CONDITION] : [],
     ...manifest.stage === undefined ? [] : [STAGE_CONDITION],
+    ...needsFormat8(manifest) ? [FORMAT_8_CONDITION] : [],
   ];
 }
 

@@ -36,6 +36,12 @@ const STAGE_FORMAT = 6;
  * the release without running that command.
  */
 const BEFORE_RELEASE_FORMAT = 7;
+/**
+ * The manifest `format` of a package for which `needsFormat8` holds. An older Cell refuses this number; it would
+ * otherwise ignore those settings.
+ */
+const FORMAT_8 = 8;
+const GUARD_FORMATS: readonly unknown[] = [DATA_FORMAT, SCHEDULE_FORMAT, STAGE_FORMAT, BEFORE_RELEASE_FORMAT, FORMAT_8];
 /** The key among the written settings which records that `[cell.data]` is present, even if it is empty. */
 export const DATA_TABLE = "cell.data";
 /** The name of the file with a package's bundled code. */
@@ -153,11 +159,17 @@ export function hasSchedule({ events }: PackageManifest): boolean {
   return Object.values(events?.handles ?? {}).some(({ cron }) => cron !== undefined);
 }
 
+/** Whether a package has a setting that Cell 0.2.0 does not know. */
+export function needsFormat8({ settings }: PackageManifest): boolean {
+  return settings?.["cell.data.failover"] === "manual";
+}
+
 /**
  * Returns the format number that makes older Cell versions refuse a package that they would run wrongly, if it needs
  * one.
  */
 function guardFormat(manifest: PackageManifest): number | undefined {
+  if (needsFormat8(manifest)) return FORMAT_8;
   if (manifest.settings?.["cell.before_release"] !== undefined) return BEFORE_RELEASE_FORMAT;
   if (manifest.stage !== undefined) return STAGE_FORMAT;
   if (hasSchedule(manifest)) return SCHEDULE_FORMAT;
@@ -166,15 +178,12 @@ function guardFormat(manifest: PackageManifest): number | undefined {
 
 function checked(value: unknown, path: string): PackageManifest {
   const fields = record(value, "manifest");
-  const format =
-    [DATA_FORMAT, SCHEDULE_FORMAT, STAGE_FORMAT, BEFORE_RELEASE_FORMAT].some((guard) => guard === fields["format"])
-      ? fields["layout"]
-      : fields["format"];
+  const format = GUARD_FORMATS.includes(fields["format"]) ? fields["layout"] : fields["format"];
   if (format !== PACKAGE_FORMAT && format !== TREE_FORMAT && format !== PROGRAM_FORMAT) {
     throw new CellError(
       "FAILED_PRECONDITION",
       `reading ${path}: its format is ${JSON.stringify(format)}, and this version of cell reads ` +
-        `${PACKAGE_FORMAT} to ${BEFORE_RELEASE_FORMAT}. Use the cell that built it, or deploy it again.`,
+        `${PACKAGE_FORMAT} to ${FORMAT_8}. Use the cell that built it, or deploy it again.`,
     );
   }
   const isTree = format === TREE_FORMAT || (format === PROGRAM_FORMAT && fields["tree"] !== undefined);
