@@ -37,6 +37,9 @@ export const SPECIES_CONDITION: string = `${SPECIES}=1`;
 /** The placement condition that selects nodes that read manifests of format 8. */
 export const FORMAT_8_CONDITION: string = `${FORMAT_8}=1`;
 
+/** Marks a service with `failover = "manual"`. Every node meets this condition. */
+export const MANUAL_FAILOVER_CONDITION: string = "_failover!=automatic";
+
 /** The error text for an attempt to deploy a service with `[cell.data]` as anything but exactly-one. */
 export const COPIES_TEXT: string =
   "a service with [cell.data] has one instance, which the cluster keeps as exactly-one";
@@ -97,6 +100,8 @@ export interface Conditions {
   readonly where: readonly string[];
   /** Whether the service's data is replicated (`[cell.data]`). */
   readonly hasCopies: boolean;
+  /** Whether only a command changes the owner of that data. */
+  readonly isFailoverManual: boolean;
   /** Whether a node runs at most one replica. */
   readonly isOnePerNode: boolean;
   readonly hasBeforeRelease: boolean;
@@ -108,6 +113,7 @@ export function decodeConditions(where: readonly string[]): Conditions {
   return {
     where,
     hasCopies: where.includes(COPIES_CONDITION),
+    isFailoverManual: where.includes(MANUAL_FAILOVER_CONDITION),
     isOnePerNode: where.includes(ONE_PER_NODE),
     hasBeforeRelease: where.includes(BEFORE_RELEASE_CONDITION),
     isStaged: where.includes(STAGE_CONDITION),

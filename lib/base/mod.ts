@@ -63,6 +63,7 @@ export {
   isMachineTerm,
   machineConditions,
   machineLabels,
+  MANUAL_FAILOVER_CONDITION,
   ONE_PER_NODE_TEXT,
   programsIn,
   SPECIES_CONDITION,

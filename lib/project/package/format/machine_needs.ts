@@ -6,6 +6,7 @@ import {
   CRON_CONDITION,
   FORMAT_8_CONDITION,
   machineConditions,
+  MANUAL_FAILOVER_CONDITION,
   STAGE_CONDITION,
 } from "../../../base/mod.ts";
 import { beforeReleaseOf } from "../config/before_release.ts";
@@ -25,6 +26,7 @@ export function conditionsOfPackage(manifest: PackageManifest, env?: Variables):
     ...conditionsOfProgram(manifest, env),
     ...beforeReleaseOf(manifest) === undefined ? [] : [BEFORE_RELEASE_CONDITION],
     ...dataSettings(manifest) === undefined ? [] : [COPIES_CONDITION],
+    ...dataSettings(manifest)?.failover === "manual" ? [MANUAL_FAILOVER_CONDITION] : [],
     ...hasSchedule(manifest) ? [CRON_CONDITION] : [],
     ...manifest.stage === undefined ? [] : [STAGE_CONDITION],
     ...needsFormat8(manifest) ? [FORMAT_8_CONDITION] : [],

@@ -161,7 +161,7 @@ export function hasSchedule({ events }: PackageManifest): boolean {
 
 /** Whether a package has a setting that Cell 0.2.0 does not know. */
 export function needsFormat8({ settings }: PackageManifest): boolean {
-  return settings?.["cell.data.failover"] === "manual";
+  return /manual/i.test(String(settings?.["cell.data.failover"]));
 }
 
 /**
