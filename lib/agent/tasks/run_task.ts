@@ -1,7 +1,16 @@
 import { existsSync, realpathSync, writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { CellError, holdsWithin, MS, succeeds } from "../../base/mod.ts";
-import { dataDirectory, markDescendants, markSandboxed, ownersOf, ownFolder, PermitFile } from "../../host/home/mod.ts";
+import {
+  dataDirectory,
+  ENDLESS_MS,
+  markDescendants,
+  markSandboxed,
+  ownersOf,
+  ownFolder,
+  PermitFile,
+  UNACKNOWLEDGED_MS,
+} from "../../host/home/mod.ts";
 import { bootMs, dieAt, TreeWatcher } from "../../host/sys/mod.ts";
 import {
   holdFiles,
@@ -123,7 +132,7 @@ function followLease(service: string): () => boolean {
     const permit = file?.read() ?? file?.read();
     if (permit !== undefined) untilMs = permit.fence === Number(fence) ? permit.untilMs : 0;
     if (untilMs - bootMs() <= LEASE_MARGIN_MS) return false;
-    dieAt(untilMs);
+    dieAt(untilMs === ENDLESS_MS ? bootMs() + UNACKNOWLEDGED_MS : untilMs);
     return true;
   };
 }

@@ -1,5 +1,5 @@
 import { CellError, holdsWithin, MS, SECOND } from "../../base/mod.ts";
-import { PermitFile } from "../../host/home/mod.ts";
+import { ENDLESS_MS, PermitFile, UNACKNOWLEDGED_MS } from "../../host/home/mod.ts";
 import { bootMs, dieAt } from "../../host/sys/mod.ts";
 
 /**
@@ -37,6 +37,9 @@ export interface EnforceLeaseOptions {
  * Resolves when this process is the service's only worker on this node and is certain to die before the node's lease on
  * the service expires, even without an agent or with a blocked event loop. Returns a function that checks whether the
  * lease still holds. Throws FAILED_PRECONDITION if the agent has written no permit for this fencing token.
+ *
+ * An endless permit sets no deadline. The worker acknowledges it before it stops its timer, and acknowledges a deadline
+ * only after it has set the timer again. So the agent knows when another node may safely become a candidate.
  */
 export async function enforceLease(
   { service, fence, isEnding, onLastChance, note }: EnforceLeaseOptions,
@@ -45,8 +48,7 @@ export async function enforceLease(
   if (file === undefined) throw noLease(service);
   let untilMs = 0;
   const leftMs = (): number => {
-    const permit = file.read();
-    if (permit !== undefined) untilMs = permit.fence === fence ? permit.untilMs : 0;
+    untilMs = deadlineIn(file, fence, untilMs);
     return untilMs - bootMs();
   };
   await holdsWithin(Infinity, () => file.tryLock(), { intervalMs: WAIT_MS });
@@ -71,6 +73,20 @@ export async function enforceLease(
     process.kill(process.pid, "SIGTERM");
   }, POLL_MS).unref();
   return () => bootMs() < untilMs || leftMs() > 0;
+}
+
+/** Reads the time by which this worker must be dead. `knownMs` is the result of the previous read. */
+function deadlineIn(file: PermitFile, fence: number, knownMs: number): number {
+  const permit = file.read();
+  if (permit === undefined) return knownMs;
+  if (permit.fence !== fence) return 0;
+  if (permit.untilMs !== ENDLESS_MS) return permit.untilMs;
+  // No agent can withdraw the permit in a deleted file.
+  if (file.isRemoved) return Math.min(knownMs, Math.floor(bootMs() + DRAIN_BEFORE_MS));
+  if (knownMs === ENDLESS_MS) return ENDLESS_MS;
+  const untilMs = file.acknowledge(ENDLESS_MS) ? ENDLESS_MS : Math.floor(bootMs() + UNACKNOWLEDGED_MS);
+  // The agent may have set a deadline before it could see the acknowledgement.
+  return Bun.deepEquals(file.read(), permit) ? untilMs : knownMs;
 }
 
 /** Kills this worker and its children, which share its process group. */

@@ -1,6 +1,6 @@
 import { closeSync, constants, fstatSync, openSync, readdirSync, readSync, rmSync, writeSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { ByteReader, ByteWriter, CellError, tolerating } from "../../base/mod.ts";
+import { ByteReader, ByteWriter, CellError, SECOND, tolerating } from "../../base/mod.ts";
 import { isReadOnly, LockRegister, tryLockExclusive } from "../sys/mod.ts";
 import { runDirectory } from "./home_paths.ts";
 import { ownFolder } from "./sandbox_environment.ts";
@@ -9,13 +9,23 @@ const SUFFIX = ".permit";
 const FIELDS_BYTES = 24;
 const CHECKSUM_BYTES = 4;
 const FILE_MODE = 0o600;
+/** The mark of a sole copy follows the permit, where earlier versions do not read. It has a version and a fence. */
+const MARK = { offset: FIELDS_BYTES + CHECKSUM_BYTES, bytes: 12, version: 1 } as const;
+
+/** The `untilMs` of a permit that needs no renewal, because no other node may take over. */
+export const ENDLESS_MS: number = Number.MAX_SAFE_INTEGER;
+/**
+ * How long an endless permit lasts after each read for a process that does not acknowledge it: a `cell exec`, or a worker
+ * on macOS. The agent cannot wait for such a process to set its timer, so this is shorter than a lease.
+ */
+export const UNACKNOWLEDGED_MS: number = 10 * SECOND;
 
 /** A node's right to run the one instance of an `exactly-one` service. */
 export interface Permit {
   /** The id of the lease in the store on which the permit is based. */
   readonly lease: number;
   readonly fence: number;
-  /** The worker must be dead by this time of `bootMs`; 0 once the permit is withdrawn. */
+  /** The worker must be dead by this time of `bootMs`; 0 once the permit is withdrawn. See also `ENDLESS_MS`. */
   readonly untilMs: number;
 }
 
@@ -31,6 +41,7 @@ export interface Permit {
 export class PermitFile {
   readonly #renewal: LockRegister;
   readonly #acknowledgement: LockRegister;
+  #ownAcknowledgementMs = 0;
   /**
    * The permit that the last `read` found in the file, and its latest renewed deadline. It is cached because the
    * renewal register is cleared when the agent exits.
@@ -61,6 +72,41 @@ export class PermitFile {
     );
   }
 
+  /**
+   * Marks this node's copy of the data as the only one that the writes of the worker with `fence` need; undefined removes
+   * the mark. The mark outlasts the agent. Throws if the file cannot be written.
+   */
+  static setSoleCopy(service: string, fence: number | undefined): void {
+    const file = PermitFile.open(service);
+    if (file === undefined) return;
+    try {
+      const mark = fence === undefined ? new Uint8Array(MARK.bytes) : markOf(fence);
+      if (!file.#hasMark(mark)) writeSync(file.fd, mark, 0, MARK.bytes, MARK.offset);
+    } finally {
+      file.close();
+    }
+  }
+
+  /**
+   * Whether the worker with `fence` may confirm its writes without the agent. The permit must be endless too, because an
+   * agent of an earlier version would leave the mark in place.
+   */
+  static isSoleCopy(service: string, fence: number): boolean {
+    const file = PermitFile.open(service);
+    if (file === undefined) return false;
+    try {
+      const permit = file.#readStored();
+      return permit?.fence === fence && permit.untilMs === ENDLESS_MS && file.#hasMark(markOf(fence));
+    } finally {
+      file.close();
+    }
+  }
+
+  /** Whether the file was deleted, so that its lock no longer excludes a second worker. */
+  get isRemoved(): boolean {
+    return fstatSync(this.fd).nlink === 0;
+  }
+
   /** The permit with its latest renewal. Undefined before the first write, and in the middle of one. */
   read(): Permit | undefined {
     const stored = this.#readStored();
@@ -74,9 +120,11 @@ export class PermitFile {
     return { ...stored, untilMs: this.#known.untilMs };
   }
 
-  /** Called by the worker to tell the agent until when it relies on the permit. */
-  acknowledge(untilMs: number): void {
-    this.#acknowledgement.raise(untilMs);
+  /** Called by the worker to tell the agent until when it relies on the permit. False if the system cannot tell it. */
+  acknowledge(untilMs: number): boolean {
+    if (untilMs < this.#ownAcknowledgementMs) this.#acknowledgement.clear();
+    this.#ownAcknowledgementMs = untilMs;
+    return this.#acknowledgement.raise(untilMs);
   }
 
   /**
@@ -92,8 +140,14 @@ export class PermitFile {
    * instead, or if that would throw.
    */
   tryRenew(untilMs: number): boolean {
-    if (this.acknowledgedMs() === 0 || fstatSync(this.fd).nlink === 0 || isReadOnly(dirname(this.path))) return false;
+    if (this.acknowledgedMs() === 0 || this.isRemoved || isReadOnly(dirname(this.path))) return false;
     return this.#renewal.raise(Math.floor(untilMs));
+  }
+
+  #hasMark(mark: Uint8Array): boolean {
+    const stored = Buffer.alloc(MARK.bytes);
+    readSync(this.fd, stored, 0, MARK.bytes, MARK.offset);
+    return stored.equals(mark);
   }
 
   #readStored(): Permit | undefined {
@@ -118,7 +172,7 @@ export class PermitFile {
 
   /** Like `write`, for a later deadline of the same permit. The last renewal stays valid for concurrent readers. */
   writeRenewal({ lease, fence, untilMs }: Permit): void {
-    if (fstatSync(this.fd).nlink === 0) throw new CellError("FAILED_PRECONDITION", `${this.path} was removed`);
+    if (this.isRemoved) throw new CellError("FAILED_PRECONDITION", `${this.path} was removed`);
     const fields = new ByteWriter().uint53(lease).uint53(fence).uint53(Math.floor(untilMs)).finish();
     const bytes = new ByteWriter().raw(fields).uint32(Bun.hash.crc32(fields)).finish();
     writeSync(this.fd, bytes, 0, bytes.length, 0);
@@ -137,6 +191,10 @@ export class PermitFile {
   close(): void {
     closeSync(this.fd);
   }
+}
+
+function markOf(fence: number): Uint8Array {
+  return new ByteWriter().uint32(MARK.version).uint53(fence).finish();
 }
 
 function pathOf(service: string): string {

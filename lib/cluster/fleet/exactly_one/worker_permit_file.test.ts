@@ -7,6 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until } from "../../../../test/harness/until.ts";
 import { MINUTE, SECOND } from "../../../base/mod.ts";
+import { ENDLESS_MS, PermitFile } from "../../../host/home/mod.ts";
 import { bootMs, processEntry } from "../../../host/sys/mod.ts";
 import { WorkerPermitFile } from "./worker_permit_file.ts";
 
@@ -106,4 +107,38 @@ test("a permit whose file was removed is not renewed: a new file would have anot
   slot.write(permit(7));
   rmSync(join(home, "run"), { recursive: true });
   expect(() => slot.write(permit(7))).toThrow("billing.permit was removed");
+});
+
+test("an endless permit outlasts the agent, and is bounded only once the worker has set its timer again", async () => {
+  const endless = { ...permit(7), untilMs: ENDLESS_MS };
+  slot.write(permit(7));
+  const worker = await runningWorker(7);
+  slot.write(endless);
+  slot.close();
+  await until(() => !slot.isBounded(), "the worker to rely on the endless permit");
+  expect(slot.inherit()).toEqual(endless);
+
+  worker.process.kill("SIGSTOP");
+  slot.write(permit(7));
+  expect(slot.isBounded()).toBe(false);
+  worker.process.kill("SIGCONT");
+  await until(() => slot.isBounded(), "the worker to set its timer");
+
+  slot.write(endless);
+  rmSync(join(home, "run"), { recursive: true });
+  await worker.process.exited;
+  expect(worker.output()).toContain("its lease");
+});
+
+test("the mark of a sole copy counts only with an endless permit of the same fence", () => {
+  slot.write(permit(7));
+  PermitFile.setSoleCopy("billing", 7);
+  expect(PermitFile.isSoleCopy("billing", 7)).toBe(false);
+  slot.write({ ...permit(7), untilMs: ENDLESS_MS });
+  expect(PermitFile.isSoleCopy("billing", 7)).toBe(true);
+  slot.write({ ...permit(8), untilMs: ENDLESS_MS });
+  expect([7, 8].map((fence) => PermitFile.isSoleCopy("billing", fence))).toEqual([false, false]);
+  PermitFile.setSoleCopy("billing", 8);
+  PermitFile.setSoleCopy("billing", undefined);
+  expect(PermitFile.isSoleCopy("billing", 8)).toBe(false);
 });

@@ -1,5 +1,5 @@
 import { succeeds } from "../../../base/mod.ts";
-import { type Permit, PermitFile } from "../../../host/home/mod.ts";
+import { ENDLESS_MS, type Permit, PermitFile } from "../../../host/home/mod.ts";
 import { bootMs } from "../../../host/sys/mod.ts";
 import { PERMIT_MS, type PermitSlot } from "./lease_renewer.ts";
 
@@ -50,6 +50,16 @@ export class WorkerPermitFile implements PermitSlot {
     succeeds(() => this.#permit && this.#file?.writeRenewal(this.#permit));
   }
 
+  /** Whether no worker relies on an endless permit. After a permit with a deadline was written, a true answer is final. */
+  isBounded(): boolean {
+    const file = PermitFile.open(this.service);
+    try {
+      return (this.#file ?? file)?.acknowledgedMs() !== ENDLESS_MS;
+    } finally {
+      file?.close();
+    }
+  }
+
   vacate(): boolean {
     const file = this.#file;
     if (file === undefined || !file.tryLock()) return false;
@@ -77,6 +87,8 @@ export class WorkerPermitFile implements PermitSlot {
 }
 
 function isRenewal({ lease, fence, untilMs }: Permit, before: Permit | undefined): boolean {
+  // An ordinary renewal ends with the agent, and an endless permit has to outlast it.
+  if (untilMs === ENDLESS_MS) return false;
   return before?.lease === lease && before.fence === fence && before.untilMs > 0 && untilMs >= before.untilMs;
 }
 
