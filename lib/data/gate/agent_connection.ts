@@ -1,22 +1,22 @@
 import { join } from "node:path";
-import { CellError, type Code, retryWithin, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, type Code, retryWithin, toCellError } from "../../base/mod.ts";
 import { localSecret, NUCLEUS, runDirectory } from "../../host/home/mod.ts";
 import { dialUnix } from "../../net/mod.ts";
 import { createClient, outsideCalls, type RpcClient } from "../../rpc/mod.ts";
 import { PROCESS_SCHEMA } from "../../service/agent_api/mod.ts";
 import { dialLocal } from "../../shm/mod.ts";
 
-/**
- * How long a worker may block while it waits for its writes to be replicated. It allows for a slow copy to leave the
- * in-sync set. A worker that blocks much longer misses its heartbeats and its lease.
- */
-const BLOCKING_MS_MAX = 3 * SECOND;
 /** The transient error codes, which mean that the agent is absent, stopping or frozen. */
 const PASSING: ReadonlySet<Code> = new Set(["UNAVAILABLE", "DEADLINE_EXCEEDED", "CANCELLED"]);
 
+/** Whether an error means that the agent did not answer, as opposed to refusing. */
+export function isAgentAway(error: unknown): boolean {
+  return PASSING.has(toCellError(error).code);
+}
+
 /**
  * The connection over which a worker's output gate asks the agent to replicate writes. It waits indefinitely for an
- * absent agent, since the worker exits anyway when its lease expires.
+ * absent agent, since the worker either goes on alone (`WriteConfirmer`) or may not answer.
  */
 export class AgentConnection {
   #client: RpcClient | undefined;
@@ -29,15 +29,15 @@ export class AgentConnection {
     return await retryWithin(
       Infinity,
       async () => await (this.#client ?? await this.connect()).call(method, args),
-      (error) => PASSING.has(toCellError(error).code),
+      isAgentAway,
     );
   }
 
   /** Makes a blocking call. Throws UNAVAILABLE while the agent is absent, because connecting needs the event loop. */
-  callSync(method: string, args: readonly unknown[]): void {
+  callSync(method: string, args: readonly unknown[], timeoutMs: number): void {
     const client = this.#client;
     if (client === undefined) throw new CellError("UNAVAILABLE", "callSync cannot wait for the agent to start");
-    outsideCalls(() => client.callSync(method, args, { timeoutMs: BLOCKING_MS_MAX }));
+    outsideCalls(() => client.callSync(method, args, { timeoutMs }));
   }
 
   /** Resolves when the agent is connected. A lost connection is reopened at once, because `callSync` cannot connect. */

@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { CellError, SECOND, toCellError } from "../../base/mod.ts";
 import type { EventsApi, OutgoingDelayedEvent, PublishOutcome } from "../../service/agent_api/mod.ts";
 import { type JournalPorts, openJournal, PAGE_BYTES_MAX, PAGE_EVENTS_MAX } from "./event_journal.ts";
+import { LateOutcomes } from "./late_outcomes.ts";
 
 const SWEEP_MS = 2 * SECOND;
 const SWEPT_EVENTS_MAX = 50_000;
@@ -31,14 +32,15 @@ export type DelayedPorts = Omit<JournalPorts, "publishEvents"> & Pick<EventsApi,
 export class DelayedJournal {
   #database: Database | undefined;
   /**
-   * The rows after `#replayedRow`, up to `#inheritedRow`, were left by earlier workers and have not been sent to the
-   * agent yet.
+   * The rows after `#replayedRow`, up to `#unsentRow`, have not been accepted by the agent yet. Earlier workers left
+   * them, or they were stored while the agent was late.
    */
   #replayedRow = 0;
-  #inheritedRow = 0;
+  #unsentRow = 0;
   #replaying: Promise<void> | undefined;
   /** The last row that this journal has published. */
   #publishedRow = 0;
+  readonly #lateOutcomes = new LateOutcomes();
   #timer: Timer | undefined;
   #warning = "";
 
@@ -48,16 +50,16 @@ export class DelayedJournal {
   resume(): void {
     if (!existsSync(this.path)) return;
     this.#all(DELETE_REPLACED, 0);
-    this.#publishedRow = this.#inheritedRow = this.#lastRow();
-    if (this.#inheritedRow > 0) this.#sweepAfter(0);
+    this.#publishedRow = this.#unsentRow = this.#lastRow();
+    if (this.#unsentRow > 0) this.#sweepAfter(0);
   }
 
   /**
    * Stores the events, waits until the copies have them and all earlier writes, and then calls the agent's
-   * `delayEvents`. Calls must not overlap.
+   * `delayEvents`. A late agent gets them afterwards, in order. Calls must not overlap.
    */
   async publish(events: OutgoingDelayedEvent[]): Promise<PublishOutcome[]> {
-    await this.#replay();
+    if (this.#hasUnsent) await this.ports.unlessLate(() => this.#replay());
     const journal = { publishedAtMs: Date.now(), isReplay: false };
     const insert = this.#open().query("INSERT INTO delayed VALUES (NULL, ?, ?, ?, ?, ?, ?)");
     const rows = this.#open().transaction(() =>
@@ -68,7 +70,7 @@ export class DelayedJournal {
     let outcomes: PublishOutcome[] = [];
     try {
       await this.ports.durable();
-      return outcomes = await this.ports.delayEvents(events.map((event) => ({ ...event, journal })));
+      return outcomes = await this.#send(events.map((event) => ({ ...event, journal })), rows);
     } finally {
       const ids = events.map(({ id }) => id);
       // The order of these deletions matters. A refused event must not replace an earlier event with the same key, but
@@ -86,36 +88,64 @@ export class DelayedJournal {
     if (this.#publishedRow === 0) return;
     await this.#replay();
     const sql = "SELECT id FROM delayed INDEXED BY delayed_by_time WHERE dueAtMs <= ? AND row <= ? LIMIT ?";
-    const due = this.#all<{ id: string }>(sql, Date.now(), this.#publishedRow, SWEPT_EVENTS_MAX).map(({ id }) => id);
+    const sentRow = this.#hasUnsent ? this.#replayedRow : this.#publishedRow;
+    const due = this.#all<{ id: string }>(sql, Date.now(), sentRow, SWEPT_EVENTS_MAX).map(({ id }) => id);
     const waiting = new Set(due.length === 0 ? [] : await this.ports.waitingEvents(due));
     this.#delete([...due.filter((id) => !waiting.has(id)), ...await this.ports.droppedEvents()]);
   }
 
+  get #hasUnsent(): boolean {
+    return this.#replayedRow < this.#unsentRow;
+  }
+
+  /** Sends new events to the agent, or leaves their `rows` to the next replay if it is late. */
+  async #send(events: OutgoingDelayedEvent[], rows: number[]): Promise<PublishOutcome[]> {
+    if (!this.#hasUnsent) {
+      let sending: Promise<PublishOutcome[]> | undefined;
+      const outcomes = await this.ports.unlessLate(() => sending = this.ports.delayEvents(events));
+      if (outcomes !== "late") {
+        this.#lateOutcomes.learn(events, outcomes);
+        return outcomes;
+      }
+      this.#replayedRow = rows[0]! - 1;
+      // Use the late answer, so that the events are not sent twice. After a failure, the next replay sends them.
+      this.#replaying = sending?.then((answer) => this.#onReplayed(rows.at(-1)!, answer))
+        .catch((error: unknown) => this.#warn(error)).finally(() => this.#replaying = undefined);
+    }
+    this.#unsentRow = rows.at(-1)!;
+    return await this.#lateOutcomes.of(events);
+  }
+
   async #replay(): Promise<void> {
-    while (this.#replayedRow < this.#inheritedRow) {
+    while (this.#hasUnsent) {
       await (this.#replaying ??= this.#replayPage().finally(() => this.#replaying = undefined));
     }
   }
 
   async #replayPage(): Promise<void> {
-    const from = "FROM delayed WHERE row > ? ORDER BY row LIMIT ?";
+    const range = [this.#replayedRow, this.#unsentRow] as const;
+    const from = "FROM delayed WHERE row > ? AND row <= ? ORDER BY row LIMIT ?";
     let pageBytes = 0;
     const page = this.#all<{ row: number; bytes: number }>(
       `SELECT row, length(payload) AS bytes ${from}`,
-      this.#replayedRow,
+      ...range,
       PAGE_EVENTS_MAX,
     )
       .filter(({ bytes }, index) => (pageBytes += bytes) <= PAGE_BYTES_MAX || index === 0);
     const sql = `SELECT event, id, key, dueAtMs, publishedAtMs, payload ${from}`;
-    const events = this.#all<OutgoingDelayedEvent & { publishedAtMs: number }>(sql, this.#replayedRow, page.length)
+    const events = this.#all<OutgoingDelayedEvent & { publishedAtMs: number }>(sql, ...range, page.length)
       .map(({ publishedAtMs, ...event }) => ({ ...event, journal: { publishedAtMs, isReplay: true } }));
     await this.ports.durable();
-    for (const { error } of await this.ports.delayEvents(events)) {
+    this.#onReplayed(page.at(-1)?.row ?? range[1], await this.ports.delayEvents(events));
+  }
+
+  #onReplayed(lastRow: number, outcomes: PublishOutcome[]): void {
+    for (const { error } of outcomes) {
       // Skip an event that the agent rejects as invalid, so that it does not block the others. Its publisher was never
       // told that it was accepted.
       if (error !== null && error.code !== "INVALID_ARGUMENT") throw new CellError("UNAVAILABLE", error.message);
     }
-    this.#replayedRow = page.at(-1)?.row ?? this.#inheritedRow;
+    this.#replayedRow = lastRow;
   }
 
   #sweepAfter(waitMs: number): void {
@@ -125,13 +155,17 @@ export class DelayedJournal {
         await this.sweep();
         isEmpty = this.#lastRow() === 0;
       } catch (error) {
-        const { code, message } = toCellError(error);
-        if (code !== this.#warning) this.ports.log(`warn: delayed events stay in ${this.path} for now: ${message}`);
-        this.#warning = code;
+        this.#warn(error);
       }
       this.#timer = undefined;
       if (!isEmpty) this.#sweepAfter(SWEEP_MS);
     }, waitMs).unref();
+  }
+
+  #warn(error: unknown): void {
+    const { code, message } = toCellError(error);
+    if (code !== this.#warning) this.ports.log(`warn: delayed events stay in ${this.path} for now: ${message}`);
+    this.#warning = code;
   }
 
   #lastRow(): number {

@@ -2,6 +2,9 @@ import { afterAll, expect, test } from "bun:test";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { MIB } from "../../base/mod.ts";
+import type { OutgoingEvent, PublishOutcome } from "../../service/agent_api/mod.ts";
+import { DelayedJournal } from "./delayed_journal.ts";
 import { EventJournal } from "./event_journal.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "cell-journal-"));
@@ -25,6 +28,7 @@ class Owner {
           return { handlers: ["shop.on"], error: null };
         })),
       waitingEvents: () => Promise.resolve(this.waiting),
+      unlessLate: (request) => request(),
       log: () => {},
     });
     this.journal.resume();
@@ -59,4 +63,44 @@ test("nothing is written while events wait", async () => {
   const before = readFileSync(join(folder, "b-wal"));
   await owner.journal.sweep();
   expect(readFileSync(join(folder, "b-wal"))).toEqual(before);
+});
+
+test.each(
+  [
+    ["events", EventJournal],
+    ["delayed events", DelayedJournal],
+  ] as const,
+)("%s are accepted while the agent is late, and reach it once and in order", async (name, Journal) => {
+  const thawed = Promise.withResolvers<void>();
+  const received: string[] = [];
+  let agent: "freezing" | "frozen" | "well" = "freezing";
+  const send = async (events: OutgoingEvent[]): Promise<PublishOutcome[]> => {
+    await thawed.promise;
+    received.push(...events.filter(({ payload }) => payload.length < MIB).map(({ id }) => id));
+    return events.map(() => ({ handlers: ["shop.on"], error: null }));
+  };
+  const journal = new Journal(join(folder, name), {
+    durable: () => Promise.resolve(),
+    unlessLate: async (request) => {
+      if (agent === "well") return await request();
+      if (agent === "freezing") void request();
+      agent = "frozen";
+      return "late";
+    },
+    publishEvents: send,
+    delayEvents: send,
+    waitingEvents: () => Promise.resolve(received),
+    droppedEvents: () => Promise.resolve([]),
+    log: () => {},
+  });
+  const publish = async (id: string, bytes = 1): Promise<string | undefined> =>
+    (await journal.publish([{ event: "placed", id, payload: new Uint8Array(bytes), key: null, dueAtMs: 0 }]))[0]!.error
+      ?.code;
+
+  expect([await publish("event-01"), await publish("too-large", MIB + 1), await publish("event-02")])
+    .toEqual([undefined, "INVALID_ARGUMENT", undefined]);
+  agent = "well";
+  thawed.resolve();
+  await publish("event-03");
+  expect(received).toEqual(["event-01", "event-02", "event-03"]);
 });

@@ -2,6 +2,8 @@ import type { Database } from "bun:sqlite";
 import { existsSync } from "node:fs";
 import { CellError, MIB, MS, SECOND, toCellError } from "../../base/mod.ts";
 import type { EventsApi, OutgoingEvent, PublishOutcome } from "../../service/agent_api/mod.ts";
+import { LateOutcomes } from "./late_outcomes.ts";
+import type { WriteConfirmer } from "./write_confirmer.ts";
 
 /** The interval for deleting handled events. It grows with the number of waiting events. */
 const SWEEP_MS = 250 * MS;
@@ -16,7 +18,8 @@ export const PAGE_BYTES_MAX = 4 * MIB;
 const BUSY_MS_MAX = 5 * SECOND;
 
 /** The dependencies of `EventJournal`. */
-export interface JournalPorts extends Pick<EventsApi, "publishEvents" | "waitingEvents"> {
+export interface JournalPorts
+  extends Pick<EventsApi, "publishEvents" | "waitingEvents">, Pick<WriteConfirmer, "unlessLate"> {
   durable(): Promise<void>;
   log(line: string): void;
 }
@@ -30,8 +33,9 @@ export class EventJournal {
   #database: Database | undefined;
   /** The row of each event that was sent to the agent, by event id. */
   readonly #published = new Map<string, number>();
-  /** The rows left by earlier workers that have not been sent to the agent yet. */
-  #inherited: { readonly row: number; readonly bytes: number }[] = [];
+  readonly #lateOutcomes = new LateOutcomes();
+  /** The rows that the agent has not accepted yet: those of earlier workers, and those stored while it was late. */
+  #unsent: { readonly row: number; readonly bytes: number }[] = [];
   #replaying: Promise<void> | undefined;
   #timer: Timer | undefined;
   #warning = "";
@@ -42,30 +46,37 @@ export class EventJournal {
   resume(): void {
     if (!existsSync(this.path)) return;
     const sql = "SELECT row, length(payload) AS bytes FROM events ORDER BY row";
-    this.#inherited = this.#open().query<{ row: number; bytes: number }, []>(sql).all();
+    this.#unsent = this.#open().query<{ row: number; bytes: number }, []>(sql).all();
     this.#schedule();
   }
 
   /**
    * Stores the events, waits until the copies have them and all earlier writes, and then calls the agent's
-   * `publishEvents`. Calls must not overlap.
+   * `publishEvents`. A late agent gets them afterwards, in order. Calls must not overlap.
    */
   async publish(events: OutgoingEvent[]): Promise<PublishOutcome[]> {
-    await this.#replay();
+    if (this.#unsent.length > 0) await this.ports.unlessLate(() => this.#replay());
     const insert = this.#open().query("INSERT INTO events (event, id, payload) VALUES (?, ?, ?)");
     const rows = this.#open().transaction(() =>
       events.map(({ event, id, payload }) => Number(insert.run(event, id, payload).lastInsertRowid))
     )();
-    let outcomes: PublishOutcome[] = [];
+    let outcomes: PublishOutcome[] | "late" = [];
+    let sending: Promise<PublishOutcome[]> | undefined;
     try {
       await this.ports.durable();
-      return outcomes = await this.ports.publishEvents(events);
+      outcomes = this.#unsent.length > 0
+        ? "late"
+        : await this.ports.unlessLate(() => sending = this.ports.publishEvents(events));
     } finally {
-      const isStored = (index: number): boolean => (outcomes[index]?.handlers.length ?? 0) > 0;
-      for (const [index, { id }] of events.entries()) if (isStored(index)) this.#published.set(id, rows[index]!);
-      this.#schedule();
-      this.#delete(rows.filter((_, index) => !isStored(index)));
+      if (outcomes !== "late") this.#keepAccepted(events, rows, outcomes);
     }
+    if (outcomes !== "late") return outcomes;
+    this.#unsent.push(...rows.map((row, index) => ({ row, bytes: events[index]!.payload.length })));
+    // Use the late answer, so that the events are not sent twice. After a failure, the next replay sends them.
+    this.#replaying ??= sending?.then((answer) => this.#onReplayed(events, answer))
+      .catch((error: unknown) => this.#warn(error)).finally(() => this.#replaying = undefined);
+    this.#schedule();
+    return await this.#lateOutcomes.of(events);
   }
 
   /** Deletes the events that are handled, dead or dropped. It writes nothing if there are none. */
@@ -78,41 +89,57 @@ export class EventJournal {
     for (const [id] of done) this.#published.delete(id);
   }
 
+  #keepAccepted(events: OutgoingEvent[], rows: number[], outcomes: PublishOutcome[]): void {
+    const isStored = (index: number): boolean => (outcomes[index]?.handlers.length ?? 0) > 0;
+    for (const [index, { id }] of events.entries()) if (isStored(index)) this.#published.set(id, rows[index]!);
+    this.#lateOutcomes.learn(events, outcomes);
+    this.#schedule();
+    this.#delete(rows.filter((_, index) => !isStored(index)));
+  }
+
   async #replay(): Promise<void> {
-    while (this.#inherited.length > 0) {
+    while (this.#unsent.length > 0) {
       await (this.#replaying ??= this.#replayPage().finally(() => this.#replaying = undefined));
     }
   }
 
   async #replayPage(): Promise<void> {
     let pageBytes = 0;
-    const page = this.#inherited.slice(0, PAGE_EVENTS_MAX)
+    const page = this.#unsent.slice(0, PAGE_EVENTS_MAX)
       .filter(({ bytes }, index) => (pageBytes += bytes) <= PAGE_BYTES_MAX || index === 0);
     const select = this.#open().query<OutgoingEvent, [number]>("SELECT event, id, payload FROM events WHERE row = ?");
     const events = page.map(({ row }) => select.get(row)!);
     await this.ports.durable();
-    for (const [index, { error }] of (await this.ports.publishEvents(events)).entries()) {
+    this.#onReplayed(events, await this.ports.publishEvents(events));
+  }
+
+  #onReplayed(events: OutgoingEvent[], outcomes: PublishOutcome[]): void {
+    for (const [index, { error }] of outcomes.entries()) {
       // Skip an event that the agent rejects as invalid, so that it does not block the others. Its publisher was never
       // told that it was accepted.
       if (error !== null && error.code !== "INVALID_ARGUMENT") throw new CellError("UNAVAILABLE", error.message);
-      this.#published.set(events[index]!.id, this.#inherited.shift()!.row);
+      this.#published.set(events[index]!.id, this.#unsent.shift()!.row);
     }
   }
 
   #schedule(): void {
-    if (this.#published.size === 0 && this.#inherited.length === 0) return;
+    if (this.#published.size === 0 && this.#unsent.length === 0) return;
     this.#timer ??= setTimeout(async () => {
       try {
         await this.sweep();
         await this.#replay();
       } catch (error) {
-        const { code, message } = toCellError(error);
-        if (code !== this.#warning) this.ports.log(`warn: events stay in ${this.path} for now: ${message}`);
-        this.#warning = code;
+        this.#warn(error);
       }
       this.#timer = undefined;
       this.#schedule();
     }, SWEEP_MS + this.#published.size * SWEEP_MS_PER_EVENT).unref();
+  }
+
+  #warn(error: unknown): void {
+    const { code, message } = toCellError(error);
+    if (code !== this.#warning) this.ports.log(`warn: events stay in ${this.path} for now: ${message}`);
+    this.#warning = code;
   }
 
   #delete(rows: readonly number[]): void {

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { answerWithin, MS } from "../../base/mod.ts";
-import { dataDirectory } from "../../host/home/mod.ts";
+import { dataDirectory, PermitFile } from "../../host/home/mod.ts";
 import { setOutputHold } from "../../rpc/mod.ts";
 import type { PublishOutcome } from "../../service/agent_api/mod.ts";
 import { type DataOwner, setDataOwner } from "../../service/process/mod.ts";
@@ -9,7 +9,9 @@ import { WriteWatch } from "../watch/mod.ts";
 import { AgentConnection } from "./agent_connection.ts";
 import { DelayedJournal, type DelayedPorts } from "./delayed_journal.ts";
 import { EventJournal, type JournalPorts } from "./event_journal.ts";
-import { type GatePorts, OutputGate } from "./output_gate.ts";
+import { OutputGate } from "./output_gate.ts";
+import { WorkerDiskSync } from "./worker_disk_sync.ts";
+import { WriteConfirmer } from "./write_confirmer.ts";
 
 /** The file name of the event journal. It has no extension, so that an `exclude` of "*.db" does not match it. */
 const EVENTS_FILE = ".cell-events";
@@ -36,8 +38,7 @@ export async function installGate(
 ): Promise<() => Promise<void>> {
   const folder = dataDirectory(service);
   const watch = new WriteWatch(folder, exclude);
-  const hasChanged = (): boolean => watch.hasChanged();
-  const { gate, journals } = await install({ service, fence, folder }, { hasChanged, hasLease }, log);
+  const { gate, journals } = await install({ service, fence, folder }, watch, hasLease, log);
   for (const journal of journals) journal.resume();
   return async () => {
     await gate.released();
@@ -47,26 +48,45 @@ export async function installGate(
 
 /**
  * Installs the gate in an additional thread. It does not watch the folder, because a terminated thread would leak its
- * inotify instance. So every output waits for a sync, which the agent refuses without the lease.
+ * inotify instance. So every output waits for a sync, which fails without the lease.
  */
 export async function installThreadGate(owner: DataOwner): Promise<void> {
-  await install(owner, { hasChanged: () => true, hasLease: () => true }, console.error);
+  await install(owner, undefined, () => true, console.error);
 }
 
 async function install(
   owner: DataOwner,
-  checks: Pick<GatePorts, "hasChanged" | "hasLease">,
+  watch: WriteWatch | undefined,
+  hasLease: () => boolean,
   log: (line: string) => void,
 ): Promise<{ gate: OutputGate; journals: (EventJournal | DelayedJournal)[] }> {
   const { service, fence, folder } = owner;
   const agent = new AgentConnection(service);
+  const confirmer = new WriteConfirmer({
+    agent: {
+      sync: () => agent.call("syncData", [service, fence]) as Promise<void>,
+      syncBlocking: (timeoutMs) => agent.callSync("syncData", [service, fence], timeoutMs),
+    },
+    disk: new WorkerDiskSync(folder, watch),
+    isSoleCopy: () => PermitFile.isSoleCopy(service, fence),
+  });
   const gate = new OutputGate(service, {
-    ...checks,
-    sync: () => agent.call("syncData", [service, fence]) as Promise<void>,
-    syncBlocking: () => agent.callSync("syncData", [service, fence]),
+    hasChanged: () => watch?.hasChanged() ?? true,
+    hasLease,
+    sync: async () => {
+      const onSynced = watch?.unsynced.beginSync();
+      await confirmer.sync();
+      onSynced?.();
+    },
+    syncBlocking: () => {
+      const onSynced = watch?.unsynced.beginSync();
+      confirmer.syncBlocking();
+      onSynced?.();
+    },
   });
   const ports: JournalPorts & DelayedPorts = {
     durable: () => gate.durable(),
+    unlessLate: (request) => confirmer.unlessLate(request),
     publishEvents: (events) => agent.call("publishEvents", [events]) as Promise<PublishOutcome[]>,
     waitingEvents: (ids) => agent.call("waitingEvents", [ids]) as Promise<string[]>,
     delayEvents: (events) => agent.call("delayEvents", [events]) as Promise<PublishOutcome[]>,
@@ -81,6 +101,6 @@ async function install(
     publishEvents: (events) => journal.publish(events),
     delayEvents: (events) => delayed.publish(events),
   });
-  await agent.connect();
+  await confirmer.unlessLate(() => agent.connect());
   return { gate, journals: [journal, delayed] };
 }

@@ -10,7 +10,12 @@
  * have begun after the last write that preceded the frame. Later writes do not delay the frame. A failed sync fails the
  * calls of all held frames, and the next output starts a new sync.
  *
+ * **A sole copy does not wait for a late agent** (`WriteConfirmer`). While no other copy counts and no other node may take
+ * over, the agent leaves a mark in the permit file. A worker that finds the mark *after* a write may sync that write to
+ * the disk by itself. The agent removes the mark before it reads the batch with which another copy begins to count, so
+ * that batch has every such write. Copies and backups receive differences, so they need no record of these writes.
+ *
  * **Events** go to the agent, whose links have no gate. `EventJournal` holds them back instead, and stores them for the
- * next owner.
+ * next owner, or for a late agent.
  */
 export { installGate, installThreadGate } from "./install_gate.ts";

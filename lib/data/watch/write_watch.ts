@@ -1,25 +1,41 @@
 import { constants, lstatSync, openSync, type Stats } from "node:fs";
+import { dirname } from "node:path";
 import { orElse, SECOND, setBounded } from "../../base/mod.ts";
 import { IN } from "../../host/sys/file_events/mod.ts";
-import { FolderWatch, type OpenFolder } from "./folder_watch.ts";
+import { FolderWatch, FOUND, type OpenFolder } from "./folder_watch.ts";
 import { databaseOf, PathFilter } from "./path_filter.ts";
+import { UnsyncedPaths } from "./unsynced_paths.ts";
 
 const CLOSED_FILES_MAX = 4096;
 const RETRY_MS = 10 * SECOND;
+const RENAME = IN.MOVED_FROM | IN.MOVED_TO;
+const NAME_CHANGE = RENAME | IN.CREATE | IN.DELETE | FOUND;
 
 /** Detects whether a program has written to its folder. */
 export class WriteWatch implements Disposable {
+  /** The changed paths, as of the last call of a method. */
+  readonly unsynced: UnsyncedPaths = new UnsyncedPaths();
   /** The folder watch, or undefined if the system's limit of inotify instances is reached. */
   readonly #watch: FolderWatch | undefined;
   /** The change time of files at their last close, if no write has followed. */
   readonly #closed = new Map<string, number>();
   #hasChanged = false;
+  #renames = 0;
   #retryAtMs = 0;
 
   /** `exclude` has patterns as in .gitignore. */
   constructor(private readonly folder: string, exclude: readonly string[]) {
     const onEvent = (path: string, mask: number): void => {
-      if (this.#counts(path, mask)) this.#hasChanged = true;
+      if (mask & (RENAME | IN.OVERFLOW)) this.#renames++;
+      if (mask & NAME_CHANGE) this.unsynced.add(dirname(path));
+      if (!this.#counts(path, mask)) {
+        // A log in a new folder may have been written before the folder was watched.
+        if (mask & FOUND && path.endsWith("-wal")) this.unsynced.add(path);
+        return;
+      }
+      this.#hasChanged = true;
+      if (mask & IN.OVERFLOW) this.unsynced.addUnknown();
+      else this.unsynced.add(path);
     };
     this.#watch = orElse(
       () => new FolderWatch(folder, new PathFilter(exclude), (path) => this.#open(path), onEvent),
@@ -31,22 +47,35 @@ export class WriteWatch implements Disposable {
 
   /** Whether anything was written, closed, renamed or removed since the last call. Always true while a folder cannot be watched. */
   hasChanged(): boolean {
+    this.#readEvents();
+    const hasChanged = this.#hasChanged;
+    this.#hasChanged = false;
+    return hasChanged;
+  }
+
+  /** Returns a number that grows whenever a file or folder is renamed. */
+  countRenames(): number {
+    this.#readEvents();
+    return this.#renames;
+  }
+
+  [Symbol.dispose](): void {
+    this.#watch?.[Symbol.dispose]();
+  }
+
+  #readEvents(): void {
     const watch = this.#watch;
-    if (watch === undefined) return true;
-    const wasBlind = watch.unwatched.size > 0;
-    if (wasBlind && performance.now() > this.#retryAtMs) {
+    if (watch === undefined || watch.unwatched.size > 0) {
+      this.#hasChanged = true;
+      this.unsynced.addUnknown();
+    }
+    if (watch === undefined) return;
+    if (watch.unwatched.size > 0 && performance.now() > this.#retryAtMs) {
       this.#retryAtMs = performance.now() + RETRY_MS;
       for (const path of watch.unwatched.keys()) watch.listAgain(path);
     }
     watch.drain();
     while (watch.listNext());
-    const hasChanged = this.#hasChanged || wasBlind;
-    this.#hasChanged = false;
-    return hasChanged;
-  }
-
-  [Symbol.dispose](): void {
-    this.#watch?.[Symbol.dispose]();
   }
 
   #counts(path: string, mask: number): boolean {

@@ -49,8 +49,8 @@ export const REPORT_MS = 1 * SECOND;
  */
 export const SILENCE_MS_MAX = 10 * SECOND;
 
-/** Throws INVALID_ARGUMENT for a name, an id or a value that no published event may have. */
-export function assertPublishable(event: string, id: string, payload: Uint8Array): void {
+/** Throws INVALID_ARGUMENT for a name, an id, a value or a key that no published event may have. */
+export function assertPublishable(event: string, id: string, payload: Uint8Array, key: string | null = null): void {
   if (event === CRON_EVENT || id.startsWith("cron-")) {
     const message = `the name ${CRON_EVENT} and ids that begin with "cron-" are for schedules: see cell events run`;
     throw new CellError("INVALID_ARGUMENT", message);
@@ -60,5 +60,8 @@ export function assertPublishable(event: string, id: string, payload: Uint8Array
   }
   if (payload.length > PAYLOAD_BYTES_MAX) {
     throw new CellError("INVALID_ARGUMENT", `it has ${payload.length} bytes, and the limit is 1 MiB`);
+  }
+  if (key !== null && key.length > KEY_LENGTH_MAX) {
+    throw new CellError("INVALID_ARGUMENT", `its key has ${key.length} characters, and may have ${KEY_LENGTH_MAX}`);
   }
 }

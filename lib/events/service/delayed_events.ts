@@ -2,7 +2,7 @@ import { CellError, DeadlineTimer, KeyedMutex, MS, SECOND, toCellError } from ".
 import { outsideCalls } from "../../rpc/mod.ts";
 import { unknownCodec } from "../../schema/mod.ts";
 import type { OutgoingDelayedEvent, PublishOutcome } from "../../service/agent_api/mod.ts";
-import { assertPublishable, handlerParts, jobsFor, KEY_LENGTH_MAX, type NewEvent } from "../core/mod.ts";
+import { assertPublishable, handlerParts, jobsFor, type NewEvent } from "../core/mod.ts";
 import { askPeer, type EventCluster } from "../peers/mod.ts";
 import { CLOCK_SET_MS } from "../schedule_core/mod.ts";
 import {
@@ -271,10 +271,7 @@ function assertClockSet(wallMs: number): void {
 }
 
 function assertDelayable({ event, id, payload, key, dueAtMs, journal }: OutgoingDelayedEvent): void {
-  assertPublishable(event, id, payload);
-  if (key !== null && key.length > KEY_LENGTH_MAX) {
-    throw new CellError("INVALID_ARGUMENT", `its key has ${key.length} characters, and may have ${KEY_LENGTH_MAX}`);
-  }
+  assertPublishable(event, id, payload, key);
   // Do not validate against this node's clock: the event may come from the journal of a node with a more accurate
   // clock.
   for (const timeMs of [dueAtMs, journal?.publishedAtMs ?? 0]) {

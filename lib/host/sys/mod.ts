@@ -105,7 +105,7 @@ export { allPids, commandOf, environmentOf, ownArgumentBytes } from "./process/p
 export { redirect } from "./files/redirect_descriptor.ts";
 export { type Credentials, hasPeerEnded, peerCredentials } from "./sockets/peer_credentials.ts";
 export { carriesSandboxMark, isMarkedAsSandboxed, markAsSandboxed, sandboxMarkOf } from "./confinement/sandbox_mark.ts";
-export { flushDriveCache, syncFile, syncPath } from "./files/sync_path.ts";
+export { flushDriveCache, syncFile, syncFileSystem, syncPath } from "./files/sync_path.ts";
 export { isDevFdDup, positionOf, rereadableFile } from "./files/rereadable_file.ts";
 export {
   headroomIn,

@@ -12,6 +12,7 @@ const NUMBERS = {
   fcntl: [72, 25],
   getpeername: [52, 205],
   mount: [165, 40],
+  syncfs: [306, 267],
   unshare: [272, 97],
   pipe2: [293, 59],
   prctl: [157, 167],

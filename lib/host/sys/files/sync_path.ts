@@ -2,6 +2,7 @@ import { closeSync, fsyncSync, openSync } from "node:fs";
 import { errnoName } from "../ffi/errno.ts";
 import { libc } from "../ffi/libc.ts";
 import { currentPlatform } from "../ffi/platform_table.ts";
+import { systemCall } from "../ffi/system_call.ts";
 
 /** The errors of a file system that does not support a full sync, such as a network share. */
 const UNSUPPORTED: readonly string[] = ["ENOTSUP", "EOPNOTSUPP", "EINVAL", "ENOTTY"];
@@ -11,6 +12,16 @@ export function syncPath(path: string): void {
   const fd = openSync(path, "r");
   try {
     syncFile(fd);
+  } finally {
+    closeSync(fd);
+  }
+}
+
+/** Syncs the whole file system that has `folder`. It blocks for the writes of other programs too. Only on Linux. */
+export function syncFileSystem(folder: string): void {
+  const fd = openSync(folder, "r");
+  try {
+    systemCall(`syncing the disk of ${folder}`, "syncfs", fd);
   } finally {
     closeSync(fd);
   }

@@ -1,0 +1,32 @@
+import { setBounded, toCellError } from "../../base/mod.ts";
+import type { OutgoingEvent, PublishOutcome } from "../../service/agent_api/mod.ts";
+
+const EVENT_NAMES_MAX = 1024;
+/** The publisher sees only the number of handlers, and takes 0 to mean that the event was not stored. */
+const UNKNOWN_HANDLERS = ["unknown"];
+
+/** Answers a publisher in place of a late agent, with the handlers that the agent last named. */
+export class LateOutcomes {
+  readonly #byEvent = new Map<string, string[]>();
+
+  /** Records the agent's answer. */
+  learn(events: readonly OutgoingEvent[], outcomes: readonly PublishOutcome[]): void {
+    for (const [index, { handlers }] of outcomes.entries()) {
+      if (handlers.length > 0) setBounded(this.#byEvent, events[index]!.event, handlers, EVENT_NAMES_MAX);
+    }
+  }
+
+  /** Returns the outcomes for events that only the journal has stored so far. */
+  async of(events: readonly (OutgoingEvent & { key?: string | null })[]): Promise<PublishOutcome[]> {
+    const { assertPublishable } = await import("../../events/core/mod.ts");
+    return events.map(({ event, id, payload, key }) => {
+      try {
+        assertPublishable(event, id, payload, key);
+        return { handlers: this.#byEvent.get(event) ?? UNKNOWN_HANDLERS, error: null };
+      } catch (error) {
+        const { code, message } = toCellError(error);
+        return { handlers: [], error: { code, message: `publishing ${event}: ${message}`, retryable: false } };
+      }
+    });
+  }
+}
