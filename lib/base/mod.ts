@@ -37,7 +37,14 @@ export { nameCell, nameList, nodesText } from "./name_list.ts";
 export { maskInstanceNumbers } from "./mask_instance_numbers.ts";
 export { onNode, onOption } from "./node_phrases.ts";
 export { periodicYield, YIELD_INTERVAL_MS } from "./periodic_yield.ts";
-export { DRAIN_GRACE_MS, DRAIN_TIMEOUT_MAX, programStopMs, SERVICE_STOP_MS_MAX, stopBudget } from "./stop_budget.ts";
+export {
+  DRAIN_GRACE_MS,
+  DRAIN_TIMEOUT_MAX,
+  DRAIN_TIMEOUT_MS_MAX,
+  programStopMs,
+  SERVICE_STOP_MS_MAX,
+  stopBudget,
+} from "./stop_budget.ts";
 export { Notifier } from "./notifier.ts";
 export { ByteReader } from "./byte_reader.ts";
 export { ByteWriter } from "./byte_writer.ts";

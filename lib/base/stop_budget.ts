@@ -8,11 +8,12 @@ import { assert } from "./errors.ts";
 import { parseDurationMs } from "./parse_duration.ts";
 import { SECOND } from "./unit_constants.ts";
 
-/** How long calls in flight may take when an instance, a gateway or a relay stops. The default of `drain_timeout`. */
+/** How long calls in flight may take when an instance or a gateway stops. The default of `drain_timeout`. */
 export const DRAIN_GRACE_MS = 8 * SECOND;
 /** The longest `drain_timeout`. */
 export const DRAIN_TIMEOUT_MAX = "1h";
-const DRAIN_TIMEOUT_MS_MAX = parseDurationMs(DRAIN_TIMEOUT_MAX)!;
+/** `DRAIN_TIMEOUT_MAX` in milliseconds. */
+export const DRAIN_TIMEOUT_MS_MAX: number = parseDurationMs(DRAIN_TIMEOUT_MAX)!;
 /** The least time for a program to stop, so that a database can shut down cleanly even with a short `drain_timeout`. */
 const PROGRAM_STOP_MS_MIN = 5 * SECOND;
 /** Container runtimes kill a process this long after SIGTERM. */

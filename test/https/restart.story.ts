@@ -36,7 +36,10 @@ class PublicNode extends NodeMachine {
   async begin(): Promise<void> {
     this.installBinary();
     await this.ok(["up"], { command: [this.ownBinary] });
-    this.write("shop/cell.toml", '[cell.http]\nhosts = ["shop.internal", "secure.internal"]\n');
+    this.write(
+      "shop/cell.toml",
+      '[cell]\ndrain_timeout = "5m"\n[cell.http]\nhosts = ["shop.internal", "secure.internal"]\n',
+    );
     await this.ok(["deploy", this.write("shop/shop.ts", SHOP)]);
     await this.ok(this.deployment("--public"));
   }
@@ -129,17 +132,23 @@ test.skipIf(isNotLinux)("the new gateway serves all ports while the old one fini
   await using node = new PublicNode();
   await node.begin();
   const { own, http } = node.ports;
+  node.write("brief/cell.toml", '[cell]\ndrain_timeout = "13s"\n[cell.http]\nhosts = ["brief.internal"]\n');
+  await node.ok(["deploy", node.write("brief/brief.ts", SHOP)]);
+  const endless = await fetch(`http://127.0.0.1:${http}/slow`, { headers: { Host: "brief.internal" } });
   const hesitant = connect(http, "127.0.0.1");
   await new Promise((resolve) => hesitant.write("GET / HT", resolve));
-  const download = await node.get(http, "/slow");
+  const downloads = [await node.get(http, "/slow"), await node.get(own, "/slow")];
 
   const replaced = node.replaceGateway(["restart", "gateway"]);
   await node.untilLogged("gateway@2", `:${own}`);
   expect((await node.get(own, "/")).status).toBe(200);
   hesitant.write("TP/1.1\r\nHost: shop.internal\r\n\r\n");
   expect(String(await once(hesitant, "data"))).toMatch(/^HTTP\/1.1 200.*Connection: close/s);
+  // This download ends after its service's drain_timeout, which is longer than the agent's usual wait for a role.
+  expect(await endless.text().catch(() => "cut")).toBe("cut");
+  expect((await node.instances("gateway")).map(({ state }) => state)).toEqual(["draining", "up"]);
   await node.get(http, "/finish");
-  expect(await download.text()).toBe("begun and ended");
+  for (const download of downloads) expect(await download.text()).toBe("begun and ended");
   await replaced;
 });
 

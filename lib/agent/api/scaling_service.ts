@@ -58,6 +58,10 @@ export class ScalingService implements ScalingApi {
     assertOwnSandbox("prolonging the drain of another service", service);
     const { supervisor } = this.local;
     if (service === undefined || number === undefined) return Promise.resolve(false);
+    if (supervisor.deployed.isRole(service)) {
+      supervisor.apply(supervisor.core.onHandedOver({ service, number }, pid, supervisor.now()));
+      return Promise.resolve(true);
+    }
     const isScaledAway = supervisor.scaled.isScaledByCluster(service);
     const effects = supervisor.core.prolongDrain({ service, number }, pid, isScaledAway, supervisor.now());
     if (effects !== "refused") supervisor.apply(effects);

@@ -41,7 +41,8 @@
  * **Old instances stop first if the service needs an exclusive resource**, such as a port (`swap: "after"`,
  * stop_first_swap.ts). The new process initializes beside the old one, and is held before it runs the service's code.
  * Then the old one exits, and the new one proceeds. If it fails, the old release is started again. A service switches
- * to this mode when the driver reports that a new process failed on a resource of the old one.
+ * to this mode when the driver reports that a new process failed on a resource of the old one. A gateway frees its
+ * ports long before it exits, and reports that (`onHandedOver`), so that its successor need not wait.
  *
  * **A stopped service stays stopped.** A release that is deployed after a stop is tried alone, and ends the stop when
  * it is up.

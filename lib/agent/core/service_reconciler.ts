@@ -159,6 +159,15 @@ export class ServiceReconciler {
     this.reconcile(context);
   }
 
+  onHandedOver(slot: Slot, context: StepContext): void {
+    // A process that somebody else has signalled is still "up". It needs a successor now, and no second signal.
+    if (slot.phase === "up") slot.drain(context.now);
+    if (slot.phase !== "draining") return;
+    slot.hasHandedOver = true;
+    slot.prolongedAt = context.now;
+    this.reconcile(context);
+  }
+
   onSpawnFailed(slot: Slot, reason: string, isExpected: boolean, context: StepContext): void {
     if (slot.phase !== "spawning") return;
     const text = `could not be started: ${reason}`;

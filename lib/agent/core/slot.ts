@@ -58,6 +58,8 @@ export class Slot {
   isLeaving = false;
   /** When the drain timeout of this slot's process was last extended. */
   prolongedAt = -Infinity;
+  /** Whether the draining process has freed its exclusive resources. */
+  hasHandedOver = false;
   /** Whether a rolling restart will replace this slot. */
   isStale = false;
   /** Whether the process was adopted instead of spawned by this agent. */
@@ -109,9 +111,9 @@ export class Slot {
     return this.phase === "up" && !this.isLeaving;
   }
 
-  /** Whether there is a process in which the service's code runs, as far as is known. */
+  /** Whether there is a process in which the service's code runs and may hold exclusive resources. */
   get isRunning(): boolean {
-    return this.hasProcess && !this.isHeld;
+    return this.hasProcess && !this.isHeld && !this.hasHandedOver;
   }
 
   /**
@@ -342,6 +344,7 @@ export class Slot {
   /** Shifts the deadlines by `lostMs`, a period in which the agent was not running. */
   postpone(lostMs: number): void {
     if (this.hasProcess) this.since += lostMs;
+    this.prolongedAt += lostMs;
     if (this.#finalCheckAt !== undefined) this.#finalCheckAt += lostMs;
     this.#liveness.postpone(lostMs);
   }

@@ -267,3 +267,14 @@ test("instances that lack something because they began beside the old ones are r
   expect(harness.held(2)).toEqual(["drain 1"]);
   expect(harness.exit(1, ENDED)).toEqual(["proceed 2"]);
 });
+
+test("a process that has handed over lets its successor proceed, and lives as long as it reports", () => {
+  const harness = exclusive();
+  const { pid } = harness.core.instances()[0]!;
+  const report = (): string[] => harness.did(harness.core.onHandedOver(harness.id(1), pid!, harness.now));
+  harness.restart();
+  expect(harness.held(2)).toEqual(["drain 1"]);
+  expect(report()).toEqual(["proceed 2"]);
+  expect([...harness.wait(10 * SECOND), ...report(), ...harness.wait(10 * SECOND)]).toEqual([]);
+  expect(harness.wait(3 * SECOND).join()).toStartWith("kill 1");
+});

@@ -178,6 +178,11 @@ export class SupervisorCore {
     return this.#step(now, () => slot.prolongedAt = now);
   }
 
+  /** Reports that a draining role only finishes its work. Its successor may proceed, and its drain timeout begins anew. */
+  onHandedOver(id: InstanceId, pid: number, now: number): Effect[] {
+    return this.#at(id, pid, now, (service, slot, step) => service.onHandedOver(slot, step));
+  }
+
   /** Replaces every process of a service. Also ends a crash loop. */
   restart(name: string, now: number): Effect[] {
     return this.#step(now, (step) => this.#services.get(name)?.restart(step));

@@ -9,6 +9,8 @@ import type { Part } from "./lifecycle.ts";
 
 /** How long a new agent waits for a service whose lease has lapsed. Callers give up after the same time. */
 const LAPSED_RESTART_MS_MAX = 30 * SECOND;
+/** The species of the gateways of fdf4ef19 and cfcee229, which cut their requests 8 s after they are replaced. */
+const OLDER_GATEWAY_SPECIES = "c4a84bf25b1979af";
 
 /** Brings the built-in roles up to date with this binary and with `node.toml`. */
 export class RoleRenewal implements Part {
@@ -29,15 +31,16 @@ export class RoleRenewal implements Part {
   }
 
   /**
-   * Before an upgrade replaces the roles, waits until the services whose lease has lapsed run again. Replacing the gateway
+   * Before an upgrade replaces an older gateway, waits until the services whose lease has lapsed run again. That gateway
    * would fail the requests that wait for them.
    */
   async #untilLeasedServicesRun(): Promise<void> {
-    const { supervisor, roles, store } = this.local;
+    const { supervisor, store } = this.local;
     const { leases, fleet } = this.kept;
     // Read the stored state, because the supervisor omits the services that `heldBackOf` names.
     const leased = store.services().filter(({ releases }) => releases.at(-1)?.marks.isLeased);
-    if (leased.length === 0 || !roles.areOutdated(supervisor)) return;
+    const hasOlderGateway = supervisor.core.instances().some(({ species }) => species === OLDER_GATEWAY_SPECIES);
+    if (leased.length === 0 || !hasOlderGateway) return;
     const isSettled = ({ name }: { name: string }): boolean =>
       leases.isUnwanted(name) || (leases.holds(name) && supervisor.core.isUp(name));
     await fleet.informed();

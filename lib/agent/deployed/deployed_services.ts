@@ -1,4 +1,5 @@
 import type { CellError } from "../../base/mod.ts";
+import { roleOf } from "../../project/package/mod.ts";
 import type { StateStore, StoredService } from "../state/mod.ts";
 
 /** How many cluster release numbers are remembered per service. The instances of earlier releases have long exited. */
@@ -44,6 +45,12 @@ export class DeployedServices {
   /** Returns all services, sorted by name. */
   all(): StoredService[] {
     return [...this.#services.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+  }
+
+  /** Whether a service is one of Cell's built-in roles. */
+  isRole(name: string): boolean {
+    const release = this.get(name)?.releases.at(-1);
+    return release !== undefined && roleOf(release.package) !== undefined;
   }
 
   get(name: string): StoredService | undefined {

@@ -1,5 +1,6 @@
-import { holdsWithin, MS, stopBudget } from "../../base/mod.ts";
+import { holdsWithin, MS, orElse, SERVICE_STOP_MS_MAX, stopBudget } from "../../base/mod.ts";
 import { commandOf, ProcessTree, reapChild, treeRootOf } from "../../host/sys/mod.ts";
+import { roleOf } from "../../project/package/mod.ts";
 import { timeoutsOf } from "./release_timeouts.ts";
 import { holdsLostLock, type InstanceProcess, instanceProcesses, isRunning } from "./process_scan.ts";
 import { askToEnd, isPidReused, killGroup } from "./signal.ts";
@@ -71,7 +72,11 @@ function abandonedTreeOf(pid: number): ProcessTree | undefined {
 export async function awaitDrain(worker: Pick<WorkerProcess, "pid" | "startTicks" | "hasLostName">): Promise<void> {
   // Signal only a worker whose lock file was lost. Any other worker without an instance lock is already draining.
   if (worker.hasLostName) askToEnd(worker);
-  const killAtMs = performance.now() + stopBudget(timeoutsOf(commandOf(worker.pid).at(-1)).drainTimeoutMs).workerMs;
+  const sha256 = commandOf(worker.pid).at(-1);
+  // A gateway finishes the requests of other services, within their limits.
+  const isGateway = orElse(() => roleOf(sha256 ?? ""), undefined) === "gateway";
+  const limitMs = isGateway ? SERVICE_STOP_MS_MAX : stopBudget(timeoutsOf(sha256).drainTimeoutMs).workerMs;
+  const killAtMs = performance.now() + limitMs;
   await holdsWithin(Infinity, () => {
     const isAlive = !isPidReused(worker) &&
       (reapChild(worker.pid) === "running" || isRunning(worker.pid, worker.startTicks));

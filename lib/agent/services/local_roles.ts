@@ -74,13 +74,6 @@ export class LocalRoles {
     );
   }
 
-  /** Whether a role's process still runs the old binary after an upgrade of Cell. */
-  areOutdated(supervisor: Supervisor): boolean {
-    return supervisor.deployed.all().some(({ name, releases }) =>
-      roleOf(releases.at(-1)!.package) !== undefined && runsOtherProgram(name, supervisor)
-    );
-  }
-
   /**
    * Replaces the role processes that still run the old binary after an upgrade of Cell, like a new deploy of each role.
    */

@@ -1,7 +1,7 @@
 import { claimInstance } from "../../host/home/mod.ts";
 import { findRole, hostRole, type RoleEntry, type RoleHost, roleSchema } from "../../service/role/mod.ts";
 import type { RunningService } from "../../service/mod.ts";
-import { awaitStartPermission } from "./agent_link.ts";
+import { awaitStartPermission, mayFinish } from "./agent_link.ts";
 import type { WorkerArguments } from "./worker_arguments.ts";
 
 /** How an instance of a role is run. */
@@ -33,9 +33,10 @@ export async function runRole(
   try {
     // Load the code while the previous process still serves, to shorten the downtime between the two.
     const loaded = await entry.load();
-    if (isHeld && loaded.startsEarly) onEarlyStart?.(() => loaded.stop());
+    if (isHeld && loaded.startsEarly) onEarlyStart?.(() => loaded.stop().then(() => loaded.drained?.()));
     const endPredecessor = isHeld ? () => awaitStartPermission(worker, schema.species) : undefined;
-    return await hostRole(loaded, { schema, claim, env, log, endPredecessor });
+    const handOver = (): void => void mayFinish(worker);
+    return await hostRole(loaded, { schema, claim, env, log, endPredecessor, handOver });
   } catch (error) {
     claim.release();
     throw error;

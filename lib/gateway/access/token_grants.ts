@@ -21,8 +21,8 @@ interface UsedToken {
 export class TokenGrants {
   readonly #used = new Map<string, UsedToken>();
 
-  constructor(stopping: AbortSignal) {
-    repeatAligned(SWEEP_MS, stopping, () => this.#used.forEach((token) => this.#holds(token)));
+  constructor(ended: AbortSignal) {
+    repeatAligned(SWEEP_MS, ended, () => this.#used.forEach((token) => this.#holds(token)));
   }
 
   /**

@@ -5,6 +5,7 @@ import type { Gate, Grant } from "../access/mod.ts";
 import type { ClusterView, UserServices } from "../cluster/mod.ts";
 import type { Listeners } from "./listeners.ts";
 import type { RequestCounter } from "./request_counter.ts";
+import type { BusyClient } from "./request_drain.ts";
 
 /** The context of a route: `c.env.grant` and `c.env.server`. */
 export interface RouteEnv {
@@ -38,6 +39,8 @@ export interface Gateway {
 export interface StartedPart {
   /** The part's implementations of the gateway's RPC methods, which `role_api.ts` declares. */
   readonly methods?: object;
+  /** Lists the clients of services for which the part has requests open. */
+  busyClients?(): BusyClient[];
   /** Called after the listeners have closed. Must enforce its own timeout. */
   stop?(): Promise<void> | void;
 }

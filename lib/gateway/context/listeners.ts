@@ -29,8 +29,8 @@ export interface Listener {
   readonly port: number;
   /** Called before the gateway begins to stop. Must enforce its own timeout. */
   stopAccepting?(): Promise<void>;
-  /** Closes the listener. Must enforce its own timeout. */
-  close(): Promise<void> | void;
+  /** Frees the port at once, and resolves when the connections have ended. Closes them when `timeUp` resolves. */
+  close(timeUp: Promise<void>): Promise<void> | void;
 }
 
 /** Opens and closes the listeners of a gateway, and knows their addresses. */
@@ -73,7 +73,7 @@ export class Listeners {
     if (wanted === undefined || this.#isClosed) return;
     try {
       const listener = await listen(wanted);
-      if (this.#isClosed) return await listener.close();
+      if (this.#isClosed) return await listener.close(Promise.resolve());
       const address = { host: wanted.host, port: listener.port };
       this.#open.set(name, { address, listener });
       this.opened.notify();
@@ -117,9 +117,10 @@ export class Listeners {
     await Promise.all([...this.#open.values()].map(({ listener }) => listener.stopAccepting?.()));
   }
 
-  async close(): Promise<void> {
+  /** See `Listener.close`. */
+  async close(timeUp: Promise<void>): Promise<void> {
     this.#isClosed = true;
-    await Promise.all([...this.#open.values()].map(({ listener }) => listener.close()));
+    await Promise.all([...this.#open.values()].map(({ listener }) => listener.close(timeUp)));
     this.#open.clear();
   }
 

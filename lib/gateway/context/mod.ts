@@ -6,3 +6,4 @@
 export type { Gateway, GatewayPart, RouteEnv, StartedPart } from "./gateway_context.ts";
 export { type Listener, Listeners } from "./listeners.ts";
 export { type RequestCount, RequestCounter } from "./request_counter.ts";
+export { type BusyClient, RequestDrain } from "./request_drain.ts";

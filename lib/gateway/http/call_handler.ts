@@ -62,6 +62,7 @@ export class CallHandler {
    * Makes the call and returns its response, or undefined after a WebSocket upgrade. Throws the error to answer with.
    */
   async answer(asked: CallRequest): Promise<Response | undefined> {
+    using _request = this.clients.countRequest(asked.service);
     const { request } = asked;
     const target = await this.#targetOf(asked);
     const { method } = target;
@@ -149,8 +150,8 @@ export class CallHandler {
       const texts = withStallTimeout(hasItems ? await this.#itemTexts(request) : [], (error) => call.cancel(error));
       const context = readCallHeaders(request, target, this.tracer, this.recorder);
       const place = this.clients.slotForStream(target.service, target.grant);
-      const both = { client: place.client, release: (): void => (place.release(), release()) };
-      const call = beginStreaming(target, withItems(args, texts, "line", target), context, both, this.stopping);
+      const both = { ...place, release: (): void => (place.release(), release()) };
+      const call = beginStreaming(target, withItems(args, texts, "line", target), context, both, place.timeUp);
       return call;
     } catch (error) {
       release();

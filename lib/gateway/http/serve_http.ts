@@ -1,4 +1,4 @@
-import { answerWithin, DRAIN_GRACE_MS, orElse } from "../../base/mod.ts";
+import { orElse } from "../../base/mod.ts";
 import type { ListenAddress } from "../../host/home/mod.ts";
 import { TRACES_VARIABLE } from "../../rpc/recording/mod.ts";
 import { tracerFromEnvironment } from "../../rpc/tracing/mod.ts";
@@ -32,7 +32,7 @@ export interface SiteServing {
 }
 
 /** Opens the HTTP listener. */
-export async function serveHttp(gateway: Gateway): Promise<Required<Pick<StartedPart, "stop">> & SiteServing> {
+export async function serveHttp(gateway: Gateway): Promise<StartedPart & SiteServing> {
   const { name, env, log, view, stopping, settings } = gateway;
   const clients = new ServiceClients(gateway);
   const tracer = await tracerFromEnvironment({ service: name, instance: name, release: undefined, env, log });
@@ -67,13 +67,14 @@ export async function serveHttp(gateway: Gateway): Promise<Required<Pick<Started
     });
     return {
       port: server.port!,
-      close: () => answerWithin(server.stop(), DRAIN_GRACE_MS, () => void server.stop(true)),
+      close: (timeUp) => Promise.race([server.stop(), timeUp.then(() => void server.stop(true))]),
     };
   });
   return {
     sites,
     proxy,
     handlerFor,
+    busyClients: () => [...clients.busy(), ...proxy.busyClients()],
     stop: async () => void await Promise.all([clients.close(), proxy.close(), tracer?.close()]),
   };
 }

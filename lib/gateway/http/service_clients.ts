@@ -6,6 +6,7 @@ import { openService } from "../../service/mod.ts";
 import { quoted, refusal } from "../http_mapping/mod.ts";
 import { assertListAdmits, type Grant } from "../access/mod.ts";
 import type { ClusterView, UserServices } from "../cluster/mod.ts";
+import type { BusyClient } from "../context/mod.ts";
 import { unstartedError } from "./outage_errors.ts";
 
 /**
@@ -26,6 +27,8 @@ export const STREAMS_PER_GRANT_MAX = 4000;
 /** A reservation for one stream on a client. */
 export interface StreamSlot {
   readonly client: RemoteService;
+  /** Aborts when a gateway that stops has no more time for the stream. */
+  readonly timeUp: AbortSignal;
   release(): void;
 }
 
@@ -38,7 +41,9 @@ export class ServiceClients {
    * identified by its schema object.
    */
   readonly #admitted = new WeakSet<Schema>();
-  readonly #forStreams = new Set<{ readonly client: RemoteService; open: number }>();
+  readonly #forStreams = new Set<{ readonly client: RemoteService; readonly ending: AbortController; open: number }>();
+  /** The number of requests that wait for their response, by service. */
+  readonly #requests = new Map<string, number>();
   readonly #streams = new Map<Grant, number>();
 
   constructor(
@@ -81,7 +86,8 @@ export class ServiceClients {
       throw refusal("RESOURCE_EXHAUSTED", `calling ${service}: too many streams are open at this gateway`);
     }
     const lanes = [...this.#forStreams].filter(({ client }) => client.service === service);
-    const lane = lanes.find(({ open }) => open < STREAMS_PER_CLIENT) ?? { client: this.#open(service), open: 0 };
+    const lane = lanes.find(({ open }) => open < STREAMS_PER_CLIENT) ??
+      { client: this.#open(service), ending: new AbortController(), open: 0 };
     this.#forStreams.add(lane);
     lane.open++;
     this.#streams.set(grant, ofGrant + weight);
@@ -91,7 +97,28 @@ export class ServiceClients {
       if (left === 0) this.#streams.delete(grant);
       else this.#streams.set(grant, left);
     };
-    return { client: lane.client, release };
+    return { client: lane.client, timeUp: lane.ending.signal, release };
+  }
+
+  /** Counts a request for `busy`, until the result is disposed. */
+  countRequest(service: string): Disposable {
+    const add = (change: number): void => {
+      const count = (this.#requests.get(service) ?? 0) + change;
+      if (count === 0) this.#requests.delete(service);
+      else this.#requests.set(service, count);
+    };
+    add(1);
+    return { [Symbol.dispose]: () => add(-1) };
+  }
+
+  /** The clients that have requests or streams open. */
+  busy(): BusyClient[] {
+    const plain = [...this.#requests.keys()].flatMap((service) => this.#clients.get(service) ?? []);
+    const streaming = [...this.#forStreams].filter(({ open }) => open > 0);
+    return [
+      ...plain.map((client) => ({ client, cancel: () => void client.close() })),
+      ...streaming.map(({ client, ending }) => ({ client, cancel: () => ending.abort() })),
+    ];
   }
 
   async close(): Promise<void> {

@@ -17,12 +17,13 @@ const HOST = "127.0.0.1";
 const authority = await OwnAuthority.create();
 const [SHOP, WILDCARD] = [await certificate("shop.example.com"), await certificate("*.example.com")];
 const CLIENT = { ca: authority.root, servername: SHOP.host };
+const NEVER = new Promise<void>(() => {});
 
 const ports: PublicPort[] = [];
 const clients: { destroy(): void }[] = [];
 afterEach(async () => {
   for (const client of clients.splice(0)) client.destroy();
-  await Promise.all(ports.splice(0).map((port) => port.close()));
+  await Promise.all(ports.splice(0).map((port) => port.close(NEVER)));
 });
 eachInHome(() => {});
 
@@ -90,7 +91,7 @@ for (const isShared of new Set([tcpListeners.canShareListeningSockets(), false])
     await expect(opened.setCertificates([{ ...WILDCARD, key: "broken" }])).rejects.toThrow();
     expect(await certifiedName(opened.port, SHOP.host)).toBe(SHOP.host);
     clients.pop()!.destroy();
-    await opened.close();
+    await opened.close(NEVER);
     await opened.setCertificates([SHOP]);
     await expect(dial(opened.port)).rejects.toMatchObject({ code: "ECONNREFUSED" });
   });
@@ -109,7 +110,7 @@ test("a port is not shared with another program, nor with another home", async (
 
 async function freePort(): Promise<number> {
   const opened = await open();
-  await opened.close();
+  await opened.close(NEVER);
   return opened.port;
 }
 
@@ -163,7 +164,7 @@ describe.if(process.platform === "linux")("on Linux", () => {
     await expect(open([], { port })).rejects.toMatchObject({ code: "EADDRINUSE" });
     const successor = await open(undefined, { port, text: "new" });
     const waiting = await dial(port);
-    const closed = old.close();
+    const closed = old.close(NEVER);
     expect(await ask(kept)).toMatch(/Connection: close.*old$/s);
     expect(await ask(waiting)).toMatch(/(?:new|old)$/);
     await closed;

@@ -1,4 +1,4 @@
-import { DRAIN_GRACE_MS, orElse, SECOND, succeeds } from "../../base/mod.ts";
+import { orElse, SECOND, succeeds } from "../../base/mod.ts";
 import type { ListenAddress } from "../../host/home/mod.ts";
 import {
   canShareListeningSockets,
@@ -108,10 +108,10 @@ export class PublicPort {
     await this.#retired.untilUnused(LINGER_MS_MAX);
   }
 
-  /** Stops accepting, lets the requests end within a bound, and closes all connections. */
-  async close(): Promise<void> {
+  /** Stops accepting, lets the requests end until `timeUp` resolves, and closes all connections. */
+  async close(timeUp: Promise<void>): Promise<void> {
     await this.stopAccepting();
-    await this.#retired.drain(DRAIN_GRACE_MS);
+    await this.#retired.drain(timeUp);
   }
 
   #accept(port: number, certificates: readonly ServedCertificate[] | undefined): AcceptingServer {

@@ -38,11 +38,13 @@ export class RetiredServers {
     }
   }
 
-  /** Closes idle connections, and sends GOAWAY on HTTP/2. Other connections close after their answer, or after `timeoutMs`. */
-  async drain(timeoutMs: number): Promise<void> {
+  /** Closes idle connections, and sends GOAWAY on HTTP/2. Other connections close after their answer, or at `timeUp`. */
+  async drain(timeUp: Promise<void>): Promise<void> {
     for (const server of this.#connections.keys()) this.#stop(server);
-    await this.untilUnused(timeoutMs);
+    await Promise.race([this.untilUnused(Infinity), timeUp]);
     for (const server of new Set([...this.#connections.keys(), ...this.#stopping])) void server.stop(true);
+    this.#connections.clear();
+    this.#stopping.clear();
   }
 
   #sweep(): void {

@@ -10,6 +10,7 @@ import {
   type ResponsePart,
   type SocketPart,
 } from "../../service/proxy_protocol/mod.ts";
+import type { BusyClient } from "../context/mod.ts";
 import { type RequestRecorder, traceOf } from "../http_mapping/mod.ts";
 import type { ClientSocket } from "../websocket/mod.ts";
 import { CanaryCookies, markPage } from "./canary_cookie.ts";
@@ -102,6 +103,10 @@ export class HttpProxy {
       this.#logFailure(asked, thrown);
       return failureResponse(toCellError(thrown));
     }
+  }
+
+  busyClients(): BusyClient[] {
+    return this.#lanes.busy();
   }
 
   close(): Promise<void> {

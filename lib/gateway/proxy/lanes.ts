@@ -1,4 +1,5 @@
 import type { RemoteService } from "../../rpc/routing/mod.ts";
+import type { BusyClient } from "../context/mod.ts";
 import { refusal } from "../http_mapping/mod.ts";
 
 /**
@@ -47,6 +48,12 @@ export class Lanes {
   release(lane: Lane): void {
     lane.calls--;
     this.#calls--;
+  }
+
+  /** The clients that have calls in flight. */
+  busy(): BusyClient[] {
+    return [...this.#ofService.values()].flat().filter(({ calls }) => calls > 0)
+      .map(({ client }) => ({ client, cancel: () => void client.close() }));
   }
 
   async close(): Promise<void> {

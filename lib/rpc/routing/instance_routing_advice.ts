@@ -9,6 +9,8 @@ export interface InstanceAdvice {
   /** The `[node] weight` from the node.toml of the instance's node. */
   readonly weight?: unknown;
   readonly canary?: Canary | undefined;
+  /** The service's `drain_timeout`, for a gateway that stops. Absent with the default, and up to cfcee229. */
+  readonly drainTimeoutMs?: unknown;
 }
 
 /** A release that gets only a share of the calls, while one of the releases that it replaces runs on its node. */

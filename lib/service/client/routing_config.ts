@@ -54,7 +54,11 @@ export function keyWarnings(routing: ServiceRouting | undefined, schema: Schema)
  * Returns a function that gives an instance's routing advice for its callers. A changed weight in node.toml applies
  * without a restart.
  */
-export function adviser(routing: ServiceRouting | undefined, canary: Canary | undefined): () => InstanceAdvice {
+export function adviser(
+  routing: ServiceRouting | undefined,
+  canary: Canary | undefined,
+  drainTimeoutMs?: number,
+): () => InstanceAdvice {
   let weight = 1;
   let readAt = -Infinity;
   return () => {
@@ -62,7 +66,12 @@ export function adviser(routing: ServiceRouting | undefined, canary: Canary | un
       readAt = performance.now();
       weight = nodeWeight() ?? weight;
     }
-    return { weight, ...(routing && { options: routing.own }), ...(canary !== undefined && { canary }) };
+    return {
+      weight,
+      ...(routing && { options: routing.own }),
+      ...(canary !== undefined && { canary }),
+      ...(drainTimeoutMs && { drainTimeoutMs }),
+    };
   };
 }
 

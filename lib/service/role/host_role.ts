@@ -25,6 +25,8 @@ export interface HostOptions {
    * `RoleHost.endPredecessor`. @default none runs
    */
   endPredecessor?: RoleHost["endPredecessor"];
+  /** See `RoleHost.handOver`. @default no agent supervises the role */
+  handOver?: RoleHost["handOver"];
 }
 
 /**
@@ -32,7 +34,7 @@ export interface HostOptions {
  * Throws ALREADY_EXISTS, naming the owner, if another process holds the name.
  */
 export async function hostRole(role: Role, options: HostOptions): Promise<RunningService> {
-  const { schema, log, claim: held, env = {}, endPredecessor } = options;
+  const { schema, log, claim: held, env = {}, endPredecessor, handOver } = options;
   const claim = held ?? await claimName(schema.name);
   const started = Promise.withResolvers<HostedRole>();
   // A role may call `end` during its start, so wait for the start. If that fails, there is nothing to end.
@@ -42,7 +44,14 @@ export async function hostRole(role: Role, options: HostOptions): Promise<Runnin
   };
   try {
     if (!role.startsEarly) await endPredecessor?.();
-    const parts = await role.start({ claim, env, log, end: () => end(), ...role.startsEarly && { endPredecessor } });
+    const parts = await role.start({
+      claim,
+      env,
+      log,
+      handOver,
+      end: () => end(),
+      ...role.startsEarly && { endPredecessor },
+    });
     try {
       const service = await serve(schema, roleHandlers(schema, parts), claim, log, {
         needs: role.needs ?? [],

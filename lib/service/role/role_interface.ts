@@ -11,10 +11,15 @@ export interface RoleHost {
    */
   readonly env: { readonly [name: string]: string | undefined };
   /**
-   * Asks the agent to stop the process that this one replaces, and resolves when it has exited. Set only for a role
+   * Asks the agent to stop the process that this one replaces, and resolves when it has exited or handed over. Set only for a role
    * that `startsEarly`, while that process still runs. `start` must await it.
    */
   readonly endPredecessor?: (() => Promise<void>) | undefined;
+  /**
+   * Tells the agent that this stopping role has freed all that its successor needs, and only finishes its work. Each
+   * call renews the time that it has to end. Set only in a worker.
+   */
+  readonly handOver?: (() => void) | undefined;
   log(line: string): void;
   /** Ends the role, as on a request or a signal: `stop` is called, then its service drains. */
   end(): void;

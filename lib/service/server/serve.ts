@@ -123,7 +123,7 @@ export async function serve(
   options: ServeOptions = {},
 ): Promise<RunningService> {
   const { allow, routing, shedsLoad = false, canary, program } = options;
-  const advise = adviser(routing, canary);
+  const advise = adviser(routing, canary, options.drainTimeoutMs);
   const authorize = authorizer(claim.name, allow);
   const restrict = program
     ? () => program.refusal()
