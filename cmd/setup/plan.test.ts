@@ -127,8 +127,8 @@ test("a firewall is named with the ports to open", () => {
   );
 });
 
-test("a unit that lacks only NotifyAccess is replaced without stopping the services", () => {
-  const unit = DONE.unit.replace(/^#.*\nNotifyAccess=.*\n/m, "");
+test("a unit that lacks only NotifyAccess and the watchdog is replaced without stopping the services", () => {
+  const unit = DONE.unit.replace(/^#.*\nNotifyAccess=.*\n/m, "").replace(/^.*watchdog.*\n/gim, "");
   const script = planSetup({ ...DONE, unit }, BINARY, PLAIN).map((step) => step.script).join("\n");
   expect(script).toEndWith("systemctl daemon-reload");
   expect(script).not.toMatch(/systemctl restart|touch /);

@@ -11,6 +11,9 @@ After=network.target
 StartLimitIntervalSec=0
 
 [Service]
+# The agent turns on a watchdog of two minutes. WatchdogSec would also kill older versions, which never report.
+Environment=WATCHDOG_USEC=120000000
+WatchdogSignal=SIGKILL
 User=${AGENT_USER}
 Environment=CELL_HOME=${AGENT_HOME} CELL_LOW_PORTS=gateway
 StateDirectory=cell
@@ -40,8 +43,11 @@ WantedBy=multi-user.target
 Alias=cell.service
 `;
 
-/** Whether an agent that `unit` has started needs a restart for `UNIT_TEXT`. `NotifyAccess` can wait for the next start. */
+/** The lines that can wait for the next start: comments, notifications and the watchdog. */
+const DEFERRABLE_LINES = /^(?:#|NotifyAccess=|Watchdog|Environment=WATCHDOG_).*\n/gm;
+
+/** Whether an agent that `unit` has started needs a restart for `UNIT_TEXT`. */
 export function needsRestart(unit: string): boolean {
-  const startSettings = (text: string): string => text.replace(/^(?:#|NotifyAccess=).*\n/gm, "").trimEnd();
+  const startSettings = (text: string): string => text.replace(DEFERRABLE_LINES, "").trimEnd();
   return startSettings(unit) !== startSettings(UNIT_TEXT);
 }

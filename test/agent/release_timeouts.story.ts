@@ -82,3 +82,18 @@ test.skipIf(process.platform !== "linux")(
     expect(Buffer.from(bytes).toString()).toBe("EXTEND_TIMEOUT_USEC=134000000");
   },
 );
+
+test.skipIf(process.platform !== "linux")("the watchdog is on, except while the agent executes a binary", async () => {
+  await using node = new NodeMachine();
+  using stack = new DisposableStack();
+  const path = join(node.folder, "notify");
+  const systemd = stack.adopt(bindMessageSocket(path), closeSync);
+  const next = async (): Promise<string> =>
+    Buffer.from((await until(() => receiveDescriptors(systemd), "a notification")).bytes).toString();
+  const report = "WATCHDOG_USEC=8000000\nWATCHDOG=1";
+  await node.ok(["up"], { env: { NOTIFY_SOCKET: path, WATCHDOG_USEC: "8000000" } });
+  expect([await next(), await next()]).toEqual([report, report]);
+  await node.ok(["restart", "nucleus", "--detach"]);
+  await until(async () => await next() === "WATCHDOG_USEC=0", "the watchdog to be turned off");
+  expect(await next()).toBe(report);
+});

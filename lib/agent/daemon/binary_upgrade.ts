@@ -3,6 +3,7 @@ import { CellError, SECOND } from "../../base/mod.ts";
 import { type Claim, home, NUCLEUS, resumeClaim } from "../../host/home/mod.ts";
 import { execute, inheritable, QUIET_ALLOCATOR, runChild, withLowPorts } from "../../host/sys/mod.ts";
 import type { AgentOptions } from "./agent_options.ts";
+import { suspendWatchdog } from "./systemd_watchdog.ts";
 
 /** The signals that stop the agent. They are blocked during `exec`, so that the new binary receives them. */
 export const ENDING_SIGNALS = ["SIGTERM", "SIGINT"] as const;
@@ -48,7 +49,8 @@ export function assertAtHome(what: string, claim: Claim): void {
  * name lock stays held, and workers are adopted as after a crash. If the `exec` fails, it throws and this program
  * continues.
  */
-export function executeAgain({ command }: AgentOptions, { lockFd }: Claim): never {
+export function executeAgain({ command, log }: AgentOptions, { lockFd }: Claim): never {
+  suspendWatchdog(log);
   // Make an inheritable copy, because the runtime closes the lock on `exec` even if it was itself inherited.
   const copy = inheritable(lockFd);
   try {

@@ -16,5 +16,7 @@
  * at the start. `lazy_part.ts` stands for a part whose code the first call loads.
  *
  * **An upgrade** executes the new binary in the place of the old one (`binary_upgrade.ts`).
+ *
+ * **A hung agent** is replaced by systemd (`systemd_watchdog.ts`).
  */
 export { runNodeAgent } from "./run_node_agent.ts";

@@ -6,6 +6,7 @@ import { hostAgent, type HostedAgent } from "./host_agent.ts";
 import type { AgentOptions } from "./agent_options.ts";
 import { startPublisherKeepalive } from "./publisher_keepalive_timer.ts";
 import { ENDING_SIGNALS, takeClaim } from "./binary_upgrade.ts";
+import { startWatchdog } from "./systemd_watchdog.ts";
 
 /** A shell's exit code for a process that signal n ended is 128 + n. */
 const SIGNAL_EXIT_CODES = { SIGINT: 130, SIGTERM: 143 } as const;
@@ -17,6 +18,7 @@ const SIGNAL_EXIT_CODES = { SIGINT: 130, SIGTERM: 143 } as const;
  */
 export async function runNodeAgent(options: AgentOptions): Promise<void> {
   withholdLowPorts(false);
+  using _watchdog = startWatchdog(options.log);
   // Install the signal handlers before starting the agent, so that a signal during the start is not lost.
   let hosted: Promise<HostedAgent> | undefined;
   let isEnding = false;
