@@ -40,7 +40,7 @@ export interface CoreOptions {
   readonly heartbeatMs: number;
   /**
    * The maximum number of processes that start at once, over all services. Each start uses a core, so a higher limit
-   * delays the first process and does not speed up the last.
+   * delays the first process and does not speed up the last. The agent passes the number of cores.
    * @default 8
    */
   readonly startingMax: number;

@@ -44,6 +44,9 @@
  * to this mode when the driver reports that a new process failed on a resource of the old one. A gateway frees its
  * ports long before it exits, and reports that (`onHandedOver`), so that its successor need not wait.
  *
+ * **Starts take turns** (start_admission.ts). The driver reports the starting processes that only wait, and they give
+ * their place to the next. A start timeout begins with the process, not with the wait for a place.
+ *
  * **A stopped service stays stopped.** A release that is deployed after a stop is tried alone, and ends the stop when
  * it is up.
  *
@@ -52,7 +55,7 @@
  *
  * **Invariants**, checked after every step of the simulation:
  * - a slot has at most one process; only `startingMax` processes start at once, plus one for each service that a caller
- *   waits for;
+ *   waits for, each role, and each start that only waits;
  * - nothing is started for a removed service, for a stopped or aborted release, or after `drainAll`;
  * - no release starts beside another one if they cannot run together;
  * - only surplus instances are drained, and an instance that serves and reports it is never killed;

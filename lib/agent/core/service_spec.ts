@@ -22,6 +22,8 @@ export interface ServiceSpec {
   readonly swap: SwapMode;
   /** Whether the autoscaler sets the instance count. `replicas` is then only the initial count. */
   readonly isScaled?: boolean;
+  /** Whether the service is one of Cell's roles, which others need and which so never queue. @default false */
+  readonly isRole?: boolean;
   /** The releases, in ascending order of their numbers. */
   readonly releases: readonly ReleaseSpec[];
 }

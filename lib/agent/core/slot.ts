@@ -117,11 +117,11 @@ export class Slot {
   }
 
   /**
-   * Whether the slot counts toward `startingMax`. An adopted process does not. Nor does one that is or was held,
+   * Whether the slot counts toward `startingMax`. An adopted process does not. Nor does one while it is held,
    * because all held processes of a release wait until the last is ready.
    */
   get isStarting(): boolean {
-    return (this.phase === "spawning" || this.phase === "starting") && !this.isAdopted && !this.wasHeld;
+    return (this.phase === "spawning" || this.phase === "starting") && !this.isAdopted;
   }
 
   /** Whether the slot is starting and has had no failure. */
@@ -133,6 +133,8 @@ export class Slot {
   spawn(isHeld: boolean, now: number): void {
     this.isHeld = isHeld;
     this.wasHeld = false;
+    // The time in the queue of starts is not part of the start timeout.
+    this.#failingSince += Math.max(0, now - this.startAt);
     this.ownsResource = false;
     if (this.#hasStarted) this.restarts++;
     this.#hasStarted = true;

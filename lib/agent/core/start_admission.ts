@@ -3,7 +3,7 @@ import type { Slot } from "./slot.ts";
 /** A slot that is due to start, and its priority. */
 export interface Candidate {
   readonly slot: Slot;
-  /** Whether a caller waits for the slot's service, which has no instance up. */
+  /** Whether the slot's service has no instance up, and is a role or has a waiting caller. */
   readonly isAwaited: boolean;
   /** Whether `isAwaited` holds and no instance of the service is starting either. */
   readonly isUrgent: boolean;

@@ -271,6 +271,24 @@ test("only so many start at once, and one of a service that somebody waits for i
   expect(harness.did(harness.core.demand("other", 0))).toEqual([]);
 });
 
+test("a start that only waits gives its place to the next, which has its whole timeout", () => {
+  const harness = new CoreHarness({ startingMax: 1 });
+  const { core } = harness;
+  expect(harness.spec({ replicas: 3 })).toEqual(["spawn 1"]);
+  harness.spawned(1);
+  expect([harness.wait(25_000), core.hasQueuedStarts]).toEqual([[], true]);
+  expect(harness.did(core.setUncountedStarts(new Set(core.startingPids()), harness.now))).toEqual(["spawn 2"]);
+  harness.spawned(2);
+  expect(harness.wait(29_000).join()).not.toContain("kill 2");
+});
+
+test("a role does not queue behind users' services", () => {
+  const harness = new CoreHarness({ startingMax: 1 });
+  harness.spec({ replicas: 3 });
+  const effects = harness.core.setSpec({ ...harness.specOf("gateway"), isRole: true }, 0);
+  expect(effects).toMatchObject([{ kind: "spawn", id: { service: "gateway" } }]);
+});
+
 test("no more start beside each other than there is headroom for, and one tries in any case", () => {
   let headroom = 0;
   const core = new SupervisorCore({}, () => 0.5, () => headroom);

@@ -30,6 +30,8 @@ export class SupervisorCore {
   readonly #options: CoreOptions;
   readonly #services = new Map<string, ServiceReconciler>();
   #isClosed = false;
+  #hasQueuedStarts = false;
+  #uncountedStarts: ReadonlySet<number> = new Set();
   /** The time of the last input. */
   #now = -Infinity;
   #nextTickAt = Infinity;
@@ -227,6 +229,21 @@ export class SupervisorCore {
     });
   }
 
+  /** Whether a start is due, and waits for others. */
+  get hasQueuedStarts(): boolean {
+    return this.#hasQueuedStarts;
+  }
+
+  /** The processes that are starting. */
+  startingPids(): number[] {
+    return this.#starting().flatMap(({ pid }) => pid ?? []);
+  }
+
+  /** Sets the starting processes that do not count toward `startingMax`, because they only wait. */
+  setUncountedStarts(pids: ReadonlySet<number>, now: number): Effect[] {
+    return this.#step(now, () => this.#uncountedStarts = pids);
+  }
+
   /** When to call `tick`; Infinity when there is nothing to wait for. */
   nextTickAt(): number {
     return this.#nextTickAt;
@@ -314,18 +331,26 @@ export class SupervisorCore {
   #openGate(step: StepContext): void {
     const services = [...this.#services.values()];
     const ready = services.flatMap((service) => {
-      const isAwaited = service.isAwaited && !service.isUp;
+      const isAwaited = (service.isAwaited || service.desired.spec?.isRole === true) && !service.isUp;
       const isUrgent = isAwaited && ![...service.slots.values()].some(({ isStarting }) => isStarting);
       return service.ready(step.now).map((slot) => ({ slot, isAwaited, isUrgent }));
     });
+    this.#hasQueuedStarts = false;
     if (ready.length === 0) return;
-    const starting = services.flatMap(({ slots }) => [...slots.values()]).filter(({ isStarting }) => isStarting).length;
-    const startingMax = Math.min(this.#options.startingMax, Math.max(1, this.startHeadroom()));
-    for (const slot of admit(ready, starting, startingMax)) {
+    const starting = this.#starting();
+    const uncounted = starting.filter(({ pid }) => pid !== undefined && this.#uncountedStarts.has(pid)).length;
+    const startingMax = Math.min(this.#options.startingMax + uncounted, Math.max(1, this.startHeadroom()));
+    const admitted = admit(ready, starting.length, startingMax);
+    this.#hasQueuedStarts = admitted.length < ready.length;
+    for (const slot of admitted) {
       const isHeld = this.#services.get(slot.id.service)!.holds(slot);
       slot.spawn(isHeld, step.now);
       step.emit({ kind: "spawn", id: slot.id, release: slot.release, isHeld });
     }
+  }
+
+  #starting(): Slot[] {
+    return [...this.#services.values()].flatMap(({ slots }) => slots.all()).filter(({ isStarting }) => isStarting);
   }
 
   #create(name: string): ServiceReconciler {

@@ -1,7 +1,7 @@
 import { CellError, stopBudget, toCellError } from "../../base/mod.ts";
 import { home } from "../../host/home/mod.ts";
 import { notifySystemd, releaseSignals, withholdLowPorts } from "../../host/sys/mod.ts";
-import { longestDrainMs } from "../process/mod.ts";
+import { longestDrainMs, raiseAgentPriority } from "../process/mod.ts";
 import { hostAgent, type HostedAgent } from "./host_agent.ts";
 import type { AgentOptions } from "./agent_options.ts";
 import { startPublisherKeepalive } from "./publisher_keepalive_timer.ts";
@@ -18,6 +18,7 @@ const SIGNAL_EXIT_CODES = { SIGINT: 130, SIGTERM: 143 } as const;
  */
 export async function runNodeAgent(options: AgentOptions): Promise<void> {
   withholdLowPorts(false);
+  raiseAgentPriority();
   using _watchdog = startWatchdog(options.log);
   // Install the signal handlers before starting the agent, so that a signal during the start is not lost.
   let hosted: Promise<HostedAgent> | undefined;

@@ -38,3 +38,4 @@ export { sweepSandboxes } from "./worker_processes.ts";
 export { identityOf, killGroup } from "./signal.ts";
 export { workerEnvironment } from "./worker_environment.ts";
 export { prepareStage } from "./release_stage.ts";
+export { lowerPriority, raiseAgentPriority } from "./priority.ts";

@@ -19,6 +19,7 @@ import type { ReleaseMarks } from "../state/mod.ts";
 import { waitForAdoptedExit } from "./adopted_worker_exit.ts";
 import { workerEnvironment } from "./worker_environment.ts";
 import { InProcessRoles } from "./in_process_roles.ts";
+import { lowerPriority } from "./priority.ts";
 import { ownPlaces, type ReleaseSandboxes } from "./release_sandboxes.ts";
 import { WorkerProcesses } from "./worker_processes.ts";
 import { prepareStage } from "./release_stage.ts";
@@ -123,7 +124,8 @@ export class ProcessManager {
   identifyWorker(id: InstanceId, pid: number): Pick<WorkerProcesses, "claimNameFor"> | undefined {
     const started = this.#workerOf(id);
     if (started?.isConfined !== true || !started.meet(pid)) return undefined;
-    // The launcher may have forked before its own OOM score was raised.
+    // The launcher may have forked before its own OOM score and priority were set.
+    lowerPriority(pid);
     makeExpendable(pid);
     return started;
   }
@@ -157,7 +159,8 @@ export class ProcessManager {
   #start(id: InstanceId, code: WorkerCode, plan: SandboxPlan | undefined): WorkerProcesses {
     const instance = formatInstanceId(id);
     const cwd = dataDirectory(id.service);
-    const allocator = roleOf(code.package) === undefined ? {} : QUIET_ALLOCATOR;
+    const isRole = roleOf(code.package) !== undefined;
+    const allocator = isRole ? QUIET_ALLOCATOR : {};
     const own = {
       ...allocator,
       ...ownPlaces(id.service, plan),
@@ -183,6 +186,7 @@ export class ProcessManager {
           onExit: (ended, code) => void this.#onExit(started, { code, signal: signalName(ended.signalCode) }),
         });
       const child = plan === undefined ? spawn({}) : this.options.sandboxes!.limiter.start(plan, spawn);
+      if (!isRole) lowerPriority(child.pid);
       makeExpendable(child.pid);
       const started = WorkerProcesses.started(id, child.pid, plan, code.package);
       return started;

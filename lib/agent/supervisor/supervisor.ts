@@ -1,3 +1,4 @@
+import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { DEV_VARIABLE, type IdleLoad, type InstanceLoad } from "../../service/agent_api/mod.ts";
 import { answerWithin, CellError, type Code, endingIn, SECOND, toCellError, withReason } from "../../base/mod.ts";
@@ -28,6 +29,7 @@ import { RestartCounts } from "./restart_counts.ts";
 import { ScaledServices, type ScalingOptions } from "../autoscaler/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import { type ReleaseCode, type StateStore, type StoredService, survivingReleases } from "../state/mod.ts";
+import { StartMonitor } from "./start_monitor.ts";
 import { TickTimer } from "./tick_timer.ts";
 import { StartPermissionWaiters } from "./start_permission_waiters.ts";
 import { recordRolloutResult, type ResultEffect } from "./record_rollout_result.ts";
@@ -83,6 +85,7 @@ export class Supervisor {
   readonly sparedLogs = new Set<string>();
   #beforeRelease: BeforeReleaseRuns | undefined;
   readonly #restarts: RestartCounts;
+  readonly #starts: StartMonitor;
   readonly #queue: Effect[] = [];
   #isApplying = false;
   #isEnding = false;
@@ -95,11 +98,16 @@ export class Supervisor {
     this.sandboxes = options.sandboxes;
     this.deployed = new DeployedServices(store, isOff, options.onReloaded);
     this.#restarts = new RestartCounts(store, log);
-    const timing = { heartbeatMs, ...DEV_VARIABLE in process.env && { settleMs: 0 } };
+    const timing = {
+      heartbeatMs,
+      startingMax: availableParallelism(),
+      ...DEV_VARIABLE in process.env && { settleMs: 0 },
+    };
     this.core = new SupervisorCore(timing, Math.random, () => this.#memory.startHeadroom());
     for (const { name } of this.deployed.all()) this.core.setRestarts(name, this.#restarts.read(name));
     this.pages = new HeartbeatPages(heartbeatMs, (id, pid, load, ageMs) => this.#onIdleHeartbeat(id, pid, load, ageMs));
     this.lostPorts = new LostPortDetector(this.core, this.deployed, (effects) => this.apply(effects));
+    this.#starts = new StartMonitor(this.core, (effects) => this.apply(effects));
     this.scaled = new ScaledServices(this, options);
     this.tasks = new Tasks({
       workerCommand,
@@ -227,6 +235,7 @@ export class Supervisor {
     this.#attempt("answering who waits", () => this.activations.settle((service) => this.#availability(service)));
     this.#attempt("looking for lost ports", () => this.lostPorts.check(this.now()));
     this.#attempt("starting before_release", () => this.#beforeRelease?.review());
+    this.#starts.review();
     this.followers.wake();
     this.options.onApplied?.();
     this.#timer.set(this.core.nextTickAt() - this.now());
@@ -430,6 +439,7 @@ export class Supervisor {
       releases,
       minReplicas,
       isScaled,
+      isRole: this.deployed.isRole(service.name),
       replicasBeforeTrial: isOtherNumber ? beforeTrial.replicas : undefined,
     };
   }

@@ -9,6 +9,7 @@ import type { InstanceId } from "../core/mod.ts";
 import {
   identityOf,
   killGroup,
+  lowerPriority,
   makeExpendable,
   ownPlaces,
   prepareStage,
@@ -95,6 +96,7 @@ export class Task implements AsyncDisposable {
     const identity = identityOf(child.pid);
     this.#kill = () => killGroup(identity);
     undo.defer(() => (this.#kill(), void sandboxes?.limiter.end(instance, false)));
+    lowerPriority(child.pid);
     makeExpendable(child.pid);
     if (plan !== undefined) storeSandbox({ plan, launcher: identity });
     undo.move();

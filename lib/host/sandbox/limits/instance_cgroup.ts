@@ -12,6 +12,8 @@ const CPU_PERIOD_MICROS = 100_000;
 const CPU_QUOTA_MICROS_MIN = 1000;
 /** The maximum number of rounds to empty a group, in which processes may still be forking. */
 const MOVES_MAX = 10;
+/** Three times the default `cpu.weight`, which instances have. Nice values do not count between groups. */
+const AGENT_CPU_WEIGHT = "300";
 const GROUP_NAME = /@\d+\.[0-9a-f]{6}$/;
 
 /**
@@ -54,8 +56,10 @@ export function divideGroup(folder: string, controllers: readonly Controller[]):
       writeFileSync(join(folder, "cgroup.subtree_control"), enabling);
       return true;
     });
-    if (isEnabled) return;
+    if (isEnabled) break;
   }
+  const weightFile = join(folder, AGENT_GROUP, "cpu.weight");
+  if (existsSync(weightFile)) writeFileSync(weightFile, AGENT_CPU_WEIGHT);
 }
 
 /**
