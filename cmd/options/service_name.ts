@@ -1,5 +1,12 @@
-import { CellError, serviceInStage, stagedName, UsageError } from "../../lib/base/mod.ts";
-import { assertServiceName, currentStage, NUCLEUS, ownStage, parseInstanceId } from "../../lib/host/home/mod.ts";
+import { CellError, fullName, prefixedName, stagedName, UsageError } from "../../lib/base/mod.ts";
+import {
+  assertServiceName,
+  currentStage,
+  NUCLEUS,
+  ownApp,
+  ownScope,
+  parseInstanceId,
+} from "../../lib/host/home/mod.ts";
 import { parseForeignName } from "../../lib/service/federation/mod.ts";
 
 /** Validates and returns a service name. Throws a UsageError that states the naming rule. */
@@ -17,7 +24,7 @@ export function parseServiceName(name: string): string {
  * own services.
  */
 export function parseObservedName(name: string): string {
-  return parseServiceName(serviceInStage(parseServiceName(name), ownStage()));
+  return parseServiceName(fullName(parseServiceName(name), ownScope()));
 }
 
 /**
@@ -43,7 +50,9 @@ export function isHandlerListed({ handler }: { readonly handler: string }): bool
  * to production.
  */
 export function parseDeployedName(name: string): string {
-  if (name !== NUCLEUS) return parseServiceName(stagedName(parseServiceName(name), currentStage()));
+  if (name !== NUCLEUS) {
+    return parseServiceName(stagedName(prefixedName(parseServiceName(name), ownApp()), currentStage()));
+  }
   throw new UsageError(
     `${NUCLEUS} is the agent, not a deployed service: \`cell down\` ends it, \`cell restart ${NUCLEUS}\` restarts it`,
   );

@@ -1,17 +1,20 @@
-import { CellError, orElse, serviceInStage, type Stage, stageSuffix } from "../../base/mod.ts";
-import { recordStage, servicesBeforeStages, stageVariables } from "../../host/home/mod.ts";
+import { CellError, orElse, serviceInStage, type Stage } from "../../base/mod.ts";
+import { appVariables, recordPrefix, recordStage, servicesBeforeStages, stageVariables } from "../../host/home/mod.ts";
 import { packageManifest } from "../../project/package/mod.ts";
 
 /**
- * Records the deployment stage of a package that is about to run, and returns the stage's environment variables.
+ * Records the stage and the prefix of a package that is about to run, and returns their environment variables.
  * Ignores a damaged package, which its worker reports. Throws FAILED_PRECONDITION while a process of this node is too
  * old to refuse calls from a stage.
  */
 export function prepareStage(service: string, sha256: string): Record<string, string> {
-  const manifest = stageSuffix(service) === undefined ? undefined : orElse(() => packageManifest(sha256), undefined);
-  if (manifest?.stage !== undefined) assertProductionRefuses(manifest.stage);
-  if (manifest !== undefined) recordStage(service, manifest.stage);
-  return stageVariables(manifest?.stage);
+  // Both put a hyphen into the name, so other manifests need not be read.
+  const manifest = service.includes("-") ? orElse(() => packageManifest(sha256), undefined) : undefined;
+  if (manifest === undefined) return {};
+  if (manifest.stage !== undefined) assertProductionRefuses(manifest.stage);
+  recordStage(service, manifest.stage);
+  recordPrefix(service, manifest.app);
+  return { ...stageVariables(manifest.stage), ...appVariables(manifest.app) };
 }
 
 function assertProductionRefuses(stage: Stage): void {

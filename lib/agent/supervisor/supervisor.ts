@@ -4,7 +4,7 @@ import { DEV_VARIABLE, type IdleLoad, type InstanceLoad } from "../../service/ag
 import { answerWithin, CellError, type Code, endingIn, SECOND, toCellError, withReason } from "../../base/mod.ts";
 import type { StoredSandbox } from "../../host/sandbox/mod.ts";
 import type { Variables } from "../../cluster/fleet/artifacts/mod.ts";
-import { checkDataDisk, formatInstanceId, recordStage, runDirectory } from "../../host/home/mod.ts";
+import { checkDataDisk, formatInstanceId, recordPrefix, recordStage, runDirectory } from "../../host/home/mod.ts";
 import { appendSystemLine, removeLogs } from "../../host/logs/mod.ts";
 import { commandOf } from "../../host/sys/mod.ts";
 import { ActivationWaiters, type Availability, endingError, isStopped, stoppedError } from "./activation_waiters.ts";
@@ -448,6 +448,7 @@ export class Supervisor {
   #forget(service: string): void {
     if (this.deployed.get(service) !== undefined || this.core.service(service) !== undefined) return;
     this.#attempt(`forgetting the stage of ${service}`, () => recordStage(service, undefined));
+    this.#attempt(`forgetting the prefix of ${service}`, () => recordPrefix(service, undefined));
     if (!this.sparedLogs.has(service)) this.#attempt(`removing the logs of ${service}`, () => removeLogs(service));
   }
 

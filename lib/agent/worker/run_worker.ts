@@ -7,7 +7,7 @@ import {
   type Origin,
   originIn,
 } from "../../service/agent_api/mod.ts";
-import { answerWithin, CellError, plainName } from "../../base/mod.ts";
+import { answerWithin, CellError, shortName } from "../../base/mod.ts";
 import {
   claimInstance,
   currentStage,
@@ -240,7 +240,7 @@ export function enterPackage(opened: Package, instance: string, sdk: object): vo
     );
   }
   setCallerRouting(manifest.routing);
-  const ownName = installed?.service ?? plainName(service, manifest.stage?.name);
+  const ownName = installed?.service ?? shortName(service, manifest);
   const schemas = new Map([...Object.entries(manifest.imports), [ownName, schema] as const]);
   installModules({
     sdk,

@@ -140,4 +140,6 @@ export {
   SANDBOX_VARIABLE,
 } from "./sandbox_environment.ts";
 export { currentStage, ownStage, STAGE_VARIABLE, stageVariables } from "./own_stage.ts";
+export { appVariables, ownApp, ownScope, PREFIXED_VARIABLE } from "./own_app.ts";
+export { hasPrefixes, recordedPrefix, recordPrefix } from "./prefix_records.ts";
 export { hasStages, recordedStage, recordStage, servicesBeforeStages } from "./stage_records.ts";

@@ -1,6 +1,6 @@
 import { realpathSync } from "node:fs";
 import { basename } from "node:path";
-import { CellError, plainName } from "../../base/mod.ts";
+import { type AppNames, CellError, shortName } from "../../base/mod.ts";
 import { assertUserServiceName } from "../../host/home/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { problemLines, type ReadResult } from "../../schema/typescript/mod.ts";
@@ -15,7 +15,7 @@ import { programEvents, programSchema, withProxyMethods } from "../../service/pr
 import { commandWarnings, needsProgramFormat, ownsDataFolder, programSettings } from "./config/program_settings.ts";
 import { type ServiceIdentity, serviceSource, type SourceEntry } from "./find_source_entry.ts";
 import { packageHash, writePackage } from "./store/write_package.ts";
-import { type BuildStage, byStagedEvent, stagedAccessList, stagedEvents } from "./config/stage_config.ts";
+import { type BuildStage, byStagedEvent, fullAccessList, stagedEvents } from "./config/stage_config.ts";
 
 /** The options of `buildPackage`. */
 export interface BuildOptions {
@@ -23,6 +23,8 @@ export interface BuildOptions {
   name?: string;
   /** The stage to build for. The package's service is then named NAME--STAGE. @default production */
   stage?: BuildStage | undefined;
+  /** The application that has the source. With a prefix, `name` must have it too. @default none */
+  app?: AppNames | undefined;
   /** See `RunOptions.schemaCommand`. */
   schemaCommand?: readonly string[];
   /**
@@ -90,8 +92,8 @@ export async function buildPackage(fileOrFolder: string, options: BuildOptions =
   const config = options.configure?.(given) ?? given;
   if (entry.kind !== "typescript") return { ...await buildFolder({ ...entry, config }, options), hasConfig };
   const { file } = entry;
-  // In a stage, the code still refers to its own service by the name without the stage.
-  const plain = plainName(name, stage?.name);
+  // The code refers to its own service without the prefix and the stage.
+  const plain = shortName(name, options);
   const { source, code } = await consistentSource({ ...entry, name: plain, config }, options);
   const events = source.events && stagedEvents(source.events, stage?.name);
   const { origins, defaultClass, eventPlaces: places } = source;
@@ -175,7 +177,7 @@ async function buildFolder({ name, config, folder }: ServiceIdentity, options: B
 
 async function store(
   service: string,
-  { stage, deployedPackageOf }: BuildOptions,
+  { stage, app, deployedPackageOf }: BuildOptions,
   config: ServiceConfig,
   schema: Schema,
   code: PackedCode,
@@ -191,7 +193,7 @@ async function store(
     species: schema.species,
     ...ofEntry,
     ...stage && { stage: { name: stage.name, shared: stage.shared.toSorted() } },
-    ...(config.allow === undefined ? {} : { allow: stagedAccessList(config.allow, stage) }),
+    ...(config.allow === undefined ? {} : { allow: fullAccessList(config.allow, { app, stage }) }),
     ...(config.isPublic && { isPublic: true }),
     ...(config.routing === undefined ? {} : { routing: config.routing }),
     ...(config.capsid === undefined ? {} : { capsid: config.capsid }),
@@ -200,10 +202,11 @@ async function store(
     ...(config.settings === undefined ? {} : { settings: config.settings }),
     ...(code.tree === undefined ? {} : { tree: code.tree }),
   };
-  if (!config.secrets?.length || deployedPackageOf === undefined) return writePackage(manifest, files);
-  // Cell 0.2.0 listed no secrets. Adding the list alone would restart an unchanged service.
-  const isDeployed = await deployedPackageOf(service) === packageHash(manifest, files);
-  return writePackage(isDeployed ? manifest : { ...manifest, secrets: config.secrets.toSorted() }, files);
+  const secrets = deployedPackageOf && config.secrets?.length ? config.secrets.toSorted() : undefined;
+  // Cell 0.2.0 recorded neither secrets nor the application. Adding only those would restart an unchanged service.
+  const deployed = (secrets ?? app) && !app?.prefixed.length ? await deployedPackageOf?.(service) : undefined;
+  const isDeployed = deployed !== undefined && deployed === packageHash(manifest, files);
+  return writePackage(isDeployed ? manifest : { ...manifest, ...secrets && { secrets }, ...app && { app } }, files);
 }
 
 /** Returns a schema and code from the same version of the source, even while it is being edited. */

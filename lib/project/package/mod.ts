@@ -124,4 +124,4 @@ export { withPaths } from "./format/tree_manifest.ts";
 export { settingTexts, type SettingValues } from "./config/setting_texts.ts";
 export { PROGRAM_FORMAT } from "./format/manifest.ts";
 export { type DataSettings, dataSettings } from "./config/data_settings.ts";
-export type { BuildStage } from "./config/stage_config.ts";
+export { type BuildStage, mergeOverrides } from "./config/stage_config.ts";

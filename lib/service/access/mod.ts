@@ -14,4 +14,4 @@ export { assertDeliverer, authorizer } from "./authorize.ts";
 export { PeerLookupServer } from "./peer_pid_lookup.ts";
 export { isSandboxed, noteOrigin, originOf } from "./local_caller_identity.ts";
 export { assertOwnSandbox, sandboxGate } from "./sandbox_gate.ts";
-export { assertStageReaches, hiddenCallerRefusal, stageOfPeer, stageRefusal } from "./stage_guard.ts";
+export { assertStageReaches, hiddenCallerRefusal, peerRefusal, stageOfPeer, stageRefusal } from "./stage_guard.ts";

@@ -8,6 +8,7 @@ import { hasStages, recordedStage } from "../../host/home/mod.ts";
 import type { Peer } from "../../net/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import { originOf } from "./local_caller_identity.ts";
+import { prefixRefusal } from "./prefix_guard.ts";
 
 const admitted = new WeakSet<Peer>();
 
@@ -49,8 +50,13 @@ export function hiddenCallerRefusal(service: string, peer: Peer, claimed = COMMA
   return undefined;
 }
 
-/** Throws if the current call to the agent comes from a stage that may not reach `service`. */
+/** The error for a local caller whose stage or prefix gives the name `service` another meaning. */
+export function peerRefusal(service: string, peer: Peer | undefined): CellError | undefined {
+  return prefixRefusal(service, peer) ?? stageRefusal(service, stageOfPeer(peer));
+}
+
+/** Throws the `peerRefusal` of the current call to the agent. */
 export function assertStageReaches(service: string): void {
-  const refusal = stageRefusal(service, stageOfPeer(currentCall()?.peer));
+  const refusal = peerRefusal(service, currentCall()?.peer);
   if (refusal !== undefined) throw refusal;
 }

@@ -19,6 +19,14 @@ export interface AppMember {
   releaseBefore: number | null;
 }
 
+/** A service of a node whose package was built in an application's folder, with the application or alone. */
+export interface PackagedApp {
+  service: string;
+  app: string;
+  /** Whether the package was built with `[app] prefix = true`. */
+  hasPrefix: boolean;
+}
+
 /** The dependencies of a deployed service on other services. */
 export interface ServiceImports {
   service: string;
@@ -40,6 +48,8 @@ export interface ServiceImports {
 export interface AppsApi {
   /** The services of all applications, sorted by name. */
   appMembers(): Promise<AppMember[]>; // @remote @idempotent
+  /** The applications that the packages of this node's services name; with `services`, only of those. */
+  packagedApps(services?: string[]): Promise<PackagedApp[]>; // @remote @idempotent
   /**
    * Takes and renews the lock of an application. It answers each heartbeat: with null if the caller has the lock, else with the
    * name of the node through which another command has it. The lock ends with the call, or after 30 s without a heartbeat.

@@ -1,7 +1,7 @@
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, KIB, MS, retryWithin } from "../../base/mod.ts";
-import { home, logsDirectory, STAGE_VARIABLE } from "../../host/home/mod.ts";
+import { home, logsDirectory, PREFIXED_VARIABLE, STAGE_VARIABLE } from "../../host/home/mod.ts";
 import { QUIET_ALLOCATOR } from "../../host/sys/mod.ts";
 import type { NodeStatus } from "../agent_api/mod.ts";
 import { askStatus } from "./connect_to_agent.ts";
@@ -39,7 +39,13 @@ export function startDetached(command: readonly string[]): StartedAgent {
       argv0: PROCESS_TITLE,
       cwd: "/",
       // Pass an absolute CELL_HOME, since the agent runs in a different directory.
-      env: { ...QUIET_ALLOCATOR, ...process.env, CELL_HOME: home(), [STAGE_VARIABLE]: undefined },
+      env: {
+        ...QUIET_ALLOCATOR,
+        ...process.env,
+        CELL_HOME: home(),
+        [STAGE_VARIABLE]: undefined,
+        [PREFIXED_VARIABLE]: undefined,
+      },
       stdin: "ignore",
       stdout: log,
       stderr: log,

@@ -8,8 +8,8 @@ import {
 import { chooseDirectory } from "../discovery/mod.ts";
 import { ownNameOf } from "../federation/mod.ts";
 import { callerRoutingOf } from "./routing_config.ts";
-import { serviceInStage } from "../../base/mod.ts";
-import { ownStage } from "../../host/home/mod.ts";
+import { fullName } from "../../base/mod.ts";
+import { ownScope } from "../../host/home/mod.ts";
 import { clientClassOf } from "./stage_keys.ts";
 
 /**
@@ -34,8 +34,8 @@ export async function connectService(name: string, options: ConnectServiceOption
 
 function clientOf(name: string, options: ConnectServiceOptions): ServiceClient {
   const routing = { ...callerRoutingOf(name), ...checkedRouting(options.routing ?? {}) };
-  const stage = ownStage();
-  const service = serviceInStage(name, stage);
+  const scope = ownScope();
+  const service = fullName(name, scope);
   const directory = chooseDirectory(service, chooseTransport(options.transport));
-  return new (clientClassOf(service, stage?.name))(ownNameOf(service), directory, { ...options, routing });
+  return new (clientClassOf(service, scope.stage?.name))(ownNameOf(service), directory, { ...options, routing });
 }

@@ -1,10 +1,10 @@
-import { answerWithin, SECOND, serviceInStage } from "../../base/mod.ts";
+import { answerWithin, fullName, SECOND } from "../../base/mod.ts";
 import { createClient } from "../../rpc/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import type { Directory, Endpoint } from "../../rpc/routing/mod.ts";
 import { chooseDirectory } from "../discovery/mod.ts";
 import { withoutProxyMethods } from "../proxy_protocol/mod.ts";
-import { ownStage } from "../../host/home/mod.ts";
+import { ownScope } from "../../host/home/mod.ts";
 
 /** The timeout for getting a running service's schema. After it, the service counts as not running. */
 const ANSWER_MS_MAX = 2 * SECOND;
@@ -16,7 +16,7 @@ const START_MS_MAX = 10 * SECOND;
  * asked. `idle` decides whether an idle deployed service is started for this.
  */
 export async function liveSchema(name: string, idle: "leave" | "start"): Promise<Schema | undefined> {
-  const service = serviceInStage(name, ownStage());
+  const service = fullName(name, ownScope());
   const directory = chooseDirectory(service, "auto");
   try {
     const endpoint = await newestInstance(directory, service, idle);

@@ -4,7 +4,7 @@
  * schema (`pinned_schema.ts`) or that of the running service (`live_schema.ts`). `routing_config.ts` holds the settings
  * of `[cell.routing]`.
  *
- * **In a stage**, each of these maps the name with `serviceInStage`, and a client of the store maps its keys
+ * **In a stage**, each of these maps the name with `fullName`, and a client of the store maps its keys
  * (`stage_keys.ts`).
  *
  * **The caller chooses the transport** (`lib/rpc/routing/transport_choice.ts`), once for each client: from its option,

@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
-import { CellError, serviceInStage } from "../../base/mod.ts";
-import { home as ownHome, LocklessOwners, ownStage } from "../../host/home/mod.ts";
+import { CellError, fullName } from "../../base/mod.ts";
+import { home as ownHome, LocklessOwners, ownScope } from "../../host/home/mod.ts";
 import { dialNodeSocket } from "../../net/mod.ts";
 import {
   checkedRouting,
@@ -58,14 +58,14 @@ export function openPortably(name: string, options: ConnectServiceOptions = {}, 
     );
   }
   const homePath = home === undefined ? undefined : resolve(home);
-  const stage = ownStage();
-  const called = serviceInStage(name, stage);
+  const scope = ownScope();
+  const called = fullName(name, scope);
   const ownName = ownNameOf(called);
   const access = portableAccess(() => homePath ?? ownHome());
   const directory = transport === "uds"
     ? new MachineDirectory(access, (service, species) => activateOn(access, service, species))
     : new BridgedDirectory(access, options.schema?.species);
-  return new (clientClassOf(called, stage?.name))(ownName, ownName === called ? directory : outOfReach(name), {
+  return new (clientClassOf(called, scope.stage?.name))(ownName, ownName === called ? directory : outOfReach(name), {
     ...options,
     transport: "uds",
     routing: checkedRouting(options.routing ?? {}),

@@ -1,5 +1,5 @@
 import type { OnLoadResult } from "bun";
-import { CellError, serviceInStage } from "../../base/mod.ts";
+import { CellError, fullName } from "../../base/mod.ts";
 import type { Schema, ServiceEvents } from "../../schema/mod.ts";
 import { chooseDirectory } from "../discovery/mod.ts";
 import { assertCalledName } from "../federation/mod.ts";
@@ -14,7 +14,7 @@ import {
 } from "../client/mod.ts";
 import { openNamespace } from "./open_namespace.ts";
 import { type PackageImports, scanPackageImports } from "./scan_package_imports.ts";
-import { ownStage } from "../../host/home/mod.ts";
+import { ownScope } from "../../host/home/mod.ts";
 
 /** Configures the virtual modules "cell" and "cell:NAME". */
 export interface ModulesOptions {
@@ -113,7 +113,7 @@ async function askService(service: string, names: readonly string[]): Promise<Kn
     (names.length === 0 ? await liveSchema(alias, "start") : undefined);
   if (schema !== undefined) return { schema };
   if (names.length > 0) return { names };
-  if (packageImports === undefined) throw await unknown(serviceInStage(alias, ownStage()));
+  if (packageImports === undefined) throw await unknown(fullName(alias, ownScope()));
   // Assume that a re-exported service has all of the package's exported names. Extra ones do no harm, because a
   // module's own exports hide those of an `export *`.
   return { names: packageImports.reexported.has(service) ? current!.exportedNames ?? [] : [] };

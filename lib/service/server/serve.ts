@@ -13,9 +13,8 @@ import {
   hiddenCallerRefusal,
   originOf,
   parseAccessList,
+  peerRefusal,
   sandboxGate,
-  stageOfPeer,
-  stageRefusal,
 } from "../access/mod.ts";
 import { chooseDirectory } from "../discovery/mod.ts";
 import { DHT_SERVICE, ServiceAnnouncer } from "../federation/mod.ts";
@@ -139,7 +138,7 @@ export async function serve(
   const server = createServer({
     schema,
     handlers,
-    authorize: (peer) => stageRefusal(claim.name, stageOfPeer(peer)) ?? authorize?.(peer),
+    authorize: (peer) => peerRefusal(claim.name, peer) ?? authorize?.(peer),
     restrict: (peer, method, claimed) => hiddenCallerRefusal(claim.name, peer, claimed) ?? restrict?.(peer, method),
     originOf,
     assertDeliverer,

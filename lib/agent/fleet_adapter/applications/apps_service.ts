@@ -1,10 +1,10 @@
-import { CellError, compareText, orElse, serviceInStage } from "../../../base/mod.ts";
+import { CellError, compareText, fullName, orElse } from "../../../base/mod.ts";
 import { type AppJournal, deployedSettings, type Signed } from "../../../cluster/fleet/mod.ts";
 import type { Cluster } from "../../../cluster/mod.ts";
 import { assertUserServiceName } from "../../../host/home/mod.ts";
 import { packageManifest, programSettings } from "../../../project/package/mod.ts";
 import { outsideCalls } from "../../../rpc/mod.ts";
-import type { AppMember, AppsApi, KeepAnswer, ServiceImports } from "../../../service/agent_api/mod.ts";
+import type { AppMember, AppsApi, KeepAnswer, PackagedApp, ServiceImports } from "../../../service/agent_api/mod.ts";
 import type { DataLeases } from "../../data_adapter/mod.ts";
 import type { LocalServices } from "../../services/mod.ts";
 import { AppLeases, holdLock, type LeaseClaim } from "./app_locks.ts";
@@ -35,6 +35,16 @@ export class AppsService implements AppsApi {
     const view = (await this.parts.fleet.informed())?.view;
     await view?.syncApps();
     return view?.apps().members() ?? [];
+  }
+
+  packagedApps(services?: string[]): Promise<PackagedApp[]> {
+    const asked = this.local.store.services().filter(({ name }) => services?.includes(name) ?? true);
+    return Promise.resolve(asked.flatMap(({ name: service, releases }) => {
+      // The worker of a damaged package reports it.
+      const { app, stage } = orElse(() => packageManifest(releases.at(-1)!.package), undefined) ?? {};
+      if (app === undefined) return [];
+      return [{ service, app: stage ? `${app.name}/${stage.name}` : app.name, hasPrefix: app.prefixed.length > 0 }];
+    }));
   }
 
   async *lockApp(app: string, heartbeats: AsyncIterable<boolean>): AsyncGenerator<string | null, void, void> {
@@ -135,10 +145,10 @@ function packageImports(sha256: string): Required<Pick<ServiceImports, "imports"
   const used = programSettings(manifest).uses.map((name) => [name, ["[cell.tcp]"]] as const);
   const imports = new Map<string, string[]>();
   for (const [name, names] of [...Object.entries(manifest.remoteImports), ...used]) {
-    const callee = serviceInStage(name, manifest.stage);
+    const callee = fullName(name, manifest);
     imports.set(callee, [...imports.get(callee) ?? [], ...names]);
   }
   const species = Object.entries(manifest.imports)
-    .map(([name, schema]) => [serviceInStage(name, manifest.stage), schema.species] as const);
+    .map(([name, schema]) => [fullName(name, manifest), schema.species] as const);
   return { imports: Object.fromEntries(imports), species: Object.fromEntries(species) };
 }

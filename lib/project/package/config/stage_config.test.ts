@@ -2,7 +2,7 @@ import { expect, test } from "bun:test";
 import { dataSettings } from "./data_settings.ts";
 import { programSettings } from "./program_settings.ts";
 import { parseServiceConfig } from "./service_config.ts";
-import { type BuildStage, stagedAccessList, stagedServiceName } from "./stage_config.ts";
+import { type BuildStage, fullAccessList, stagedServiceName } from "./stage_config.ts";
 
 const STAGE = { name: "pr-17", shared: ["mailer"] };
 const TEXT = `[cell]
@@ -33,7 +33,7 @@ test("a stage cannot name production's host or backup", () => {
 
 test("an access list names the callers of the stage", () => {
   const unchanged = ["cell", "gateway", "mailer", "ops-*"];
-  expect(stagedAccessList(["web", ...unchanged], STAGE)).toEqual(["web--pr-17", ...unchanged]);
+  expect(fullAccessList(["web", ...unchanged], { stage: STAGE })).toEqual(["web--pr-17", ...unchanged]);
 });
 
 test("a stage refuses a name that is too long, shared, or Cell's own", () => {

@@ -2,7 +2,8 @@ import {
   CellError,
   CLUSTER_SERVICES,
   COMMAND_SERVICE,
-  serviceInStage,
+  fullName,
+  type NameScope,
   type Stage,
   stagedName,
 } from "../../../base/mod.ts";
@@ -13,7 +14,7 @@ import { CELL_KEYS } from "./cell_keys.ts";
 
 /** The stage that a service is built for. */
 export interface BuildStage extends Stage {
-  /** The table `[stage.STAGE.SERVICE]` as the file has it. Its keys replace those below the service's `[cell]`. */
+  /** The matching tables `[stage.STAGE.SERVICE]`, merged. Their keys replace those below the service's `[cell]`. */
   readonly overrides?: TomlTable | undefined;
 }
 
@@ -41,15 +42,18 @@ export function applyStage(reader: KeyReader, { name, overrides = {} }: BuildSta
   delete reader.table("cell")?.["public"];
   delete reader.table("cell", "http")?.["hosts"];
   delete reader.table("cell", "data")?.["backup"];
-  merge(reader.table()!, { cell: overrides });
+  mergeOverrides(reader.table()!, { cell: overrides });
   const taken = claims().find((claim) => ofProduction.includes(claim));
   if (taken === undefined) return;
   throw new CellError("INVALID_ARGUMENT", `[stage.${name}]: ${taken} belongs to production. Give the stage its own`);
 }
 
-/** An access list with the names that the callers have in a stage. */
-export function stagedAccessList(allow: readonly string[], stage: Stage | undefined): string[] {
-  return allow.map((one) => one !== COMMAND_SERVICE && isServiceName(one) ? serviceInStage(one, stage) : one);
+/** An access list with the full names of the callers. A pattern also admits the prefixed services that it matches. */
+export function fullAccessList(allow: readonly string[], scope: NameScope): string[] {
+  const matchedBy = (pattern: string): string[] =>
+    /.\*$/.test(pattern) ? scope.app?.prefixed.filter((name) => name.startsWith(pattern.slice(0, -1))) ?? [] : [];
+  return allow.flatMap((one) => [one, ...matchedBy(one)])
+    .map((one) => one !== COMMAND_SERVICE && isServiceName(one) ? fullName(one, scope) : one);
 }
 
 /** A service's events with the names that they have in a stage. */
@@ -68,10 +72,10 @@ export function byStagedEvent<T>(table: Record<string, T>, stage: string | undef
 }
 
 /** Tables merge key by key. Any other value, a list included, replaces the old one. */
-function merge(target: TomlTable, overrides: TomlTable): void {
+export function mergeOverrides(target: TomlTable, overrides: TomlTable): void {
   for (const [key, value] of Object.entries(overrides)) {
     const old = Object.hasOwn(target, key) ? target[key] : undefined;
-    if (isTable(old) && isTable(value)) merge(old, value);
+    if (isTable(old) && isTable(value)) mergeOverrides(old, value);
     else target[key] = structuredClone(value);
   }
 }

@@ -1,4 +1,4 @@
-import { assertStageName, CellError, type Stage, toCellError } from "../../../base/mod.ts";
+import { type AppNames, assertStageName, CellError, type Stage, toCellError } from "../../../base/mod.ts";
 import { type CapsidSettings, parseCapsidSettings } from "../../../host/sandbox/mod.ts";
 import { assertServiceName } from "../../../host/home/mod.ts";
 import { parseSchema, parseServiceEvents, type Schema, type ServiceEvents } from "../../../schema/mod.ts";
@@ -61,6 +61,8 @@ export interface PackageManifest {
    * staged names.
    */
   stage?: Stage;
+  /** The application whose folder had the source. Absent outside of one, and in packages of Cell 0.2.0. */
+  app?: AppNames;
   /**
    * The base name of the source file. For a foreign program it is the command's first word, and for a site it is empty.
    */
@@ -109,6 +111,7 @@ export function manifestText(manifest: PackageManifest): string {
     format: manifest.format,
     service: manifest.service,
     ...manifest.stage && { stage: manifest.stage },
+    ...manifest.app && { app: manifest.app },
     entry: manifest.entry,
     species: manifest.species,
     defaultClass: manifest.defaultClass,
@@ -160,7 +163,8 @@ export function hasSchedule({ events }: PackageManifest): boolean {
 }
 
 /** Whether a package has a setting that Cell 0.2.0 does not know. */
-export function needsFormat8({ settings }: PackageManifest): boolean {
+export function needsFormat8({ settings, app }: PackageManifest): boolean {
+  if (app?.prefixed.length) return true;
   return /manual/i.test(String(settings?.["cell.data.failover"]));
 }
 
@@ -206,6 +210,7 @@ function checked(value: unknown, path: string): PackageManifest {
     format,
     service,
     ...(fields["stage"] === undefined ? {} : { stage: stage(fields["stage"]) }),
+    ...(fields["app"] === undefined ? {} : { app: app(fields["app"]) }),
     entry: text(fields, "entry"),
     species: text(fields, "species"),
     defaultClass: fields["defaultClass"],
@@ -232,6 +237,13 @@ function stage(value: unknown): Stage {
   const name = text(fields, "name");
   assertStageName(name);
   return { name, shared: nameList(fields["shared"], "stage.shared") };
+}
+
+function app(value: unknown): AppNames {
+  const fields = record(value, "app");
+  const [name, prefixed] = [text(fields, "name"), nameList(fields["prefixed"], "app.prefixed")];
+  for (const one of [name, ...prefixed]) assertServiceName(one);
+  return { name, prefixed };
 }
 
 function origin(value: unknown, where: string): MethodOrigin {

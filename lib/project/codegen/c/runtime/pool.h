@@ -156,8 +156,10 @@ static void cell__need_keeper(cell__pool *pool) {
 CELL_FUNCTION void *cell__client_new(const cell__service *service, const cell_options *given) {
     cell_options options = given ? *given : (cell_options){0};
     const char *name = options.service ? options.service : service->name;
-    const char *stage = cell__stage_of(name);
-    size_t name_bytes = strlen(name) + (stage ? strlen("--") + strlen(stage) : 0) + 1;
+    const char *app = cell__is_listed(name, getenv("CELL_APP_SERVICES")) ? getenv("CELL_APP") : NULL;
+    const char *stage = getenv("CELL_STAGE");
+    size_t prefix_bytes = app ? strlen(app) + strlen("-") : 0;
+    size_t name_bytes = prefix_bytes + strlen(name) + (stage ? strlen("--") + strlen(stage) : 0) + 1;
     cell__pool *pool = calloc(1, sizeof *pool + name_bytes);
     cell__handle *handle = pool ? malloc(sizeof *handle) : NULL;
     if (!handle) {
@@ -171,8 +173,9 @@ CELL_FUNCTION void *cell__client_new(const cell__service *service, const cell_op
     pool->owner = getpid();
     pool->handles = 1;
     cell__run_folder(&pool->folder, options.home);
-    memcpy(pool->name, name, strlen(name) + 1);
-    if (stage) strcat(strcat(pool->name, "--"), stage);
+    if (app) strcat(strcat(pool->name, app), "-");
+    memcpy(pool->name + prefix_bytes, name, strlen(name) + 1);
+    if (stage && cell__stage_of(pool->name)) strcat(strcat(pool->name, "--"), stage);
     *handle = (cell__handle){pool, .users = 1, .timeout_ms = options.timeout_ms};
     return handle;
 }

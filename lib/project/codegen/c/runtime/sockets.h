@@ -37,18 +37,23 @@ static void cell__run_folder(cell__path *folder, const char *home) {
     if (!cell__join(folder, home, is_default ? ".cell/run" : "run")) folder->text[0] = 0;
 }
 
+// Whether a comma-separated list, which may be NULL, has the service.
+static bool cell__is_listed(const char *service, const char *list) {
+    while (list && *list) {
+        size_t length = strcspn(list, ",");
+        if (length == strlen(service) && memcmp(list, service, length) == 0) return true;
+        list += list[length] ? length + 1 : length;
+    }
+    return false;
+}
+
 // The stage that this process has to add to a service's name; NULL in production, and for a shared or a full name.
 static const char *cell__stage_of(const char *service) {
     const char *stage = getenv("CELL_STAGE");
     if (!stage) return NULL;
     for (const char *at = strstr(service, "--"); at; at = strstr(at + 1, "--"))
         if (strcmp(at + 2, stage) == 0) return NULL;
-    for (const char *shared = getenv("CELL_STAGE_SHARED"); shared && *shared;) {
-        size_t length = strcspn(shared, ",");
-        if (length == strlen(service) && memcmp(shared, service, length) == 0) return NULL;
-        shared += shared[length] ? length + 1 : length;
-    }
-    return stage;
+    return cell__is_listed(service, getenv("CELL_STAGE_SHARED")) ? NULL : stage;
 }
 
 static cell_error *cell__not_running(const char *service) {

@@ -41,6 +41,7 @@ func newChannel(service, species, types string, options []ClientOption) *channel
 	for _, option := range options {
 		option(&ch.locator)
 	}
+	ch.enterApp()
 	ch.enterStage()
 	// A connection does not refer to its channel, so a client that is dropped without Close is collected.
 	runtime.SetFinalizer(ch, func(ch *channel) { go ch.close() })

@@ -97,6 +97,14 @@ func (l locator) notRunning() *CellError {
 	return newError(ErrNotFound, "no service named %s is running here: start it with cell run FILE", l.service)
 }
 
+// enterApp picks the service that a process of an application with a prefix means by the name.
+func (l *locator) enterApp() {
+	app := os.Getenv("CELL_APP")
+	if app != "" && slices.Contains(strings.Split(os.Getenv("CELL_APP_SERVICES"), ","), l.service) {
+		l.service = app + "-" + l.service
+	}
+}
+
 // enterStage picks the service that a process of a stage means by the name.
 func (l *locator) enterStage() {
 	stage, isStaged := os.LookupEnv("CELL_STAGE")

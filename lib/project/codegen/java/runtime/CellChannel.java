@@ -33,12 +33,19 @@ final class CellChannel {
         new CellLocator(
             lock,
             options.home(),
-            inStage(Objects.requireNonNullElse(options.service(), service)),
+            inStage(inApp(Objects.requireNonNullElse(options.service(), service))),
             species,
             types);
     // A connection refers to its channel only through open calls, so the cleaner ends no call.
     AtomicReference<CellConnection> last = current;
     CellThreads.CLEANER.register(this, () -> end(last.get()));
+  }
+
+  /** Returns the service that a process of an application with a prefix means by this name. */
+  private static String inApp(String service) {
+    String app = System.getenv("CELL_APP");
+    String prefixed = "," + System.getenv().getOrDefault("CELL_APP_SERVICES", "") + ",";
+    return app != null && prefixed.contains("," + service + ",") ? app + "-" + service : service;
   }
 
   /** Returns the service that a process of a stage means by this name. */

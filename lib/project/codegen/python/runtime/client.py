@@ -10,7 +10,7 @@ from .channel import _Channel
 from .connection import _Call, _Connection
 from .errors import CellError
 from .methods import _Method, _Result
-from .sockets import _SERVICE_NAME, _in_stage, _run_folder
+from .sockets import _SERVICE_NAME, _in_app, _in_stage, _run_folder
 
 
 class _Client:
@@ -31,7 +31,7 @@ class _Client:
             raise CellError(
                 "INVALID_ARGUMENT", f"expected a name of lower-case letters, digits and -, found {service!r}"
             )
-        self._channel = self._channel_class(_run_folder(home), _in_stage(service or name), species, types)
+        self._channel = self._channel_class(_run_folder(home), _in_stage(_in_app(service or name)), species, types)
         self._timeout = _checked_timeout(timeout)
 
     def with_timeout(self, seconds: float | None) -> Self:

@@ -21,6 +21,12 @@ def _run_folder(home: str | os.PathLike[str] | None) -> str:
     return os.path.abspath(os.path.join(home or os.environ.get("CELL_HOME") or os.path.expanduser("~/.cell"), "run"))
 
 
+def _in_app(service: str) -> str:
+    """The service that a process of an application with a prefix means by this name."""
+    app = os.environ.get("CELL_APP")
+    return f"{app}-{service}" if app and service in os.environ.get("CELL_APP_SERVICES", "").split(",") else service
+
+
 def _in_stage(service: str) -> str:
     """The service that a process of a stage means by this name."""
     stage = os.environ.get("CELL_STAGE")

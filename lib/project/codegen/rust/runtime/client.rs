@@ -41,6 +41,15 @@ impl Arguments {
     }
 }
 
+/// The service that a process of an application with a prefix means by this name.
+fn in_app(service: String) -> String {
+    let prefixed = std::env::var("CELL_APP_SERVICES").unwrap_or_default();
+    match std::env::var("CELL_APP") {
+        Ok(app) if prefixed.split(',').any(|name| name == service) => format!("{app}-{service}"),
+        _ => service,
+    }
+}
+
 /// The service that a process of a stage means by this name.
 fn in_stage(service: String) -> String {
     let Ok(stage) = std::env::var("CELL_STAGE") else { return service };
@@ -60,7 +69,7 @@ pub struct Client {
 
 impl Client {
     pub fn new(service: &'static Service, options: ClientOptions) -> Self {
-        let name = in_stage(options.service.unwrap_or_else(|| service.name.to_owned()));
+        let name = in_stage(in_app(options.service.unwrap_or_else(|| service.name.to_owned())));
         Self { dialer: Arc::new(Dialer::new(service, name, options.home)), timeout: options.timeout }
     }
 

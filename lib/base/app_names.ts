@@ -1,0 +1,34 @@
+/**
+ * With `[app] prefix = true`, an application's services are ordinary ones named APP-NAME, and their code uses the short
+ * names. A stage's suffix is added after the prefix.
+ */
+import { plainName, serviceInStage, type Stage } from "./stage_names.ts";
+
+/** An application, as recorded in the manifests of its services. */
+export interface AppNames {
+  readonly name: string;
+  /** The sorted short names of its services if they have the prefix; otherwise empty. */
+  readonly prefixed: readonly string[];
+}
+
+/** The application and the stage that give names their meaning in some code. */
+export interface NameScope {
+  readonly app?: AppNames | undefined;
+  readonly stage?: Stage | undefined;
+}
+
+/** Adds the application's prefix to the short name of one of its services. Any other name stays. */
+export function prefixedName(name: string, app: AppNames | undefined): string {
+  return app?.prefixed.includes(name) ? `${app.name}-${name}` : name;
+}
+
+/** Returns the cluster's name of the service that code means by `name`. A full name stays as it is. */
+export function fullName(name: string, { app, stage }: NameScope): string {
+  return serviceInStage(prefixedName(name, app), stage);
+}
+
+/** The reverse of `fullName`: the name that the code uses. */
+export function shortName(service: string, { app, stage }: NameScope): string {
+  const plain = plainName(service, stage?.name);
+  return app?.prefixed.find((name) => prefixedName(name, app) === plain) ?? plain;
+}
