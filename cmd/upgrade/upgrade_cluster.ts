@@ -1,4 +1,4 @@
-import { blockingFindings, lacksCopies } from "../../lib/agent/upgrade/mod.ts";
+import { blockingFindings, lacksCopies, lacksNodes } from "../../lib/agent/upgrade/mod.ts";
 import { CellError, MINUTE, NOT_REACHABLE, pollWithin, SECOND, toCellError } from "../../lib/base/mod.ts";
 import type { Finding, Member, UpgradeStatus } from "../../lib/service/agent_api/mod.ts";
 import {
@@ -103,10 +103,16 @@ function lacksAfter(timeoutMs: number, read: () => Promise<Finding[]>): Promise<
 
 /**
  * Returns the findings about copies of service data that are already out of sync before the upgrade. It waits
- * briefly, since a copy may still be catching up after an interrupted upgrade.
+ * briefly, since a copy may still be catching up after an interrupted upgrade, but not for a copy without a node.
  */
 async function lastingLacks(members: readonly Member[]): Promise<Finding[]> {
-  return await lacksAfter(FIRST_CATCH_UP_MS_MAX, () => lackingCopies(members));
+  const absent = members.filter(({ state }) => state === "failed" || state === "left").map(({ name }) => name);
+  let lacks: Finding[] = [];
+  await lacksAfter(FIRST_CATCH_UP_MS_MAX, async () => {
+    lacks = await lackingCopies(members);
+    return lacks.filter((lack) => !lacksNodes(lack, absent));
+  });
+  return lacks;
 }
 
 /** The findings about copies that are out of sync, of all nodes that answer. */

@@ -1,7 +1,7 @@
 import { expect, test } from "bun:test";
 import { HOUR, MINUTE, SECOND } from "../../base/mod.ts";
 import { findingOfOlderLine, lineOf } from "../../service/findings/mod.ts";
-import { blockingFindings, failingServices, HealthDeadline, settingsObstacle } from "./health_rules.ts";
+import { blockingFindings, failingServices, HealthDeadline, lacksNodes, settingsObstacle } from "./health_rules.ts";
 
 const WELL = { failing: [], problems: [] };
 
@@ -69,4 +69,13 @@ test("a refused setting keeps an upgrade from beginning, and another warning doe
   const other = { code: "secret-missing", text: "no KEY" };
   expect(settingsObstacle([other])).toBeUndefined();
   expect(settingsObstacle([other, { code: "setting-refused", text: "bad port" }])).toStartWith("bad port\nCorrect");
+});
+
+test.each([
+  ["no other node can take one", true],
+  ["bob is unreachable", true],
+  ["ann is unreachable", false],
+  ["ann is catching up, bob is unreachable", false],
+])("without bob, whether no wait can bring the copies if %s", (why, isFutile) => {
+  expect(lacksNodes(findingOfOlderLine(`db: its data has 1 of 3 copies: ${why}`), ["bob"])).toBe(isFutile);
 });

@@ -1,7 +1,7 @@
 /** Decides which of a node's problems count against a new binary. It has no I/O. */
 import { MINUTE } from "../../base/mod.ts";
 import type { Finding, InstanceStatus, ServiceStatus } from "../../service/agent_api/mod.ts";
-import { ruleOf } from "../../service/findings/mod.ts";
+import { ANY_NODE, ruleOf } from "../../service/findings/mod.ts";
 
 /** How long a node may take to become healthy after an upgrade. It allows for a board with a busy SD card. */
 const HEALTHY_MS_MAX = 1 * MINUTE;
@@ -64,6 +64,11 @@ export function settingsObstacle(findings: readonly Finding[]): string | undefin
 /** Whether a finding says that copies of a service's data are out of sync. */
 export function lacksCopies({ code }: Finding): boolean {
   return code === "writes-failing" || code === "copies-missing";
+}
+
+/** Whether a finding misses only copies that cannot exist now: no node can take one, or their nodes are `absent`. */
+export function lacksNodes(finding: Finding, absent: readonly string[] = []): boolean {
+  return lacksCopies(finding) && finding.causedBy?.every((node) => node === ANY_NODE || absent.includes(node)) === true;
 }
 
 /** Whether `later` is the same finding as `earlier`, and no worse. */

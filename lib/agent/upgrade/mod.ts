@@ -19,4 +19,4 @@ export {
   stagedPath,
 } from "./upgrade_files.ts";
 export { UpgradeService } from "./upgrade_service.ts";
-export { blockingFindings, lacksCopies } from "./health_rules.ts";
+export { blockingFindings, lacksCopies, lacksNodes } from "./health_rules.ts";

@@ -3,7 +3,14 @@ import { NUCLEUS, ownerOf } from "../../host/home/mod.ts";
 import { type AgentClient, connectToAgent } from "../../service/agent_client/mod.ts";
 import type { Finding } from "../../service/agent_api/mod.ts";
 import { askFindings, lineOf } from "../../service/findings/mod.ts";
-import { type Baseline, blockingFindings, failingServices, HealthDeadline, settingsObstacle } from "./health_rules.ts";
+import {
+  type Baseline,
+  blockingFindings,
+  failingServices,
+  HealthDeadline,
+  lacksNodes,
+  settingsObstacle,
+} from "./health_rules.ts";
 import { StoreMemberCheck } from "./store_member_check.ts";
 
 /** How long to wait before an upgrade for services to start and network problems to clear. */
@@ -99,7 +106,9 @@ async function findProblem(
   const instances = await agent.instances();
   deadline.observe(instances, performance.now());
   if (before.hasPeers && !await seesPeers(agent)) return "it sees no other node";
-  const problems = blockingFindings(await askFindings(agent), before).map(lineOf);
+  // Data that has come to this node meanwhile may ask for more copies than the cluster has nodes.
+  const findings = (await askFindings(agent)).filter((one) => one.code !== "copies-missing" || !lacksNodes(one));
+  const problems = blockingFindings(findings, before).map(lineOf);
   if (problems.length > 0) return problems.join("; ");
   const starting = instances.find(({ service, state }) => state === "starting" && !before.failing.includes(service));
   if (starting !== undefined) return `${starting.instance} is still starting`;
