@@ -1,4 +1,4 @@
-import { CellError, Notifier, parseBoolean, repeatAligned, SECOND } from "../../base/mod.ts";
+import { CellError, Notifier, repeatAligned, SECOND } from "../../base/mod.ts";
 import { type Fleet, obeys } from "../../cluster/fleet/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import type { PeerGateway, PublicNode } from "../../gateway/certificates/mod.ts";
@@ -12,7 +12,7 @@ import type {
   PublicGateway,
   PublicNodeStatus,
 } from "../../service/agent_api/mod.ts";
-import type { LocalServices } from "../services/mod.ts";
+import { hasPublicGateway, type LocalServices } from "../services/mod.ts";
 import type { KnownFinding } from "../../service/findings/mod.ts";
 
 const GATEWAY = "gateway";
@@ -95,9 +95,7 @@ export class DomainsAdapter implements DomainsApi {
   }
 
   #expectsPublic(): boolean {
-    const { local, settings } = this.options;
-    const option = local.supervisor.deployed.get(GATEWAY)?.releases.at(-1)?.env["GATEWAY_PUBLIC"];
-    return (option === undefined ? settings.gateway?.isPublic : parseBoolean(option)) === true;
+    return hasPublicGateway(this.options.local, this.options.settings);
   }
 
   #public(): PublicNode {

@@ -11,7 +11,7 @@ import { DeployChecks } from "./orders/deploy_checks.ts";
 import { workerVariables } from "./orders/worker_variables.ts";
 import { LocalCommandRedirect } from "./orders/local_command_redirect.ts";
 import { OrderExecutor } from "./orders/order_executor.ts";
-import type { LocalServices } from "../services/mod.ts";
+import { hasPublicGateway, type LocalServices } from "../services/mod.ts";
 import { type AgentService, ScalingService } from "../api/mod.ts";
 import { ClusterScope } from "../autoscaler/mod.ts";
 import { PreviewService } from "./orders/preview_service.ts";
@@ -80,7 +80,9 @@ export class FleetWiring {
       log,
     });
     const sealKey = (): Uint8Array => artifacts.key.publicKey;
-    const fleet = new FleetDriver({ path: recordsFile(), cluster, settings, host, artifacts, leases, sealKey, log });
+    const isPublic = (): boolean => hasPublicGateway(local, settings);
+    const path = recordsFile();
+    const fleet = new FleetDriver({ path, cluster, settings, host, artifacts, leases, sealKey, isPublic, log });
     this.fleet = this.#driver = fleet;
 
     this.#standIns = new StandInSockets(local, (name, species) => this.#species.wakeHere(name, species), log);

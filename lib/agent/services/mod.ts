@@ -19,3 +19,4 @@ export { hasSingleRelease, singleInstanceError } from "./single_instance.ts";
 export { waitForSecretsTrial } from "./trial_wait.ts";
 export { withError } from "./service_status.ts";
 export { missingSecrets } from "./missing_secrets.ts";
+export { hasPublicGateway } from "./public_gateway.ts";

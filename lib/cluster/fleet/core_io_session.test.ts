@@ -27,6 +27,7 @@ test("a tick that keeps failing is logged once, and is repeated after pauses unt
     host: node.host,
     leases: world.leasesOf(node),
     heldBack: [],
+    isPublic: () => false,
     onRecord: () => {},
     onDropped: expect.unreachable,
     onTick: () => hasPassed = true,

@@ -27,7 +27,8 @@ import { sha256OfText } from "./sha256_of_text.ts";
 export const TICK_RETRY_MS: number = 100 * MS;
 
 /** The inputs of a `FleetSession`. */
-export interface SessionOptions extends Pick<FleetCoreOptions, "host" | "leases" | "heldBack" | "onRecord"> {
+export interface SessionOptions
+  extends Pick<FleetCoreOptions, "host" | "leases" | "heldBack" | "isPublic" | "onRecord"> {
   readonly path: string;
   readonly identity: StoredIdentity;
   /** This node's name. */

@@ -36,6 +36,8 @@ export interface FleetOptions {
   readonly leases: LeasePort;
   /** This node's X25519 public key. */
   sealKey(): Uint8Array;
+  /** See `FleetCoreOptions.isPublic`. */
+  isPublic(): boolean;
   log(line: string): void;
 }
 
@@ -328,7 +330,7 @@ export class FleetDriver {
   }
 
   #sessionOptions(): Omit<SessionOptions, "identity" | "link"> {
-    const { path, cluster, settings, host, leases, log } = this.options;
+    const { path, cluster, settings, host, leases, isPublic, log } = this.options;
     return {
       path,
       name: cluster.name,
@@ -336,6 +338,7 @@ export class FleetDriver {
       host,
       leases,
       heldBack: host.heldBack(),
+      isPublic,
       onRecord: (record) => {
         if (record.body.kind === "site") this.#tellSites();
         if (record.body.kind === "code" || record.body.kind === "size" || record.body.kind === "secret") {

@@ -1,5 +1,7 @@
 import { type Labels, MINUTE, programsIn, SECOND } from "../../../base/mod.ts";
 import { RecordEndorser } from "./record_endorser.ts";
+import { DataReturn, type DataReturnOptions } from "./data_return.ts";
+import { PUBLIC_LABEL } from "./first_data_node.ts";
 import { Extensions } from "./extensions.ts";
 import { DowngradeDetector } from "./node_downgrade_detector.ts";
 import { EMPTY_STATUS, type NodeSpec, type NodeStatus, type RecordBody, type Signed } from "./record_types.ts";
@@ -28,7 +30,8 @@ const SWEEP_MS = 10 * MINUTE;
 const PROGRAMS_POLL_MS = 10 * SECOND;
 
 /** The dependencies of a `FleetCore`. It does no I/O except through them. */
-export interface FleetCoreOptions extends Omit<ReconcilerOptions, "requestReconcile">, SuspectOwnerWatchOptions {
+export interface FleetCoreOptions
+  extends Omit<ReconcilerOptions, "requestReconcile">, SuspectOwnerWatchOptions, DataReturnOptions {
   readonly keys: FleetKeys;
   readonly wire: FleetWire;
   /** The entries passed to `store` in earlier runs. */
@@ -48,6 +51,8 @@ export interface FleetCoreOptions extends Omit<ReconcilerOptions, "requestReconc
    * them.
    */
   machineLabels(programs: readonly string[]): Labels;
+  /** Whether this node has a public gateway. Call `requestReconcile` when this may have changed. */
+  isPublic(): boolean;
   store(entry: StoredEntry): void;
   /** Called when a record is added or removed. */
   onRecord(record: Signed): void;
@@ -66,6 +71,7 @@ export class FleetCore {
   readonly extensions: Extensions;
   readonly placement: PlacementView = new PlacementView(this);
   readonly #reconcilers = new Map<string, ServiceReconciler>();
+  readonly #returns = new Map<string, DataReturn>();
   readonly #endorser: RecordEndorser;
   readonly #suspectOwners: SuspectOwnerWatch;
   readonly #downgrades = new DowngradeDetector();
@@ -76,6 +82,7 @@ export class FleetCore {
   #members: readonly FleetMember[] = [];
   #membership: ReadonlyMap<string, MemberNode> | undefined;
   #isAllDue = true;
+  #isPublic = false;
   #reconcilersAtMs = Infinity;
   #sweepAtMs: number;
   #programsAtMs = Infinity;
@@ -220,6 +227,7 @@ export class FleetCore {
     this.spreader.tick();
     this.#suspectOwners.tick(nowMs);
     if (nowMs >= this.#sweepAtMs) this.#sweep(nowMs);
+    if (this.#isPublic !== this.options.isPublic()) [this.#isPublic, this.#isAllDue] = [!this.#isPublic, true];
     if (this.#isAllDue || nowMs >= Math.min(this.#downgrades.nextAtMs, this.#programsAtMs)) this.#checkSpecs(nowMs);
     if (this.spreader.isListening) return;
     if (this.#isAllDue) { for (const service of this.#namesToReconcile()) this.#due.add(service); }
@@ -239,6 +247,7 @@ export class FleetCore {
     const local = host.view(service);
     if (plan === undefined) {
       this.#reconcilers.delete(service);
+      this.#returns.delete(service);
       if (local?.isHeldBack) host.resume(service);
       return this.#tellOfUnkept(service, local);
     }
@@ -253,6 +262,12 @@ export class FleetCore {
     if (plan.dataNode !== undefined && !isReplaceAfterChosen(plan.size) && hasEarlierRelease(this.membership)) {
       this.#endorser.endorseWait(plan, this.context);
     }
+    if (plan.size.hasCopies && !this.#returns.has(service)) {
+      this.#returns.set(service, new DataReturn(this, this.options));
+    }
+    const dataReturn = this.#returns.get(service);
+    dataReturn?.step(plan, status);
+    this.#reconcilersAtMs = Math.min(this.#reconcilersAtMs, dataReturn?.nextAtMs ?? Infinity);
   }
 
   /** Returns the kept services, the local services, and the services for which this node has published a status. */
@@ -325,7 +340,8 @@ export class FleetCore {
     const programs = [...new Set(this.names().flatMap((service) => this.#programsOf(service)))].sort();
     this.#programsAtMs = programs.length === 0 ? Infinity : this.options.steadyMs() + PROGRAMS_POLL_MS;
     let body: NodeSpec = { ...spec, kind: "node", isDrained };
-    for (const [key, value] of Object.entries(this.options.machineLabels(programs))) {
+    const labels = { ...this.options.machineLabels(programs), ...this.options.isPublic() && { [PUBLIC_LABEL]: "1" } };
+    for (const [key, value] of Object.entries(labels)) {
       const longer = { ...body, labels: { [key]: value, ...body.labels } };
       if (fitsIntoRecord(longer)) body = longer;
     }
@@ -356,7 +372,7 @@ export class FleetCore {
 
   #wakeReconcilers(nowMs: number): void {
     this.#reconcilersAtMs = Infinity;
-    for (const [service, { nextAtMs }] of this.#reconcilers) {
+    for (const [service, { nextAtMs }] of [...this.#reconcilers, ...this.#returns]) {
       if (nextAtMs <= nowMs) this.#due.add(service);
       else this.#reconcilersAtMs = Math.min(this.#reconcilersAtMs, nextAtMs);
     }

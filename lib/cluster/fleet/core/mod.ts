@@ -35,3 +35,5 @@ export { isPersonal, isRecordSubject, readRecord, serviceOf } from "./signed_rec
 export { publishClaims, recordedClaims, SiteOwners, siteText } from "./site_claims.ts";
 export type { FleetKeys, RecordWriter } from "./writer_certificates.ts";
 export type { ServiceStatusReport } from "./service_status_report.ts";
+export type { Extensions, ExtensionType } from "./extensions.ts";
+export { isPublicNode } from "./first_data_node.ts";

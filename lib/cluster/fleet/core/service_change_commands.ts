@@ -11,6 +11,7 @@ import {
 } from "../../../base/mod.ts";
 import { AppJournal } from "./app_journal.ts";
 import { areMutualManagers, copyWaitText, hasUsableCopy, isPlacedByCopies, reachOf } from "./copy_placement.ts";
+import { firstDataPins } from "./first_data_node.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import {
   dataReportsOf,
@@ -137,8 +138,9 @@ export class ServiceChanges {
     // Pin a new service to the nodes with its files. Earlier versions of Cell follow pins, but ignore files on a node
     // that does not run the service yet.
     const targets = isKept || !hasEarlierRelease(context.membership) ? [] : dataReportsOf(size, reports);
-    const moves = [...sources, ...targets.map(({ node }) => ({ node: node.id, replicas: 1 }))].slice(0, MOVES_MAX);
-    return { ...after, moves, movesId: size.movesId };
+    const first = isKept ? [] : firstDataPins(service, after, this.core.self, context);
+    const moves = [...sources, ...targets.map(({ node }) => ({ node: node.id, replicas: 1 })), ...first];
+    return { ...after, moves: moves.slice(0, MOVES_MAX), movesId: size.movesId };
   }
 
   /**
@@ -578,7 +580,7 @@ function assertOwnerStays({ service, copies, reports }: Plan): void {
   if (status?.copy?.state === "owner" && !node!.spec?.isDrained && !copies!.isMoving) return;
   throw refusal(
     `taking [cell.data] from ${service}: the owner of its data is not reachable from here, drained or changing, ` +
-    `so it could start without ` +
+      `so it could start without ` +
       `its files. Try again when it runs where it is to stay. See cell data ${service}`,
   );
 }

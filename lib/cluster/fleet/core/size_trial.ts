@@ -77,10 +77,12 @@ export function undoneSize(size: SizeRecord, newcomers: readonly string[]): Size
   return { ...before, kind: "size", ...outcomeOf(size, 1n), moves, isStopped, restarts: size.restarts };
 }
 
-/**
- * Whether a `SizeRecord` was derived from a roll-out's result, by `passedSize` or `undoneSize`, and not written by a
- * command.
- */
+/** Returns the version ids for a `SizeRecord` that a node writes by itself. A command replaces it without a conflict. */
+export function derivedLineage(size: Lineage): Lineage {
+  return outcomeOf(size, 2n);
+}
+
+/** Whether a `SizeRecord` comes from `passedSize`, `undoneSize` or `derivedLineage`, and not from a command. */
 export function isOutcome({ id, parent }: Lineage): boolean {
   return id === idAfter(parent, 1n) || id === idAfter(parent, 2n);
 }

@@ -35,6 +35,9 @@ export type NodeTraits =
   & {
     /** It gossips and knows no kept services. */
     readonly isOld?: boolean;
+    readonly isPublic?: boolean;
+    /** It stores extension records, but neither reads nor writes any, like cfcee229. */
+    readonly ignoresExtensions?: boolean;
     /** Its platform and its programs. Without them it runs a Cell that knows no programs. */
     readonly machine?: { readonly platform: string; readonly programs: string[] };
   };
@@ -159,6 +162,8 @@ export class SimulatedAgent {
       },
       members: this.#members(),
       hasJoined: true,
+      isPublic: () => this.traits.isPublic === true,
+      log: () => {},
       heldBack: [...this.host.heldBack],
       store: (entry) => this.#unflushed.push(entry) === 1 && this.#after(WRITE_AFTER_MS, () => this.#flush()),
       onRecord: (record) => {
@@ -170,6 +175,7 @@ export class SimulatedAgent {
       random: world.gossip.random,
       ...this.parts,
     });
+    if (traits.ignoresExtensions) Object.assign(this.core.extensions, { read: () => [], write: () => {} });
     this.changes = new ServiceChanges(this.core, () => world.newId(), () => this.#nowMs);
     this.secrets = new SecretEdits(this.core, this.changes);
     for (const service of this.core.names()) this.#reviewSecrets(service);

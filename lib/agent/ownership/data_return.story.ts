@@ -1,0 +1,106 @@
+/** The first node of a service's data, and its return after a failover, in the joint simulation. */
+import { expect, test } from "bun:test";
+import { COPIES_CONDITION, MANUAL_FAILOVER_CONDITION, MINUTE, SECOND } from "../../base/mod.ts";
+import { RETURN_AFTER_MS } from "../../cluster/fleet/core/data_return.ts";
+import { CURRENT } from "../../cluster/fleet/core/testing/hello_service_fixture.ts";
+import { SERVICE } from "./testing/releases.ts";
+import type { SimulatedNode } from "./testing/simulated_node.ts";
+import { World } from "./testing/world.ts";
+
+const LIMIT_MS = 2 * MINUTE;
+const MARGIN_MS = 30 * SECOND;
+
+/** Two boards, of which one knows nothing of homes, a VPS, and a node that is too old for data. */
+function homeStage(
+  copies = 3,
+  seed = 1,
+): { world: World; board: SimulatedNode; older: SimulatedNode; vps: SimulatedNode } {
+  const nodes = [CURRENT, { ...CURRENT, ignoresExtensions: true }, { ...CURRENT, isPublic: true }, {}];
+  const world = new World({ seed, nodes, settings: { copies } });
+  world.until(() => world.store.stored.record!.isComplete, "the copies are not made");
+  return { world, board: world.nodes[0]!, older: world.nodes[1]!, vps: world.nodes[2]! };
+}
+
+/** Turns the owner off for a minute, and waits until another node answers. */
+function failOver(world: World): void {
+  const owner = world.serving!;
+  owner.cutPower();
+  world.run(MINUTE);
+  world.untilWritten();
+  owner.startAgent();
+}
+
+function expectNoMove(world: World, durationMs: number): void {
+  const { epoch } = world.store.stored.record!;
+  world.run(durationMs);
+  expect(world.store.stored.record!.epoch).toBe(epoch);
+}
+
+function untilOn(world: World, node: SimulatedNode, withinMs = MARGIN_MS): void {
+  world.until(() => world.serving === node, `the data does not come to ${node.name}`, withinMs);
+  world.run(5 * SECOND);
+  world.untilWritten();
+}
+
+test.each([3, 2])("with %d copies, data starts on the public node and returns there, later each time", (copies) => {
+  const { world, vps } = homeStage(copies, copies);
+  expect(world.serving?.name).toBe(vps.name);
+  for (const waitMs of [RETURN_AFTER_MS, 2 * RETURN_AFTER_MS]) {
+    failOver(world);
+    expectNoMove(world, waitMs);
+    untilOn(world, vps);
+  }
+  expect(vps.member.status(SERVICE)).toMatchObject({ problems: [], notes: [] });
+}, LIMIT_MS);
+
+test("a further failover leaves the home as it is, and a reboot of the home begins the wait anew", () => {
+  const { world, vps } = homeStage();
+  failOver(world);
+  world.run(RETURN_AFTER_MS - MARGIN_MS);
+  vps.cutPower();
+  vps.startAgent();
+  expectNoMove(world, RETURN_AFTER_MS - MARGIN_MS);
+  failOver(world);
+  untilOn(world, vps, RETURN_AFTER_MS + MARGIN_MS);
+  expectNoMove(world, RETURN_AFTER_MS + MARGIN_MS);
+}, LIMIT_MS);
+
+test("an operator's move stands, also to an older node, and its target becomes the home", () => {
+  const { world, board, older } = homeStage();
+  for (const target of [older, board]) {
+    board.member.move(SERVICE, world.serving!.member, target.member);
+    untilOn(world, target);
+    expectNoMove(world, RETURN_AFTER_MS + MARGIN_MS);
+  }
+  failOver(world);
+  untilOn(world, board, RETURN_AFTER_MS + MARGIN_MS);
+}, LIMIT_MS);
+
+test.each(["a move", "manual failover", "a drain"])("after a failover, %s ends the return", (command) => {
+  const { world, board, older, vps } = homeStage();
+  failOver(world);
+  const { member } = world.serving!;
+  if (command === "a move") member.move(SERVICE, member, member === board.member ? older.member : board.member);
+  if (command === "manual failover") member.resize(SERVICE, { where: [COPIES_CONDITION, MANUAL_FAILOVER_CONDITION] });
+  world.run(MARGIN_MS);
+  if (command === "a drain") vps.member.drain();
+  world.run(SECOND);
+  vps.member.undrain();
+  expectNoMove(world, RETURN_AFTER_MS + MARGIN_MS);
+}, LIMIT_MS);
+
+test.each([0, 300, 900])(
+  "a home that fails %d ms into the return loses no write, and gets the data later",
+  (afterMs) => {
+    const { world, vps } = homeStage();
+    failOver(world);
+    world.until(() => vps.isReady && vps.member.core.plan(SERVICE)?.copies?.target !== undefined, "no return begins");
+    world.run(afterMs);
+    vps.cutPower();
+    world.run(MARGIN_MS);
+    world.untilWritten();
+    vps.startAgent();
+    untilOn(world, vps, 2 * RETURN_AFTER_MS + MARGIN_MS);
+  },
+  LIMIT_MS,
+);

@@ -1,0 +1,24 @@
+import { type MemberNode, unfitness } from "./fleet_membership.ts";
+import { place } from "./placement.ts";
+import type { Move, Sizing } from "./record_types.ts";
+import { type PlanContext, reportsOf } from "./service_plan.ts";
+
+/** The label of a node with a public gateway. Nodes of cfcee229 and earlier do not set it. */
+export const PUBLIC_LABEL = "_public";
+
+/** Whether visitors arrive at a node. */
+export function isPublicNode({ labels }: MemberNode): boolean {
+  return labels[PUBLIC_LABEL] !== undefined;
+}
+
+/**
+ * Returns the pin that starts a new service with `[cell.data]` on a public node, where its visitors arrive. There is
+ * none if any node has files of the service, or no public node fits. A pin is used because older nodes follow it too.
+ */
+export function firstDataPins(service: string, sizing: Sizing, author: MemberNode, context: PlanContext): Move[] {
+  const hasFiles = reportsOf(service, context).values().some(({ status }) => status.hasData || status.copy);
+  if (!sizing.hasCopies || hasFiles) return [];
+  const nodes = [...context.membership.values()]
+    .filter((node) => node.isLive && isPublicNode(node) && unfitness(node, sizing.where, [author]) === undefined);
+  return place({ service, spread: "node", pins: [] }, nodes, 1, context.sha256).map((node) => ({ node, replicas: 1 }));
+}
