@@ -1,11 +1,18 @@
 import { CellError, minorityWarning, MS, nameList, pollWithin, SECOND } from "../../lib/base/mod.ts";
-import { type AgentClient, connectToAgent, type DataSurvey, surveyData } from "../../lib/service/agent_client/mod.ts";
+import {
+  type AgentClient,
+  connectToAgent,
+  type DataSurvey,
+  surveyData,
+  unlessTooOld,
+} from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createSubcommand } from "../command/command.ts";
 import { parseDeployedName } from "../options/service_name.ts";
 import { confirm } from "../terminal/confirm.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson } from "../terminal/stdout.ts";
 import { warn } from "../terminal/warn.ts";
+import { localTime } from "./restore_time.ts";
 
 /**
  * How long `cell data takeover` waits for the service to start on the new node. It allows for the lease of the data's
@@ -26,7 +33,7 @@ export function takeoverCommand(): AnyCommand {
     .option("--yes", "do not ask")
     .action(async (service, { from, yes }, command) => {
       const survey = await chosenFirst(service, from);
-      await confirm(consequencesOf(service, survey), yes);
+      await confirm(consequencesOf(service, survey, await lastReceived(service, survey)), yes);
       // Survey again: the copies may have changed while the user was deciding.
       const now = await chosenFirst(service, from);
       const { node, nodeId } = now.nodes[0]!;
@@ -79,7 +86,13 @@ function assertNeeded(service: string, { nodes: [furthest], silent }: DataSurvey
   }
 }
 
-function consequencesOf(service: string, { nodes, silent, reach }: DataSurvey): string {
+/** Returns when the chosen copy last received changes, if its node knows. */
+async function lastReceived(service: string, { nodes }: DataSurvey): Promise<Date | undefined> {
+  await using agent = await connectToAgent({ node: nodes[0]!.nodeId });
+  return await unlessTooOld(agent.copyReceivedAt(service)) ?? undefined;
+}
+
+function consequencesOf(service: string, { nodes, silent, reach }: DataSurvey, receivedAt: Date | undefined): string {
   const { node, role } = nodes[0]!;
   const away = nameList(silent.map((one) => one.node));
   const source = role === "none"
@@ -98,8 +111,15 @@ function consequencesOf(service: string, { nodes, silent, reach }: DataSurvey): 
       `${node} seems to run, and does not answer: ${reason}`
     ),
     ...silent.length === 0 || role === "owner" ? [] : [
+      receivedAt === undefined
+        ? `${node} cannot tell which writes it lacks.`
+        : `${node} last received changes at ${
+          localTime(receivedAt)
+        }. Writes from about then on may exist only on ${away}.`,
       `Writes that are only on ${away} will be lost. A node that returns sets them aside.`,
       `Make sure that ${service} does not run on ${away}: two owners would both answer.`,
+      "An owner that cannot be reached may go on until its first contact with these nodes. If it has further writes, " +
+      "both histories are kept, and cell health --all fails until you have chosen one.",
     ],
     `Until another copy is in sync, new writes will be only on ${node}.`,
   ].join("\n");

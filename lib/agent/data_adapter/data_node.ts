@@ -17,6 +17,7 @@ import { holdData } from "./data_holds.ts";
 import type { DataOptions } from "./data_leases.ts";
 import { dataFindings, type LocalCopy, nodeDataStatus } from "./data_status.ts";
 import { RaftRecords } from "./raft_records.ts";
+import { fetchTakeovers, publishTakeover } from "./takeovers.ts";
 import { Transfers } from "./transfers.ts";
 
 const CLOCK: ReplicaPorts["clock"] = {
@@ -83,6 +84,7 @@ export class DataNode implements DataApi {
       metaFolder,
       prepareFolder: () => (checkDataDisk(service), dataDirectory(service), finishReplacement({ folder, metaFolder })),
       exclude: () => settings()?.exclude ?? [],
+      takeovers: () => outsideCalls(() => fetchTakeovers(this.options.fleet(), service)),
       log,
     });
     const ports = { ...this.#portsOf(service), disk, isDiskFull: () => hasFullDisk(folder), settings, log };
@@ -131,11 +133,19 @@ export class DataNode implements DataApi {
     return holdData(this.#required(service), this.ownership, this.transfers, currentCall()!.signal);
   }
 
-  takeOverData(service: string, epoch: number, fence: number): Promise<void> {
+  async copyReceivedAt(service: string): Promise<Date | null> {
+    return await this.#required(service).disk.receivedAt() ?? null;
+  }
+
+  async takeOverData(service: string, epoch: number, fence: number): Promise<void> {
     if (![epoch, fence].every((number) => Number.isSafeInteger(2 * number) && Number.isInteger(number))) {
       throw new CellError("INVALID_ARGUMENT", `expected whole numbers, found ${epoch} and ${fence}`);
     }
-    return this.#required(service).replica.takeOver({ epoch, fence });
+    const { disk, replica } = this.#required(service);
+    const { position } = await this.dataStatus(service);
+    const from = position && disk.state ? { ...position, history: disk.state.history } : undefined;
+    await replica.takeOver({ epoch, fence });
+    await publishTakeover(this.options.fleet(), service, { history: disk.state!.history, from });
   }
 
   /** Returns the findings about this node's copies of service data. */

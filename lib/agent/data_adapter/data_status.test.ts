@@ -16,7 +16,14 @@ test("health warns only of files that may have acknowledged writes, and cell dat
   const copy: LocalCopy = {
     service: "orders",
     folder,
-    disk: new FolderCopy({ folder, metaFolder: root, prepareFolder() {}, exclude: () => [], log() {} }),
+    disk: new FolderCopy({
+      folder,
+      metaFolder: root,
+      prepareFolder() {},
+      exclude: () => [],
+      takeovers: () => Promise.resolve([]),
+      log() {},
+    }),
     replica: {} as Replica,
     settings: () => undefined,
     backup: () => null,

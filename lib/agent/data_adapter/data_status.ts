@@ -1,7 +1,7 @@
 import { lstatSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { counted, orElse, takeoverAdvice } from "../../base/mod.ts";
-import { type FolderCopy, isTail } from "../../data/copy/mod.ts";
+import { type FolderCopy, isFork, isTail } from "../../data/copy/mod.ts";
 import { counterOfOwner, minCopiesOf, type Owner, type Replica } from "../../data/replication/mod.ts";
 import { PathFilter } from "../../data/watch/mod.ts";
 import type { DataSettings } from "../../project/package/mod.ts";
@@ -79,9 +79,10 @@ export function dataFindings(copy: LocalCopy): KnownFinding[] {
   const add = (code: FindingCode, text: string, rest?: Partial<KnownFinding>): void =>
     void findings.push({ code, service, text, ...rest });
   for (const folder of disk.setAside.filter((folder) => !isTail(folder))) {
-    const text =
-      `files that differed from the owner's are in ${folder}. Delete that folder when you need nothing from it`;
-    add("files-set-aside", text, { subject: folder });
+    const [code, advice] = isFork(folder)
+      ? ["data-forked", forkAdvice(service, folder)] as const
+      : ["files-set-aside", "Delete that folder when you need nothing from it"] as const;
+    add(code, `files that differed from the owner's are in ${folder}. ${advice}`, { subject: folder });
   }
   if (owner === undefined) return findings;
   const { copies, minCopies, wantedCopies, unprotected } = ownedStatus(copy, owner, []);
@@ -121,6 +122,12 @@ export function dataFindings(copy: LocalCopy): KnownFinding[] {
   const backup = copy.backup();
   if (backup?.problem) add("backup-failing", `its backup in ${backup.place} ${backup.problem}`);
   return findings;
+}
+
+function forkAdvice(service: string, folder: string): string {
+  return "Since a takeover the data has two histories, and that one may have answered writes that the service now " +
+    "lacks. Choose on that node. To keep the present data, move the folder away. To go on with the folder instead, " +
+    `run \`cell data push ${service} ${folder}\`, which keeps the present data aside, and then move the folder away`;
 }
 
 function ownedStatus(

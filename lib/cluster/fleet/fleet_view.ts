@@ -3,6 +3,7 @@ import {
   absenceOf,
   AppJournal,
   type CodeRecord,
+  type Extensions,
   type FleetCore,
   type MemberNode,
   type NodeStatus,
@@ -18,9 +19,9 @@ import { readRepair } from "./read_repair.ts";
 import { sha256OfText } from "./sha256_of_text.ts";
 
 /**
- * The fleet's records as the rest of the agent reads them, and the three things that it adds itself: its claims to
- * hosts, the steps of applications, and extra instances. A new view replaces this one when the node's identity or
- * network changes.
+ * The fleet's records as the rest of the agent reads them, and the things that it adds itself: its claims to
+ * hosts, the steps of applications, extensions, and extra instances. A new view replaces this one when the node's
+ * identity or network changes.
  */
 export class FleetView {
   constructor(
@@ -38,6 +39,15 @@ export class FleetView {
   /** Whether this node still waits for the other nodes' records, so that its own may be outdated. */
   get isListening(): boolean {
     return this.core.spreader.isListening;
+  }
+
+  get extensions(): Pick<Extensions, "read" | "write"> {
+    return this.core.extensions;
+  }
+
+  /** Exchanges records with the node that runs a service and with a few others now, ahead of gossip. */
+  syncService(service: string): Promise<void> {
+    return readRepair(this.core, service, this.plan(service)?.live[0]);
   }
 
   /** Returns the member with this id. */

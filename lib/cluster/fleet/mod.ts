@@ -65,6 +65,7 @@ export {
   type CopyHint,
   deployedSettings,
   type Ending,
+  type ExtensionType,
   type ListedName,
   type LocalState,
   NO_VERSION,

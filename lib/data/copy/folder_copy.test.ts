@@ -16,6 +16,8 @@ import { Random } from "../../base/sim/mod.ts";
 import { type Change, encodeChanges, FileTable, PLAIN_BLOCK_BYTES, scanFolder } from "../changes/mod.ts";
 import type { CopyState } from "../replication/mod.ts";
 import { FolderCopy } from "./folder_copy.ts";
+import type { Takeover } from "./forks.ts";
+import { isFork } from "./set_aside.ts";
 
 const FOLLOWER: CopyState = {
   id: "one",
@@ -32,17 +34,25 @@ let folder: string;
 let table: FileTable;
 let counter: number;
 let exclude: string[];
+let takeovers: Takeover[];
 
 beforeEach(() => {
   root = mkdtempSync(join(tmpdir(), "cell-test-"));
-  [folder, counter, exclude] = [join(root, "data"), 0, []];
+  [folder, counter, exclude, takeovers] = [join(root, "data"), 0, [], []];
 });
 afterEach(() => rmSync(root, { recursive: true }));
 
 /** The copy as an agent finds it at its start. */
 function opened(): FolderCopy {
   const prepareFolder = (): void => void mkdirSync(folder, { recursive: true });
-  return new FolderCopy({ folder, metaFolder: join(root, "meta"), prepareFolder, exclude: () => exclude, log() {} });
+  return new FolderCopy({
+    folder,
+    metaFolder: join(root, "meta"),
+    prepareFolder,
+    exclude: () => exclude,
+    takeovers: () => Promise.resolve(takeovers),
+    log() {},
+  });
 }
 
 async function following(setAsideUnless?: string): Promise<FolderCopy> {
@@ -221,4 +231,26 @@ test("a verification does not wait for a turn of the event loop after each batch
   expect(await restarted.position()).toMatchObject({ counter: 20 });
   await restarted.verify();
   expect(turns).toHaveBeenCalledTimes(0);
+});
+
+test.each(
+  [
+    ["owner", "a further write", "follows", true],
+    ["owner", "a further write", "is given up", true],
+    ["owner", "no record of the takeover", "follows", true],
+    ["owner", "the same files", "follows", false],
+    ["follower", "a further write", "follows", true],
+    ["follower", "fewer writes", "follows", false],
+    ["follower", "no record of the takeover", "follows", false],
+  ] as const,
+)("whether a former %s with %s keeps its whole history when it %s", async (role, has, then, isKept) => {
+  const copy = await following();
+  await commit(copy, [...file("a", "1"), { kind: "folder", path: "empty" }, { kind: "link", path: "b", target: "a" }]);
+  const from = { ...(await copy.position())!, history: 1, ...has === "fewer writes" && { counter: 9, checksum: "0" } };
+  if (has !== "no record of the takeover") takeovers = [{ history: 1001, from }];
+  if (has === "a further write") await commit(copy, file("c", "answered"));
+  if (role === "owner") await copy.save({ ...FOLLOWER, role });
+  await (then === "follows" ? copy.follow({ ...FOLLOWER, history: 1001, epoch: 1001 }, "") : copy.discard(true));
+  const kept = await Promise.all(copy.setAside.filter(isFork).map((path) => scanFolder(path)));
+  expect(kept.map(({ checksum }) => checksum)).toEqual(isKept ? [table.checksum] : []);
 });

@@ -1,13 +1,15 @@
-import { existsSync, readdirSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, rmSync, statSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { CellError, KeyedMutex, MalformedError, periodicYield, SECOND } from "../../base/mod.ts";
+import { CellError, KeyedMutex, SECOND } from "../../base/mod.ts";
 import { type Capture, foldLogs, openCapture } from "../capture/mod.ts";
 import { decodeChanges, FileTable, findDamage, FolderWriter, scanFolder } from "../changes/mod.ts";
 import { type CopyDisk, type CopyState, counterOfOwner, type Position } from "../replication/mod.ts";
 import { CACHE_TAG, PathFilter } from "../watch/mod.ts";
+import { isForked, type Takeover } from "./forks.ts";
 import { Journal } from "./journal.ts";
-import { isTail, newSetAsideName, setAside, setAsideFolders } from "./set_aside.ts";
+import { replayJournal } from "./replay_journal.ts";
+import { isTail, newSetAsideName, setAside, setAsideFolders, setAsideFork } from "./set_aside.ts";
 import { ID_FILE, idIn, readCopyState, type StoredCopy, writeCopyState } from "./state_file.ts";
 
 /**
@@ -23,6 +25,8 @@ export interface FolderCopyOptions {
   /** Creates the data folder. Throws if its disk is not available. */
   prepareFolder(): void;
   exclude(): readonly string[];
+  /** Returns the manual takeovers of this data that the cluster knows. */
+  takeovers(): Promise<readonly Takeover[]>;
   log(line: string): void;
 }
 
@@ -65,6 +69,13 @@ export class FolderCopy implements CopyDisk {
     return this.#exclusively(async () => (await this.#load())?.position);
   }
 
+  /** Returns when a follower last received changes; undefined unless it has a whole batch from its last owner. */
+  async receivedAt(): Promise<Date | undefined> {
+    const position = await this.position();
+    if (position === undefined || position.epoch !== this.#stored?.epoch) return undefined;
+    return statSync(join(this.options.metaFolder, "journal"), { throwIfNoEntry: false })?.mtime;
+  }
+
   /**
    * Prepares for the service to run on this node without replication. If this node was the data's owner and released it
    * cleanly, its files still count as the data. Otherwise the folder stops being a copy.
@@ -92,7 +103,9 @@ export class FolderCopy implements CopyDisk {
       // but may not know its own first checksum.
       const isHandedOver = isSameHistory && performance.now() < (this.#released?.untilMs ?? 0);
       const table = follower?.table ?? await this.#scanFormerOwner();
-      const isDiverged = !isHandedOver && setAsideUnless !== undefined && table.entries.size > 0 &&
+      // A takeover on an older node leaves no record, so a former owner assumes that it has further writes.
+      const isKept = before !== undefined && !isSameHistory && await this.#keepFork(table, follower === undefined);
+      const isDiverged = !isKept && !isHandedOver && setAsideUnless !== undefined && table.entries.size > 0 &&
         setAsideUnless !== (isSameHistory ? this.#replicatedChecksum(table) : table.checksum);
       const kind = isSameHistory ? "tail" : "diverged";
       const setAsideIn = before?.setAsideIn ??
@@ -184,12 +197,8 @@ export class FolderCopy implements CopyDisk {
       if (this.isIntact()) {
         if (keepsFiles || stored.setAsideIn !== undefined) {
           const table = (await this.#load())?.table ?? await this.#scanFormerOwner();
-          await setAside(
-            folder,
-            table,
-            "",
-            join(metaFolder, stored.setAsideIn ?? newSetAsideName(metaFolder, "diverged")),
-          );
+          const target = join(metaFolder, stored.setAsideIn ?? newSetAsideName(metaFolder, "diverged"));
+          if (!await this.#keepFork(table, false)) await setAside(folder, table, "", target);
         }
         this.#unload();
         this.#write({
@@ -207,6 +216,20 @@ export class FolderCopy implements CopyDisk {
       }
       this.#forget();
     });
+  }
+
+  /** Sets all files aside if a takeover lacks some of their writes. `isAssumed` decides if no takeover is known. */
+  async #keepFork(table: FileTable, isAssumed: boolean): Promise<boolean> {
+    const { folder, metaFolder, takeovers, log } = this.options;
+    const { role, history, epoch } = this.#stored!;
+    const position = role === "follower"
+      ? this.#loaded?.position
+      : { epoch, counter: Number.MAX_SAFE_INTEGER, checksum: this.#replicatedChecksum(table) };
+    if (position === undefined || role === "detached" || table.entries.size === 0) return false;
+    if (!(isForked({ ...position, history }, await takeovers()) ?? isAssumed)) return false;
+    const target = await setAsideFork(folder, table, metaFolder);
+    log(`warn: its files on this node have writes that a takeover has left out, and were set aside in ${target}`);
+    return true;
   }
 
   #forget(): void {
@@ -243,7 +266,7 @@ export class FolderCopy implements CopyDisk {
     using files = new DisposableStack();
     const { journal, writer } = this.#openFiles();
     for (const one of [journal, writer]) files.use(one);
-    const position = await replay(journal, writer, this.#stored.position);
+    const position = await replayJournal(journal, writer, this.#stored.position);
     // Merge any SQLite logs first. A user may have opened a database in this copy, and its WAL would be replayed onto
     // newer pages.
     await foldLogs(this.options.folder);
@@ -358,29 +381,6 @@ export class FolderCopy implements CopyDisk {
     this.options.prepareFolder();
     writeCopyState(this.options.metaFolder, this.options.folder, stored);
     this.#stored = stored;
-  }
-}
-
-/** Applies the journal's batches, and returns the resulting position. Undefined if a batch is malformed. */
-async function replay(
-  journal: Journal,
-  writer: FolderWriter,
-  position: Position | undefined,
-): Promise<Position | undefined> {
-  await journal.recover();
-  const step = periodicYield();
-  try {
-    for (const frame of journal.take()) {
-      for (const change of decodeChanges(frame.changes)) writer.apply(change);
-      position = frame.position;
-      await step();
-    }
-    return position;
-  } catch (error) {
-    if (error instanceof MalformedError) return undefined;
-    throw error;
-  } finally {
-    writer.endBatch();
   }
 }
 

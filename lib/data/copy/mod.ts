@@ -7,7 +7,12 @@
  *
  * **Checksums detect damage**: at each start, before a takeover, and daily. A damaged copy gets a new id, and then
  * receives the blocks that differ, like any copy that is behind.
+ *
+ * **A manual takeover overwrites no history.** Before a copy follows the new owner or is given up, it compares itself
+ * with the state from which the takeover has gone on (`forks.ts`). If it has more, all its files are set aside, and not
+ * only those that change, so that `cell data push` can make them the data again.
  */
 export { FolderCopy } from "./folder_copy.ts";
-export { isTail } from "./set_aside.ts";
+export type { Takeover } from "./forks.ts";
+export { isFork, isTail } from "./set_aside.ts";
 export { ID_FILE } from "./state_file.ts";

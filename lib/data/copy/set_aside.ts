@@ -1,5 +1,5 @@
-import { constants, existsSync, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
-import { copyFile, open } from "node:fs/promises";
+import { constants, existsSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
+import { copyFile, open, rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { orElse } from "../../base/mod.ts";
 import { syncPath } from "../../host/sys/mod.ts";
@@ -11,6 +11,9 @@ import type { FileTable } from "../changes/mod.ts";
  */
 export type SetAsideKind = "tail" | "diverged";
 
+/** Ends the name of a "diverged" folder that has a whole history. Earlier versions of Cell list it too. */
+const FORK_SUFFIX = "-fork";
+
 /** Lists the folders in which a node saved its own files before replication overwrote them. */
 export function setAsideFolders(metaFolder: string): string[] {
   return orElse(() => readdirSync(metaFolder), []).filter((name) => /^(?:tail|diverged)-/.test(name)).sort().map((
@@ -21,6 +24,32 @@ export function setAsideFolders(metaFolder: string): string[] {
 /** Whether a folder of set-aside files is of the kind "tail". */
 export function isTail(folder: string): boolean {
   return basename(folder).startsWith("tail-");
+}
+
+/** Whether a folder of set-aside files has a whole history, which a manual takeover has left out. */
+export function isFork(folder: string): boolean {
+  return folder.endsWith(FORK_SUFFIX);
+}
+
+/** Durably copies all of `folder`, which `table` describes. Returns the new folder, which appears only when complete. */
+export async function setAsideFork(folder: string, table: FileTable, metaFolder: string): Promise<string> {
+  const draft = join(metaFolder, "incomplete-history");
+  const removeDraft = (): Promise<void> => rm(draft, { recursive: true, force: true });
+  await removeDraft();
+  try {
+    const entries = [...table.entries.values()];
+    const folders = [draft, ...entries.filter(({ kind }) => kind === "folder").map(({ path }) => join(draft, path))];
+    for (const path of folders) mkdirSync(path, { recursive: true, mode: 0o700 });
+    await setAside(folder, table, "", draft);
+    for (const entry of entries) if (entry.kind === "link") symlinkSync(entry.target, join(draft, entry.path));
+    for (const path of folders) syncPath(path);
+    const target = join(metaFolder, newSetAsideName(metaFolder, "diverged") + FORK_SUFFIX);
+    renameSync(draft, target);
+    syncPath(metaFolder);
+    return target;
+  } finally {
+    await removeDraft();
+  }
 }
 
 /**

@@ -57,6 +57,8 @@ export interface NodeDataStatus {
 /** The agent's methods about data copies. All throw NOT_FOUND for a service without `[cell.data]`. */
 export interface DataApi {
   dataStatus(service: string): Promise<NodeDataStatus>; // @remote @idempotent
+  /** Returns when this node's copy last received changes from an owner; null if that is not known. */
+  copyReceivedAt(service: string): Promise<Date | null>; // @remote @idempotent
   /**
    * Makes this node the owner of a service's replicated data until the caller ends the stream, even if the service is
    * stopped. The only item says whether the node has become the owner in time.

@@ -254,6 +254,16 @@ export const FINDING_RULES = {
     meaning: "A service has run without the store since a takeover, and cannot fail over.",
     advice: "Repair the store: `cell consensus status` says how.",
   },
+  "data-forked": {
+    group: "node",
+    severity: "problem",
+    fails: "cluster",
+    isPerNode: true,
+    meaning:
+      "After `cell data takeover`, a node has returned with writes that the service lacks. Both histories are kept.",
+    advice:
+      "On that node, move the named folder away to keep the present data. To go on with the folder, run `cell data push SERVICE FOLDER` first.",
+  },
   "files-set-aside": {
     group: "node",
     severity: "warning",

@@ -34,6 +34,7 @@ describe.skipIf(lacksDataStage())("a power cut does not damage a copy that began
       metaFolder: join(root, "meta"),
       prepareFolder,
       exclude: () => ["*.log"],
+      takeovers: () => Promise.resolve([]),
       log() {},
     });
   }
