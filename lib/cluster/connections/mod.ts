@@ -20,3 +20,4 @@ export { relayToSandbox, sandboxSocketOf } from "./relay_to_sandbox.ts";
 export { ReverseTunnels } from "./reverse_tunnels.ts";
 export { TransportSelector } from "./transport_selector.ts";
 export { RelayTable } from "./relay_table.ts";
+export { routerOf } from "./shared_routers.ts";

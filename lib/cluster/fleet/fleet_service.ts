@@ -9,12 +9,20 @@ import {
   type KeptProgress,
   type KeptService,
   type Member,
+  type NodeExposure,
   type Whereabouts,
 } from "../../service/agent_api/mod.ts";
 import { CellError, isMachineTerm, MS } from "../../base/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
 import { withRule } from "../../service/findings/mod.ts";
-import { type FleetCore, isCopyBeingReplaced, isRecordSubject, type MemberNode, whereaboutsOf } from "./core/mod.ts";
+import {
+  type FleetCore,
+  isCopyBeingReplaced,
+  isPublicNode,
+  isRecordSubject,
+  type MemberNode,
+  whereaboutsOf,
+} from "./core/mod.ts";
 import { readRepair } from "./read_repair.ts";
 import type { SecretMerger } from "./secret_merger.ts";
 import type { FleetDriver } from "./fleet_driver.ts";
@@ -48,6 +56,12 @@ export interface FleetServiceOptions {
  */
 export class FleetService implements Omit<FleetApi, "releases"> {
   constructor(private readonly options: FleetServiceOptions) {}
+
+  async nodeExposures(): Promise<NodeExposure[]> {
+    const { core, link } = await this.options.fleet.informed() ?? {};
+    return [...core?.membership.values() ?? []]
+      .map((node) => ({ node: node.name, isPublic: isPublicNode(node), router: link?.routerOf(node.id) ?? null }));
+  }
 
   async fleet(): Promise<FleetStatus> {
     const core = (await this.options.fleet.informed())?.core;

@@ -15,6 +15,8 @@ export interface ClusterMember {
   readonly isSelf: boolean;
   /** Whether its datagrams arrive here from an address in its record. */
   readonly isHeardDirectly: boolean;
+  /** The HOST:PORT that its router has given to its datagrams, if they arrive here from there. */
+  readonly mappedAddress?: string | undefined;
   readonly record: NodeRecord;
   /** How long it has been in this state. */
   readonly forMs: number;

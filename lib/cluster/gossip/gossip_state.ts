@@ -321,7 +321,8 @@ export class GossipState implements ExchangeState {
     const record = isSelf ? this.description.at(incarnation) : this.verifier.of(id);
     if (record === undefined) return undefined;
     const isHeardDirectly = isSelf || this.routes.isHeardDirectly(id);
-    return { id, state, isSelf, isHeardDirectly, record, forMs: this.options.clocks.steadyMs() - sinceMs };
+    const [mappedAddress, forMs] = [this.routes.mappedAddress(id), this.options.clocks.steadyMs() - sinceMs];
+    return { id, state, isSelf, isHeardDirectly, mappedAddress, record, forMs };
   }
 
   #apply(effects: readonly Effect[]): void {

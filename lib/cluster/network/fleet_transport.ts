@@ -1,3 +1,4 @@
+import { routerOf } from "../connections/mod.ts";
 import type { GossipNode } from "../gossip/mod.ts";
 import { type NodeIdentity, readCertificate, type Trust, verifyNode } from "../../net/identity/mod.ts";
 import type { RemoteNodes } from "../service_discovery/mod.ts";
@@ -32,6 +33,12 @@ export class FleetTransport {
       ...known,
       ...missed.map(({ id, name, sinceMs }) => ({ id, name, isLive: false, forMs: sinceMs, startedAtMs: 0 })),
     ];
+  }
+
+  /** See `routerOf`. */
+  routerOf(node: string): string | undefined {
+    const member = this.gossip.member(node);
+    return member && routerOf(member);
   }
 
   /** See `Membership.failSuspect`. */

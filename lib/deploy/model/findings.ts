@@ -21,6 +21,7 @@ export const FINDING_LEVELS = {
   "event-problems-forced": "warning",
   "events-waiting": "warning",
   "imports-unknown": "warning",
+  "majority-behind-router": "warning",
   "secrets-deleted": "warning",
   "service-problem": "warning",
   "type-problems-forced": "warning",

@@ -5,6 +5,7 @@ import type { Context } from "../model/mod.ts";
 import { isLocalAgent } from "../targets/mod.ts";
 import type { Draft } from "./draft.ts";
 import { checkEvents } from "./event_compatibility.ts";
+import { checkHomeMajority } from "./home_majority.ts";
 import { checkSecrets } from "./missing_secrets.ts";
 import { checkPruning } from "./prune.ts";
 import { assertOneDatabase } from "./single_database.ts";
@@ -35,6 +36,7 @@ const CHECKS: readonly Check[] = [
   { run: checkDatabases, alone: ["built"], inApp: ["built"] },
   { run: checkHosts, alone: [], inApp: ["built"] },
   { run: checkUses, alone: ["built"], inApp: ["built"] },
+  { run: checkHomeMajority, alone: ["built"], inApp: ["built"] },
   { run: checkTypes, alone: [], inApp: ["built"] },
   { run: checkSecrets, alone: ["built"], inApp: ["read", "locked"] },
   // Only the preview tells which services of an application change.

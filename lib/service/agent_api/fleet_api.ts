@@ -255,6 +255,15 @@ export interface DrainProgress {
   byHand: string[];
 }
 
+/** How the outside reaches a node. */
+export interface NodeExposure {
+  node: string;
+  /** Whether the node has a public gateway. False for a node that is too old to say so. */
+  isPublic: boolean;
+  /** A text that is equal for the nodes behind one router; null for a node that is behind none. */
+  router: string | null;
+}
+
 /**
  * The methods of the service `nucleus` that are about kept services. For a kept service, `deploy`, `scale`, `stop`,
  * `restart`, `remove` and `follow` also apply to the whole cluster.
@@ -262,6 +271,8 @@ export interface DrainProgress {
 export interface FleetApi {
   /** All kept services and nodes. */
   fleet(): Promise<FleetStatus>; // @remote @idempotent
+  /** Says of each node whether it is public, and behind which router it is. */
+  nodeExposures(): Promise<NodeExposure[]>; // @remote @idempotent
   /** Returns the state of a service that the cluster keeps running; null for any other name. */
   kept(service: string): Promise<KeptService | null>; // @remote @idempotent
   /** Returns where a service is deployed and has files, according to the nodes' records. */

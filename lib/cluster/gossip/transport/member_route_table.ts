@@ -113,6 +113,11 @@ export class RouteTable {
     return (this.#byNode.get(id)?.heardAtMs ?? -Infinity) !== -Infinity;
   }
 
+  /** Returns the address that a member's router has assigned; undefined unless the member is heard there. */
+  mappedAddress(id: string): string | undefined {
+    return this.#mappings.get(id)?.address;
+  }
+
   /** Returns the address to send a member's datagrams to; undefined for an unknown node. */
   resolve(id: string): string | undefined {
     const route = this.#byNode.get(id);
