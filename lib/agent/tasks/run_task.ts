@@ -23,7 +23,7 @@ import {
 import { FENCE_VARIABLE } from "../../service/agent_api/mod.ts";
 import { importFile } from "../../service/mod.ts";
 import { findProgram, openTunnels, searchPath, spawnProblem } from "../../service/program/mod.ts";
-import { enterPackage, openRelease, prepareTree, type WorkerOptions } from "../worker/mod.ts";
+import { enterPackage, openRelease, prepareTree, protectOtherReleases, type WorkerOptions } from "../worker/mod.ts";
 import { followControlFile, TASK_VARIABLE, type TaskOrder } from "./control_file.ts";
 
 const POLL_MS = 50 * MS;
@@ -43,6 +43,7 @@ export async function runTask(runtime: Runtime, scriptCommand: readonly string[]
   else markSandboxed(service);
   const controls = followControlFile(order.controlFile);
   const opened = await openRelease(service, order.package);
+  await protectOtherReleases(opened, warn);
   enterPackage(opened, process.env["CELL_INSTANCE"]!, runtime.sdk);
   const watcher = new TreeWatcher();
   const tree = watcher.addTree();

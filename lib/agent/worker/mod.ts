@@ -22,4 +22,11 @@
  * parser, compiler or database, and it reports its load over one connection with the codecs of a few methods.
  */
 export { runRoleInProcess } from "./run_role_in_process.ts";
-export { enterPackage, openRelease, prepareTree, runWorker, type WorkerOptions } from "./run_worker.ts";
+export {
+  enterPackage,
+  openRelease,
+  prepareTree,
+  protectOtherReleases,
+  runWorker,
+  type WorkerOptions,
+} from "./run_worker.ts";

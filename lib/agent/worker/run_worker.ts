@@ -24,7 +24,10 @@ import {
   openPackage,
   type Package,
   PROGRAM_FORMAT,
+  protectsPackages,
   roleOf,
+  unshareFiles,
+  usePackage,
   withPaths,
 } from "../../project/package/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
@@ -168,6 +171,8 @@ async function start(
     const { runRole } = await import("./run_role.ts");
     return { service: await runRole(worker, role, { roles, env: process.env, isHeld, onEarlyStart, log: note }) };
   }
+  // A site runs no code of its own.
+  if (manifest.entry !== "") await protectOtherReleases(opened, note);
   const origin = { species: schema.species, release };
   const folder = ownFolder();
   const claim = folder === undefined
@@ -225,7 +230,22 @@ export async function openRelease(service: string, sha256: string): Promise<Pack
   const opened = installedPackage(await openPackage(sha256), service, installed);
   const { manifest } = opened;
   assertRunsHere(manifest);
+  usePackage(opened.path);
   return opened;
+}
+
+/**
+ * Gives a package files of its own, unless the sandbox keeps its code from writing to them. A full disk is no reason to
+ * keep a service down, so it only causes a warning.
+ */
+export async function protectOtherReleases(opened: Package, warn: (line: string) => void): Promise<void> {
+  if (protectsPackages(process.env[SANDBOX_VARIABLE])) return;
+  try {
+    await unshareFiles(opened);
+  } catch (error) {
+    if (!(error instanceof CellError) || error.code !== "RESOURCE_EXHAUSTED") throw error;
+    warn("the disk is too full for a copy of this release's files: a write to them would change other releases too");
+  }
 }
 
 /** Makes this process call as the package's service, and lets it import "cell" and "cell:NAME". */

@@ -91,7 +91,7 @@ export { inheritedMark, markWithDescendants } from "./process/inherited_rlimit_m
 export { reapChild, reapChildren } from "./process/reap_children.ts";
 export { leadSession } from "./process/session_leader.ts";
 export { LockRegister } from "./files/lock_register.ts";
-export { tryLockExclusive } from "./files/file_lock.ts";
+export { tryLockExclusive, tryLockShared } from "./files/file_lock.ts";
 export {
   mentionsPort,
   type OpenPort,

@@ -4,6 +4,7 @@ import { abbreviatedList, KIB } from "../../base/mod.ts";
 import { isInstalled } from "./bundler/import_graph.ts";
 import { PROJECT_FOLDER } from "./format/tree_manifest.ts";
 import type { PackedCode } from "./pack_bundle_or_tree.ts";
+import { headOf } from "./store/file_content.ts";
 
 /** How much of each file is searched. A pointer of Git LFS is shorter. */
 const HEAD_BYTES = 1 * KIB;
@@ -14,9 +15,9 @@ const SHELL_SHEBANG = /^#!.*[/ ](?:ba|da|z)?sh\b/;
 export function checkoutWarnings({ files, tree }: Pick<PackedCode, "files" | "tree">): string[] {
   const pointers: string[] = [];
   const scripts: string[] = [];
-  for (const [name, bytes] of files) {
+  for (const [name, content] of files) {
     if (isInstalled(name)) continue;
-    const head = Buffer.from(bytes.subarray(0, HEAD_BYTES)).toString("latin1");
+    const head = headOf(content, HEAD_BYTES);
     const isScript = name.endsWith(".sh") || SHELL_SHEBANG.test(head);
     const list = LFS_POINTER.test(head) ? pointers : isScript && /^.*\r\n/.test(head) ? scripts : undefined;
     list?.push(tree === undefined ? name : relative(tree.folder ?? PROJECT_FOLDER, name));

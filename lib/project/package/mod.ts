@@ -36,6 +36,14 @@
  * receiver checks the manifest against the package's name. It can then verify every later file, and writes each chunk
  * before it reads the next.
  *
+ * **Packages share their unchanged files** as hard links (`store/earlier_packages.ts`). A file is hashed before it is
+ * shared, so a new package inherits no damage. Each package remains a whole folder: there is no index or reference count,
+ * and an older Cell opens it. Only the sandbox keeps a program from writing through a link, because an owner can change
+ * a file's mode and root ignores it. So a package gets copies before its code runs without one (`store/unshare_files.ts`).
+ *
+ * **An agent hashes a package once in a deploy.** Later steps only look for touched files (`store/recent_checks.ts`).
+ * Each worker hashes all files before it starts.
+ *
  * **No package blocks the agent.** On a slow machine, checking, sending, storing or removing thousands of files takes
  * longer than peers wait for a heartbeat. So this work is done in steps, and the agent answers between them
  * (`store/disk_steps.ts`).
@@ -87,7 +95,15 @@ export {
 export { MANIFEST_BYTES_MAX } from "./format/package_limits.ts";
 export { isStoredWhole } from "./store/package_draft.ts";
 export { packageFiles, storeFiles } from "./store/package_file_contents.ts";
-export { prunePackages } from "./store/prune_packages.ts";
+export { latestPackage } from "./store/earlier_packages.ts";
+export { protectsPackages, unshareFiles } from "./store/unshare_files.ts";
+export {
+  FORGOTTEN_AGE_MS_MIN,
+  hasPackagesBesides,
+  isShortOfRoom,
+  prunePackages,
+  usePackage,
+} from "./store/prune_packages.ts";
 export {
   assertCapsidPaths,
   type ClusterConfig,

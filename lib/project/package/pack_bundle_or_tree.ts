@@ -8,6 +8,7 @@ import { beforeReleaseOf } from "./config/before_release.ts";
 import { programSettings } from "./config/program_settings.ts";
 import type { ServiceConfig } from "./config/service_config.ts";
 import type { TreeManifest } from "./format/tree_manifest.ts";
+import type { FileContent } from "./store/file_content.ts";
 import { workingPathWarnings } from "./bundler/relative_path_warnings.ts";
 
 /** The maximum number of warnings to list. The rest are only counted. */
@@ -34,7 +35,7 @@ export interface CodeRequest {
 
 /** The code of a service as a package holds it. */
 export interface PackedCode {
-  readonly files: ReadonlyMap<string, Uint8Array>;
+  readonly files: ReadonlyMap<string, FileContent>;
   /** The other services that the code imports, npm packages included. */
   readonly services: readonly string[];
   readonly warnings: readonly string[];

@@ -168,6 +168,8 @@ const PLATFORMS: { [platform: string]: Platform } = {
 
 /** `LOCK_EX | LOCK_NB` of flock(2): the same on every platform. */
 export const LOCK_EXCLUSIVE_NOW = 2 | 4;
+/** `LOCK_SH | LOCK_NB` of flock(2). */
+export const LOCK_SHARED_NOW = 1 | 4;
 
 /** `SEEK_CUR` of lseek(2): the same on every platform. */
 export const SEEK_FROM_CURRENT = 1;

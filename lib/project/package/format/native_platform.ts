@@ -2,6 +2,8 @@ import { readFileSync } from "node:fs";
 import { CellError } from "../../../base/mod.ts";
 import type { PackageManifest } from "./manifest.ts";
 
+/** The length of the number that begins a native file. */
+export const MAGIC_BYTES = 4;
 const ELF = 0x7f454c46;
 const MACH_O = 0xcffaedfe;
 const MACH_O_UNIVERSAL = 0xcafebabe;
@@ -41,6 +43,12 @@ export function platformsOf(content: Uint8Array): string[] {
     default:
       return [];
   }
+}
+
+/** Whether a file that begins with these bytes, one character for each, may be a native program or library. */
+export function hasNativeMagic(head: string): boolean {
+  return head.length >= MAGIC_BYTES &&
+    [ELF, MACH_O, MACH_O_UNIVERSAL].includes(Buffer.from(head, "latin1").readUInt32BE(0));
 }
 
 /** The platform of this process. */

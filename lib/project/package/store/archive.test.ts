@@ -163,7 +163,7 @@ test("a file that the receiver has in an earlier release is not sent, and outlas
   expect(changes.length).toBeLessThan(20_000);
   await storeArchive(next, inPieces(changes, 4096), base);
   const isShared = statSync(logoOf(next)).ino === statSync(logoOf(base)).ino;
-  expect(isShared).toBe(process.platform === "linux" && process.geteuid?.() !== 0);
+  expect(isShared).toBe(process.platform === "linux");
   rmSync(packagePath(base), { recursive: true });
   expect((await openPackage(next)).manifest.service).toBe("hello");
 });

@@ -5,7 +5,8 @@ import { ArchiveReader, PREFIX_BYTES } from "./archive_reader.ts";
 import { sha256Of } from "../format/sha256.ts";
 import { MANIFEST_BYTES_MAX, PACKAGE_BYTES_MAX } from "../format/package_limits.ts";
 import { MANIFEST_FILE, type PackageManifest, parseManifest } from "../format/manifest.ts";
-import { inTurns } from "./disk_steps.ts";
+import { type DiskSteps, inTurns } from "./disk_steps.ts";
+import { BasePackage, EarlierPackages } from "./earlier_packages.ts";
 import { packageManifest, packagePath, verification } from "./open_package.ts";
 import { isStoredWhole, PackageDraft, type StoredPackage } from "./package_draft.ts";
 
@@ -41,7 +42,8 @@ export async function* readArchive(sha256: string, baseFiles: FileHashes = {}): 
  * if it is too large or the disk is full. Nothing is stored after an error.
  *
  * `base` is the package whose files `readArchive` was given. The new package takes the unchanged files from it. Throws
- * NOT_FOUND or DATA_LOSS if `base` is missing or damaged.
+ * NOT_FOUND or DATA_LOSS if `base` is missing or damaged. Files that were sent although an earlier package has them are
+ * shared too.
  */
 export async function storeArchive(
   sha256: string,
@@ -53,35 +55,50 @@ export async function storeArchive(
   await using draft = new PackageDraft();
   const manifestBytes = await reader.whole(MANIFEST_FILE, MANIFEST_BYTES_MAX);
   if (sha256Of(manifestBytes) !== sha256) throw different(MANIFEST_FILE, `its name, ${sha256.slice(0, 16)}...`);
-  const baseFiles = base === undefined ? {} : (await inTurns(verification(packagePath(base), base))).files;
+  const manifest = receivedManifest(manifestBytes);
+  const omitted = base === undefined ? undefined : new BasePackage(base, manifest);
+  const earlier = new EarlierPackages(manifest);
+  const names = Object.keys(manifest.files);
   const step = periodicYield();
   let roomBytes = PACKAGE_BYTES_MAX;
-  for (const [name, hash] of Object.entries(filesOf(manifestBytes))) {
+  if (omitted !== undefined) roomBytes -= await inTurns(takeOmitted(names, omitted, draft));
+  for (const name of names.filter((name) => !omitted?.has(name))) {
     await step();
-    if (base !== undefined && baseFiles[name] === hash) {
-      roomBytes -= draft.share(name, packagePath(base));
-      if (roomBytes < 0) throw tooLarge(name);
-      continue;
-    }
     const byteCount = await reader.length(name, roomBytes);
     roomBytes -= byteCount;
     const hasher = new Bun.CryptoHasher("sha256");
-    using file = draft.create(name);
+    const isShared = await inTurns(earlier.give(name, byteCount, draft));
+    using file = isShared ? undefined : draft.create(name);
     for await (const chunk of reader.chunks(name, byteCount)) {
       hasher.update(chunk);
-      file.write(chunk);
+      file?.write(chunk);
       await step();
     }
-    if (hasher.digest("hex") !== hash) throw different(name, "what its manifest says");
+    if (hasher.digest("hex") !== manifest.files[name]) throw different(name, "what its manifest says");
   }
   await reader.end();
   draft.add(MANIFEST_FILE, manifestBytes);
   return await inTurns(draft.place(sha256));
 }
 
-function filesOf(manifestBytes: Uint8Array): FileHashes {
+/** Gives the draft the files that the sender has left out, and returns their size in bytes. */
+function* takeOmitted(names: readonly string[], base: BasePackage, draft: PackageDraft): DiskSteps<number> {
+  let totalBytes = 0;
+  for (const name of names.filter((name) => base.has(name))) {
+    const byteCount = yield* base.give(name, draft);
+    if (byteCount === undefined) {
+      throw new CellError("DATA_LOSS", `storing a package that was sent: ${name} is damaged in the earlier package`);
+    }
+    totalBytes += byteCount;
+    if (totalBytes > PACKAGE_BYTES_MAX) throw tooLarge(name);
+    yield;
+  }
+  return totalBytes;
+}
+
+function receivedManifest(manifestBytes: Uint8Array): PackageManifest {
   try {
-    return parseManifest(new TextDecoder().decode(manifestBytes), `the received ${MANIFEST_FILE}`).files;
+    return parseManifest(new TextDecoder().decode(manifestBytes), `the received ${MANIFEST_FILE}`);
   } catch (error) {
     throw new CellError("INVALID_ARGUMENT", toCellError(error).message, { cause: error });
   }

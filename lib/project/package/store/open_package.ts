@@ -1,16 +1,6 @@
-import {
-  chmodSync,
-  closeSync,
-  lstatSync,
-  mkdirSync,
-  openSync,
-  readFileSync,
-  readlinkSync,
-  readSync,
-  symlinkSync,
-} from "node:fs";
+import { chmodSync, lstatSync, mkdirSync, readFileSync, readlinkSync, type Stats, symlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { CellError, KIB } from "../../../base/mod.ts";
+import { CellError } from "../../../base/mod.ts";
 import { home } from "../../../host/home/mod.ts";
 import { parseSchema, type Schema } from "../../../schema/mod.ts";
 import { sha256Of } from "../format/sha256.ts";
@@ -18,6 +8,8 @@ import { MANIFEST_BYTES_MAX, PACKAGE_BYTES_MAX } from "../format/package_limits.
 import { CODE_FILE, MANIFEST_FILE, type PackageManifest, parseManifest, SCHEMA_FILE } from "../format/manifest.ts";
 import { isBehindLink, PROJECT_FOLDER } from "../format/tree_manifest.ts";
 import { atOnce, type DiskSteps, inTurns } from "./disk_steps.ts";
+import { hashing } from "./file_content.ts";
+import { isUntouchedSince, RecentChecks } from "./recent_checks.ts";
 import { linksToData } from "./writable_paths.ts";
 
 /** A package whose contents have been verified against its hash. */
@@ -31,13 +23,14 @@ export interface Package {
   readonly schema: Schema;
 }
 
-/** The chunk size for hashing files, so that a 20 MB library does not stay in an instance's memory. */
-const CHUNK_BYTES = 64 * KIB;
+const READABLE_MODE = 0o400;
 const EXECUTABLE_MODE = 0o500;
 const ADVICE = "Deploy the service again: cell deploy FILE";
 
-/** The last parsed manifest. A starting worker needs it several times, and parsing a large one takes 30 ms. */
-let lastParsed: { readonly sha256: string; readonly manifest: WeakRef<PackageManifest> } | undefined;
+/** The parsed manifests. A deploy needs one dozens of times, and parsing a large one takes 100 ms. */
+const parsed = new RecentChecks<{ readonly atMs: number; readonly manifest: WeakRef<PackageManifest> }>();
+/** The packages of which all files were hashed. */
+const verified = new RecentChecks();
 
 /**
  * Opens a package and verifies all its files. Throws NOT_FOUND if it is missing, and DATA_LOSS with the name of a
@@ -97,15 +90,25 @@ export function verifiedPackage(path: string, sha256: string): PackageManifest {
 
 /**
  * Verifies the files `names` of a package, by default all, against its hash, and returns its manifest. It yields between
- * chunks, so that the event loop can run.
+ * chunks, so that the event loop can run. Shortly after a full verification, it hashes only the files that were touched.
  */
 export function* verification(path: string, sha256: string, names?: readonly string[]): DiskSteps<PackageManifest> {
   const manifest = verifiedManifest(path, sha256);
-  const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
+  const [last, startedAtMs] = [verified.of(path), Date.now()];
   for (const name of names ?? Object.keys(manifest.files)) {
-    if ((yield* hashOfPart(path, name, chunk)) !== manifest.files[name]) throw changed(path, name);
+    const found = readPart(path, name, PACKAGE_BYTES_MAX, (_, stats) => stats);
+    if (!isUntouchedSince(last, found) && (yield* hashOfPart(path, name, found.size)) !== manifest.files[name]) {
+      throw changed(path, name);
+    }
+    yield;
   }
+  if (names === undefined && last === undefined) noteVerified(path, startedAtMs);
   return manifest;
+}
+
+/** Records that all files of the package in `path` had the right hashes at a time. */
+export function noteVerified(path: string, atMs: number): void {
+  verified.add(path, { atMs });
 }
 
 function verifiedManifest(path: string, sha256: string): PackageManifest {
@@ -114,10 +117,14 @@ function verifiedManifest(path: string, sha256: string): PackageManifest {
     throw new CellError("NOT_FOUND", `opening the package ${sha256}: there is no folder ${path}. ${ADVICE}`);
   }
   if (!folder.isDirectory()) throw damaged(path, "the folder itself", "it is something else");
+  const [last, atMs] = [parsed.of(path), Date.now()];
+  const known = last?.manifest.deref();
+  if (known && readPart(path, MANIFEST_FILE, MANIFEST_BYTES_MAX, (_, found) => isUntouchedSince(last, found))) {
+    return known;
+  }
   const text = verifiedText(path, MANIFEST_FILE, sha256, MANIFEST_BYTES_MAX);
-  const known = lastParsed?.sha256 === sha256 ? lastParsed.manifest.deref() : undefined;
   const manifest = known ?? parseManifest(text, join(path, MANIFEST_FILE));
-  lastParsed = { sha256, manifest: new WeakRef(manifest) };
+  parsed.add(path, { atMs, manifest: new WeakRef(manifest) });
   return manifest;
 }
 
@@ -127,32 +134,25 @@ function verifiedText(folder: string, name: string, hash: string | undefined, by
   return new TextDecoder().decode(bytes);
 }
 
-function* hashOfPart(folder: string, name: string, chunk: Buffer): DiskSteps<string> {
-  const hasher = new Bun.CryptoHasher("sha256");
-  const fd = readPart(folder, name, PACKAGE_BYTES_MAX, (file) => openSync(file, "r"));
+function* hashOfPart(folder: string, name: string, length: number): DiskSteps<string> {
   try {
-    for (let count = Infinity; count > 0;) {
-      count = readSync(fd, chunk);
-      hasher.update(chunk.subarray(0, count));
-      yield;
-    }
+    return yield* hashing({ path: `${folder}/${name}`, length });
   } catch (error) {
     throw damaged(folder, name, (error as Error).message, error);
-  } finally {
-    closeSync(fd);
   }
-  return hasher.digest("hex");
 }
 
-function readPart<T>(folder: string, name: string, bytesMax: number, read: (file: string) => T): T {
-  const path = join(folder, name);
+function readPart<T>(folder: string, name: string, bytesMax: number, read: (file: string, found: Stats) => T): T {
+  const path = `${folder}/${name}`;
   try {
     const found = lstatSync(path, { throwIfNoEntry: false });
     if (found === undefined) throw damaged(folder, name, "it is missing");
     // A symbolic link could point anywhere, and could change after the check.
     if (!found.isFile()) throw damaged(folder, name, "it is not a plain file");
     if (found.size > bytesMax) throw damaged(folder, name, `it has ${found.size} bytes`);
-    return read(path);
+    // Landlock does not keep the program of another release from changing the mode of a shared file.
+    if ((found.mode & READABLE_MODE) === 0) chmodSync(path, READABLE_MODE);
+    return read(path, found);
   } catch (error) {
     throw error instanceof CellError ? error : damaged(folder, name, (error as Error).message, error);
   }

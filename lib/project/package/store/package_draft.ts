@@ -1,24 +1,31 @@
 import {
+  chmodSync,
   closeSync,
   constants,
   copyFileSync,
   linkSync,
+  lstatSync,
   mkdirSync,
   openSync,
   renameSync,
   statSync,
+  unlinkSync,
   utimesSync,
   writeSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import { CellError } from "../../../base/mod.ts";
+import { CellError, orElse, succeeds, tolerating } from "../../../base/mod.ts";
 import { packagesDirectory } from "../../../host/home/mod.ts";
+import { MANIFEST_FILE, SCHEMA_FILE } from "../format/manifest.ts";
 import { type DiskSteps, flush, flushFileSystem, inTurns, removal } from "./disk_steps.ts";
-import { packagePath, verification } from "./open_package.ts";
+import { hashing } from "./file_content.ts";
+import { noteVerified, packagePath, verification } from "./open_package.ts";
 import { temporaryName } from "./temporary_name.ts";
 
 /** A package's files are read-only, even for their owner. */
 const FILE_MODE = 0o400;
+/** The mode of the manifest of a package whose files must not be linked. Setting it needs no room on the disk. */
+const UNLINKABLE_MODE = 0o600;
 const FOLDER_MODE = 0o700;
 /** Each flush of a file waits for the drive, which takes milliseconds. More files than this are flushed together. */
 const SINGLE_FLUSHES_MAX = 200;
@@ -57,7 +64,7 @@ export function* storedState(sha256: string): DiskSteps<"missing" | "whole" | "d
 export class PackageDraft implements Disposable, AsyncDisposable {
   readonly #packages = packagesDirectory();
   readonly #folder = join(this.#packages, temporaryName());
-  readonly #files: string[] = [];
+  readonly #files = new Set<string>();
   readonly #folders = new Set([this.#folder]);
 
   constructor() {
@@ -69,7 +76,7 @@ export class PackageDraft implements Disposable, AsyncDisposable {
     const path = join(this.#folder, name);
     this.#attempt(() => this.#makeFolder(dirname(path)));
     const fd = this.#attempt(() => openSync(path, "wx", FILE_MODE));
-    this.#files.push(path);
+    this.#files.add(path);
     return {
       write: (bytes) =>
         this.#attempt(() => {
@@ -85,24 +92,51 @@ export class PackageDraft implements Disposable, AsyncDisposable {
     file.write(bytes);
   }
 
-  /** Takes over the file of this name from another package, and returns its size in bytes. */
-  share(name: string, packageFolder: string): number {
-    const [from, path] = [join(packageFolder, name), join(this.#folder, name)];
-    return this.#attempt(() => {
-      this.#makeFolder(dirname(path));
-      const { size, atime, mtime } = statSync(from);
-      if (canShareFiles()) linkSync(from, path);
-      else {
-        copyFileSync(from, path, constants.COPYFILE_FICLONE);
-        // Python's cache of a compiled module stays valid only if the source keeps its time.
-        utimesSync(path, atime, mtime);
-        this.#files.push(path);
+  /**
+   * Takes over the file of this name from another package, as a hard link where that is safe. Returns its size in
+   * bytes, or undefined if the other package has no readable file with this hash.
+   */
+  *take(
+    name: string,
+    hash: string,
+    packageFolder: string,
+    { mayLink }: { readonly mayLink: boolean },
+  ): DiskSteps<number | undefined> {
+    const [from, path] = [`${packageFolder}/${name}`, `${this.#folder}/${name}`];
+    const found = orElse(() => lstatSync(from), undefined);
+    if (!found?.isFile()) return undefined;
+    this.#attempt(() => this.#makeFolder(dirname(path)));
+    try {
+      // Nearly all releases have the same schema, and damage to that small file should cost only one of them.
+      if (!(mayLink && name !== SCHEMA_FILE && link(from, path, packageFolder))) {
+        this.#copy(from, path);
+        chmodSync(path, FILE_MODE);
       }
-      return size;
-    });
+      if ((yield* hashing({ path, length: found.size })) === hash) return found.size;
+    } catch (error) {
+      if (isDiskFull(error)) throw unwritable(this.#packages, error);
+    }
+    this.#attempt(() => tolerating(["ENOENT"], () => unlinkSync(path)));
+    this.#files.delete(path);
+    return undefined;
   }
 
-  /** Moves the draft to its final name. An existing package is replaced only if it is damaged. */
+  /** Replaces files of a stored package with copies of themselves. Each file is whole at any time. */
+  *replaceWithCopies(names: readonly string[], packageFolder: string): DiskSteps<void> {
+    const moves = names.map((name, index) => [join(this.#folder, String(index)), join(packageFolder, name)] as const);
+    try {
+      for (const [copy, file] of moves) yield void this.#copy(file, copy);
+      yield* this.#flush();
+      for (const [copy, file] of moves) yield void renameSync(copy, file);
+    } catch (error) {
+      throw unwritable(this.#packages, error);
+    }
+  }
+
+  /**
+   * Moves the draft to its final name. The caller has checked the hash of each file that it wrote. An existing package
+   * is replaced only if it is damaged.
+   */
   *place(sha256: string): DiskSteps<StoredPackage> {
     const path = packagePath(sha256);
     try {
@@ -136,6 +170,14 @@ export class PackageDraft implements Disposable, AsyncDisposable {
     for (const one of written) yield flush(one, { isLast: one === written.at(-1) });
   }
 
+  #copy(from: string, path: string): void {
+    const { atime, mtime } = statSync(from);
+    copyFileSync(from, path, constants.COPYFILE_FICLONE);
+    // Python's cache of a compiled module stays valid only if the source keeps its time.
+    utimesSync(path, atime, mtime);
+    this.#files.add(path);
+  }
+
   #makeFolder(folder: string): void {
     if (this.#folders.has(folder)) return;
     this.#makeFolder(dirname(folder));
@@ -152,6 +194,7 @@ export class PackageDraft implements Disposable, AsyncDisposable {
       if ((yield* storedState(sha256)) !== "whole") throw error;
       return false;
     }
+    noteVerified(path, Date.now());
     yield flush(this.#packages, { isLast: true });
     return true;
   }
@@ -170,12 +213,25 @@ export interface DraftFile extends Disposable {
   write(bytes: Uint8Array): void;
 }
 
+/** Makes later packages copy the files of this one instead of linking them. */
+export function forbidLinks(packageFolder: string): void {
+  if (allowsLinks(packageFolder)) chmodSync(join(packageFolder, MANIFEST_FILE), UNLINKABLE_MODE);
+}
+
+function allowsLinks(packageFolder: string): boolean {
+  return (statSync(`${packageFolder}/${MANIFEST_FILE}`).mode & UNLINKABLE_MODE) !== UNLINKABLE_MODE;
+}
+
 /**
- * Whether releases may share a file by a hard link, which takes no space and needs no sync. A program that runs as root
- * could overwrite the file, and so damage the release to roll back to. macOS may report either link as its real path.
+ * Makes a hard link, which takes no space and needs no sync. Returns false if the package or the file system allows
+ * none. macOS may report either link as a file's real path, and its copies take no space either.
  */
-function canShareFiles(): boolean {
-  return process.platform === "linux" && process.geteuid?.() !== 0;
+function link(from: string, path: string, packageFolder: string): boolean {
+  if (process.platform !== "linux" || !succeeds(() => linkSync(from, path))) return false;
+  // Ask only now: `unshareFiles` forbids links before it looks for them, so one of the two sees the other.
+  if (allowsLinks(packageFolder)) return true;
+  unlinkSync(path);
+  return false;
 }
 
 /** Removes a damaged package, unless another process has already done so. */
@@ -188,10 +244,15 @@ function* moveAway(path: string, trash: string): DiskSteps<void> {
   yield removal(trash);
 }
 
+function isDiskFull(error: unknown): boolean {
+  const { code } = error as { code?: unknown };
+  return code === "ENOSPC" || code === "EDQUOT";
+}
+
 function unwritable(packages: string, error: unknown): CellError {
   if (error instanceof CellError) return error;
-  const { code, message } = error as { code?: unknown; message: string };
-  if (code === "ENOSPC" || code === "EDQUOT") {
+  const { message } = error as Error;
+  if (isDiskFull(error)) {
     return new CellError(
       "RESOURCE_EXHAUSTED",
       `writing a package into ${packages}: the disk is full. Nothing was changed; make room and try again.`,

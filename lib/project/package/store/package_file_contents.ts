@@ -6,6 +6,7 @@ import { MANIFEST_FILE, parseManifest } from "../format/manifest.ts";
 import { atOnce } from "./disk_steps.ts";
 import { packagePath, verifiedPackage } from "./open_package.ts";
 import { PackageDraft, type StoredPackage, storedState } from "./package_draft.ts";
+import { fillDraft } from "./write_package.ts";
 
 /** All files of a package by name, with its manifest. Throws like `openPackage`. */
 export function packageFiles(sha256: string, path: string = packagePath(sha256)): Map<string, Uint8Array> {
@@ -24,11 +25,12 @@ export function storeFiles(sha256: string, files: ReadonlyMap<string, Uint8Array
     const why = bytes === undefined ? "is missing" : "has a wrong hash";
     throw new CellError("DATA_LOSS", `${name} of the package ${sha256.slice(0, 8)} ${why}`);
   };
-  const manifest = checked(MANIFEST_FILE, sha256);
-  const listed = Object.entries(parseManifest(new TextDecoder().decode(manifest[1]), MANIFEST_FILE).files);
-  const contents = [...listed.map(([name, hash]) => checked(name, hash)), manifest];
+  const [, manifestBytes] = checked(MANIFEST_FILE, sha256);
+  const manifest = parseManifest(new TextDecoder().decode(manifestBytes), MANIFEST_FILE);
+  const contents = Object.entries(manifest.files).map(([name, hash]) => checked(name, hash));
   if (atOnce(storedState(sha256)) === "whole") return { sha256, path: packagePath(sha256), isNew: false };
   using draft = new PackageDraft();
-  for (const [name, bytes] of contents) draft.add(name, bytes);
+  fillDraft(draft, manifest, contents);
+  draft.add(MANIFEST_FILE, manifestBytes);
   return atOnce(draft.place(sha256));
 }

@@ -3,6 +3,8 @@ import { sha256Of } from "../format/sha256.ts";
 import { PACKAGE_BYTES_MAX, PACKAGE_FILES_MAX } from "../format/package_limits.ts";
 import { MANIFEST_FILE, manifestText, type PackageManifest } from "../format/manifest.ts";
 import { atOnce } from "./disk_steps.ts";
+import { EarlierPackages } from "./earlier_packages.ts";
+import { type FileContent, hashing } from "./file_content.ts";
 import { packagePath } from "./open_package.ts";
 import { PackageDraft, type StoredPackage, storedState } from "./package_draft.ts";
 
@@ -13,29 +15,58 @@ import { PackageDraft, type StoredPackage, storedState } from "./package_draft.t
  */
 export function writePackage(
   manifest: Omit<PackageManifest, "files">,
-  files: ReadonlyMap<string, Uint8Array>,
+  files: ReadonlyMap<string, FileContent>,
 ): StoredPackage {
   assertSize(manifest.service, files);
-  const manifestBytes = encodeManifest(manifest, files);
+  const whole = withHashes(manifest, files);
+  let manifestBytes = encode(whole);
   const sha256 = sha256Of(manifestBytes);
   if (atOnce(storedState(sha256)) === "whole") return { sha256, path: packagePath(sha256), isNew: false };
   using draft = new PackageDraft();
-  for (const [name, bytes] of files) draft.add(name, bytes);
+  const edited = fillDraft(draft, whole, files);
+  if (edited.size > 0) manifestBytes = encode({ ...whole, files: { ...whole.files, ...Object.fromEntries(edited) } });
   draft.add(MANIFEST_FILE, manifestBytes);
-  return atOnce(draft.place(sha256));
+  return atOnce(draft.place(sha256Of(manifestBytes)));
+}
+
+/**
+ * Puts files into a draft, and shares those that an earlier package has. Returns the hashes of the source files that
+ * were edited since `manifest` was made.
+ */
+export function fillDraft(
+  draft: PackageDraft,
+  manifest: PackageManifest,
+  files: Iterable<[string, FileContent]>,
+): Map<string, string> {
+  const earlier = new EarlierPackages(manifest);
+  const edited = new Map<string, string>();
+  for (const [name, content] of files) {
+    if (atOnce(earlier.give(name, content.length, draft))) continue;
+    using file = draft.create(name);
+    const hash = atOnce(hashing(content, file.write));
+    if (hash !== manifest.files[name]) edited.set(name, hash);
+  }
+  return edited;
 }
 
 /** Returns the hash under which `writePackage` would store a package. */
-export function packageHash(manifest: Omit<PackageManifest, "files">, files: ReadonlyMap<string, Uint8Array>): string {
-  return sha256Of(encodeManifest(manifest, files));
+export function packageHash(manifest: Omit<PackageManifest, "files">, files: ReadonlyMap<string, FileContent>): string {
+  return sha256Of(encode(withHashes(manifest, files)));
 }
 
-function encodeManifest(manifest: Omit<PackageManifest, "files">, files: ReadonlyMap<string, Uint8Array>): Uint8Array {
-  const hashes = Object.fromEntries([...files].map(([name, bytes]) => [name, sha256Of(bytes)]));
-  return new TextEncoder().encode(manifestText({ ...manifest, files: hashes }));
+function withHashes(
+  manifest: Omit<PackageManifest, "files">,
+  files: ReadonlyMap<string, FileContent>,
+): PackageManifest {
+  const hashes = files.entries().map(([name, content]) => [name, atOnce(hashing(content))]);
+  return { ...manifest, files: Object.fromEntries(hashes) };
 }
 
-function assertSize(service: string, files: ReadonlyMap<string, Uint8Array>): void {
+function encode(manifest: PackageManifest): Uint8Array {
+  return new TextEncoder().encode(manifestText(manifest));
+}
+
+function assertSize(service: string, files: ReadonlyMap<string, FileContent>): void {
   let bytes = 0;
   for (const content of files.values()) bytes += content.length;
   if (bytes <= PACKAGE_BYTES_MAX && files.size <= PACKAGE_FILES_MAX) return;

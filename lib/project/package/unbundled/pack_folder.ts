@@ -6,6 +6,7 @@ import { CONFIG_FILE, type ServiceConfig } from "../config/service_config.ts";
 import { platformsOf } from "../format/native_platform.ts";
 import { LINKED_FOLDER, type TreeManifest } from "../format/tree_manifest.ts";
 import type { PackedCode } from "../pack_bundle_or_tree.ts";
+import { sourceFile } from "../store/file_content.ts";
 import { beforeReleaseFiles } from "./before_release_files.ts";
 import { NeededFiles } from "./needed_files.ts";
 import { dataPaths } from "./data_paths.ts";
@@ -69,9 +70,9 @@ export async function packFolder(folder: string, config: ServiceConfig): Promise
       ? join(SEEDS_FOLDER, relative(folder, path))
       : layout.nameOf(path)!;
   const contents = new Map(
-    [...content.files].sort().map((file) => [file, seeded.includes(file) ? consistentCopy(file) : readFileSync(file)]),
+    [...content.files].sort().map((file) => [file, seeded.includes(file) ? consistentCopy(file) : sourceFile(file)]),
   );
-  const platforms = program === undefined ? [] : platformsOf(contents.get(program)!);
+  const platforms = program === undefined ? [] : platformsOf(readFileSync(program));
   const inner = [...content.files, ...content.links.keys()].filter((path) =>
     isInside(path, folder) && !seeded.includes(path)
   );
@@ -92,7 +93,7 @@ export async function packFolder(folder: string, config: ServiceConfig): Promise
   };
   const bytes = contents.values().reduce((sum, { length }) => sum + length, 0);
   return {
-    files: new Map([...contents].map(([file, bytes]) => [nameOf(file), bytes])),
+    files: new Map([...contents].map(([file, content]) => [nameOf(file), content])),
     services: [],
     warnings,
     notes: [`packed as ${counted(contents.size, "file")}, ${formatSize(bytes)}`],

@@ -5,8 +5,11 @@ import { isInstalled } from "../bundler/import_graph.ts";
 import { beforeReleaseOf } from "../config/before_release.ts";
 import { needsProgramFormat } from "../config/program_settings.ts";
 import { configFile } from "../config/service_config.ts";
-import { ownPlatform, platformsOf, runsOn } from "../format/native_platform.ts";
+import { hasNativeMagic, MAGIC_BYTES, ownPlatform, platformsOf, runsOn } from "../format/native_platform.ts";
+import { atOnce } from "../store/disk_steps.ts";
+import { hashing, headOf, type SourceFile, sourceFile } from "../store/file_content.ts";
 import { openPackage } from "../store/open_package.ts";
+import { protectsPackages, unshareFiles } from "../store/unshare_files.ts";
 import type { CodeRequest, PackedCode } from "../pack_bundle_or_tree.ts";
 import { type TreeManifest, withPaths } from "../format/tree_manifest.ts";
 import type { TrialImport } from "../npm_trial_start_child.ts";
@@ -43,10 +46,10 @@ export async function packTree(request: CodeRequest): Promise<PackedCode> {
     hasFolder ? [configFile(request.configFolder)] : [],
   );
   const nameOf = (path: string): string => layout.nameOf(path)!;
-  const contents = new Map([...needed.content.files].sort().map((file) => [file, readFileSync(file)]));
+  const contents = new Map([...needed.content.files].sort().map((file) => [file, sourceFile(file)]));
   const links = [...needed.content.links].filter(([, target]) => layout.nameOf(target) !== undefined);
-  const isProgram = ([file, bytes]: [string, Buffer]): boolean =>
-    (bytes.subarray(0, 2).toString() === "#!" || platformsOf(bytes).length > 0) && (statSync(file).mode & 0o100) !== 0;
+  const isProgram = ([file, content]: [string, SourceFile]): boolean =>
+    (statSync(file).mode & 0o100) !== 0 && (headOf(content, 2) === "#!" || platformsOfFile(content).length > 0);
   const tree: TreeManifest = {
     entry: nameOf(needed.entry),
     ...hasFolder && { folder: nameOf(request.configFolder) },
@@ -57,18 +60,20 @@ export async function packTree(request: CodeRequest): Promise<PackedCode> {
     shown: Object.fromEntries([...needed.shown].map(([name, path]) => [name, nameOf(path)])),
   };
   return {
-    files: new Map([...contents].map(([file, bytes]) => [nameOf(file), bytes])),
+    files: new Map([...contents].map(([file, content]) => [nameOf(file), content])),
     services: [...needed.services],
     warnings: needed.warnings,
     notes: [noteOn(contents, needed, layout.root)],
     tree,
     tryStored: async (sha256) => {
       if (trials === undefined || loaded.length === 0) return;
-      const { path, entry } = await openPackage(sha256);
+      const { path, entry, manifest } = await openPackage(sha256);
+      const isProtected = protectsPackages(trials.sandbox.level);
+      if (!isProtected) await unshareFiles({ path, manifest });
       const there = (file: string): string => join(path, nameOf(file));
       const imports = loaded.map((one) => ({ ...one, importer: there(one.importer), addons: one.addons.map(there) }));
       const { failures } = await trials.run({ source: entry, imports }, [path]);
-      assertUnchanged(contents, there);
+      if (!isProtected) assertUnchanged([...contents.keys()], there, (file) => manifest.files[nameOf(file)]!);
       const index = failures.findIndex((failure) => failure !== null);
       if (index === -1) return;
       const { message } = failures[index]!;
@@ -156,13 +161,21 @@ async function tryInPlace(needed: NeededFiles, trials: TrialStarts): Promise<Tri
  * Throws if an npm package has modified its stored files, which root can do without a sandbox. Restores the files
  * first.
  */
-function assertUnchanged(contents: ReadonlyMap<string, Buffer>, there: (file: string) => string): void {
-  const changed = [...contents].filter(([file, bytes]) =>
-    !existsSync(there(file)) || !bytes.equals(readFileSync(there(file)))
+function assertUnchanged(
+  files: readonly string[],
+  there: (file: string) => string,
+  hashOf: (file: string) => string,
+): void {
+  const changed = files.filter((file) =>
+    !existsSync(there(file)) || atOnce(hashing(sourceFile(there(file)))) !== hashOf(file)
   );
   if (changed.length === 0) return;
-  for (const [file, bytes] of changed) writeFileSync(there(file), bytes);
-  throw changesItself(changed[0]![0]);
+  for (const file of changed) writeFileSync(there(file), readFileSync(file));
+  throw changesItself(changed[0]!);
+}
+
+function platformsOfFile(file: SourceFile): string[] {
+  return hasNativeMagic(headOf(file, MAGIC_BYTES)) ? platformsOf(readFileSync(file.path)) : [];
 }
 
 function changesItself(file: string): CellError {
@@ -192,7 +205,7 @@ function unloadable(name: string, why: string): CellError {
 
 /** The platforms of each npm package that runs native code on this machine. */
 function nativePlatforms(
-  contents: ReadonlyMap<string, Uint8Array>,
+  contents: ReadonlyMap<string, SourceFile>,
   { wholePackages }: NeededFiles,
   root: string,
 ): TreeManifest["native"] {
@@ -202,8 +215,8 @@ function nativePlatforms(
     const dependent = wholePackages.get(folder);
     return (os ?? cpu) !== undefined && dependent !== undefined ? ownerOf(dependent) : packageNameOf(folder);
   };
-  const found = [...contents].flatMap(([file, bytes]) =>
-    platformsOf(bytes).map((platform) => ({
+  const found = [...contents].flatMap(([file, content]) =>
+    platformsOfFile(content).map((platform) => ({
       owner: isInstalled(file) ? ownerOf(packageFolderOf(file)!) : relative(root, file).split("/")[0]!,
       platform,
     }))
@@ -214,7 +227,7 @@ function nativePlatforms(
 }
 
 function noteOn(
-  contents: ReadonlyMap<string, Uint8Array>,
+  contents: ReadonlyMap<string, SourceFile>,
   { wholePackages, named }: NeededFiles,
   root: string,
 ): string {
