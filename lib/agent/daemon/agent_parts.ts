@@ -123,7 +123,7 @@ export class AgentParts {
       events,
       events.methods,
       events.storedMethods,
-      new ClusterService(cluster),
+      new ClusterService(cluster, local),
       new ServiceTrustService(supervisor, cluster, settings.id),
       new SyncService(supervisor, (service, fence) => leases.sync(service, fence)),
       new ExecService(supervisor.tasks, supervisor.deployed, log),

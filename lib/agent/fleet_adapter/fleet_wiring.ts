@@ -172,6 +172,7 @@ export class FleetWiring {
         this.fleet.nodes().flatMap((node) => node.spec === undefined ? [] : [{ ...node, sealKey: node.spec.sealKey }]),
       current: (service) => this.fleet.current(service),
       takeOver: (service, hasVariables) => this.takeover.fetch(service, hasVariables),
+      makeRoom: (base) => this.options.local.makeRoom(base),
       isObeyedBy: (service, node) => this.fleet.isObeyedBy(service, node),
       keeps: (sha256) => this.fleet.releaseArtifacts()?.some((release) => release.package === sha256) === true,
       failedFirstOf: (service) => {

@@ -1,6 +1,12 @@
 import type { InstanceStatus, ServiceStatus } from "../../service/agent_api/mod.ts";
 import { KeyedMutex, toCellError } from "../../base/mod.ts";
-import { prunePackages, trimOffered } from "../../project/package/mod.ts";
+import {
+  FORGOTTEN_AGE_MS_MIN,
+  hasPackagesBesides,
+  isShortOfRoom,
+  prunePackages,
+  trimOffered,
+} from "../../project/package/mod.ts";
 import type { LocalRoles } from "./local_roles.ts";
 import { type ClusterSites, LocalSites } from "./local_sites.ts";
 import { scalingModeOf } from "../deployed/mod.ts";
@@ -19,12 +25,20 @@ export interface LocalServicesPorts {
   log(line: string): void;
 }
 
+interface PruneOptions {
+  readonly isUrgent?: boolean;
+  /** A package to keep, because the next one takes files from it. */
+  readonly base?: string | undefined;
+}
+
 /**
  * The services that are deployed on this node. Bundles their stored state and their supervisor, and serializes changes.
  */
 export class LocalServices {
   readonly sites: LocalSites;
   readonly #changes = new KeyedMutex();
+  readonly #prunings = new Set<Promise<void>>();
+  #laterPruning: Timer | undefined;
   #isEnding = false;
 
   constructor(
@@ -53,6 +67,7 @@ export class LocalServices {
   /** Rejects all further changes. */
   close(): void {
     this.#isEnding = true;
+    clearTimeout(this.#laterPruning);
   }
 
   /** Throws FAILED_PRECONDITION after `close`. */
@@ -72,9 +87,21 @@ export class LocalServices {
 
   /** Begins to remove packages that no release needs. A failure is logged: it must not fail the change that called this. */
   prune(): void {
-    this.#prune().catch((error: unknown) =>
-      this.ports.log(`warn: removing packages that nobody needs: ${toCellError(error).message}`)
-    );
+    this.#beginPruning();
+    // The change may push a release out of the history when its trial ends.
+    this.#pruneLater();
+  }
+
+  /**
+   * Prepares for a new package: if the disk is short of room, removes the packages of forgotten releases at once, except
+   * `base`. A failure is logged.
+   */
+  async makeRoom(base?: string): Promise<void> {
+    // The new package may never be deployed on this node.
+    this.#pruneLater();
+    if (!isShortOfRoom()) return;
+    this.#beginPruning({ isUrgent: true, base });
+    await Promise.all(this.#prunings);
   }
 
   statuses(): ServiceStatus[] {
@@ -97,7 +124,23 @@ export class LocalServices {
     }));
   }
 
-  async #prune(): Promise<void> {
+  #beginPruning(options: PruneOptions = {}): void {
+    const pruning = this.#prune(options)
+      .catch((error: unknown) =>
+        this.ports.log(`warn: removing packages that nobody needs: ${toCellError(error).message}`)
+      )
+      .finally(() => this.#prunings.delete(pruning));
+    this.#prunings.add(pruning);
+  }
+
+  #pruneLater(): void {
+    this.#laterPruning ??= setTimeout(() => {
+      this.#laterPruning = undefined;
+      this.#beginPruning();
+    }, FORGOTTEN_AGE_MS_MIN).unref();
+  }
+
+  async #prune({ isUrgent = false, base }: PruneOptions): Promise<void> {
     if (this.ports.sparedPackages() === undefined) return;
     const neededBefore = this.#neededPackages();
     const offered = await trimOffered(new Set(neededBefore));
@@ -106,7 +149,9 @@ export class LocalServices {
     if (spared === undefined) return;
     this.sealed.prune();
     const kept = new Set([...neededBefore, ...this.#neededPackages(), ...spared, ...offered]);
-    for (const sha256 of await prunePackages(kept)) this.ports.log(`removed the package ${sha256}`);
+    if (hasPackagesBesides(kept)) this.#pruneLater();
+    if (base !== undefined) kept.add(base);
+    for (const sha256 of await prunePackages(kept, { isUrgent })) this.ports.log(`removed the package ${sha256}`);
   }
 
   #neededPackages(): string[] {

@@ -15,7 +15,7 @@ import {
   type RemoteLogLine,
 } from "../../service/agent_api/mod.ts";
 import { NO_COORDINATES } from "../coordinates/mod.ts";
-import { packageManifest } from "../../project/package/mod.ts";
+import { latestPackage, packageManifest } from "../../project/package/mod.ts";
 import { receivePackage } from "./receive_package.ts";
 import { logLines } from "./serve_node_logs.ts";
 import type { Cluster } from "../lifecycle/mod.ts";
@@ -25,7 +25,11 @@ import { assertStageReaches } from "../../service/mod.ts";
 
 /** Implements the agent's cluster methods, except the membership methods, which are in `AuthorityService`. */
 export class ClusterService implements Omit<ClusterApi, keyof MembershipApi | "leave" | "lookup"> {
-  constructor(private readonly clusterOfNode: Cluster) {}
+  /** `disk.makeRoom` prepares for a new package, and spares the package `base`. */
+  constructor(
+    private readonly clusterOfNode: Cluster,
+    private readonly disk: { makeRoom(base?: string): Promise<void> },
+  ) {}
 
   cluster(): Promise<ClusterStatus> {
     return this.clusterOfNode.overview.status();
@@ -119,16 +123,26 @@ export class ClusterService implements Omit<ClusterApi, keyof MembershipApi | "l
     return this.clusterOfNode.networkFor(`reaching the agent of ${node.slice(0, 64)}`).tunnel(node, bytes);
   }
 
-  storePackage(sha256: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
-    return receivePackage(sha256, archive);
+  async storePackage(sha256: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
+    await this.disk.makeRoom();
+    await receivePackage(sha256, archive);
   }
 
   async packageFiles(sha256: string): Promise<Record<string, string>> {
     return packageManifest(sha256).files;
   }
 
-  storePackageChanges(sha256: string, base: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
-    return receivePackage(sha256, archive, base);
+  async storePackageChanges(sha256: string, base: string, archive: AsyncIterable<Uint8Array>): Promise<void> {
+    await this.disk.makeRoom(base);
+    await receivePackage(sha256, archive, base);
+  }
+
+  async latestPackage(service: string): Promise<string | null> {
+    return await latestPackage(service) ?? null;
+  }
+
+  makeRoom(): Promise<void> {
+    return this.disk.makeRoom();
   }
 
   logs(query: LogQuery): AsyncGenerator<RemoteLogLine, void, void> {

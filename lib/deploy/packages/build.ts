@@ -7,10 +7,12 @@ import {
   buildPackage,
   buildVariables,
   type BuiltPackage,
+  isShortOfRoom,
   packRole,
   runBuildCommand,
   serviceSource,
 } from "../../project/package/mod.ts";
+import { connectToAgent, unlessTooOld } from "../../service/agent_client/mod.ts";
 import { type RoleEntry, roleSchema } from "../../service/role/mod.ts";
 import { replacedVariableWarnings } from "../consequences/mod.ts";
 import { type DeployContext, type DeployOptions, type Release, report, TaskProgress } from "../model/mod.ts";
@@ -45,6 +47,7 @@ export async function buildRelease(
   guards: InheritedGuards,
 ): Promise<BuiltPackage> {
   const { source, name, isInApp } = release;
+  if (context.remote === undefined && isShortOfRoom()) await makeRoom();
   const built = typeof source === "string"
     ? await build(context, source, release, guards)
     : await rolePackage(source, name);
@@ -63,6 +66,12 @@ export async function buildRelease(
 /** Builds the package of a built-in role. */
 export async function rolePackage(entry: RoleEntry, name = entry.name): Promise<BuiltPackage> {
   return packRole({ role: entry.name, schema: await roleSchema(entry, name), swap: entry.swap, env: entry.env });
+}
+
+/** Asks the agent of this machine for room. The package is built in its home, even if it is meant for another node. */
+async function makeRoom(): Promise<void> {
+  await using agent = await connectToAgent();
+  await unlessTooOld(agent.makeRoom());
 }
 
 async function build(

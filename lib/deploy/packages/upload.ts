@@ -2,6 +2,10 @@ import { CellError } from "../../base/mod.ts";
 import { type BuiltPackage, needsProgramFormat, packageManifest, readArchive } from "../../project/package/mod.ts";
 import { type AgentClient, unlessTooOld } from "../../service/agent_client/mod.ts";
 import { withoutEvents } from "../../service/mod.ts";
+import { deployedPackage } from "./deployed_package.ts";
+
+/** A bundle without assets has only its code and its schema, so there is nothing to leave out. */
+const PLAIN_BUNDLE_FILES = 2;
 
 /** Sends the package to another node's agent. Throws FAILED_PRECONDITION if that agent is too old to run it. */
 export async function sendPackage(agent: AgentClient, built: BuiltPackage): Promise<void> {
@@ -14,17 +18,30 @@ export async function sendPackage(agent: AgentClient, built: BuiltPackage): Prom
     );
   }
   if (events !== undefined) await assertKnowsEvents(agent, service);
-  // A bundle is one file. If the changes alone are refused, as by an older agent, the whole package is sent.
-  const isSent = packageManifest(sha256).tree !== undefined && await sendChanges(agent, built).catch(() => false);
+  const { tree, files } = packageManifest(sha256);
+  // If the changes alone are refused, as by an older agent, the whole package is sent.
+  const isSent = (tree !== undefined || Object.keys(files).length > PLAIN_BUNDLE_FILES) && built.folder !== undefined &&
+    await sendChanges(agent, built).catch(() => false);
   if (!isSent) await agent.storePackage(sha256, readArchive(sha256));
 }
 
-/** Sends only the files that differ from the service's current release. Returns false if the service has no release. */
+/**
+ * Sends only the files that differ from the service's current release, or from the package that the node received last,
+ * whichever has more of them. Returns false if the node has neither.
+ */
 async function sendChanges(agent: AgentClient, { sha256, service }: BuiltPackage): Promise<boolean> {
-  const deployed = await agent.kept(service) ?? (await agent.status()).services.find(({ name }) => name === service);
-  const base = deployed?.releases[0]?.package;
-  if (base === undefined) return false;
-  await agent.storePackageChanges(sha256, base, readArchive(sha256, await agent.packageFiles(base)));
+  // An older agent lacks the method, and an older ssh server refuses it to a deploy-only key.
+  const latest = await agent.latestPackage(service).catch(() => null);
+  const candidates = new Set([await deployedPackage(agent, service) ?? [], latest ?? []].flat());
+  const { files } = packageManifest(sha256);
+  const answers = await Promise.allSettled([...candidates].map(async (base) => {
+    const stored = await agent.packageFiles(base);
+    return { base, stored, sameCount: Object.keys(files).filter((name) => files[name] === stored[name]).length };
+  }));
+  const [best] = answers.flatMap((answer) => answer.status === "fulfilled" ? [answer.value] : [])
+    .sort((a, b) => b.sameCount - a.sameCount);
+  if (best === undefined) return false;
+  await agent.storePackageChanges(sha256, best.base, readArchive(sha256, best.stored));
   return true;
 }
 

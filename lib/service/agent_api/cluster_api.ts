@@ -316,5 +316,9 @@ export interface ClusterApi {
   packageFiles(sha256: string): Promise<Record<string, string>>; // @remote @idempotent
   /** Like `storePackage`, for an archive that leaves out the files that are the same in the stored package `base`. */
   storePackageChanges(sha256: string, base: string, archive: AsyncIterable<Uint8Array>): Promise<void>; // @remote
+  /** The package of a service that the node stored last, even if its deploy failed. It suits `storePackageChanges`. */
+  latestPackage(service: string): Promise<string | null>; // @remote @idempotent
+  /** Removes the packages of forgotten releases at once, if the disk is short of room. */
+  makeRoom(): Promise<void>; // @remote @idempotent
   logs(query: LogQuery): AsyncGenerator<RemoteLogLine, void, void>; // @remote
 }

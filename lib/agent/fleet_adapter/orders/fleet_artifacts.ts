@@ -11,7 +11,7 @@ import {
 import {
   ArtifactManager,
   type ClusterPort,
-  HOME_PACKAGE_STORE,
+  homePackageStore,
   type Reader,
   SealKey,
   type SettingsChange,
@@ -51,6 +51,8 @@ export interface FleetArtifactsOptions extends Omit<ClusterPort, "self" | "other
    * `TakeoverSettings.fetch`.
    */
   takeOver(service: string, hasVariables: boolean): Promise<TakenSettings>;
+  /** See `LocalServices.makeRoom`. */
+  makeRoom(base?: string): Promise<void>;
 }
 
 /**
@@ -91,7 +93,7 @@ export class FleetArtifacts implements ArtifactsPort {
     };
     return new ArtifactManager({
       cluster: dependencies,
-      packages: HOME_PACKAGE_STORE,
+      packages: homePackageStore(this.options.makeRoom),
       folder: sealedFolder(),
       key: this.key,
     });

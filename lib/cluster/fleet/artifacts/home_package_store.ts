@@ -8,10 +8,12 @@ import {
 } from "../../../project/package/mod.ts";
 import type { PackageStore } from "./cluster_interface.ts";
 
-/** The packages in `packages/` of the home. */
-export const HOME_PACKAGE_STORE: PackageStore = {
-  has: (sha256) => existsSync(packagePath(sha256)),
-  isWhole: isStoredWhole,
-  read: (sha256, base) => readArchive(sha256, base === undefined ? {} : packageManifest(base).files),
-  store: storeArchive,
-};
+/** The packages in `packages/` of the home. `makeRoom` prepares the disk for a new one, and spares `base`. */
+export function homePackageStore(makeRoom: (base?: string) => Promise<void>): PackageStore {
+  return {
+    has: (sha256) => existsSync(packagePath(sha256)),
+    isWhole: isStoredWhole,
+    read: (sha256, base) => readArchive(sha256, base === undefined ? {} : packageManifest(base).files),
+    store: (sha256, archive, base) => makeRoom(base).then(() => storeArchive(sha256, archive, base)),
+  };
+}
