@@ -16,6 +16,7 @@ import { DATA_CASES } from "./data/mod.ts";
 import { crowd } from "./many_idle_instances.ts";
 import { dashboard } from "./dashboard_delay_and_cost.ts";
 import { deployApp } from "./deploy_app.ts";
+import { deployLarge } from "./deploy_large.ts";
 import { deploy } from "./deploy.ts";
 import { DHT_CASES } from "./dht/mod.ts";
 import { discovery } from "./dns_discovery.ts";
@@ -64,6 +65,7 @@ export const CASES: readonly Case[] = [
   wake,
   deploy,
   deployApp,
+  deployLarge,
   save,
   macros,
   sandbox,

@@ -1,0 +1,84 @@
+import { randomBytes } from "node:crypto";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { CellError, MIB, SECOND } from "../../lib/base/mod.ts";
+import { type Case, type Measurement, unpackDebian } from "../harness/mod.ts";
+import { KeptCluster } from "./fleet/cluster_fixture.ts";
+import { readOwnCosts } from "./read_process_costs.ts";
+
+const FILES = 20_000;
+const FILE_BYTES = 10_000;
+const FILES_PER_FOLDER = 50;
+const DISK_MB_MAX = 10;
+/** A quarter of the least that an agent of Cell 0.2.0 needed. */
+const AGENT_SECONDS_MAX = 13 / 4;
+const COMMAND_MIB_MAX = 200;
+
+/** The costs of one changed line in a large program. */
+export const deployLarge: Case = {
+  name: "deploy-large",
+  summary: "one changed line in a package of 200 MB and 20,000 files on two nodes, beside rsync --link-dest",
+  needsBinary: true,
+  async measure(context) {
+    const { resources, binary } = context;
+    const rsync = Bun.which("rsync") ?? unpackDebian(resources, "rsync", "usr/bin/rsync");
+    const [source, copies] = [join(resources.temporaryDirectory(), "large"), resources.temporaryDirectory()];
+    writeProgram(source);
+    const cluster = await KeptCluster.start(context, 2);
+    const homes = [...cluster.homes.values()];
+    const pids = await Promise.all(homes.map((home) => home.agentPid()));
+    const deploy = (): Run => run([binary, "deploy", source, "--keep", "2"], { CELL_HOME: cluster.first.home });
+    const agentSeconds = (): number[] => pids.map((pid) => readOwnCosts(pid).cpuMs / SECOND);
+
+    context.progress("the first release");
+    deploy();
+    run([rsync, "-a", `${source}/`, join(copies, "1")]);
+    const before = { disks: homes.map(({ home }) => diskMb(home)), copies: diskMb(copies), seconds: agentSeconds() };
+    context.progress("one changed line");
+    writeFileSync(join(source, "main.sh"), "exec sleep 200000\n");
+    const command = deploy();
+    const seconds = agentSeconds();
+    const peer = run([rsync, "-a", "--checksum", "--link-dest=../1", `${source}/`, join(copies, "2")]);
+    const peerMb = diskMb(copies) - before.copies;
+    return [
+      ...["building node", "fetching node"].flatMap((node, at) => [
+        row(`more disk, ${node}`, "MB", diskMb(homes[at]!.home) - before.disks[at]!, peerMb, DISK_MB_MAX),
+        row(`agent's CPU time, ${node}`, "s", seconds[at]! - before.seconds[at]!, peer.cpuSeconds, AGENT_SECONDS_MAX),
+      ]),
+      row("command's memory", "MiB", command.peakMib, peer.peakMib, COMMAND_MIB_MAX),
+      row("command's CPU time", "s", command.cpuSeconds, peer.cpuSeconds),
+    ];
+  },
+};
+
+interface Run {
+  readonly stdout: string;
+  readonly cpuSeconds: number;
+  readonly peakMib: number;
+}
+
+function run(command: string[], env: Record<string, string> = {}): Run {
+  const { success, stdout, stderr, resourceUsage } = Bun.spawnSync(command, { env: { ...process.env, ...env } });
+  if (!success) throw new CellError("INTERNAL", `${command.join(" ")} failed: ${stderr}`);
+  const { cpuTime, maxRSS } = resourceUsage;
+  return { stdout: stdout.toString(), cpuSeconds: Number(cpuTime.total) / 1e6, peakMib: maxRSS / MIB };
+}
+
+function row(metric: string, unit: string, value: number, referenceValue: number, valueMax?: number): Measurement {
+  const reference = "rsync --checksum --link-dest";
+  return { metric, unit, value, reference, referenceValue, ...valueMax !== undefined && { target: { valueMax } } };
+}
+
+function diskMb(folder: string): number {
+  return parseInt(run(["du", "-s", "--block-size=1", folder]).stdout) / 1e6;
+}
+
+function writeProgram(source: string): void {
+  for (let index = 0; index < FILES; index++) {
+    const folder = join(source, "node_modules", `library-${Math.floor(index / FILES_PER_FOLDER)}`);
+    mkdirSync(folder, { recursive: true });
+    writeFileSync(join(folder, `module-${index}.js`), randomBytes(FILE_BYTES));
+  }
+  writeFileSync(join(source, "cell.toml"), '[cell]\ncommand = ["sh", "main.sh"]\n');
+  writeFileSync(join(source, "main.sh"), "exec sleep 100000\n");
+}
