@@ -79,8 +79,8 @@ export class AgentListener {
   }
 
   /** Lets the members' calls finish, also those in the connections that this agent relays, and refuses new ones. */
-  drain(): Promise<void> {
-    return this.members.drain(DRAIN_MS_MAX);
+  drain(timeoutMs: number = DRAIN_MS_MAX): Promise<void> {
+    return this.members.drain(timeoutMs);
   }
 
   /** Stops listening and ends what is open. */

@@ -1,5 +1,6 @@
 import { expect, test } from "bun:test";
-import { MINUTE, MS } from "../../base/mod.ts";
+import { MINUTE, MS, retryWithin } from "../../base/mod.ts";
+import { settled } from "../../base/testing/mod.ts";
 import type { Link } from "../../net/mod.ts";
 import { RelayTable } from "./relay_table.ts";
 
@@ -21,6 +22,19 @@ test("a drain waits for the calls to users' services, and the store and the agen
   expect(Bun.peek.status(drained)).toBe("pending");
   call[Symbol.dispose]();
   await drained;
+});
+
+test("new calls go on beside a slow one, and are drained after it", async () => {
+  const { dismissed, table, call } = world();
+  const drained = table.drain(MINUTE);
+  const add = (): Disposable => table.add({ peer: USER, instance: "shop@1" });
+  const later = await retryWithin(MINUTE, () => Promise.try(add), () => true);
+  call[Symbol.dispose]();
+  await settled();
+  expect([dismissed, Bun.peek.status(drained)]).toEqual([["user", "user"], "pending"]);
+  later[Symbol.dispose]();
+  await drained;
+  expect(add).toThrow("restarting");
 });
 
 test("a drain gives up on a call that does not end, and a failed restart ends it", async () => {

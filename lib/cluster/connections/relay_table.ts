@@ -1,4 +1,4 @@
-import { CellError, holdsWithin, Notifier } from "../../base/mod.ts";
+import { CellError, holdsWithin, MS, Notifier, SECOND } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import type { Link } from "../../net/mod.ts";
 
@@ -7,6 +7,10 @@ import type { Link } from "../../net/mod.ts";
  * them, and their callers retry.
  */
 const EXEMPT_SERVICES: readonly string[] = [NUCLEUS, "consensus"];
+/** How long new calls are held while those in flight end. If that is not enough, they go on until the next attempt. */
+const HOLD_MS = 400 * MS;
+/** The last attempt holds them for longer, because the calls that outlast it fail. */
+const LAST_HOLD_MS = 3 * SECOND;
 
 /** A connection that this agent relays. */
 export interface Relay {
@@ -52,12 +56,32 @@ export class RelayTable {
     }
   }
 
-  /** Refuses new connections, and dismisses the callers. Resolves when their calls have ended, or after `timeoutMs`. */
-  async drain(timeoutMs: number): Promise<void> {
-    this.#isDraining = true;
-    const open = (): Relay[] => [...this.#relays].filter(isDrained);
-    for (const { peer } of open()) this.dismiss(peer, "the agent is restarting");
-    await holdsWithin(timeoutMs, () => open().length === 0, { changed: this.#removed });
+  /**
+   * Waits for a moment without relayed calls, and refuses new connections from then on. A slow call does not hold the
+   * others up: they move to new connections while it finishes. After `timeoutMs`, the slow calls are given up.
+   * `dismissOthers` dismisses the callers that come through other agents.
+   */
+  async drain(timeoutMs: number, dismissOthers?: () => void): Promise<void> {
+    const endMs = performance.now() + timeoutMs;
+    const dismissAll = (): Relay[] => {
+      this.#isDraining = true;
+      const open = [...this.#relays].filter(isDrained);
+      for (const { peer } of open) this.dismiss(peer, "the agent is restarting");
+      dismissOthers?.();
+      return open;
+    };
+    let dismissed: Relay[];
+    do {
+      dismissed = dismissAll();
+      if (await this.#haveEnded(dismissed, Math.min(HOLD_MS, timeoutMs))) return;
+      this.#isDraining = false;
+    } while (await this.#haveEnded(dismissed, endMs - performance.now()) && performance.now() < endMs);
+    const recent = dismissAll().filter((relay) => !dismissed.includes(relay));
+    await this.#haveEnded(recent, LAST_HOLD_MS);
+  }
+
+  #haveEnded(relays: readonly Relay[], timeoutMs: number): Promise<boolean> {
+    return holdsWithin(timeoutMs, () => !relays.some((relay) => this.#relays.has(relay)), { changed: this.#removed });
   }
 
   /** Accepts new connections again, because the restart has failed. */

@@ -1,5 +1,5 @@
 import { type Link, type RemotePeer, tunnelLink } from "../../net/mod.ts";
-import { MS, SECOND, toCellError } from "../../base/mod.ts";
+import { answerWithin, backoffMs, MS, SECOND, toCellError } from "../../base/mod.ts";
 import type { ClusterMember, NodeRecord } from "../gossip/mod.ts";
 import { rankRelays, RELAYS_PER_NODE } from "./relay_ranking.ts";
 import type { PeerApi } from "../peer_api/mod.ts";
@@ -21,7 +21,9 @@ const HELLOS_MAX = 40;
  * The maximum number of quick retries to an unresponsive relay, which may be starting. After that, each periodic check
  * tries once.
  */
-const QUICK_RETRIES_MAX = 10;
+const QUICK_RETRIES_MAX = 13;
+/** How long a restarted relay may take to confirm its earlier finding. Its check of an IPv6 firewall takes seconds. */
+const CONFIRM_MS_MAX = 250 * MS;
 /**
  * A reverse tunnel stays open until this many members outrank its relay, because connections may still use the tunnel.
  */
@@ -138,7 +140,9 @@ export class ReverseTunnels implements Disposable {
     try {
       // If the relay has seen this node behind NAT before, keep that result. An agent of version fdf4ef19 wrongly
       // answers false if it has just started and does not know this node yet.
-      state.isNeeded = await this.options.agentOf(node).isBehindRouter() || this.#witnesses.has(node);
+      const asked = this.options.agentOf(node).isBehindRouter();
+      const hasRestarted = state.isNeeded === undefined && this.#witnesses.has(node);
+      state.isNeeded = await (hasRestarted ? answerWithin(asked, CONFIRM_MS_MAX) : asked) || this.#witnesses.has(node);
       state.failures = 0;
       if (this.#relays.get(node) !== state) return;
       if (state.isNeeded) {
@@ -148,7 +152,9 @@ export class ReverseTunnels implements Disposable {
       this.#announce();
     } catch (error) {
       // Do not retry after NOT_FOUND: an agent of version 5e40779 has no `isBehindRouter` method.
-      if (toCellError(error).code !== "NOT_FOUND" && ++state.failures <= QUICK_RETRIES_MAX) this.checkSoon(RETRY_MS);
+      if (toCellError(error).code !== "NOT_FOUND" && ++state.failures <= QUICK_RETRIES_MAX) {
+        this.checkSoon(backoffMs(state.failures, SETTLE_MS, RETRY_MS));
+      }
     } finally {
       state.isAsking = false;
     }

@@ -73,7 +73,11 @@ export class GossipNode {
     const schedule = () => this.#schedule();
     this.#calls = new StreamClient(this.#exchanger, options.streams, clocks, this.#state.limitedLog, schedule);
     this.#datagramSender = new DatagramSender(this.#state, clocks, socket);
-    this.#helloHandler = new HelloHandler((record) => this.#state.isKnown(record), random);
+    this.#helloHandler = new HelloHandler(
+      (record) => this.#state.isKnown(record),
+      random,
+      () => this.#state.description.facts.isBehindRouter === true,
+    );
     this.#dispatcher = new DatagramDispatcher(this.#state, clocks, {
       onHello: (heard) => this.#helloHandler.hear(heard, this.#state.membership.live, clocks.steadyMs()),
       exchange,

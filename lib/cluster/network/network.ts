@@ -1,5 +1,5 @@
 import { findMember } from "../../service/agent_api/mod.ts";
-import { CellError, DRAIN_GRACE_MS, type Notifier, toCellError } from "../../base/mod.ts";
+import { CellError, MS, type Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import { NODE_PORT } from "../../host/home/mod.ts";
 import {
   type AdoptedIdentity,
@@ -35,6 +35,13 @@ import {
 } from "./component_factories.ts";
 import { shutOut } from "./member_change_handlers.ts";
 import { NetworkContext, type NetworkInputs } from "./network_context.ts";
+
+/** How long a restart waits for slow relayed calls. The guard of an upgrade allows 30 s for the whole restart. */
+const RELAYED_CALLS_MS_MAX = 25 * SECOND;
+/** The time for other agents' calls when a relay restarts. Its tunnels never end sooner, and visitors wait meanwhile. */
+const RELAY_STOP_MS = 150 * MS;
+/** How long after the network's start the reverse tunnels of the previous agent are expected back. */
+const TUNNELS_RETURN_MS = 5 * SECOND;
 
 /** The inputs of a `Network`, and the callbacks for when it has to stop. */
 export interface NetworkOptions extends NetworkInputs {
@@ -75,7 +82,10 @@ export class Network implements CredentialsIssuer {
     this.authorities = makeAuthorityManager(context);
     this.#admission = makeAdmission(context, this.authorities);
     this.schemas = makeSchemas(context);
-    this.lookup = new ServiceLookup({ remoteNodes: this.remoteNodes, node, changes, ended: this.ended });
+    const isRejoining = (): boolean =>
+      context.onForMs < TUNNELS_RETURN_MS && context.known.hasNodeBehindRouter && !context.peers.hasReverseTunnels &&
+      !context.reverseTunnels?.isBehindRouter;
+    this.lookup = new ServiceLookup({ remoteNodes: this.remoteNodes, node, changes, isRejoining, ended: this.ended });
   }
 
   /** Starts listening and joins the gossip. On failure, stops everything that it started and throws. */
@@ -216,13 +226,12 @@ export class Network implements CredentialsIssuer {
   /** Before a restart of the agent: lets the relayed calls finish, while the rest of the network still works for them. */
   async drainRelays(): Promise<void> {
     const { relayTable, reverseTunnels, remoteNodes } = this.#context;
-    const drained = relayTable.drain(DRAIN_GRACE_MS);
     // Ignore failures: if a relay is too old or does not answer, its callers learn of the restart when the tunnel
     // drains.
-    void Promise.allSettled(
-      reverseTunnels?.carriers.map(async (id) => await remoteNodes.agentOf(id).dismissCallers()) ?? [],
-    );
-    await drained;
+    await relayTable.drain(RELAYED_CALLS_MS_MAX, () =>
+      void Promise.allSettled(
+        reverseTunnels?.carriers.map(async (id) => await remoteNodes.agentOf(id).dismissCallers()) ?? [],
+      ));
   }
 
   /** Undoes `drainRelays`. */
@@ -242,9 +251,8 @@ export class Network implements CredentialsIssuer {
     context.renewer?.[Symbol.dispose]();
     context.coordinates?.stop();
     // Drain before closing the reverse tunnels: the workers keep running, and their calls in flight use those tunnels.
-    if (how === "silently" && (context.reverseTunnels?.isBehindRouter || context.peers.hasReverseTunnels)) {
-      await context.listener.drain();
-    }
+    if (how === "silently" && context.reverseTunnels?.isBehindRouter) await context.listener.drain();
+    else if (how === "silently" && context.peers.hasReverseTunnels) await context.listener.drain(RELAY_STOP_MS);
     context.reverseTunnels?.[Symbol.dispose]();
     if (how === "goodbye") await context.gossip?.leave();
     context.gossip?.stop();

@@ -1,12 +1,13 @@
 import { expect, test } from "bun:test";
 import { CellError } from "../../base/mod.ts";
+import { settled } from "../../base/testing/mod.ts";
 import type { CatalogInstance } from "../../service/agent_api/mod.ts";
 import { ChangeNotifier } from "./change_notifier.ts";
 import { ServiceLookup } from "./service_lookup.ts";
 import type { PeerApi } from "../peer_api/mod.ts";
 
 /** A cluster of another node, which has `hello` asleep; `asked` tells what it was asked. */
-function world(overrides: { startsHere?: boolean; isGone?: boolean; isStopped?: boolean } = {}) {
+function world(overrides: { startsHere?: boolean; isGone?: boolean; isStopped?: boolean; isRejoining?: boolean } = {}) {
   const asked: string[] = [];
   const changes = new ChangeNotifier();
   const ending = new AbortController();
@@ -40,6 +41,7 @@ function world(overrides: { startsHere?: boolean; isGone?: boolean; isStopped?: 
     },
     node: { startsHere: () => overrides.startsHere ?? false },
     changes,
+    isRejoining: () => overrides.isRejoining ?? false,
     ended: ending.signal,
   });
   return { lookup, asked, running, ending };
@@ -82,4 +84,12 @@ test("who calls what is stopped on another node is told where, and what starts i
     data: { started: false },
   });
   expect(asked).toEqual(["has hello"]);
+});
+
+test("a new agent waits for the nodes behind routers before it finds a service missing", async () => {
+  const { lookup, running } = world({ isRejoining: true });
+  const found = lookup.find("shop");
+  await settled();
+  running.push("shop");
+  expect(await found).toHaveLength(1);
 });

@@ -1,5 +1,5 @@
 import type { CatalogInstance } from "../../service/agent_api/mod.ts";
-import { CellError, SECOND, toCellError } from "../../base/mod.ts";
+import { CellError, holdsWithin, SECOND, toCellError } from "../../base/mod.ts";
 import { assertServiceName } from "../../host/home/mod.ts";
 import type { ChangeNotifier } from "./change_notifier.ts";
 import type { LocalNode } from "../peer_api/mod.ts";
@@ -14,6 +14,8 @@ export interface ServiceLookupOptions {
   readonly remoteNodes: Pick<RemoteNodes, "instances" | "hasInstance" | "present" | "nameOf" | "agentOf">;
   readonly node: Pick<LocalNode, "startsHere">;
   readonly changes: ChangeNotifier;
+  /** Whether this agent has just started, and the nodes behind routers have yet to connect. True only for seconds. */
+  isRejoining(): boolean;
   /** Aborted when the network is turned off. */
   readonly ended: AbortSignal;
 }
@@ -37,7 +39,10 @@ export class ServiceLookup {
   /** See `ClusterApi.lookup`. Throws INVALID_ARGUMENT for an invalid service name. */
   async find(service: string): Promise<CatalogInstance[]> {
     assertServiceName(service);
-    const { remoteNodes, node } = this.options;
+    const { remoteNodes, node, isRejoining, ended } = this.options;
+    // The catalog of a new agent is empty, which callers would take for the end of the service.
+    const isInformed = (): boolean => !isRejoining() || remoteNodes.hasInstance(service) || node.startsHere(service);
+    await holdsWithin(Infinity, isInformed, { signal: ended });
     const known = remoteNodes.instances(service);
     // If the service sleeps on this node, the caller starts it here, so no other node needs to.
     if (known.length > 0 || node.startsHere(service)) return known;

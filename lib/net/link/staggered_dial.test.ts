@@ -27,7 +27,7 @@ interface FakeLink {
 /** Attempts that the test decides, a clock that it moves, and what became of losers. */
 function setUp(
   candidates: DialCandidate[],
-  { signal, isFinal }: Pick<StaggeredDialOptions, "signal" | "isFinal"> = {},
+  options: StaggeredDialOptions = {},
 ) {
   const attempts = new Map<string, PromiseWithResolvers<FakeLink> & { signal: AbortSignal; onAnswer: () => void }>();
   const destroyed: string[] = [];
@@ -43,11 +43,7 @@ function setUp(
   };
   spyOn(globalThis, "setTimeout").mockImplementation(setTimer as never);
   spyOn(globalThis, "clearTimeout").mockImplementation(clearTimer as never);
-  const winner = staggeredDial(candidates, dial, {
-    target: "hello",
-    ...(signal && { signal }),
-    ...(isFinal && { isFinal }),
-  });
+  const winner = staggeredDial(candidates, dial, { target: "hello", ...options });
   winner.catch(() => {});
   return {
     winner,
@@ -75,6 +71,21 @@ test("behind a candidate whose way is open the next one waits longer, and begins
   await settled();
   expect(begun()).toEqual(["a", "b", "c", "d"]);
   attempt("a").onAnswer();
+  expect(timers).toEqual([]);
+});
+
+test.each(["returns", "stays away"])("a relay that %s is repeated only while another candidate hangs", async (how) => {
+  const { winner, attempt, elapse, succeed, timers } = setUp(candidatesOf("relay", "board"), {
+    isRepeated: ({ host }) => host === "relay",
+  });
+  for (let round = 0; round < 3; round++) {
+    attempt("relay").reject(unreachable());
+    await settled();
+    elapse();
+  }
+  if (how === "returns") succeed("relay");
+  else attempt("board").reject(unreachable());
+  expect(await winner.then(() => "returns", () => "stays away")).toBe(how);
   expect(timers).toEqual([]);
 });
 

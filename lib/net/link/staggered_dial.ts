@@ -25,6 +25,11 @@ export interface StaggeredDialOptions {
    * @default No error is final.
    */
   readonly isFinal?: (candidate: DialCandidate, error: CellError) => boolean;
+  /**
+   * Whether a failed candidate may work in a moment. It is then tried again every `REPEAT_MS`, for as long as another
+   * one's first attempt hangs. @default Each is tried once.
+   */
+  readonly isRepeated?: (candidate: DialCandidate, error: CellError) => boolean;
   /** Cancels the dial. */
   readonly signal?: AbortSignal;
 }
@@ -51,6 +56,8 @@ export const ANSWERED_STAGGER_MS = 2 * SECOND;
  * only this time is lost.
  */
 export const TLS_HEAD_START_MS = 10 * MS;
+/** The pause before a candidate that `isRepeated` is tried again. */
+const REPEAT_MS = 150 * MS;
 /** The maximum number of candidates to try: enough for a dozen addresses with two transports, plus relays. */
 export const CANDIDATES_MAX = 32;
 /** The error codes which mean that nobody answers, or that the instance is no longer there. */
@@ -100,6 +107,7 @@ class Race<Candidate extends DialCandidate, Dialed extends Pick<Link, "destroy">
   /** Attempts that are under way. */
   private readonly attempts = new Set<AbortController>();
   private readonly failures: (CellError | undefined)[] = [];
+  private readonly repeats: ReturnType<typeof setTimeout>[] = [];
   private isOver = false;
   /** Whether an attempt has called `onAnswer`, and the longer delay for it has not been applied yet. */
   private isAnswered = false;
@@ -133,7 +141,7 @@ class Race<Candidate extends DialCandidate, Dialed extends Pick<Link, "destroy">
     const index = this.begun;
     const candidate = this.candidates[index];
     if (candidate === undefined) {
-      if (this.attempts.size === 0) this.fail(this.failure());
+      if (this.candidates.every((_, index) => this.failures[index] !== undefined)) this.fail(this.failure());
       return;
     }
     this.begun++;
@@ -172,11 +180,15 @@ class Race<Candidate extends DialCandidate, Dialed extends Pick<Link, "destroy">
       this.outcome.resolve(link);
     } catch (error) {
       this.attempts.delete(controller);
-      this.isAnswered = false;
+      const isFirst = this.failures[index] === undefined;
+      if (isFirst) this.isAnswered = false;
       const failure = this.failures[index] = toCellError(error, "UNAVAILABLE");
       if (this.isOver) return;
-      if (this.options.isFinal?.(candidate, failure)) this.fail(this.failure());
-      else this.next();
+      if (this.options.isFinal?.(candidate, failure)) return this.fail(this.failure());
+      if (this.options.isRepeated?.(candidate, failure)) {
+        this.repeats[index] = setTimeout(() => void this.attempt(candidate, index), REPEAT_MS);
+      }
+      if (isFirst) this.next();
     }
   }
 
@@ -189,6 +201,7 @@ class Race<Candidate extends DialCandidate, Dialed extends Pick<Link, "destroy">
   private end(): void {
     this.isOver = true;
     clearTimeout(this.timer);
+    this.repeats.forEach((timer) => clearTimeout(timer));
     this.options.signal?.removeEventListener("abort", this.onAbort);
     for (const attempt of this.attempts) attempt.abort();
   }

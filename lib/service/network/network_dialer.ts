@@ -48,7 +48,7 @@ export class NetworkDialer {
           throw error;
         }
       },
-      { target: `${known.instance} of node ${known.node}`, isFinal: hasEnded },
+      { target: `${known.instance} of node ${known.node}`, isFinal: hasEnded, isRepeated: mayBeRestarting },
     );
     // Remember a relay only if the direct routes were silently blocked. If one answered or refused, the process was
     // just busy or had new ports, as after its node's restart.
@@ -96,6 +96,11 @@ function whoAmI(): CertificateSubject {
 /** Whether the relaying agent reports that the instance is gone, so that the other routes need not be awaited. */
 function hasEnded({ transport }: Route, { code }: CellError): boolean {
   return transport === "relay" && code === "NOT_FOUND";
+}
+
+/** Whether a relay to a node behind a router may be back long before the direct routes to that node time out. */
+function mayBeRestarting({ through }: Route, { code }: CellError): boolean {
+  return through !== undefined && code === "UNAVAILABLE";
 }
 
 function closeLinks(nodes: ReadonlySet<string>): void {

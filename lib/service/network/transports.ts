@@ -78,6 +78,10 @@ export async function dialAgentAt(
 ): Promise<Link> {
   const certificate = await own.ready();
   const toAgent = { node: through ?? node, service: NUCLEUS };
+  // On this machine, TCP reports at once that the agent has died or does not listen yet. QUIC would wait for seconds.
+  if (through === certificate.credentials.identity.node) {
+    return await dialDirectly({ transport: "tls", host, port }, toAgent, certificate, own, signal);
+  }
   const ways = (["quic", "tls"] as const).map((transport): Route => ({ transport, host, port }));
   return await staggeredDial(
     remembered.inOrder(toAgent.node, ways),

@@ -80,3 +80,9 @@ test("one hello of each newcomer is pending, and a bounded number altogether", (
   }
   expect(action.take(10)).toHaveLength(PENDING_HELLOS_MAX);
 });
+
+test("a node behind a router does not wait for a restarted member to connect", () => {
+  const handler = new HelloHandler(() => false, () => 0.5, () => true);
+  handler.hear(heard("vps", { isMulticast: false }), 3, 0);
+  expect([...handler.take(0), ...handler.take(0)].map(({ kind }) => kind)).toEqual(["answer", "connect"]);
+});

@@ -50,7 +50,7 @@ interface Pending {
  * Decides which side connects after a hello. Members answer the newcomer, which connects to the first member that
  * answers, so it makes one connection even among a hundred nodes. If it has not connected after a second, this node
  * connects to it. That is skipped if the newcomer has become known meanwhile, unless it repeats its hello, which shows
- * that it does not know this node.
+ * that it does not know this node. A node behind a router connects at once, because the newcomer cannot.
  */
 export class HelloHandler {
   /** The scheduled actions, by node id. */
@@ -62,7 +62,11 @@ export class HelloHandler {
   readonly #lastHelloMs = new Map<string, number>();
 
   /** `isKnown` reports whether the record, or a newer record of the same node, belongs to a live member. */
-  constructor(private readonly isKnown: (record: NodeRecord) => boolean, private readonly random: () => number) {}
+  constructor(
+    private readonly isKnown: (record: NodeRecord) => boolean,
+    private readonly random: () => number,
+    private readonly isBehindRouter: () => boolean = () => false,
+  ) {}
 
   /** The next time at which `take` returns an action. */
   get nextAtMs(): number {
@@ -91,7 +95,8 @@ export class HelloHandler {
       this.#pending.delete(nodeId);
       const isKnown = this.isKnown(heard.record);
       if (isKnown && !isForced && (kind === "connect" || heard.isMulticast)) return [];
-      if (kind === "answer") this.#plan("connect", heard, nowMs + PATIENCE_MS * (1 + this.random()));
+      const patienceMs = this.isBehindRouter() && !heard.isMulticast ? 0 : PATIENCE_MS;
+      if (kind === "answer") this.#plan("connect", heard, nowMs + patienceMs * (1 + this.random()));
       return [{ kind, heard }];
     });
   }
