@@ -27,7 +27,11 @@ export interface StopBudget {
   readonly workerMs: number;
   /** A stopping agent waits no longer for one round of workers. */
   readonly agentMs: number;
-  /** The agent counts as hung. It drains in two rounds: the owners of data, which need the store, and then all others. */
+  /** A stopping agent waits no longer for callers, such as the gateway, before it drains their callees. */
+  readonly callersMs: number;
+  /** The end of all rounds: the callers, then the owners of data, which need the store, and then all others. */
+  readonly roundsMs: number;
+  /** The agent counts as hung. */
   readonly nodeMs: number;
 }
 
@@ -35,7 +39,15 @@ export interface StopBudget {
 export function stopBudget(drainMs: number): StopBudget {
   const workerMs = drainMs + 4 * SECOND;
   const agentMs = workerMs + 3 * SECOND;
-  return { bridgeMs: drainMs + 2 * SECOND, workerMs, agentMs, nodeMs: 2 * agentMs };
+  const drainedMs = drainMs + 2 * SECOND;
+  return {
+    bridgeMs: drainedMs,
+    callersMs: drainedMs,
+    workerMs,
+    agentMs,
+    roundsMs: agentMs + workerMs,
+    nodeMs: 2 * agentMs,
+  };
 }
 
 /** How long a foreign program may take to end after its `stop_signal`, which comes when its calls have drained. */
@@ -52,5 +64,5 @@ for (const drainMs of [DRAIN_GRACE_MS, DRAIN_TIMEOUT_MS_MAX]) {
   const { bridgeMs, workerMs, agentMs, nodeMs } = stopBudget(drainMs);
   assert(drainMs < bridgeMs && drainMs < workerMs, "a process is killed only after its drain");
   assert(workerMs < agentMs, "the agent outlasts its workers");
-  assert(2 * workerMs < nodeMs, "the node outlasts both rounds");
+  assert(2 * workerMs < nodeMs, "the node outlasts two full rounds");
 }

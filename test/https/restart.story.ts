@@ -28,6 +28,20 @@ export default {
   },
 };`;
 
+/** A request for /PORT calls another service once the gateway has closed that port. */
+const NESTING_SHOP = `import { connect } from "cell";
+async function* lines(port: string) {
+  yield "in stock: ";
+  while (await fetch("http://127.0.0.1:" + port + "/readyz").then(({ ok }) => ok, () => false)) await Bun.sleep(50);
+  yield String(await (await connect("stock")).call("count", []));
+}
+export default {
+  fetch({ url }: Request): Response {
+    const port = new URL(url).pathname.slice(1);
+    return new Response(port === "" ? "home" : lines(port) as never);
+  },
+};`;
+
 /** A node with a shop and a public gateway. Its agent runs a copy of the binary, which a test may replace. */
 class PublicNode extends NodeMachine {
   readonly ports = freePorts();
@@ -208,4 +222,15 @@ test("the ports close when the gateway is stopped, no longer public or removed, 
     await node.ok([...args]);
     expect(await node.openPublicPorts(), args.join(" ")).toEqual([isOpen, isOpen]);
   }
+});
+
+test("a request still reaches the services behind its site while the node goes down", async () => {
+  await using node = new PublicNode();
+  await node.begin();
+  await node.ok(["deploy", node.write("stock/stock.ts", "export function count(): number { return 7; }")]);
+  await node.ok(["deploy", node.write("shop/shop.ts", NESTING_SHOP), "--observe", "0s"]);
+  const response = await node.get(node.ports.http, `/${node.ports.own}`);
+  const down = node.ok(["down"]);
+  expect(await response.text()).toBe("in stock: 7");
+  await down;
 });

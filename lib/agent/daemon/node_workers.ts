@@ -1,10 +1,11 @@
-import { answerWithin, stopBudget } from "../../base/mod.ts";
+import { answerWithin, holdsWithin, stopBudget } from "../../base/mod.ts";
 import { type Claim, home } from "../../host/home/mod.ts";
 import type { DataLeases } from "../data_adapter/mod.ts";
 import { longestDrainMs, reapInheritedChildren, sweepSandboxes } from "../process/mod.ts";
 import { findWorkers, type Supervisor } from "../supervisor/mod.ts";
 import { isResumed } from "./binary_upgrade.ts";
 import type { Part } from "./lifecycle.ts";
+import { firstToDrain, stoppingServices } from "./stop_order.ts";
 
 /** The workers and sandboxes that the previous agent has left. */
 export interface Inheritance extends ReturnType<typeof findWorkers> {
@@ -39,11 +40,28 @@ export class NodeWorkers implements Part {
   async stop(): Promise<void> {
     const { supervisor, inherited: { leaving } } = this;
     const packages = supervisor.deployed.all().flatMap(({ releases }) => releases.map((release) => release.package));
-    const limitMs = stopBudget(longestDrainMs(packages)).agentMs;
+    const { callersMs, agentMs: limitMs, roundsMs } = stopBudget(longestDrainMs(packages));
+    const endMs = performance.now() + roundsMs;
+    const leftMs = (): number => Math.max(0, Math.min(limitMs, endMs - performance.now()));
+    await this.#drainCallers(callersMs);
     await Promise.all([
-      this.leases.end((service) => supervisor.endEarly(service), () => supervisor.end(limitMs), limitMs),
+      this.leases.end((service) => supervisor.endEarly(service), () => supervisor.end(leftMs()), limitMs),
       answerWithin(Promise.all(leaving), limitMs),
     ]);
     if (leaving.length > 0) sweepSandboxes();
+  }
+
+  /** Drains callers before their callees, so that the calls in flight can still make their own calls. */
+  async #drainCallers(timeoutMs: number): Promise<void> {
+    const { supervisor } = this;
+    const services = stoppingServices(supervisor.deployed.all());
+    await holdsWithin(timeoutMs, () => {
+      const running = new Set(
+        supervisor.core.instances().flatMap(({ id, pid }) => pid === undefined ? [] : id.service),
+      );
+      const callers = firstToDrain(services.filter(({ name }) => running.has(name)));
+      for (const name of callers) supervisor.endEarly(name);
+      return callers.length === 0;
+    });
   }
 }
