@@ -9,6 +9,7 @@ import {
   type NodeStatus,
   type Plan,
   publishClaims,
+  reachOf,
   recordedClaims,
   type ServiceChanges,
   type ServiceStatusReport,
@@ -68,6 +69,12 @@ export class FleetView {
   /** Returns how far the nodes have carried a plan out. */
   report(plan: Plan): ServiceStatusReport {
     return this.core.report(plan);
+  }
+
+  /** Whether this node reaches fewer than half of the nodes. */
+  get isInMinority(): boolean {
+    const { reached, all } = reachOf(this.core.context);
+    return 2 * reached < all;
   }
 
   /** Says why a service that other nodes have has no instance; undefined if no other node has it. */

@@ -7,7 +7,7 @@ import { FailoverWait } from "./failover_wait.ts";
  * Returns after how many seconds a caller is given up, if no instance ever starts. `ownerAt` returns the node that has
  * the lease at a second. Each poll takes one second.
  */
-async function secondsWaited(ownerAt: (second: number) => string | undefined): Promise<number> {
+async function secondsWaited(ownerAt: (second: number) => string | undefined, isInMinority = false): Promise<number> {
   let second = 0;
   using _now = spyOn(performance, "now").mockImplementation(() => second * SECOND);
   const reportOf = (id: string) => ({ node: { id }, isFresh: true, status: { hasLease: id === ownerAt(second) } });
@@ -17,7 +17,7 @@ async function secondsWaited(ownerAt: (second: number) => string | undefined): P
       releases: [{}],
       reports: new Map(["attic", "cellar"].map((id) => [id, reportOf(id)])),
     }),
-    view: { report: () => ({ service: { holders: [{ state: "starting" }], problems: [] } }) },
+    view: { isInMinority, report: () => ({ service: { holders: [{ state: "starting" }], problems: [] } }) },
     stepped: { after: () => Promise.resolve(void second++) },
     ended: new AbortController().signal,
   };
@@ -36,4 +36,9 @@ test("callers wait 20 s for a node to take over", async () => {
 test("callers also wait for the start of the service on the node that has taken over", async () => {
   expect(await secondsWaited((second) => second < 18 ? undefined : "cellar")).toBe(56);
   expect(await secondsWaited((second) => second < 18 ? "attic" : "cellar")).toBe(56);
+});
+
+test("without a majority, callers wait only in the agent's first 10 s, unless a node here has the lease", async () => {
+  expect(await secondsWaited(() => undefined, true)).toBe(11);
+  expect(await secondsWaited(() => "attic", true)).toBe(21);
 });

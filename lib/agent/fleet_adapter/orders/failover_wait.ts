@@ -9,6 +9,8 @@ const FAILOVER_MS_MAX = 20 * SECOND;
  * minute after which a caller gives the agent up.
  */
 const START_MS_MAX = 55 * SECOND;
+/** How long after its start an agent expects to find the majority. Without it, no lease moves, so callers need not wait. */
+const MAJORITY_MS_MAX = 10 * SECOND;
 /** An instance on another node appears without a step of the fleet. */
 const POLL_MS = 20 * MS;
 
@@ -24,6 +26,7 @@ export interface FailoverWaitOptions {
 /** Makes callers of an `exactly-one` service wait while its lease moves to another node and no instance runs. */
 export class FailoverWait {
   readonly #waits = new Map<string, Promise<void>>();
+  readonly #createdAtMs = performance.now();
 
   constructor(private readonly options: FailoverWaitOptions) {}
 
@@ -68,7 +71,9 @@ export class FailoverWait {
       const isTakenOver = (leaseOwnerOf(plan) ?? firstOwner) !== firstOwner;
       if (isTakenOver || (isRollingOut && copies !== undefined)) limitMs = START_MS_MAX;
       const haveAllFailed = holders.every(({ state }) => state === "failed" || state === "skipped");
-      if (haveAllFailed || performance.now() - startedAtMs > limitMs || fleet.ended.aborted) {
+      const isCutOff = fleet.view!.isInMinority && leaseOwnerOf(plan) === undefined &&
+        performance.now() - this.#createdAtMs > MAJORITY_MS_MAX;
+      if (haveAllFailed || isCutOff || performance.now() - startedAtMs > limitMs || fleet.ended.aborted) {
         const why = problems.length === 0 ? "See cell status --all" : problems.join("; ");
         throw new CellError("FAILED_PRECONDITION", `${service} is kept as exactly-one, and no instance runs: ${why}`, {
           data: { started: false },

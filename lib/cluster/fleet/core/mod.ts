@@ -23,7 +23,7 @@ export { LISTEN_MS_MAX } from "./record_spreader.ts";
 export { type FleetMember, type MemberNode, obeys, unfitness } from "./fleet_membership.ts";
 export { type Change, ServiceChanges } from "./service_change_commands.ts";
 export { hasWantedData, isReplaceAfterChosen, isSingle, nodesWithWantedData } from "./data_placement.ts";
-export { copyNodesOf, isCopyBeingReplaced } from "./copy_placement.ts";
+export { copyNodesOf, isCopyBeingReplaced, reachOf } from "./copy_placement.ts";
 export { AppJournal, deployedSettings } from "./app_journal.ts";
 export { canaryOf, OBSERVE_MS_DEFAULT } from "./canary.ts";
 export { OLD_SPECIES_MAX, runningSpeciesOf } from "./old_species.ts";
