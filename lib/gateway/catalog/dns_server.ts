@@ -48,8 +48,13 @@ interface Datagram {
   readonly fromPort: number;
 }
 
+/** A listener without requests to wait for. */
+export interface DnsListener extends Listener {
+  close(): void;
+}
+
 /** Serves DNS on one port, over UDP and TCP. */
-export async function listenDns(address: ListenAddress, resolve: Resolve): Promise<Listener> {
+export async function listenDns(address: ListenAddress, resolve: Resolve): Promise<DnsListener> {
   for (let tries = 1;; tries++) {
     const tcp = listenTcp(address, resolve);
     try {
@@ -66,7 +71,7 @@ function replyTo(query: Query, resolve: Resolve, bytesMax: number): Uint8Array {
   return writeReply(query, query.refusal === undefined ? resolve(query.question!) : { rcode: query.refusal }, bytesMax);
 }
 
-async function listenUdp({ host, port }: ListenAddress, resolve: Resolve): Promise<Listener> {
+async function listenUdp({ host, port }: ListenAddress, resolve: Resolve): Promise<DnsListener> {
   const waiting: Datagram[] = [];
   let inThisTurn = 0;
   const receive = (datagram: Datagram): void => {
@@ -95,7 +100,7 @@ async function listenUdp({ host, port }: ListenAddress, resolve: Resolve): Promi
   return listener;
 }
 
-function listenTcp({ host, port }: ListenAddress, resolve: Resolve): Listener {
+function listenTcp({ host, port }: ListenAddress, resolve: Resolve): DnsListener {
   /** Ordered by last activity, oldest first. */
   const connections = new Set<DnsConnection>();
   const listener = Bun.listen<DnsConnection>({

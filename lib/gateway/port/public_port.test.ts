@@ -170,7 +170,7 @@ describe.if(process.platform === "linux")("on Linux", () => {
     await closed;
     expect(await ask(await dial(port))).toEndWith("new");
     for (const client of clients) client.destroy();
-    await successor.close();
+    await successor.close(NEVER);
     expect(readdirSync(runDirectory())).toEqual([]);
   });
 
