@@ -4,6 +4,7 @@ import { readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { MINUTE } from "../../lib/base/mod.ts";
 import { untilNodeSpecsKnown } from "../cluster/fleet/hello_fixture.ts";
+import { PUBLIC_OPTIONS } from "../gateway/public/public_setup.ts";
 import { INTERNET_ADDRESS } from "../harness/home_network.ts";
 import { type ClusterNode, HomeStage, until, whyNoHomeStage } from "../harness/mod.ts";
 import { startNamespaceRelay } from "../harness/namespace_relay.ts";
@@ -13,7 +14,6 @@ const WAIT_MS = 3 * MINUTE;
 const LIMIT_MS = 2 * WAIT_MS;
 const WEBHOOK_PORT = 8080;
 const TWO_LINES = '  failover = "manual"\n  min_copies = 1';
-const PUBLIC = "--public --public-http=127.0.0.1:0 --public-https=127.0.0.1:0 --acme-url=https://127.0.0.1:1/dir";
 let stage: HomeStage;
 let vps: ClusterNode;
 let ann: ClusterNode;
@@ -39,7 +39,7 @@ describe.skipIf(whyNoHomeStage() !== undefined)("data on a VPS, with copies at h
   beforeAll(async () => {
     stage = await HomeStage.start();
     [vps, ann] = [stage.node("vps"), stage.node("ann")];
-    await vps.ok(["deploy", "gateway", ...PUBLIC.split(" ")]);
+    await vps.ok(["deploy", "gateway", ...PUBLIC_OPTIONS]);
     await untilNodeSpecsKnown(stage.cluster.nodes);
   }, LIMIT_MS);
   afterAll(() => stage[Symbol.asyncDispose](), LIMIT_MS);
@@ -59,10 +59,10 @@ describe.skipIf(whyNoHomeStage() !== undefined)("data on a VPS, with copies at h
   test("a takeover from an owner that is cut off warns of two owners, and says which writes it leaves", async () => {
     stage.network.switchOff("router");
     await vps.call("orders", "place", "outside");
-    await stage.cluster.untilSeen(ann, "vps", "failed");
+    for (const name of ["vps", "bob"]) await stage.cluster.untilSeen(ann, name, "failed");
     const { exit, stderr } = await ann.cell(["data", "takeover", "orders", "--from", "ann"]);
     expect(exit).toBe(2);
-    expect(stderr).toMatch(/ann last received changes at \d{4}-.* may exist only on vps/);
+    expect(stderr).toMatch(/ann last received changes at \d{4}-.* may exist only on bob and vps/);
     expect(stderr).toContain("two owners would both answer");
     await ann.ok(["data", "takeover", "orders", "--from", "ann", "--yes"]);
     await untilSaid(ann, "call orders list", /shared/);

@@ -96,6 +96,7 @@ export class DataNode implements DataApi {
       replica,
       settings,
       nodeName: ports.nodeName,
+      ownName: () => this.options.cluster.name,
       backup: () => this.transfers.backupStatus(service),
       hasFiles: () => namesIfReadable(folder).some((name) => name !== ID_FILE),
       isReplacing: () => this.transfers.isReplacing(service),

@@ -28,10 +28,13 @@ test("health warns only of files that may have acknowledged writes, and cell dat
     settings: () => undefined,
     backup: () => null,
     nodeName: (id) => id,
+    ownName: () => "ann",
   };
   const [diverged, tail] = [expect.stringContaining("diverged-2"), expect.stringContaining("tail-1")];
   expect(dataFindings(copy).map(({ text }) => text)).toEqual([diverged]);
   expect((await nodeDataStatus("ann", copy)).warnings).toEqual([diverged, tail]);
+  mkdirSync(join(root, "diverged-3-fork"));
+  expect(dataFindings(copy).map((one) => ruleOf(one).fails)).toEqual([undefined, "cluster"]);
 });
 
 test.each([

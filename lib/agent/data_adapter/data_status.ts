@@ -28,6 +28,7 @@ export interface LocalCopy {
   settings(): DataSettings | undefined;
   backup(): BackupStatus | null;
   nodeName(id: string): string;
+  ownName(): string;
 }
 
 /** See `DataApi.dataStatus`. */
@@ -79,10 +80,14 @@ export function dataFindings(copy: LocalCopy): KnownFinding[] {
   const add = (code: FindingCode, text: string, rest?: Partial<KnownFinding>): void =>
     void findings.push({ code, service, text, ...rest });
   for (const folder of disk.setAside.filter((folder) => !isTail(folder))) {
-    const [code, advice] = isFork(folder)
-      ? ["data-forked", forkAdvice(service, folder)] as const
-      : ["files-set-aside", "Delete that folder when you need nothing from it"] as const;
-    add(code, `files that differed from the owner's are in ${folder}. ${advice}`, { subject: folder });
+    const where = `files that differed from the owner's are in ${folder}`;
+    const [code, text] = isFork(folder)
+      ? [
+        "data-forked",
+        `its data has two histories since a takeover. On ${copy.ownName()}: ${where}. ${forkAdvice(service, folder)}`,
+      ] as const
+      : ["files-set-aside", `${where}. Delete that folder when you need nothing from it`] as const;
+    add(code, text, { subject: folder });
   }
   if (owner === undefined) return findings;
   const { copies, minCopies, wantedCopies, unprotected } = ownedStatus(copy, owner, []);
@@ -125,8 +130,8 @@ export function dataFindings(copy: LocalCopy): KnownFinding[] {
 }
 
 function forkAdvice(service: string, folder: string): string {
-  return "Since a takeover the data has two histories, and that one may have answered writes that the service now " +
-    "lacks. Choose on that node. To keep the present data, move the folder away. To go on with the folder instead, " +
+  return "They may have answered writes that the service now lacks, so choose on that node. " +
+    "To keep the present data, move the folder away. To go on with the folder instead, " +
     `run \`cell data push ${service} ${folder}\`, which keeps the present data aside, and then move the folder away`;
 }
 
