@@ -13,6 +13,7 @@
  *     client/         clients of a service by its name
  *     access/         who may call
  *     server/         serves handlers under a name, and drains
+ *     assets/         the files of a web application that have a hash in their name
  *     http/           answers HTTP requests by a program, a `fetch` export or static files
  *     loader/         reads, compiles and imports a user's file
  *     tcp/            TCP connections as calls, at both ends

@@ -1,3 +1,4 @@
+import { mkdirSync } from "node:fs";
 import { dirname, isAbsolute } from "node:path";
 import { CellError, SECOND, toCellError } from "../../base/mod.ts";
 import {
@@ -21,6 +22,7 @@ import {
   viewOf,
 } from "../../host/sandbox/mod.ts";
 import {
+  assetFolder,
   dataDirectory,
   formatInstanceId,
   home,
@@ -30,7 +32,7 @@ import {
   SANDBOX_VARIABLE,
 } from "../../host/home/mod.ts";
 import { makeLogFiles } from "../../host/logs/mod.ts";
-import { completePackage, packageManifest, packagePath, roleOf } from "../../project/package/mod.ts";
+import { completePackage, packageManifest, packagePath, programSettings, roleOf } from "../../project/package/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
 import type { WorkerCode } from "./process_manager.ts";
 import { collectorAuthorityFiles } from "./worker_environment.ts";
@@ -110,6 +112,7 @@ export class ReleaseSandboxes {
     if (isConfined) {
       localSecret();
       completePackage(code.package);
+      this.#makeAssetFolder(id.service, code);
     }
     const showsFiles = Object.keys(packageManifest(code.package).tree?.shown ?? {}).length > 0;
     const plan = planSandbox(chosen, {
@@ -171,6 +174,16 @@ export class ReleaseSandboxes {
     } catch (error) {
       this.log(`warn: copying the resolver's files: ${toCellError(error).message}`);
       return undefined;
+    }
+  }
+
+  /** A sandbox gets only folders that exist at its start. On a full disk, the site starts without this one. */
+  #makeAssetFolder(service: string, code: SandboxedCode): void {
+    if (programSettings(packageManifest(code.package)).http?.static === undefined) return;
+    try {
+      mkdirSync(assetFolder(service), { recursive: true, mode: 0o700 });
+    } catch (error) {
+      this.log(`warn: ${service} will not serve the assets of its other releases: ${toCellError(error).message}`);
     }
   }
 

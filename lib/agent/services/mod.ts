@@ -5,7 +5,7 @@
  * each service. `deploy_plan.ts` plans a deploy, and `deploy_release.ts` stores the plan and then notifies the
  * supervisor. `deploy_changes.ts` compares a service before and after a deploy. `repeat_release.ts` creates the
  * releases for a rollback and for a change of secrets. `service_status.ts` converts the core's views into the agent's
- * replies.
+ * replies. `kept_assets.ts` keeps the hashed files of past releases for the tabs that are still open.
  */
 export { assertCanaryRequest, type Code, previousOf, type ReleaseRequest } from "./deploy_plan.ts";
 export { type ComparedManifest, comparedManifest, previewOf, type ServiceDescription } from "./deploy_changes.ts";

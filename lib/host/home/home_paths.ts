@@ -38,6 +38,16 @@ export function cacheDirectory(): string {
   return innerDirectory("cache");
 }
 
+/** The parent of all asset folders. It need not exist. */
+export function assetFolders(): string {
+  return join(home(), "cache", "assets");
+}
+
+/** The folder with the hashed assets of a service's releases, as `PACKAGE/URL-PATH`. It need not exist. */
+export function assetFolder(service: string): string {
+  return join(assetFolders(), service);
+}
+
 /** Returns `logs/` in the home, for the output of instances and the agent. Created and checked like `runDirectory`. */
 export function logsDirectory(): string {
   return innerDirectory("logs");

@@ -58,6 +58,8 @@ export {
 } from "./service_names/name_owners.ts";
 export { sudoCommand } from "./sudo_command.ts";
 export {
+  assetFolder,
+  assetFolders,
   cacheDirectory,
   copiesFolder,
   dataDirectory,

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
-import { home, nodeFile } from "../home/mod.ts";
+import { assetFolder, home, nodeFile } from "../home/mod.ts";
 import type { ChosenSandbox } from "./choose_sandbox.ts";
 import { homePlaces, isWithin } from "./allowed_path_checks.ts";
 import { RESOLVER_FILES, RESOLVER_FOLDERS, resolverInodes } from "./dns_resolver_files.ts";
@@ -58,7 +58,9 @@ export function planSandbox({ level, view, isInstalled, settings }: ChosenSandbo
   const code = view === "machine"
     ? [inHome("packages"), ...files.program.filter((path) => hidden.some((place) => isWithin(path, place)))]
     : [...systemFiles(), ...files.program, files.package];
-  const shared = [inHome("run"), inHome("keys", "local.key"), nodeFile()].filter(existsSync);
+  const shared = [inHome("run"), inHome("keys", "local.key"), nodeFile(), assetFolder(files.service)].filter(
+    existsSync,
+  );
   const isLandlocked = level === "landlock" && view === "own";
   const resolver = isLandlocked ? RESOLVER_FOLDERS.filter(existsSync) : Object.keys(files.copies ?? {});
   const asked = [...settings.read, ...settings.write];

@@ -20,6 +20,8 @@ export interface HttpOptions {
   readonly settings: HttpSettings;
   /** The absolute path of `settings.static`. */
   readonly staticFolder: string | undefined;
+  /** The service's asset folder (`../assets`), if it is deployed. */
+  readonly assetFolder?: string | undefined;
   /** Writes a line to the service's log. */
   readonly log: (line: string) => void;
 }
@@ -37,9 +39,9 @@ export interface HttpService {
 
 /** Makes the handlers of the proxy methods for HTTP. Throws if the static folder is missing, or Bun refuses the export. */
 export function serveHttp(options: HttpOptions): HttpService {
-  const { settings, staticFolder } = options;
+  const { settings, staticFolder, assetFolder } = options;
   const log = rateLimited(options.log);
-  const files = staticFolder === undefined ? undefined : new StaticFiles(staticFolder, settings.path, log);
+  const files = staticFolder === undefined ? undefined : new StaticFiles(staticFolder, settings.path, assetFolder, log);
   const behind = sourceOf(options.source, log);
   const source = files === undefined ? behind : withStaticFiles(behind, files, settings.spa);
   const unanswered = new UnansweredReplies();

@@ -1,5 +1,6 @@
 import { createReadStream, realpathSync } from "node:fs";
-import { CellError, KIB, MIB, orElse } from "../../base/mod.ts";
+import { CellError, KIB, MIB, orElse, tolerating } from "../../base/mod.ts";
+import { HashedAssets, keptPackagesIn, mayBeHashed } from "../assets/mod.ts";
 import type { RequestHead } from "../proxy_protocol/mod.ts";
 import { filePart } from "./byte_range.ts";
 import type { Reply } from "./reply.ts";
@@ -13,29 +14,37 @@ const COMPRESSED_BYTES_MAX = 8 * MIB;
 /** A larger file is streamed from the disk unless it is compressed: each slow client could keep a copy of it in memory. */
 const CACHED_FILE_BYTES_MAX = 256 * KIB;
 const COMPRESSIBLE = /^text\/|javascript|json|xml|wasm|^font\/[ot]tf|icon/;
-/** Matches a bundler's output with a content hash in its name, such as main.3f2a9c1b.js. */
-const HASHED_NAME = /[.-](?=\d*[a-f])(?=[a-f]*\d)[0-9a-f]{8,}(?:\.chunk)?\.(?:m?js|css|woff2?|wasm)$/;
 
 /** Answers GET and HEAD with the files of a folder. */
 export class StaticFiles {
   readonly #cache = new StaticCache();
   readonly #root: string;
   readonly #prefix: string;
+  readonly #hashed: HashedAssets;
 
-  /** Serves `folder` under the URL path `prefix`. Throws NOT_FOUND if the folder does not exist. */
-  constructor(folder: string, prefix: string, private readonly log: (line: string) => void) {
+  /**
+   * Serves `folder` under the URL path `prefix`, and the hashed assets of other releases from `assetFolder`. Throws
+   * NOT_FOUND if `folder` does not exist.
+   */
+  constructor(
+    folder: string,
+    prefix: string,
+    private readonly assetFolder: string | undefined,
+    private readonly log: (line: string) => void,
+  ) {
     this.#root = orElse(() => realpathSync(folder), "");
     if (this.#root === "") {
       throw new CellError("NOT_FOUND", `serving static files: the folder ${folder} does not exist`);
     }
     this.#prefix = prefix === "/" ? "" : prefix;
+    this.#hashed = new HashedAssets(this.#root, this.#prefix);
   }
 
   /** Answers a request for a file, whatever its method; false if it names none. */
   answer(head: RequestHead, reply: Reply): boolean {
     const { method, target } = head;
     const path = target.split("?", 1)[0]!;
-    const file = this.#find(path);
+    const file = this.#find(path) ?? this.#findKept(path);
     if (file === "folder") {
       reply.sendText(method, 301, "Moved Permanently", ["location", `${path}/${target.slice(path.length)}`]);
     } else if (file !== undefined) {
@@ -67,6 +76,17 @@ export class StaticFiles {
     return isBelow ? findStaticFile(this.#root, path.slice(this.#prefix.length)) : undefined;
   }
 
+  #findKept(path: string): StaticFile | undefined {
+    const { assetFolder } = this;
+    if (assetFolder === undefined || !mayBeHashed(path)) return undefined;
+    for (const sha256 of keptPackagesIn(assetFolder)) {
+      // The agent may remove a package's assets at any time.
+      const file = tolerating(["ENOENT"], () => findStaticFile(realpathSync(`${assetFolder}/${sha256}`), path));
+      if (typeof file === "object") return { ...file, isKept: true };
+    }
+    return undefined;
+  }
+
   /** Sends the page for a missing file. Ranges and ETags do not apply to it. */
   async #sendNotFound({ method }: RequestHead, file: StaticFile, reply: Reply): Promise<void> {
     const content = await this.#cache.contentOf(file, undefined);
@@ -86,7 +106,7 @@ export class StaticFiles {
       "etag",
       etag,
       "cache-control",
-      HASHED_NAME.test(name) ? "max-age=31536000, immutable" : "no-cache",
+      file.isKept || this.#hashed.has(name) ? "max-age=31536000, immutable" : "no-cache",
     ];
     if (varies) headers.push("vary", "Accept-Encoding");
     const known = headerOf(asked, "if-none-match");

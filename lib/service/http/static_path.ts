@@ -8,6 +8,8 @@ export interface StaticFile {
   /** The file's real path, without symbolic links. */
   readonly path: string;
   readonly stats: Stats;
+  /** Set for a hashed asset of another release. */
+  readonly isKept?: true;
 }
 
 /**

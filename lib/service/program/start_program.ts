@@ -31,6 +31,8 @@ export interface ProgramOptions {
   readonly entry: ProgramEntry | undefined;
   /** Where the command and the static files are found. */
   readonly filesFolder: string;
+  /** See `HttpOptions.assetFolder`. */
+  readonly assetFolder?: string | undefined;
   readonly workingFolder: string;
   /** Creates the service's data folder and returns its path, which replaces the placeholder `{data}`. */
   dataFolder(): string;
@@ -173,12 +175,12 @@ async function frontOf(
 async function httpFront(
   source: { port: number } | { exported: object } | undefined,
   settings: HttpSettings,
-  { filesFolder }: ProgramOptions,
+  { filesFolder, assetFolder }: ProgramOptions,
   log: (line: string) => void,
 ): Promise<Front> {
   const { serveHttp } = await import("../http/mod.ts");
   const staticFolder = settings.static === undefined ? undefined : join(filesFolder, settings.static);
-  return serveHttp({ source, settings, staticFolder, log });
+  return serveHttp({ source, settings, staticFolder, assetFolder, log });
 }
 
 async function tcpProblem(port: number, signal?: AbortSignal): Promise<string | undefined> {

@@ -99,6 +99,9 @@ export function listStaticFolder(folder: string, name: string): FolderListing & 
     root,
     (path, isFolder) => /^\.(?!well-known$)/.test(basename(path)) || isIgnored(path, isFolder),
   );
+  // Vite's manifest is not served either, but it tells which files are hashed.
+  const manifest = join(root, ".vite", "manifest.json");
+  if (kindOf(manifest) === "file" && realpathSync(manifest) === manifest) listing.files.push(manifest);
   const { files = [], databases = [] } = Object.groupBy(
     listing.files,
     (file) => isDatabase(file) ? "databases" : "files",
