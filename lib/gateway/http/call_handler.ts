@@ -1,5 +1,6 @@
 import { abridged, CellError, didYouMean, succeeds } from "../../base/mod.ts";
 import type { Tracer } from "../../rpc/mod.ts";
+import type { ReleaseAffinity } from "../../rpc/routing/mod.ts";
 import { parseLongJson } from "../../schema/json/mod.ts";
 import { isProxyMethod } from "../../service/proxy_protocol/mod.ts";
 import { HttpError, JSON_HEADERS, quoted, refusal, type RequestRecorder, takesStream } from "../http_mapping/mod.ts";
@@ -42,6 +43,8 @@ export interface CallRequest {
   readonly query: string;
   /** The request as the method reads it from `context().request`. */
   readonly http?: Uint8Array;
+  /** The releases that should answer a site's visitor. */
+  readonly affinity?: ReleaseAffinity | undefined;
 }
 
 /** Makes the calls that HTTP requests ask for. */
@@ -106,17 +109,19 @@ export class CallHandler {
    * Finds the requested method. It checks the grant first, so that a token cannot even learn whether other services
    * exist.
    */
-  async #targetOf({ service, method: name, grant, http }: CallRequest): Promise<Target> {
+  async #targetOf({ service, method: name, grant, http, affinity }: CallRequest): Promise<Target> {
     if (!grant.mayCall(service)) {
       const why = grant.callLimit === undefined ? "" : `: ${grant.callLimit}`;
       throw refusal("PERMISSION_DENIED", `this request may not call ${quoted(service)}${why}`);
     }
     const asking = this.clients.schemaOf(service, grant);
     const schema = await (http === undefined ? asking : asking.catch((error) => throwSiteOutage(error, service)));
+    // An idle client has not yet seen the release from which the visitor has its page.
+    if (affinity?.lot !== undefined) await this.clients.clientOf(service).releases();
     // Hide the internal methods that carry proxied HTTP requests. A client that called one directly could forge its
     // address and Host.
     if (Object.hasOwn(schema.methods, name) && !isProxyMethod(name)) {
-      return { service, name, method: schema.methods[name]!, schema, grant, http };
+      return { service, name, method: schema.methods[name]!, schema, grant, http, affinity };
     }
     const names = Object.keys(schema.methods).filter((other) => !isProxyMethod(other));
     const hint = didYouMean(name, names) || ` It has ${abridged(names, 10).join(", ") || "none"}.`;

@@ -1,5 +1,5 @@
 import { parseDurationMs, SECOND } from "../../base/mod.ts";
-import type { RemoteCallOptions } from "../../rpc/routing/mod.ts";
+import type { ReleaseAffinity, RemoteCallOptions } from "../../rpc/routing/mod.ts";
 import type { Span, Tracer } from "../../rpc/mod.ts";
 import type { Method } from "../../schema/mod.ts";
 import type { Grant } from "../access/mod.ts";
@@ -17,17 +17,19 @@ export interface CallContext {
 /** Reads `traceparent`, `Cell-Trace` and `Cell-Timeout`. A client may shorten the method's deadline, and not lengthen it. */
 export function readCallHeaders(
   { headers, signal }: Request,
-  { service, name, method, grant, http }: {
+  { service, name, method, grant, http, affinity }: {
     service: string;
     name: string;
     method: Method;
     grant: Grant;
     http?: Uint8Array | undefined;
+    affinity?: ReleaseAffinity | undefined;
   },
   tracer: Tracer | undefined,
   recorder: RequestRecorder,
 ): CallContext {
   const options: RemoteCallOptions = http === undefined ? { signal } : { signal, http };
+  if (affinity !== undefined) options.affinity = affinity;
   const isStream = method.resultStream || takesStream(method);
   const timeout = headers.get("cell-timeout");
   if (timeout !== null) {

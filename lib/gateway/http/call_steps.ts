@@ -1,4 +1,5 @@
 import { CellError, certainlyNotStarted, type Code, GrowableBuffer, jsonText, toCellError } from "../../base/mod.ts";
+import type { ReleaseAffinity } from "../../rpc/routing/mod.ts";
 import { toJson } from "../../schema/json/mod.ts";
 import { compileMethod, describeMethod, type Method, type MethodCodec, type Schema } from "../../schema/mod.ts";
 import { exampleBody, HttpError } from "../http_mapping/mod.ts";
@@ -18,6 +19,8 @@ export interface Target {
   readonly grant: Grant;
   /** See `CallRequest.http`. */
   readonly http?: Uint8Array | undefined;
+  /** See `CallRequest.affinity`. */
+  readonly affinity?: ReleaseAffinity | undefined;
 }
 
 /** A call that takes or gives a stream. */

@@ -1,10 +1,11 @@
 import { HTTP_REQUEST_BYTES_MAX, type HttpRequestStamp } from "../../net/wire/mod.ts";
+import type { ReleaseAffinity } from "../../rpc/routing/mod.ts";
 import type { HttpSite } from "../../service/agent_api/mod.ts";
 import type { RequestHead } from "../../service/proxy_protocol/mod.ts";
 import { assertListAdmits, type Gate, withoutToken } from "../access/mod.ts";
 import type { Gateway } from "../context/mod.ts";
 import { errorResponse, HttpError } from "../http_mapping/mod.ts";
-import type { HttpProxy } from "../proxy/mod.ts";
+import { type HttpProxy, visitOf } from "../proxy/mod.ts";
 import type { ClientSocket } from "../websocket/mod.ts";
 import type { CallHandler, CallRequest } from "./call_handler.ts";
 import { allowOrigin, preflightResponse } from "./cors.ts";
@@ -26,7 +27,7 @@ export class SiteHandler {
   answer(
     request: Request,
     server: Bun.Server<ClientSocket>,
-    { service, methods }: HttpSite,
+    { service, methods, path: sitePath }: HttpSite,
     isPublished: boolean,
     { path, query, text }: RequestTarget,
   ): Promise<Response | undefined> {
@@ -35,9 +36,10 @@ export class SiteHandler {
     const forwarded = this.proxy.headOf(request, server, text);
     const head = hasToken ? withoutToken(forwarded) : forwarded;
     const method = methodIn(path, methods);
-    if (method !== undefined) return this.#call({ request, server, grant, service, method, query }, head);
+    if (method !== undefined) return this.#call({ request, server, grant, service, method, query }, head, sitePath);
     const signal = hasToken ? AbortSignal.any([request.signal, grant.revoked]) : request.signal;
-    const answer = (): Promise<Response | undefined> => this.proxy.answer({ request, server, service, head, signal });
+    const answer = (): Promise<Response | undefined> =>
+      this.proxy.answer({ request, server, service, sitePath, head, signal });
     return grant.caller === undefined ? answer() : assertListAdmits(grant.caller, service, this.view).then(answer);
   }
 
@@ -45,25 +47,29 @@ export class SiteHandler {
   answerPublic(
     request: Request,
     server: Bun.Server<ClientSocket>,
-    { service, methods }: HttpSite,
+    { service, methods, path: sitePath }: HttpSite,
     { path, query }: RequestTarget,
     head: RequestHead,
   ): Promise<Response | undefined> {
     const method = methodIn(path, methods);
     if (method === undefined) {
-      return this.proxy.answer({ request, server, service, head, signal: request.signal, compresses: true });
+      return this.proxy.answer({ request, server, service, sitePath, head, signal: request.signal, compresses: true });
     }
     const grant = this.gate.admitToSite(request, server, service, true);
-    return this.#call({ request, server, grant, service, method, query }, head).catch(errorResponse);
+    return this.#call({ request, server, grant, service, method, query }, head, sitePath).catch(errorResponse);
   }
 
   /** Calls a site's typed method. The pages in `[gateway] origins` may call it, as at the gateway's own names. */
-  async #call(asked: CallRequest, head: RequestHead): Promise<Response | undefined> {
+  async #call(asked: CallRequest, head: RequestHead, sitePath: string): Promise<Response | undefined> {
     const { request } = asked;
     const origin = this.gate.listedOrigin(request);
     if (origin !== undefined && request.method === "OPTIONS") return preflightResponse(request, origin);
     this.gate.assertOwnPage(request);
-    const response = await this.calls.answer({ ...asked, http: stampOf(head) }).catch(errorResponse);
+    const http = stampOf(head);
+    const call = (affinity?: ReleaseAffinity): Promise<Response | undefined> =>
+      this.calls.answer({ ...asked, http, affinity }).catch(errorResponse);
+    const visit = visitOf(asked.service, sitePath, request, head.target);
+    const response = await (visit === undefined ? call() : this.proxy.withRelease(visit, call));
     return origin === undefined || response === undefined ? response : allowOrigin(response, origin);
   }
 }

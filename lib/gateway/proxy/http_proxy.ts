@@ -1,8 +1,15 @@
-import { type CellError, certainlyNotStarted, LineQuota, MINUTE, SECOND, toCellError } from "../../base/mod.ts";
-import { home } from "../../host/home/mod.ts";
+import {
+  answerWithin,
+  type CellError,
+  certainlyNotStarted,
+  LineQuota,
+  MINUTE,
+  SECOND,
+  toCellError,
+} from "../../base/mod.ts";
 import { notStarted, type Tracer } from "../../rpc/mod.ts";
-import type { RemoteCallOptions } from "../../rpc/routing/mod.ts";
-import { openService, readKeptSpecies } from "../../service/mod.ts";
+import type { ReleaseAffinity, RemoteCallOptions, RunningRelease } from "../../rpc/routing/mod.ts";
+import { openService } from "../../service/mod.ts";
 import {
   INLINE_BODY_BYTES_MAX,
   PROXY_METHODS,
@@ -13,7 +20,6 @@ import {
 import type { BusyClient } from "../context/mod.ts";
 import { type RequestRecorder, traceOf } from "../http_mapping/mod.ts";
 import type { ClientSocket } from "../websocket/mod.ts";
-import { CanaryCookies, markPage } from "./canary_cookie.ts";
 import { ClientResponses, headersOf, type ResponseSource, statusResponse } from "./client_response.ts";
 import { ClientWaits } from "./client_waits.ts";
 import { afterUpload } from "./early_response.ts";
@@ -24,6 +30,8 @@ import { mayHaveBody, requestHead } from "./request_head.ts";
 import { RequestUpload } from "./request_upload.ts";
 import { withProgramTags } from "./response_compression.ts";
 import { TrustedProxies } from "./trusted_proxies.ts";
+import { type Visit, visitOf } from "./visit.ts";
+import { lacksAsset, mayReplace, otherReleases, VisitorRouter } from "./visitor_router.ts";
 
 /**
  * The idle timeout of a client. It exceeds the 60 s of proxies in front, so that the proxy closes first and loses no
@@ -34,6 +42,8 @@ export const IDLE_SECONDS = 65;
 export const RETRY_AFTER: Record<string, string> = { "Retry-After": "5" };
 /** The maximum number of log lines about failed requests per minute. */
 const LOG_LINES_MAX = 20;
+/** How long a 404 waits for each further release that may have the asset. */
+const OTHER_RELEASE_MS_MAX = 5 * SECOND;
 const UPGRADED = 101;
 /** The status recorded for a request whose client has disconnected. No client receives it. */
 const CLIENT_CLOSED = 499;
@@ -55,20 +65,22 @@ export interface SiteRequest {
   readonly request: Request;
   readonly server: Bun.Server<ClientSocket>;
   readonly service: string;
+  /** The path below which the site is served. */
+  readonly sitePath: string;
   /** The request head, from `HttpProxy.headOf`. */
   readonly head: RequestHead;
   /** Cancels the request. */
   readonly signal: AbortSignal;
   /** Whether text is compressed for a client that accepts it. @default false */
   readonly compresses?: boolean;
-  /** The number that assigns the visitor to the canary or to the previous release. `HttpProxy.answer` sets it. */
-  readonly trialLot?: number;
+  /** The releases that should answer a browser. `HttpProxy.answer` sets it. */
+  readonly affinity?: ReleaseAffinity;
 }
 
 /** Passes requests and WebSockets to services. */
 export class HttpProxy {
   readonly #lanes = new Lanes((service) => openService(service, { callerService: this.options.name }));
-  readonly #cookies = new CanaryCookies((service) => readKeptSpecies(home(), service)?.canary);
+  readonly #visitors = new VisitorRouter();
   readonly #responses = new ClientResponses();
   readonly #bodies = new ClientWaits();
   readonly #sockets = new Set<ProxiedSocket>();
@@ -90,19 +102,27 @@ export class HttpProxy {
     const { request, server } = asked;
     try {
       const isSocket = request.method === "GET" && request.headers.get("upgrade")?.toLowerCase() === "websocket";
-      const visit = this.#cookies.visitOf(asked.service, request);
-      const placed = visit === undefined ? asked : { ...asked, trialLot: visit.lot };
-      if (isSocket) return await this.#openSocket(placed);
-      const response = await this.#request(placed);
-      if (visit?.isPage) markPage(visit, response.headers);
-      if (visit?.otherLot === undefined || response.status !== 404) return response;
-      return await this.#askOtherRelease({ ...asked, trialLot: visit.otherLot }, response);
+      const visit = visitOf(asked.service, asked.sitePath, request, asked.head.target);
+      if (visit !== undefined) return await this.#answerVisitor(asked, visit, isSocket);
+      return await (isSocket ? this.#openSocket(asked) : this.#request(asked));
     } catch (thrown) {
       server.timeout(request, IDLE_SECONDS);
       if (request.signal.aborted) return new Response(null, { status: CLIENT_CLOSED });
       this.#logFailure(asked, thrown);
       return failureResponse(toCellError(thrown));
     }
+  }
+
+  /** Runs `call`, a browser's call of a site's typed method, with the release that the visitor stays with. */
+  async withRelease(
+    visit: Visit,
+    call: (affinity: ReleaseAffinity) => Promise<Response | undefined>,
+  ): Promise<Response | undefined> {
+    const releases = await this.#lanes.runningReleases(visit.service, "request");
+    const affinity = this.#visitors.affinityOf(visit, releases);
+    const response = await call(affinity);
+    if (response !== undefined) this.#visitors.mark(visit, releases, affinity, response);
+    return response;
   }
 
   busyClients(): BusyClient[] {
@@ -113,11 +133,28 @@ export class HttpProxy {
     return this.#lanes.close();
   }
 
+  async #answerVisitor(asked: SiteRequest, visit: Visit, isSocket: boolean): Promise<Response | undefined> {
+    const kind = isSocket || bodyLength(asked.request) > INLINE_BODY_BYTES_MAX ? "stream" : "request";
+    const before = await this.#lanes.runningReleases(asked.service, kind);
+    const affinity = this.#visitors.affinityOf(visit, before);
+    if (isSocket) return await this.#openSocket({ ...asked, affinity });
+    const response = await this.#request({ ...asked, affinity });
+    const { picked } = affinity;
+    // The release that has answered may have started after the listing.
+    const isListed = before.some(({ key }) => key === picked?.key);
+    const releases = isListed ? before : await this.#lanes.runningReleases(asked.service, kind);
+    this.#visitors.mark(visit, releases, affinity, response);
+    const others = picked !== undefined && lacksAsset(visit, response) ? otherReleases(visit, releases, picked) : [];
+    const found = await this.#findAsset(asked, visit, others);
+    if (found !== undefined) await response.body?.cancel();
+    return found ?? response;
+  }
+
   async #request(asked: SiteRequest): Promise<Response> {
     const { request } = asked;
     const head = asked.compresses ? withProgramTags(asked.head, request.headers) : asked.head;
     const isGet = head.method === "GET" || head.method === "HEAD";
-    const length = mayHaveBody(head.method) ? bodyLength(request) : 0;
+    const length = bodyLength(request);
     if (length > INLINE_BODY_BYTES_MAX) return await this.#upload(asked, head);
     const args = isGet ? [head] : [head, await this.#bodies.during(request.bytes(), length)];
     if (args.includes(undefined)) return incompleteBody(asked);
@@ -130,15 +167,21 @@ export class HttpProxy {
   }
 
   /**
-   * Retries a request that got a 404 on the other release during a canary. Returns `notFound` unless that succeeds, so
-   * that a failing canary does not turn a 404 into another error.
+   * Asks releases for an asset, one after the other. Failures are only logged, so that a failing canary does not turn a
+   * 404 into another error.
    */
-  async #askOtherRelease(asked: SiteRequest, notFound: Response): Promise<Response> {
-    const other = await this.#request(asked).catch((error: unknown) => void this.#logFailure(asked, error));
-    asked.server.timeout(asked.request, IDLE_SECONDS);
-    const [sent, dropped] = other !== undefined && other.status < 400 ? [other, notFound] : [notFound, other];
-    await dropped?.body?.cancel();
-    return sent;
+  async #findAsset(asked: SiteRequest, visit: Visit, releases: RunningRelease[]): Promise<Response | undefined> {
+    for (const release of releases) {
+      const late = new AbortController();
+      const signal = AbortSignal.any([asked.signal, late.signal]);
+      const asking = this.#request({ ...asked, signal, affinity: { keys: [release.key] } })
+        .catch((error: unknown) => void (signal.aborted || this.#logFailure(asked, error)));
+      const response = await answerWithin(asking, OTHER_RELEASE_MS_MAX, () => void late.abort());
+      asked.server.timeout(asked.request, IDLE_SECONDS);
+      if (response !== undefined && mayReplace(visit, release, response)) return response;
+      await response?.body?.cancel();
+    }
+    return undefined;
   }
 
   async #upload(asked: SiteRequest, head: RequestHead): Promise<Response> {
@@ -194,7 +237,7 @@ export class HttpProxy {
     const options: RemoteCallOptions = trace === undefined ? { signal } : { signal, trace };
     const recorded = this.options.recorder.ofSite(service, request, head.target);
     if (recorded !== undefined) options.span = recorded.id;
-    if (asked.trialLot !== undefined) options.trialLot = asked.trialLot;
+    if (asked.affinity !== undefined) options.affinity = asked.affinity;
     server.timeout(request, 0);
     return new ProxyCall(lane.client, method, options, (code) => {
       this.#lanes.release(lane);
@@ -234,6 +277,7 @@ export class HttpProxy {
 
 /** Returns a request's body length; Infinity if it is unknown. In HTTP/2 no header announces such a body. */
 function bodyLength(request: Request): number {
+  if (!mayHaveBody(request.method)) return 0;
   return Number(request.headers.get("content-length") ?? (request.body === null ? 0 : Infinity));
 }
 

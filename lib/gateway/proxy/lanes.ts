@@ -1,4 +1,4 @@
-import type { RemoteService } from "../../rpc/routing/mod.ts";
+import type { RemoteService, RunningRelease } from "../../rpc/routing/mod.ts";
 import type { BusyClient } from "../context/mod.ts";
 import { refusal } from "../http_mapping/mod.ts";
 
@@ -34,15 +34,19 @@ export class Lanes {
 
   /** A client with room for one more call. Throws RESOURCE_EXHAUSTED at a limit. */
   take(service: string, kind: LaneKind): Lane {
-    const lanes = this.#ofService.get(service) ?? this.#ofService.set(service, []).get(service)!;
+    const lanes = this.#ofService.get(service) ?? [];
     if (this.#calls >= CALLS_MAX || lanes.reduce((sum, { calls }) => sum + calls, 0) >= CALLS_PER_SERVICE_MAX) {
       throw refusal("RESOURCE_EXHAUSTED", "too many requests are open at this gateway");
     }
-    let lane = lanes.find((one) => one.kind === kind && one.calls < CALLS_PER_LANE);
-    if (lane === undefined) lanes.push(lane = { client: this.open(service), kind, calls: 0 });
+    const lane = this.#withRoom(service, kind);
     lane.calls++;
     this.#calls++;
     return lane;
+  }
+
+  /** The running releases of a service, as the client for the next call knows them. */
+  runningReleases(service: string, kind: LaneKind): Promise<RunningRelease[]> {
+    return this.#withRoom(service, kind).client.releases();
   }
 
   release(lane: Lane): void {
@@ -58,5 +62,12 @@ export class Lanes {
 
   async close(): Promise<void> {
     await Promise.all([...this.#ofService.values()].flat().map(({ client }) => client.close()));
+  }
+
+  #withRoom(service: string, kind: LaneKind): Lane {
+    const lanes = this.#ofService.get(service) ?? this.#ofService.set(service, []).get(service)!;
+    let lane = lanes.find((one) => one.kind === kind && one.calls < CALLS_PER_LANE);
+    if (lane === undefined) lanes.push(lane = { client: this.open(service), kind, calls: 0 });
+    return lane;
   }
 }

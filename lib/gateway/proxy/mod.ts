@@ -10,6 +10,12 @@
  *
  * **The gateway has no balancer of its own.** It is an ordinary caller, so it chooses, wakes and retries as every caller does.
  *
+ * **A visitor stays with one release** while two overlap, because a page refers to files that only its own release has
+ * (`visitor_router.ts`). A new visitor draws a *lot*, which gives a release on trial its share of the visitors. The cookie
+ * then stores the *tag* of the release that has answered, which is the same on all nodes. A lot alone would not do: its
+ * meaning changes with each wave of a roll-out. Other clients are split by request. If a release lacks a hashed asset, the
+ * gateway asks the others.
+ *
  * **Clients learn nothing of the cluster.** A failure is a status and its usual words; the reason goes to the gateway's log.
  *
  * **Nothing is buffered without a bound.** A body moves at the pace of its slower end. The requests in flight, and the
@@ -22,3 +28,4 @@ export { CALLS_MAX } from "./lanes.ts";
 export { GZIP_BYTES_MIN, takesGzip } from "./response_compression.ts";
 export { SiteDirectory } from "./site_directory.ts";
 export { hostName, type SiteMatch } from "./site_table.ts";
+export { visitOf } from "./visit.ts";

@@ -49,7 +49,8 @@ export function hostName(header: string | null): string {
   return /^([\w.-]{0,253}\w)\.?(?::\d{0,5})?$/.exec(header?.toLowerCase() ?? "")?.[1] ?? "";
 }
 
-function isBelow(path: string, prefix: string): boolean {
+/** Whether a path belongs to the site at `prefix`. */
+export function isBelow(path: string, prefix: string): boolean {
   return prefix === "/" || (path.startsWith(prefix) && (path.length === prefix.length || path[prefix.length] === "/"));
 }
 

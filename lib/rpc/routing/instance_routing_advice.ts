@@ -11,6 +11,15 @@ export interface InstanceAdvice {
   readonly canary?: Canary | undefined;
   /** The service's `drain_timeout`, for a gateway that stops. Absent with the default, and up to cfcee229. */
   readonly drainTimeoutMs?: unknown;
+  readonly site?: SiteAdvice | undefined;
+}
+
+/** The hints of a deployed service with `[cell.http]` for the gateway. */
+export interface SiteAdvice {
+  /** Identifies the release on all nodes, whose own release numbers differ. It appears in a cookie. */
+  readonly tag: string;
+  /** Whether the instance serves static files, and with them the hashed assets of its node's other releases. */
+  readonly hasStaticFiles: boolean;
 }
 
 /** A release that gets only a share of the calls, while one of the releases that it replaces runs on its node. */
@@ -31,12 +40,17 @@ export interface Canary {
  * omitted.
  */
 export function adviceIn(hello: Hello): InstanceAdvice & SelfReport {
-  const { options, canary, weight, uptimeMs, cpu, memory } = (hello?.routing ?? {}) as { [name: string]: unknown };
+  const { options, canary, site, weight, uptimeMs, cpu, memory } = (hello?.routing ?? {}) as {
+    [name: string]: unknown;
+  };
   const { share, replaces, species } = (canary ?? {}) as { [name in keyof Canary]?: unknown };
   const isCanary = typeof share === "number" && share > 0 && share <= 1 && Array.isArray(replaces);
+  const { tag, hasStaticFiles } = (site ?? {}) as { [name in keyof SiteAdvice]?: unknown };
+  const isSite = typeof tag === "string" && /^\w{1,32}$/.test(tag);
   return {
     options: usableRouting(options),
     canary: isCanary ? { share, replaces, ...typeof species === "string" && { species } } : undefined,
+    site: isSite ? { tag, hasStaticFiles: hasStaticFiles === true } : undefined,
     weight,
     uptimeMs,
     cpu,

@@ -32,7 +32,8 @@ export {
 } from "./service_directory.ts";
 export { isFailure } from "./errors/call_outcome.ts";
 export { strategyNamed } from "./core/mod.ts";
-export type { Canary, InstanceAdvice } from "./instance_routing_advice.ts";
+export type { Canary, InstanceAdvice, SiteAdvice } from "./instance_routing_advice.ts";
+export type { NodeRelease, ReleaseAffinity, RunningRelease } from "./release_affinity.ts";
 export { isServiceAway, isServiceNotFound, serviceAway, serviceNotFound } from "./errors/service_not_found.ts";
 export {
   DIAL_STAGGER_MS,

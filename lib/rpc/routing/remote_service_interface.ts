@@ -3,6 +3,7 @@ import type { LinkTransport } from "../../net/mod.ts";
 import type { CallTiming, Hello, ServerStats } from "../call_conventions/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import type { Priority } from "../../net/wire/mod.ts";
+import type { ReleaseAffinity, RunningRelease } from "./release_affinity.ts";
 import type { RouteView } from "./routing_state_view.ts";
 import type { RoutingOptions } from "./routing_options.ts";
 import type { InstanceProber } from "./instance_stats_prober.ts";
@@ -46,11 +47,8 @@ export interface RemoteCallOptions {
   span?: string;
   /** For "consistent-hash": the call's key, in place of the one in its arguments. */
   key?: string;
-  /**
-   * A number in [0, 1) that assigns the call to the old or the new release during a canary or rollout. All calls with
-   * the same number go to the same release.
-   */
-  trialLot?: number;
+  /** Steers the call to the old or the new release during a canary or rollout. */
+  affinity?: ReleaseAffinity;
   /** See `RoutingOptions`. */
   attempts?: number;
   /** False keeps this call from being hedged. */
@@ -100,6 +98,11 @@ export interface RemoteService {
   transport(): TransportInUse | undefined;
   /** The instances as this client sees them, and its counters. */
   route(): RouteView;
+  /**
+   * Returns the running releases that this client has reached. If several run, it connects to the new ones first, for at
+   * most half a second. It starts no instance, and never throws.
+   */
+  releases(): Promise<RunningRelease[]>;
   /** Returns a prober, which measures the instances without calling the service's methods. */
   prober(): InstanceProber;
   /** Cancels what is in flight; later calls fail. */

@@ -6,6 +6,7 @@ import { FAILURES_TO_OPEN } from "./core/circuit_breaker.ts";
 import { SUBSET_DEFAULT } from "./core/mod.ts";
 import { ServiceClient } from "./service_client.ts";
 import { tally, TestFleet } from "./testing/test_fleet.ts";
+import type { ReleaseAffinity } from "./release_affinity.ts";
 
 eachWithSeededRandom();
 
@@ -124,6 +125,22 @@ test("a canary gets its share of a client's calls, and of single calls, until th
   expect((await tally(300, () => fleet.open().call("once", [])))["new"]).toBeWithin(4, 62);
   await Promise.all(old.map((instance) => fleet.drain(instance)));
   expect(await tally(20, () => client.call("once", []))).toEqual({ new: 20 });
+});
+
+test("a call reaches the release that it asks for, also on a far node, until that release is gone", async () => {
+  await using fleet = new TestFleet();
+  const tagged = (tag: string) => ({ advice: { site: { tag, hasStaticFiles: false } }, answer: () => tag });
+  fleet.start(1, tagged("new"));
+  const far = fleet.start(2, { node: "bob", distance: 3, ...tagged("old") });
+  const client = await fleet.connect({}, 1);
+  const known = async () => (await client.releases()).find(({ site }) => site?.tag === "old");
+  const affinity: ReleaseAffinity = { keys: [(await until(known, "the far release")).key] };
+  for (const instance of far) {
+    await until(async () => await client.call("once", [], { affinity }) === "old", "a connection");
+    expect(await tally(5, () => client.call("once", [], { affinity }))).toEqual({ old: 5 });
+    await fleet.drain(instance);
+  }
+  expect([await client.call("once", [], { affinity }), affinity.picked?.site?.tag]).toEqual(["new", "new"]);
 });
 
 test("a new release keeps its share although it fails, so that its agent sees the errors", async () => {

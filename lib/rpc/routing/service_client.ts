@@ -17,6 +17,7 @@ import type {
   RemoteService,
   TransportInUse,
 } from "./remote_service_interface.ts";
+import type { RunningRelease } from "./release_affinity.ts";
 import type { Request } from "./retry/retry_decision.ts";
 import { RetriedCall } from "./retry/retried_call.ts";
 import { RetriedStream } from "./retry/retried_stream.ts";
@@ -116,7 +117,7 @@ export class ServiceClient implements RemoteService {
       atOnce: () => {
         if (!this.#needsNoCare(method, options)) return undefined;
         startedAt = performance.now();
-        connection = this.#pool.pick(method, this.#keyHash(method, args, options), undefined, options.trialLot);
+        connection = this.#pool.pick(method, this.#keyHash(method, args, options), undefined, options.affinity);
         return connection?.client.stream(method, watched.args, this.#prioritised(options));
       },
       retried: (begin, error) => {
@@ -145,6 +146,10 @@ export class ServiceClient implements RemoteService {
     return viewOf(this.service, this.#pool);
   }
 
+  releases(): Promise<RunningRelease[]> {
+    return this.#pool.releases.running();
+  }
+
   prober(): InstanceProber {
     return new InstanceProber(this.#pool);
   }
@@ -160,7 +165,7 @@ export class ServiceClient implements RemoteService {
     options: RemoteCallOptions | undefined,
     keyHash: number | undefined,
   ): Promise<unknown> {
-    const connection = this.#pool.pick(method, keyHash, undefined, options?.trialLot);
+    const connection = this.#pool.pick(method, keyHash, undefined, options?.affinity);
     if (connection === undefined) return this.#run(this.#callRequest(method, args, options));
     if (connection.hasIdempotent) this.#hedger.onCall(options);
     connection.fallback ??= this.#fallbackOf(connection);

@@ -56,6 +56,7 @@ export {
   DEV_VARIABLE,
   FENCE_VARIABLE,
   INSTALLED_VARIABLE,
+  KEPT_RELEASE_VARIABLE,
   MIGRATION_VARIABLE,
   originIn,
 } from "./release_variables.ts";

@@ -1,6 +1,6 @@
 import { SECOND } from "../../base/mod.ts";
 import { nodeFile, readNodeWeight } from "../../host/home/mod.ts";
-import { type Canary, type InstanceAdvice, type RoutingOptions, usableRouting } from "../../rpc/routing/mod.ts";
+import { type InstanceAdvice, type RoutingOptions, usableRouting } from "../../rpc/routing/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 
 /** How long an instance caches its node's load-balancing weight from node.toml. */
@@ -56,8 +56,7 @@ export function keyWarnings(routing: ServiceRouting | undefined, schema: Schema)
  */
 export function adviser(
   routing: ServiceRouting | undefined,
-  canary: Canary | undefined,
-  drainTimeoutMs?: number,
+  { canary, site, drainTimeoutMs }: Pick<InstanceAdvice, "canary" | "site" | "drainTimeoutMs">,
 ): () => InstanceAdvice {
   let weight = 1;
   let readAt = -Infinity;
@@ -69,8 +68,9 @@ export function adviser(
     return {
       weight,
       ...(routing && { options: routing.own }),
-      ...(canary !== undefined && { canary }),
-      ...(drainTimeoutMs && { drainTimeoutMs }),
+      ...(canary && { canary }),
+      ...(site && { site }),
+      ...(drainTimeoutMs !== undefined && { drainTimeoutMs }),
     };
   };
 }

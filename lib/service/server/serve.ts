@@ -3,7 +3,7 @@ import { type Claim, ClaimMonitor, markProcess, NUCLEUS } from "../../host/home/
 import { type Listener, refusalLogLine } from "../../net/mod.ts";
 import { createServer, type Handler, type RpcServer, type ServerStats } from "../../rpc/mod.ts";
 import { TRACES_VARIABLE, TraceSampler } from "../../rpc/recording/mod.ts";
-import type { Canary } from "../../rpc/routing/mod.ts";
+import type { Canary, SiteAdvice } from "../../rpc/routing/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
 import { type OtlpTracer, tracerFromEnvironment } from "../../rpc/tracing/mod.ts";
 import type { CallTotals } from "../../net/wire/mod.ts";
@@ -83,6 +83,8 @@ export interface ServeOptions {
    * canary
    */
   canary?: Canary | undefined;
+  /** The hints for the gateway, if the instance belongs to a deployed site. @default none */
+  site?: SiteAdvice | undefined;
   /** The agent that certifies the instance and announces it to other nodes. @default the agent of this home */
   agent?: NodeAgent;
   /** Files without which the service cannot continue. @default none */
@@ -121,8 +123,8 @@ export async function serve(
   log: (line: string) => void,
   options: ServeOptions = {},
 ): Promise<RunningService> {
-  const { allow, routing, shedsLoad = false, canary, program } = options;
-  const advise = adviser(routing, canary, options.drainTimeoutMs);
+  const { allow, routing, shedsLoad = false, program } = options;
+  const advise = adviser(routing, options);
   const authorize = authorizer(claim.name, allow);
   const restrict = program
     ? () => program.refusal()

@@ -3,6 +3,7 @@ import {
   CANARY_VARIABLE,
   FENCE_VARIABLE,
   INSTALLED_VARIABLE,
+  KEPT_RELEASE_VARIABLE,
 } from "../../../service/agent_api/mod.ts";
 import { CellError } from "../../../base/mod.ts";
 import type { Variables } from "../../../cluster/fleet/artifacts/mod.ts";
@@ -19,11 +20,12 @@ export interface KeptSources {
  * settings cannot be decrypted, or if the release needs a lease that this node does not have.
  */
 export function workerVariables(service: string, { env, marks }: ReleaseCode, sources: KeptSources): Variables {
-  const { sealed, origin, canary, isLeased } = marks;
+  const { sealed, origin, canary, kept, isLeased } = marks;
   const opened = {
     ...env,
     ...sealed !== undefined && sources.open(service, sealed),
     ...origin && { [INSTALLED_VARIABLE]: JSON.stringify(origin) },
+    ...kept && { [KEPT_RELEASE_VARIABLE]: String(kept.number) },
     ...canary && { [CANARY_VARIABLE]: [canary.share, ...canary.replaces].join(" ") },
     ...canary?.species !== undefined && { [CANARY_SPECIES_VARIABLE]: canary.species },
   };

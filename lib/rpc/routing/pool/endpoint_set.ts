@@ -4,7 +4,7 @@ import type { Endpoint, KeptSpecies } from "../service_directory.ts";
 import { DEFAULTS, type RoutingOptions, type RoutingPolicy } from "../routing_options.ts";
 import type { PooledConnection } from "./connection.ts";
 import { KeyOwners } from "./hash_key_owners.ts";
-import { type ReleaseGroups, TrialReleases } from "./trial_releases.ts";
+import { type ReleaseGroups, releaseKeyOf, TrialReleases } from "./trial_releases.ts";
 import { type Species, speciesInOrder } from "./species_preference.ts";
 import type { TrafficStats } from "./traffic_stats.ts";
 import type { UnreachableInstances } from "./unreachable_instances.ts";
@@ -54,6 +54,8 @@ export class EndpointSet {
   order: readonly Species[] = [];
   /** The schema versions and the canary that the cluster runs for this service, as of the last listing. */
   kept: KeptSpecies | undefined;
+  /** Groups of release keys that calls may ask for. Each group keeps connections, however far away it runs. */
+  wantedReleases: readonly (readonly string[])[] = [];
   policy: RoutingPolicy = DEFAULTS;
   /** Whether the policy delays calls or fails them on purpose. */
   injectsFaults = false;
@@ -226,7 +228,17 @@ export class EndpointSet {
     const { unasked: all } = this.releaseGroups;
     const unasked = this.hasKeptCanary ? all : this.#near(all);
     const subset = this.#subset;
-    return [...new Set([...choose(this.#best, subset), ...choose(this.nearTrial, subset), ...choose(unasked, 1)])];
+    const askedFor = this.wantedReleases.flatMap((keys) =>
+      choose(this.listed.filter((one) => keys.includes(releaseKeyOf(one))), subset)
+    );
+    return [
+      ...new Set([
+        ...choose(this.#best, subset),
+        ...choose(this.nearTrial, subset),
+        ...choose(unasked, 1),
+        ...askedFor,
+      ]),
+    ];
   }
 
   #learnOf(connection: PooledConnection, endpoint: Endpoint | undefined): void {

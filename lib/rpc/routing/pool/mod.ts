@@ -11,7 +11,7 @@
  * **One species.** The balancer picks among the instances of one species, or schema version (`species_preference.ts`):
  * the one that the caller was compiled against, or else that of the newest release. If a method is incompatible with a
  * species, the client remembers that and uses the next best species. A release on trial additionally gets a fixed share
- * of the calls (`trial_releases.ts`).
+ * of the calls (`trial_releases.ts`). A call may also ask for certain releases (`release_picker.ts`).
  *
  * **Instances that may be dead.**
  * - An instance that the nodes' catalog no longer lists may have died unnoticed, and calls to it would wait for their

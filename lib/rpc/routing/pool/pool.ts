@@ -3,9 +3,11 @@ import type { LinkTransport } from "../../../net/mod.ts";
 import type { RpcClient } from "../../client/mod.ts";
 import { TICK_MS } from "../core/mod.ts";
 import type { Directory, Endpoint, SearchScope } from "../service_directory.ts";
+import type { ReleaseAffinity } from "../release_affinity.ts";
 import type { RoutingOptions } from "../routing_options.ts";
 import { type Greeted, PooledConnection } from "./connection.ts";
 import { Connector } from "./connector.ts";
+import { ReleasePicker } from "./release_picker.ts";
 import { nodeOf } from "./trial_releases.ts";
 import { EndpointSet, listedFirst } from "./endpoint_set.ts";
 import { SchemaMismatches, type Species, speciesInOrder, speciesToReach } from "./species_preference.ts";
@@ -45,7 +47,7 @@ export interface Need {
    * answered.
    */
   keyHash?(): number | undefined;
-  readonly options?: { readonly trialLot?: number };
+  readonly options?: { readonly affinity?: ReleaseAffinity };
 }
 
 const NONE: ReadonlySet<string> = new Set();
@@ -56,6 +58,7 @@ export class Pool {
   wasReached = false;
   readonly traffic: TrafficStats;
   readonly endpointSet: EndpointSet;
+  readonly releases: ReleasePicker;
   readonly #connector: Connector;
   readonly #closing = new AbortController();
   readonly #mismatches = new SchemaMismatches();
@@ -89,6 +92,7 @@ export class Pool {
     const traffic = this.traffic = new TrafficStats(clock);
     this.#connector = new Connector({ service, clock, seed, connect, adopt: (...args) => this.#adopt(...args) });
     this.endpointSet = new EndpointSet({ traffic, unreachable: this.#connector.unreachable, seed, pinned, routing });
+    this.releases = new ReleasePicker(this.endpointSet, this.#connector, traffic, () => this.#list());
     directory.onChange?.(() => this.#onChanged());
   }
 
@@ -115,16 +119,17 @@ export class Pool {
     method: string | undefined,
     keyHash?: number,
     tried: ReadonlySet<string> = NONE,
-    trialLot?: number,
+    affinity?: ReleaseAffinity,
   ): PooledConnection | undefined {
     const nowMs = this.tick();
     if (this.#asleep !== undefined) return undefined;
     for (;;) {
       const isPlain = tried.size === 0 && keyHash === undefined && this.endpointSet.trialShare === 0 &&
         this.#mismatches.isEmpty;
-      const connection = isPlain
+      const usual = isPlain
         ? this.traffic.balancer.pick(nowMs)
-        : this.#pickWithCare(method, keyHash, tried, nowMs, trialLot);
+        : this.#pickWithCare(method, keyHash, tried, nowMs, affinity?.lot);
+      const connection = affinity === undefined ? usual : this.releases.pick(affinity, usual, tried, keyHash);
       if (connection === undefined || !connection.client.draining) return connection;
       this.#drop(connection);
     }
@@ -281,17 +286,19 @@ export class Pool {
     counters.findingMs += foundAt - beganAt;
     this.#connector.refuseIfClosed();
     this.#learn(endpoints);
-    // List again to find a canary on another node, because the first listing may have only this machine's instances.
-    if (this.endpointSet.hasKeptCanary) await this.#list();
+    const affinity = need.options?.affinity;
+    // List again to find a release on another node, because the first listing may have only this machine's instances.
+    if (this.endpointSet.hasKeptCanary || affinity?.keys !== undefined) await this.#list();
     if (this.#asleep !== undefined) await this.#wake(this.#asleep, tried);
     let reached: PooledConnection | undefined;
     try {
       for (let step = 0; step < STEPS_MAX; step++) {
         const keyHash = need.keyHash?.();
         if (keyHash !== undefined && !this.#hasListed) await this.#list();
-        const picked = this.pick(need.method, keyHash, tried, need.options?.trialLot);
+        const picked = this.pick(need.method, keyHash, tried, affinity);
         if (picked !== undefined) return picked.weight > 0 ? picked : await this.#insteadOfStandby(picked, need, tried);
-        const wished = this.#missingOwner(keyHash, tried) ?? (step === 0 ? this.#unaskedTrial(tried) : undefined);
+        const wished = this.releases.missing(affinity?.keys ?? [], tried) ?? this.#missingOwner(keyHash, tried) ??
+          (step === 0 ? this.#unaskedTrial(tried) : undefined);
         if (wished !== undefined) {
           reached = await this.#connector.reachIfSoon(wished) ?? reached;
           continue;
@@ -428,6 +435,7 @@ export class Pool {
     const listed = await directory.list(service).finally(() => this.#hasListed = true);
     endpointSet.usable = endpointSet.usable.filter(({ client }) => !client.draining);
     this.#learn(listed);
+    this.releases.forgetUnlisted();
     for (const connection of listed.length > 1 ? endpointSet.usable : []) connection.askServed();
   }
 

@@ -35,7 +35,7 @@ export class TrialReleases {
 
   /** Records an instance's routing hints, which say whether it is a canary. */
   learn(instance: Released, advice: InstanceAdvice): void {
-    this.#advice.set(keyOf(instance), advice);
+    this.#advice.set(releaseKeyOf(instance), advice);
   }
 
   group(listed: readonly Endpoint[], kept?: KeptCanary): ReleaseGroups {
@@ -50,7 +50,7 @@ export class TrialReleases {
       const olderSpecies = new Set(older.map(({ species }) => species));
       const olderReleases = new Set(older.map(({ release }) => release));
       for (const endpoint of here.filter(({ release }) => release === newest)) {
-        const advice = this.#advice.get(keyOf(endpoint));
+        const advice = this.#advice.get(releaseKeyOf(endpoint));
         const { species, replaces = [] } = advice?.canary ?? {};
         const isCanary = species === undefined
           ? replaces.some((release) => olderReleases.has(release))
@@ -65,10 +65,10 @@ export class TrialReleases {
     for (const endpoint of kept === undefined ? [] : this.#keptCanaries(listed, kept)) {
       onTrial.add(endpoint);
       canaries.add(endpoint);
-      first ??= this.#advice.get(keyOf(endpoint))!.canary;
+      first ??= this.#advice.get(releaseKeyOf(endpoint))!.canary;
     }
     if (this.#advice.size > 2 * listed.length) {
-      const keys = new Set(listed.map(keyOf));
+      const keys = new Set(listed.map(releaseKeyOf));
       this.#advice = new Map([...this.#advice].filter(([key]) => keys.has(key)));
     }
     const without = (some: ReadonlySet<Endpoint>) => some.size === 0 ? listed : listed.filter((one) => !some.has(one));
@@ -88,7 +88,7 @@ export class TrialReleases {
    */
   #keptCanaries(listed: readonly Endpoint[], { replaces, replacedRelease }: KeptCanary): Endpoint[] {
     const canaries = listed.filter((endpoint) => {
-      const canary = this.#advice.get(keyOf(endpoint))?.canary;
+      const canary = this.#advice.get(releaseKeyOf(endpoint))?.canary;
       return canary?.species === replaces && canary.replaces.includes(replacedRelease);
     });
     return listed.some((one) => one.species === replaces && !one.isSilent && !canaries.includes(one)) ? canaries : [];
@@ -100,6 +100,7 @@ export function nodeOf({ id }: Pick<Endpoint, "id">): string {
   return id.slice(0, id.lastIndexOf("/") + 1);
 }
 
-function keyOf(instance: Released): string {
+/** Returns the `NodeRelease.key` of an instance. */
+export function releaseKeyOf(instance: Released): string {
   return `${nodeOf(instance)}${instance.release}`;
 }

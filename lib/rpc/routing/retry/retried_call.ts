@@ -244,7 +244,7 @@ export class RetriedCall<T> {
   }
 
   #pick(): PooledConnection | undefined {
-    return this.pool.pick(this.request.method, this.request.keyHash?.(), this.#tried, this.request.options.trialLot);
+    return this.pool.pick(this.request.method, this.request.keyHash?.(), this.#tried, this.request.options.affinity);
   }
 
   /** Asks the instance whether the method is idempotent. If that fails, the call has not been sent to it. */

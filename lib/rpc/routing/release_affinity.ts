@@ -1,0 +1,26 @@
+/** The types with which the gateway keeps a visitor's requests on one release. */
+import type { SiteAdvice } from "./instance_routing_advice.ts";
+
+/** One release on one node. */
+export interface NodeRelease {
+  /** Names the node and its own number for the release. All clients of one machine agree on it. */
+  readonly key: string;
+  /** Undefined for an instance that was not deployed, or that runs Cell 0.2.0 or earlier. */
+  readonly site: SiteAdvice | undefined;
+}
+
+/** A release that a client can call. */
+export interface RunningRelease extends NodeRelease {
+  /** A "superseded" release has an older schema version, and gets only the calls that ask for it. */
+  readonly state: "settled" | "on trial" | "superseded";
+}
+
+/** Steers a call while several releases run. */
+export interface ReleaseAffinity {
+  /** A number in [0, 1). It decides whether the call falls into the share of a release on trial. */
+  readonly lot?: number | undefined;
+  /** The keys of the releases that should get the call. Another release gets it if none of these can. */
+  readonly keys?: readonly string[] | undefined;
+  /** The client sets this to the release of the latest attempt. */
+  picked?: NodeRelease;
+}
