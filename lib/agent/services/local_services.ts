@@ -7,6 +7,7 @@ import {
   prunePackages,
   trimOffered,
 } from "../../project/package/mod.ts";
+import { KeptAssets } from "./kept_assets.ts";
 import type { LocalRoles } from "./local_roles.ts";
 import { type ClusterSites, LocalSites } from "./local_sites.ts";
 import { scalingModeOf } from "../deployed/mod.ts";
@@ -36,6 +37,7 @@ interface PruneOptions {
  */
 export class LocalServices {
   readonly sites: LocalSites;
+  readonly assets: KeptAssets;
   readonly #changes = new KeyedMutex();
   readonly #prunings = new Set<Promise<void>>();
   #laterPruning: Timer | undefined;
@@ -48,6 +50,7 @@ export class LocalServices {
     private readonly ports: LocalServicesPorts,
   ) {
     this.sites = new LocalSites(store, ports.clusterSites);
+    this.assets = new KeptAssets((service) => this.#servedPackages(service), ports.log);
   }
 
   /** Access to the services' encrypted variables and secrets. */
@@ -152,6 +155,13 @@ export class LocalServices {
     if (hasPackagesBesides(kept)) this.#pruneLater();
     if (base !== undefined) kept.add(base);
     for (const sha256 of await prunePackages(kept, { isUrgent })) this.ports.log(`removed the package ${sha256}`);
+    if (!this.#isEnding) await this.assets.updateAll();
+  }
+
+  /** The packages that a service runs or may go back to, except one whose `before_release` has not passed. */
+  #servedPackages(name: string): string[] | undefined {
+    const service = this.store.service(name);
+    return service && neededReleases(service).filter(({ marks }) => !marks.beforeRelease).map((one) => one.package);
   }
 
   #neededPackages(): string[] {

@@ -26,9 +26,10 @@ export class SitesService implements SitesApi, ClusterSites {
     return view && this.#withoutYielded(view.claims());
   }
 
-  /** Reads the claims of a local service that has changed, and republishes them. */
+  /** Reads the claims of a local service that has changed, republishes them, and updates its kept assets. */
   reload(service: string): void {
     if (this.local.sites.reload(service)) this.#review();
+    void this.local.assets.update(service);
   }
 
   async sites(): Promise<HttpSite[]> {
