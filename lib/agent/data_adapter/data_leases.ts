@@ -31,7 +31,6 @@ export class DataLeases extends Ownership {
     const leases: LeaseManager = new LeaseManager({
       node: () => cluster.name,
       absenceOf: (service) => fleet().absenceOf(service),
-      fenceWithoutStore: (service) => this.fenceWithoutStore(service),
       onChange: (service) => this.onLeaseChange(service),
       log,
     });

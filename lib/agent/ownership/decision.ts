@@ -1,5 +1,6 @@
 import type { DesiredState } from "../../cluster/fleet/core/mod.ts";
-import type { Placement } from "./ports.ts";
+import type { Exemption } from "../../cluster/fleet/exactly_one/mod.ts";
+import type { Copy, Placement } from "./ports.ts";
 
 /**
  * How the cluster's records want a service's data kept.
@@ -18,7 +19,9 @@ export interface Facts {
   readonly isChosen: boolean | undefined;
   /** Whether a running command needs this node to own the data. */
   readonly isHeld: boolean;
-  readonly replica: { readonly wantsLease: boolean; readonly mayRun: boolean; readonly isOwner: boolean } | undefined;
+  /** Whether a user has stopped the service. */
+  readonly isStopped: boolean;
+  readonly replica: Pick<Copy["replica"], "wantsLease" | "mayRun" | "mustStay" | "exemption" | "owner"> | undefined;
 }
 
 /** What this node does about one service. An undefined field leaves things as they are. */
@@ -26,7 +29,9 @@ export interface Decision {
   /** The replica's role. "chosen" creates the replica if there is none. */
   readonly placement: Placement | undefined;
   readonly wantsLease: boolean | undefined;
-  /** Whether a worker may run while this node has the lease. */
+  /** The terms on which the worker runs without the lease; null if it needs the lease. */
+  readonly exemption: Exemption | null | undefined;
+  /** Whether a worker may run while this node has the lease, or is exempt from it. */
   readonly mayRun: boolean;
 }
 
@@ -36,12 +41,22 @@ export function modeOf(desired: DesiredState | undefined): Mode {
   return desired?.code.phase === "rolling" ? "uncopied on trial" : "uncopied";
 }
 
+/** Whether no other node is to take the data over by itself, so that its owner needs no lease. */
+export function wantsReservation(
+  { copies, failover }: { readonly copies: number; readonly failover?: "automatic" | "manual" },
+  isOnlyCopy: boolean,
+): boolean {
+  return failover === "manual" || copies === 1 || isOnlyCopy;
+}
+
 /** Applies the rules of ownership. */
 export function decide(facts: Facts): Decision {
   switch (facts.mode) {
     case "unknown":
       // A worker that has survived its agent goes on, so its replica decides until the records are there.
-      return { ...facts.replica?.wantsLease ? withCopies(facts) : withoutCopies(facts), placement: undefined };
+      return facts.replica?.wantsLease
+        ? { ...withCopies(facts), placement: undefined }
+        : { ...withoutCopies(facts), placement: undefined, exemption: undefined };
     case "copied":
       return withCopies(facts);
     case "uncopied on trial":
@@ -52,15 +67,20 @@ export function decide(facts: Facts): Decision {
   }
 }
 
-function withCopies({ isChosen, isHeld, replica }: Facts): Decision {
-  const isWanted = isHeld || isChosen;
+function withCopies({ isChosen, isHeld, isStopped, replica }: Facts): Decision {
+  // Placement may choose a node that cannot get reserved data. Giving way to it would only stop the service.
+  const isWanted = isHeld || (isChosen === false && !isStopped && replica?.mustStay) || isChosen;
   const placement = isWanted === undefined ? undefined : isWanted ? "chosen" : "elsewhere";
-  if (replica !== undefined) return { placement, wantsLease: replica.wantsLease, mayRun: replica.mayRun };
-  return { placement, wantsLease: isWanted === false ? false : undefined, mayRun: false };
+  if (replica !== undefined) return { placement, ...leaseOf(replica), mayRun: replica.mayRun };
+  return { placement, wantsLease: isWanted === false ? false : undefined, exemption: null, mayRun: false };
 }
 
 function withoutCopies({ isChosen, replica }: Facts): Decision {
   // The last owner needs the lease until the copies have its last writes.
-  if (replica?.isOwner) return { placement: "unused", wantsLease: replica.wantsLease, mayRun: false };
-  return { placement: "unused", wantsLease: isChosen, mayRun: true };
+  if (replica?.owner) return { placement: "unused", ...leaseOf(replica), mayRun: false };
+  return { placement: "unused", wantsLease: isChosen, exemption: null, mayRun: true };
+}
+
+function leaseOf({ wantsLease, exemption }: NonNullable<Facts["replica"]>): Pick<Decision, "wantsLease" | "exemption"> {
+  return { wantsLease, exemption: exemption ?? null };
 }

@@ -56,12 +56,6 @@ export class Ownership implements FleetLeases {
     return this.#decide(service).mayRun ? this.ports.leases.fenceOf(service) : undefined;
   }
 
-  /** Returns the fencing token of a copy that runs without the store after a forced takeover. */
-  fenceWithoutStore(service: string): number | undefined {
-    const state = this.ports.copies().get(service)?.disk.state;
-    return state?.isForced ? state.fence : undefined;
-  }
-
   /** Whether this node owns a service's data, and is not giving it up. */
   owns(service: string): boolean {
     const replica = this.#replica(service);
@@ -206,25 +200,28 @@ export class Ownership implements FleetLeases {
   }
 
   #decide(service: string): Decision {
-    const replica = this.#replica(service);
     return decide({
       mode: this.#mode(service),
       isChosen: this.#chosen.get(service),
       isHeld: this.isHeld(service),
-      replica: replica &&
-        { wantsLease: replica.wantsLease, mayRun: replica.mayRun, isOwner: replica.owner !== undefined },
+      isStopped: this.ports.placement()?.desiredState(service)?.size.isStopped === true,
+      replica: this.#replica(service),
     });
   }
 
   #apply(service: string): void {
-    const [{ placement, wantsLease }, replica] = [this.#decide(service), this.#replica(service)];
+    const [{ placement, wantsLease, exemption }, replica] = [this.#decide(service), this.#replica(service)];
     if (placement === "chosen" && replica === undefined) this.ports.addCopy(service);
     if (placement !== undefined && !this.#isEnding) replica?.place(placement);
     if (wantsLease !== undefined) this.ports.leases.want(service, wantsLease);
+    if (exemption !== undefined) this.ports.leases.exempt(service, exemption ?? undefined);
   }
 }
 
-/** Whether a copy's ownership has ended without a release. After a power cut it may lack writes, or even all files. */
+/**
+ * Whether a copy's ownership has ended without a release. After a power cut it may lack writes, or even all files. The
+ * owner of reserved data has synced each answered write.
+ */
 function isInterrupted({ disk, replica }: Copy): boolean {
-  return disk.state?.role === "owner" && replica.owner === undefined && disk.isIntact();
+  return disk.state?.role === "owner" && !disk.state.reservation && replica.owner === undefined && disk.isIntact();
 }

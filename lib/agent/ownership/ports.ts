@@ -1,5 +1,6 @@
 /** The parts that `Ownership` joins. They are declared by their shape, so that this folder imports no code with I/O. */
 import type { CopyHint, PlacementView } from "../../cluster/fleet/core/mod.ts";
+import type { Exemption, LeaseState } from "../../cluster/fleet/exactly_one/mod.ts";
 
 /** The argument of `Replica.place`. */
 export type Placement = "chosen" | "elsewhere" | "unused";
@@ -7,6 +8,8 @@ export type Placement = "chosen" | "elsewhere" | "unused";
 /** This node's leases; see `LeaseManager`. */
 export interface ServiceLeases {
   want(service: string, isWanted: boolean): void;
+  exempt(service: string, exemption: Exemption | undefined): void;
+  leaseState(service: string): LeaseState;
   fenceOf(service: string): number | undefined;
   isIdle(service: string): boolean;
   problem(service: string): string | undefined;
@@ -21,6 +24,8 @@ export interface Copy {
     readonly owner: object | undefined;
     readonly wantsLease: boolean;
     readonly mayRun: boolean;
+    readonly mustStay: boolean;
+    readonly exemption: Exemption | undefined;
     readonly isPreparing: boolean;
     readonly problem: string | undefined;
     readonly hint: CopyHint | undefined;
@@ -33,8 +38,7 @@ export interface Copy {
   readonly disk: {
     readonly state: {
       readonly role: "follower" | "owner" | "released" | "detached";
-      readonly fence: number;
-      readonly isForced: boolean;
+      readonly reservation?: object | undefined;
     } | undefined;
     isIntact(): boolean;
     detach(): void;

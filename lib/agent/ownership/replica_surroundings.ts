@@ -1,3 +1,5 @@
+import type { LeaseState } from "../../cluster/fleet/exactly_one/mod.ts";
+import { wantsReservation } from "./decision.ts";
 import type { OwnershipPorts } from "./ports.ts";
 
 /** The part of `ReplicaPorts` through which a replica sees the placement and the lease. */
@@ -7,6 +9,10 @@ export interface ReplicaSurroundings {
   wantedNodes(count: number, current: readonly string[]): readonly string[];
   hasLiveCopy(node: string): boolean;
   mayRunOn(node: string): boolean;
+  readonly wantsReservation: typeof wantsReservation;
+  successor(): string | undefined;
+  hasLaterOwner(epoch: number): boolean;
+  leaseState(): LeaseState;
   fence(): number | undefined;
   isLeaseIdle(): boolean;
   onChange(): void;
@@ -26,14 +32,27 @@ export function surroundingsOf(service: string, ports: OwnershipPorts, onChange:
       return report?.isFresh === true && (report.status.copy?.state ?? "behind") !== "behind";
     },
     mayRunOn: (node) => placement()?.mayRunOn(service, node) === true,
+    wantsReservation,
+    successor: () => {
+      const view = placement();
+      const { candidates: [chosen] = [], target } = view?.plan(service)?.copies ?? {};
+      if (view === undefined || chosen === undefined || chosen.id === view.selfId) return undefined;
+      const isSentAway = !view.mayRunOn(service, view.selfId) && view.mayRunOn(service, chosen.id);
+      return chosen === target || isSentAway ? chosen.id : undefined;
+    },
+    hasLaterOwner: (epoch) =>
+      [...placement()?.plan(service)?.reports.values() ?? []].some(({ node, status: { copy } }) =>
+        node.id !== placement()?.selfId && copy?.state === "owner" && copy.epoch > epoch
+      ),
+    leaseState: () => leases.leaseState(service),
     fence: () => leases.fenceOf(service),
     isLeaseIdle: () => leases.isIdle(service),
     onChange: () => {
       const replica = copies().get(service)?.replica;
       // A dropped replica may still call this while it finishes its last operation.
       if (replica === undefined) return;
-      const { hint, mayRun, wantsLease, problem, isPreparing, owner } = replica;
-      const state = JSON.stringify([hint, mayRun, wantsLease, problem, isPreparing, owner === undefined]);
+      const { hint, mayRun, mustStay, wantsLease, exemption, problem, isPreparing, owner } = replica;
+      const state = JSON.stringify([hint, mayRun, mustStay, wantsLease, exemption, problem, isPreparing, !owner]);
       if (state === published) return;
       published = state;
       onChange();

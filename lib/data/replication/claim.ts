@@ -3,14 +3,25 @@
  * only while the node is not acting as the owner. All pass on the errors of the store and the disk.
  */
 import { CellError } from "../../base/mod.ts";
-import { type CopyState, firstRecord, type OwnerRecord, type StoredRecord, takenOver } from "./owner_record.ts";
+import {
+  type CopyState,
+  firstRecord,
+  isIrreplaceable,
+  isReserved,
+  type OwnerRecord,
+  type Reservation,
+  resumed,
+  type StoredRecord,
+  takenOver,
+} from "./owner_record.ts";
 import type { ReplicaPorts } from "./ports.ts";
+import { reservationOf } from "./reservation.ts";
 
 const SKIPPED_EPOCHS = 1000;
 
 /**
  * The ownership record that makes this node the owner of a service's data. `revision` is its revision in the Raft
- * store, or undefined if it is not stored there.
+ * store, 0 if it is not known, or undefined after a takeover without the store.
  */
 export interface Claim {
   readonly record: OwnerRecord;
@@ -23,14 +34,11 @@ export interface Claim {
 export async function claim(ports: ReplicaPorts, stored: StoredRecord): Promise<Claim> {
   const { disk, nodeId } = ports;
   if (stored.record !== undefined && stored.record.phase !== "detached") {
-    const { id } = disk.state!;
-    const record = takenOver(stored.record, id);
-    // Update the node id of this node's copy in the ownership record, because the id changes when a machine rejoins the
-    // cluster.
-    return await swap(ports, stored, {
-      ...record,
-      inSync: record.inSync.map((copy) => copy.id === id ? { id, node: nodeId() } : copy),
-    });
+    const { id, epoch } = disk.state!;
+    // The store may have missed the last epochs of reserved data.
+    const isBehind = isReserved(stored.record) && stored.record.epoch < epoch;
+    const record = isBehind ? { ...stored.record, epoch, reservedEpoch: epoch } : stored.record;
+    return await swap(ports, stored, onThisNode(ports, takenOver(record, id)));
   }
   const dataId = stored.record?.dataId ?? disk.state?.dataId ?? ports.randomId();
   // Reuse the id of this node's data copy, because an earlier write of the ownership record with that id may still
@@ -56,6 +64,28 @@ export async function claim(ports: ReplicaPorts, stored: StoredRecord): Promise<
  */
 export function forcedClaim({ disk: { state }, nodeId }: ReplicaPorts): Claim {
   return { record: firstRecord("", { ...state!, epoch: state!.epoch + 1 }, nodeId()), revision: undefined };
+}
+
+/** Begins the next epoch of reserved data, without the store. */
+export function reservedClaim(ports: ReplicaPorts, { record }: Reservation): Claim {
+  return { record: onThisNode(ports, resumed(record)), revision: 0 };
+}
+
+/** Returns the state of this node's copy as the owner. */
+export function ownerState({ disk }: ReplicaPorts, { record, revision }: Claim, fence: number): CopyState {
+  const { dataId, history, epoch, owner: id } = record;
+  const before = reservationOf(disk);
+  return {
+    id,
+    dataId,
+    history,
+    epoch,
+    fence,
+    role: "owner",
+    isForced: revision === undefined,
+    isIrreplaceable: isIrreplaceable(record),
+    reservation: before && { ...before, record },
+  };
 }
 
 /**
@@ -102,6 +132,14 @@ export async function recordDetachment(ports: ReplicaPorts, stored: StoredRecord
  */
 function firstEpoch({ disk, clock }: ReplicaPorts, known: number): number {
   return Math.max(Math.max(known, disk.state?.epoch ?? 0) + SKIPPED_EPOCHS, Math.floor(clock.wallMs()));
+}
+
+/** Updates the node id of the owner's copy, because the id changes when a machine rejoins the cluster. */
+function onThisNode({ nodeId }: ReplicaPorts, record: OwnerRecord): OwnerRecord {
+  return {
+    ...record,
+    inSync: record.inSync.map(({ id, node }) => ({ id, node: id === record.owner ? nodeId() : node })),
+  };
 }
 
 async function swap({ store }: ReplicaPorts, stored: StoredRecord, record: OwnerRecord): Promise<Claim> {

@@ -14,8 +14,20 @@
  * **Only an in-sync copy takes over** (`replica.ts`). It first stops accepting batches, so the old owner can confirm
  * nothing more. Then it raises the epoch. The lease keeps the old owner from answering reads.
  *
+ * **Data is *reserved* for its owner while no other node is to take over** (`reservation.ts`): with manual failover,
+ * with `copies = 1`, or without a node for a second copy. The owner then needs no lease. It keeps the record on its own
+ * disk, where it changes the set and raises the epoch, and updates the store when that answers. Each step of a
+ * transition is safe if the next never comes:
+ *
+ *     to reserve:  the store forbids a failover ▶ the disk gets the reservation ▶ the worker loses its deadline
+ *     to end it:   the lease is held ▶ the disk loses the reservation ▶ the worker has a deadline ▶ the store allows it
+ *     to move:     the worker has ended ▶ the copies have all ▶ the disk loses the reservation ▶ the store says so
+ *
+ * Only `cell data takeover` overrides a reservation. The old owner stops when a copy, the store or gossip shows it a
+ * later epoch.
+ *
  * **Invariants.**
- * - Each copy in the store's set has every confirmed write on its disk. The exception is an owner with two other
+ * - Each copy in the record's set has every confirmed write on its disk. The exception is an owner with two other
  *   copies, which skips its own disk sync. So after a crash it does not resume as the owner, and catches up as a
  *   follower.
  * - A copy accepts no batch of an epoch below the highest that it has seen.
@@ -24,11 +36,21 @@
 export {
   type CopyState,
   counterOfOwner,
+  isReserved,
   minCopiesOf,
   type OwnerRecord,
   type Position,
   type StoredRecord,
 } from "./owner_record.ts";
 export type { Owner } from "./owner.ts";
-export type { CopyDisk, CopyMessage, CopyPeer, RecordStore, ReplicaPorts, SessionHeader } from "./ports.ts";
+export type {
+  CopyDisk,
+  CopyMessage,
+  CopyPeer,
+  CopySettings,
+  RecordStore,
+  ReplicaPorts,
+  SessionHeader,
+} from "./ports.ts";
 export { Replica } from "./replica.ts";
+export { reservationOf } from "./reservation.ts";

@@ -1,12 +1,16 @@
-import { alignedDelayMs, CellError, MINUTE, MS, Notifier, toCellError } from "../../base/mod.ts";
+import { alignedDelayMs, CellError, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import type { Capture } from "../capture/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
+import type { Claim } from "./claim.ts";
 import { CopyLink, type LinkOwner, SLOW_MS, SYNC_MS_MAX } from "./copy_link.ts";
 import { nextInSync } from "./in_sync_set.ts";
-import { isIrreplaceable, minCopiesOf, needsOwnSync, type OwnerRecord } from "./owner_record.ts";
+import { isIrreplaceable, isReserved, isSame, minCopiesOf, needsOwnSync, type OwnerRecord } from "./owner_record.ts";
 import type { RecordStore, ReplicaPorts } from "./ports.ts";
+import { ReservationKeeper } from "./reservation_keeper.ts";
 
 const REVIEW_MS = 500 * MS;
+/** How long a worker may take to accept a deadline when a reservation ends. One of Cell 0.2.0 never confirms that. */
+const DEADLINE_WAIT_MS = 10 * SECOND;
 /**
  * For how long a new owner keeps the previous owner's flag that some files cannot be replicated. The new owner needs
  * time to find that the program keeps a file open.
@@ -30,6 +34,11 @@ export class Owner implements LinkOwner {
   /** Whether another node owns the data by now. */
   isSuperseded = false;
   readonly links = new Map<string, CopyLink>();
+  readonly header: LinkOwner["header"];
+  record: OwnerRecord;
+  #revision: number;
+  /** Undefined after a `cell data takeover` during which the Raft store was unavailable. */
+  readonly #store: RecordStore | undefined;
   /**
    * The ownership records that may be in the store: `record`, and each later one whose write has an unknown outcome. A
    * write is confirmed only when the in-sync copies of all of them have it.
@@ -43,22 +52,44 @@ export class Owner implements LinkOwner {
   #ownError: string | undefined;
   #isClosed = false;
   #reviewing: Promise<void> | undefined;
+  readonly #reservation: ReservationKeeper;
+  /** When the disk lost its reservation, until the worker has a deadline. */
+  #droppedAtMs = Infinity;
   readonly #progressed = new Notifier();
   readonly #woken = new Notifier();
   readonly #beganAtMs: number;
 
-  /** `store` is undefined after a `cell data takeover` during which the Raft store was unavailable. */
+  /** The disk must already have the state of `ownerState`. For `startChecksum`, see `SessionHeader`. */
   constructor(
     readonly ports: ReplicaPorts,
     readonly capture: Capture,
-    readonly header: LinkOwner["header"],
-    private readonly store: RecordStore | undefined,
-    public record: OwnerRecord,
-    private revision: number,
+    { record, revision }: Claim,
+    startChecksum: string,
+    private readonly onSuperseded: () => void,
   ) {
+    const { dataId, history, epoch, fence } = ports.disk.state!;
+    this.header = { dataId, history, epoch, fence, startChecksum };
+    [this.record, this.#revision] = [record, revision ?? 0];
+    this.#store = revision === undefined ? undefined : ports.store;
+    this.#reservation = new ReservationKeeper(ports, record.store, () => this.onLaterEpoch());
     this.#possible = [record];
     this.#beganAtMs = ports.clock.steadyMs();
     void this.#run();
+  }
+
+  /** Whether the reservation can end only with another worker. */
+  get needsRestart(): boolean {
+    const { clock, leaseState } = this.ports;
+    return clock.steadyMs() - this.#droppedAtMs > DEADLINE_WAIT_MS && leaseState() === "held";
+  }
+
+  /** Whether a command sends reserved data to another node, and the copies and the store are ready for that. */
+  get mayHandOver(): boolean {
+    const { ports, record } = this;
+    const successor = ports.successor();
+    const ready = record.inSync.filter(({ node }) => !this.links.get(node)?.isSilent);
+    return ready.some(({ node }) => node === successor) && ready.length >= minCopiesOf(record, ports.settings()!) &&
+      ports.leaseState() !== "none";
   }
 
   /**
@@ -98,6 +129,7 @@ export class Owner implements LinkOwner {
 
   onLaterEpoch(): void {
     this.isSuperseded = true;
+    this.onSuperseded();
   }
 
   /** Stops confirming writes. Returns the folder's block hashes if some follower is fully up to date. */
@@ -111,12 +143,24 @@ export class Owner implements LinkOwner {
   }
 
   /**
-   * Records in the Raft store that this owner has stopped and all copies are complete. Call it after `close`. Throws if
-   * the store does not answer.
+   * Records in the Raft store that this owner has stopped and all copies are complete. Reserved data stays reserved
+   * unless `mayHandOver`. Call it after `close`. Throws if the store does not answer.
    */
   async markReleased(): Promise<void> {
     await this.#reviewing;
-    await this.store?.swap(this.revision, { ...this.record, phase: "released" });
+    if (isReserved(this.record) && !(this.mayHandOver && await this.#dropReservation())) return;
+    const unreserved = isReserved(this.record) && { hasUnprotected: this.#hasUnprotected, reservedEpoch: undefined };
+    await this.#store?.swap(this.#revision, {
+      ...this.record,
+      ...unreserved,
+      store: this.#reservation.storeId,
+      phase: "released",
+    });
+  }
+
+  get #hasUnprotected(): boolean {
+    const isYoung = this.ports.clock.steadyMs() - this.#beganAtMs < UNPROTECTED_KEPT_MS;
+    return this.capture.unprotected.length > 0 || (this.record.hasUnprotected && !isReserved(this.record) && isYoung);
   }
 
   async #run(): Promise<void> {
@@ -125,6 +169,7 @@ export class Owner implements LinkOwner {
       const seen = this.#woken.count;
       // Ignore an unreachable store: the next review retries, and the lease's renewal reports the outage.
       this.#reviewing ??= this.#review().catch(() => {}).finally(() => this.#reviewing = undefined);
+      this.#reservation.publishIfDue();
       void this.#syncOwn();
       this.#confirm();
       this.#failOverdue();
@@ -204,11 +249,23 @@ export class Owner implements LinkOwner {
     const wanted = ports.wantedNodes(settings.copies, [
       ...new Set([ports.nodeId(), ...inSyncNodes, ...this.links.keys()]),
     ]);
-    this.#linkTo([...wanted, ...inSyncNodes].filter((node) => node !== ports.nodeId()));
+    const followers = [...wanted, ...inSyncNodes].filter((node) => node !== ports.nodeId());
+    const isAlone = followers.length === 0 && minCopiesOf(record, settings) === 1;
+    // A worker that is alone confirms writes by itself. That has to end before a follower's first batch is read.
+    if (this.#reservation.current?.isAlone && !isAlone) await this.#reservation.save(record, false);
+    if (this.#isClosed || this.isSuperseded) return;
+    this.#linkTo(followers);
     const inSync = nextInSync(record, [...this.links.values()], wanted, minCopiesOf(record, settings));
-    const isYoung = ports.clock.steadyMs() - this.#beganAtMs < UNPROTECTED_KEPT_MS;
+    // A reservation lasts until a second copy has caught up, which may take long.
+    const isOnlyCopy = inSync.length === 1 && (isReserved(record) || followers.length === 0);
+    const reserves = this.#store !== undefined && ports.wantsReservation(settings, isOnlyCopy);
+    if (isReserved(record) && !reserves && !(await this.#dropReservation() && ports.leaseState() === "enforced")) {
+      return;
+    }
+    this.#droppedAtMs = Infinity;
     const next: OwnerRecord = {
       ...record,
+      store: this.#reservation.storeId,
       inSync,
       waiver: settings.copies === 1
         ? "new"
@@ -216,9 +273,25 @@ export class Owner implements LinkOwner {
         ? null
         : record.waiver,
       isComplete: inSync.length >= settings.copies,
-      hasUnprotected: this.capture.unprotected.length > 0 || (record.hasUnprotected && isYoung),
+      hasUnprotected: reserves || this.#hasUnprotected,
+      reservedEpoch: reserves ? record.epoch : undefined,
     };
     if (!this.isSuperseded && (this.#possible.length > 1 || !isSame(next, record))) await this.#change(next);
+    const isRecorded = this.#possible.length === 1 && isReserved(this.record);
+    if (reserves && isRecorded && !this.#isClosed) await this.#reservation.save(this.record, isAlone);
+  }
+
+  /** Removes the reservation from the disk once this node has the lease. Returns whether it is gone. */
+  async #dropReservation(): Promise<boolean> {
+    const { clock, disk, leaseState } = this.ports;
+    if (this.#reservation.current === undefined) return true;
+    const revision = leaseState() === "none" ? undefined : await this.#reservation.publish();
+    // A closed owner must not store its role while `CopyDisk.release` changes it.
+    if (revision === undefined || (this.#isClosed && disk.state!.role === "owner")) return false;
+    this.#revision = revision;
+    await this.#reservation.drop();
+    this.#droppedAtMs = clock.steadyMs();
+    return true;
   }
 
   #linkTo(nodes: readonly string[]): void {
@@ -231,7 +304,7 @@ export class Owner implements LinkOwner {
 
   /**
    * Changes the ownership record to `next`. From now on writes also wait for the in-sync copies of `next`. Once those
-   * have all earlier writes, the store is updated.
+   * have all earlier writes, the record is stored.
    */
   async #change(next: OwnerRecord): Promise<void> {
     const { clock, disk, log, nodeName } = this.ports;
@@ -242,15 +315,26 @@ export class Owner implements LinkOwner {
       await clock.wait(untilMs - clock.steadyMs(), this.#progressed, this.#progressed.count);
     }
     if (!this.#hasAllWrites(next) || this.#isClosed || !disk.isIntact()) return void (this.#possible = before);
-    await disk.save({ ...disk.state!, isIrreplaceable: isIrreplaceable(next) });
-    const revision = this.store === undefined ? 0 : await this.store.swap(this.revision, next);
+    const revision = await this.#commit(next);
     if (revision === undefined) return await this.#readRevision();
     if (!isSame(next.inSync, this.record.inSync)) {
       log(`the copies in sync are on ${next.inSync.map(({ node }) => nodeName(node)).sort().join(", ")}`);
     }
-    [this.record, this.revision, this.#possible] = [next, revision, [next]];
+    [this.record, this.#revision, this.#possible] = [next, revision, [next]];
     for (const link of this.links.values()) link.wake();
     this.#confirm();
+  }
+
+  /** Stores a record: on the disk while that has a reservation, and otherwise in the store. Returns like `swap`. */
+  async #commit(next: OwnerRecord): Promise<number | undefined> {
+    const { disk } = this.ports;
+    const { current } = this.#reservation;
+    if (current !== undefined) {
+      await this.#reservation.save(next, current.isAlone);
+      return this.#revision;
+    }
+    await disk.save({ ...disk.state!, isIrreplaceable: isIrreplaceable(next) });
+    return this.#store === undefined ? 0 : await this.#store.swap(this.#revision, next);
   }
 
   /**
@@ -267,14 +351,10 @@ export class Owner implements LinkOwner {
    * succeed.
    */
   async #readRevision(): Promise<void> {
-    const { record, revision, store } = await this.store!.read();
-    if (store === this.record.store && record?.epoch === this.record.epoch) this.revision = revision;
-    else this.isSuperseded = true;
+    const { record, revision, store } = await this.#store!.read();
+    if (store === this.#reservation.storeId && record?.epoch === this.record.epoch) this.#revision = revision;
+    else this.onLaterEpoch();
   }
-}
-
-function isSame(one: unknown, other: unknown): boolean {
-  return JSON.stringify(one) === JSON.stringify(other);
 }
 
 /** The error for a write on a node that does not own the data. */

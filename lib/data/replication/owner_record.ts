@@ -35,8 +35,13 @@ export interface OwnerRecord {
   readonly waiver: "new" | "takeover" | null;
   /** Whether all wanted copies of the data are in sync, so that any surplus copy may be deleted. */
   readonly isComplete: boolean;
-  /** Whether the owner has files that are copied only when its program has ended. */
+  /**
+   * Whether the owner may have writes that the listed copies lack, which forbids a failover in every version of Cell. It
+   * has files that are copied only when its program has ended, or the data is reserved.
+   */
   readonly hasUnprotected: boolean;
+  /** Equals `epoch` while the data is reserved. It is no flag, because Cell 0.2.0 would copy one into later epochs. */
+  readonly reservedEpoch?: number | undefined;
   /**
    * The state of the ownership. "released": the program has exited, and all copies are complete. "detached": the
    * service has since run without replication.
@@ -81,6 +86,23 @@ export interface CopyState extends Pick<OwnerRecord, "dataId" | "history" | "epo
    * a crash.
    */
   readonly isIrreplaceable?: boolean;
+  /** Read it with `reservationOf`. Cell 0.2.0 drops it when it owns or follows. */
+  readonly reservation?: Reservation | undefined;
+}
+
+/** An owner's note on its own disk that the store lets no other node take over. */
+export interface Reservation {
+  /** The current record. The store's may be older. */
+  readonly record: OwnerRecord;
+  /** Whether a write needs only this disk, and no follower is catching up. */
+  readonly isAlone: boolean;
+  /** Since when no follower is in sync, in milliseconds since 1970. */
+  readonly soleSinceMs?: number | undefined;
+}
+
+/** Whether a record reserves the data for its owner. */
+export function isReserved({ reservedEpoch, epoch, phase }: OwnerRecord): boolean {
+  return reservedEpoch === epoch && phase === "owned";
 }
 
 /** The number of in-sync copies that a write needs. */
@@ -144,8 +166,11 @@ export function whyNoOwner(
   }
   if (record.store !== store) return "the store was restored, so its list of copies may be outdated";
   if (state === undefined || !record.inSync.some(({ id }) => id === state.id)) return "its copy is not in sync";
-  if (state.epoch > record.epoch) return "another node has taken the data over by hand";
   const isLastOwner = record.owner === state.id;
+  if (isReserved(record) && state.history === record.history) {
+    return isLastOwner ? undefined : "the data does not fail over by itself, and its owner has not handed it over";
+  }
+  if (state.epoch > record.epoch) return "another node has taken the data over by hand";
   if (!isLastOwner && state.role === "detached") return "its files have diverged from the other copies";
   if (record.hasUnprotected && record.phase === "owned") {
     return isLastOwner ? undefined : "the last owner has files that are not copied while the service runs";
@@ -155,13 +180,22 @@ export function whyNoOwner(
 
 /**
  * Returns the record that makes the copy `id` the owner. The previous owner leaves the in-sync set unless it had
- * released the data.
+ * released the data. Reserved data stays reserved, and loses its followers, since the store's list may be outdated.
  */
 export function takenOver(record: OwnerRecord, id: string): OwnerRecord {
+  if (isReserved(record)) {
+    const inSync = record.inSync.filter((copy) => copy.id === id);
+    return resumed({ ...record, inSync, isComplete: false });
+  }
   const inSync = record.inSync.filter((copy) =>
     copy.id === id || copy.id !== record.owner || record.phase === "released"
   );
   return { ...record, epoch: record.epoch + 1, owner: id, inSync, isComplete: false, phase: "owned" };
+}
+
+/** Returns the record with which the owner of reserved data begins its next epoch. */
+export function resumed(record: OwnerRecord): OwnerRecord {
+  return { ...record, epoch: record.epoch + 1, reservedEpoch: record.epoch + 1 };
 }
 
 /**
@@ -183,4 +217,9 @@ export function firstRecord(store: string, state: CopyState, node: string): Owne
     hasUnprotected: false,
     phase: "owned",
   };
+}
+
+/** Whether two records, or parts of records, would be stored as the same text. */
+export function isSame(one: unknown, other: unknown): boolean {
+  return JSON.stringify(one) === JSON.stringify(other);
 }

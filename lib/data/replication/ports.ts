@@ -1,4 +1,5 @@
 import type { Notifier } from "../../base/mod.ts";
+import type { LeaseState } from "../../cluster/fleet/exactly_one/mod.ts";
 import type { DataSettings } from "../../project/package/mod.ts";
 import type { Capture } from "../capture/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
@@ -83,6 +84,14 @@ export interface CopyDisk {
   discard(keepsFiles: boolean): Promise<void>;
 }
 
+/**
+ * Whether placement has chosen this node for the service. "unused" means that no release has `[cell.data]` any more.
+ */
+export type Placement = "chosen" | "elsewhere" | "unused";
+
+/** The keys of `[cell.data]` that decide about ownership. */
+export type CopySettings = Pick<DataSettings, "copies" | "minCopies"> & Partial<Pick<DataSettings, "failover">>;
+
 /** The dependencies of a `Replica`. */
 export interface ReplicaPorts {
   readonly clock: Clock;
@@ -92,17 +101,24 @@ export interface ReplicaPorts {
   nodeName(id: string): string;
   peer(node: string): CopyPeer;
   /** Returns the service's `[cell.data]` settings, or undefined while no release on this node has them. */
-  settings(): Pick<DataSettings, "copies" | "minCopies"> | undefined;
+  settings(): CopySettings | undefined;
   /** The nodes that should have a copy, this one included. */
   wantedNodes(count: number, current: readonly string[]): readonly string[];
   /** Whether a node is alive and reports that its copy is current. */
   hasLiveCopy(node: string): boolean;
   /** Whether a node meets the service's conditions, and is not drained. */
   mayRunOn(node: string): boolean;
+  /** Whether to reserve the data. `isOnlyCopy` means that no follower is in sync, and none is about to be. */
+  wantsReservation(settings: CopySettings, isOnlyCopy: boolean): boolean;
+  /** The node to which a move, a drain or a new condition sends the service, once placement has chosen it. */
+  successor(): string | undefined;
+  /** Whether another node reports that it owns the data in an epoch after `epoch`. */
+  hasLaterOwner(epoch: number): boolean;
   /** Whether the disk of the data folder has too little room for further writes. */
   isDiskFull(): boolean;
-  /** Returns the lease's fencing token, or undefined if this node does not hold the lease. */
+  /** Returns the fencing token, or undefined if this node neither holds the lease nor is exempt from it. */
   fence(): number | undefined;
+  leaseState(): LeaseState;
   /** Whether this node neither holds the lease nor is releasing it. */
   isLeaseIdle(): boolean;
   /** Whether a process of the service is running on this node. */

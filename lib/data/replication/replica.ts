@@ -1,17 +1,23 @@
 import { CellError, DAY, HOUR, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
-import { type Claim, claim, force, forcedClaim, recordDetachment, recordTakeover } from "./claim.ts";
-import { SLOW_MS, SYNC_MS_MAX } from "./copy_link.ts";
-import { Follower } from "./follower.ts";
-import { notOwner, Owner } from "./owner.ts";
+import type { Exemption } from "../../cluster/fleet/exactly_one/mod.ts";
 import {
-  canReplaceOwner,
-  type CopyState,
-  isIrreplaceable,
-  type OwnerRecord,
-  type StoredRecord,
-  whyNoOwner,
-} from "./owner_record.ts";
-import type { ReplicaPorts } from "./ports.ts";
+  type Claim,
+  claim,
+  force,
+  forcedClaim,
+  ownerState,
+  recordDetachment,
+  recordTakeover,
+  reservedClaim,
+} from "./claim.ts";
+import { SYNC_MS_MAX } from "./copy_link.ts";
+import { Follower } from "./follower.ts";
+import { FullDiskWatch } from "./full_disk.ts";
+import { discardIfSurplus, release } from "./give_up.ts";
+import { notOwner, Owner } from "./owner.ts";
+import { type CopyState, isReserved, type StoredRecord, whyNoOwner } from "./owner_record.ts";
+import type { Placement, ReplicaPorts } from "./ports.ts";
+import { exemptionOf, isStillReserved, reservationOf } from "./reservation.ts";
 
 /**
  * The intervals of the replica's control loop. The first applies on the node chosen to run the service, the second on
@@ -21,24 +27,12 @@ const CHOSEN_STEP_MS = 250 * MS;
 const STEP_MS = 2 * SECOND;
 const UNUSED_STEP_MS = 15 * SECOND;
 const PROCESS_POLL_MS = 10 * MS;
-/**
- * How often a follower verifies its files against their checksums. It also verifies them when it is chosen as the
- * owner.
- */
+/** How often a follower verifies its files. It also verifies them when it is chosen as the owner. */
 const VERIFY_MS = 1 * DAY;
 /** The timeout for sending a whole folder. */
 const TRANSFER_MS_MAX = 1 * HOUR;
 /** How long a write waits after an agent restart, while the agent reaches the store and reads the folder. */
 const RESUME_MS_MAX = 5 * MINUTE;
-/** How long an owner with a full disk waits before it hands over. Meanwhile it learns of other full disks. */
-const FULL_DISK_MS = 4 * SECOND;
-/** How long it then leaves the data to the others, even if stopping the service has freed some room. */
-const HAND_OVER_MS_MAX = 1 * MINUTE;
-
-/**
- * Whether placement has chosen this node for the service. "unused" means that no release has `[cell.data]` any more.
- */
-export type Placement = "chosen" | "elsewhere" | "unused";
 
 /**
  * Manages one service's data on one node. Placement chooses a node through gossip. This class then asks the store
@@ -55,10 +49,7 @@ export class Replica {
   /** The id of the copy that `problem` applies to. A new or damaged copy has a different id. */
   #judgedId: string | undefined;
   #placement: Placement;
-  /**
-   * Whether this node was interrupted while it owned the data, so that its data folder may have lost writes that were
-   * not synced to disk.
-   */
+  /** Whether this node was interrupted as the owner, so that its folder may have lost writes that were not synced. */
   #hasCrashed: boolean;
   /**
    * The fencing token of a worker that survived the agent's restart. It is kept for as long as this node may resume
@@ -67,16 +58,11 @@ export class Replica {
   #resumedFence: number | undefined;
   #isVerified = false;
   #verifiedAtMs: number;
-  /**
-   * The epoch in which this node, as the owner, learned from another copy that a later epoch exists. The store may not
-   * know the later one yet.
-   */
+  /** The epoch in which this node, as the owner, learned of a later one. The store may not know that one yet. */
   #supersededEpoch = -1;
   /** Pending work on the data folder, such as a restore. It runs once this node has stopped acting as the owner. */
   #task: (() => Promise<void>) | undefined;
-  /** Since when the disk has been full; Infinity if it has room. */
-  #fullSinceMs = Infinity;
-  #handsOverUntilMs = -Infinity;
+  readonly #fullDisk: FullDiskWatch;
   #isClosed = false;
   readonly #woken = new Notifier();
   readonly #stepped = new Notifier();
@@ -90,6 +76,7 @@ export class Replica {
     this.#judgedId = ports.disk.state?.id;
     this.#hasCrashed = wasOwner && !isResumed;
     this.#verifiedAtMs = ports.clock.steadyMs();
+    this.#fullDisk = new FullDiskWatch(ports);
     this.follower = new Follower(ports, () => this.owner?.onLaterEpoch(), () => this.wake());
   }
 
@@ -98,13 +85,25 @@ export class Replica {
     return this.#placement === "chosen" && !this.#isVerified;
   }
 
+  /** See `exemptionOf`. It ends when this node learns of a later owner. */
+  get exemption(): Exemption | undefined {
+    const isSuperseded = this.owner?.isSuperseded || this.ports.disk.state?.epoch === this.#supersededEpoch;
+    return isSuperseded ? undefined : exemptionOf(this.ports);
+  }
+
+  /** Whether the data is reserved for this node, which cannot hand it over now. No other node can then run the service. */
+  get mustStay(): boolean {
+    if (this.owner === undefined) return reservationOf(this.ports.disk) !== undefined;
+    return isReserved(this.owner.record) && !this.owner.mayHandOver;
+  }
+
   /** The copy's state as gossiped for placement. It may be outdated, so it never decides ownership. */
   get hint(): { epoch: number; state: "owner" | "ready" | "behind" | "detached" } | undefined {
     const { id, role, epoch = 0 } = this.ports.disk.state ?? {};
     if (role === undefined) return undefined;
     if (role === "detached") return { epoch, state: role };
     // A full disk must not attract the service from a live owner. Without an owner, even such a copy may take over.
-    if (this.#fullSinceMs !== Infinity && this.follower.hasOwner) return { epoch, state: "behind" };
+    if (this.#fullDisk.isFull && this.follower.hasOwner) return { epoch, state: "behind" };
     if (role === "follower" && this.follower.isInSync) return { epoch, state: "ready" };
     if (this.problem !== undefined || (role === "follower" && id !== this.#judgedId)) return { epoch, state: "behind" };
     return { epoch, state: role === "follower" ? "ready" : "owner" };
@@ -205,9 +204,10 @@ export class Replica {
 
   async #step(): Promise<void> {
     const { disk, clock } = this.ports;
-    this.#checkDisk();
+    this.#fullDisk.check();
     if (!this.#isResuming || !this.ports.isRunning()) this.#resumedFence = undefined;
     if (this.#task !== undefined) await this.#runTask(this.#task);
+    if (disk.state?.epoch === this.#supersededEpoch) await this.#endExemption();
     if (disk.state?.isForced && disk.isIntact()) return await this.#stepForced();
     if (this.#placement !== "chosen") {
       this.wantsLease = false;
@@ -215,6 +215,7 @@ export class Replica {
       return await this.#stepUnchosen();
     }
     if (!this.#isVerified) await this.#verify();
+    if (reservationOf(disk) !== undefined) return await this.#stepReserved();
     this.wantsLease = this.#mayOwn(await this.ports.store.read());
     const fence = this.#fenceToOwn();
     if (fence === undefined) return;
@@ -233,24 +234,10 @@ export class Replica {
     }
     const stored = await store.read();
     this.#mayOwn(stored);
-    const { id, role, history, epoch } = disk.state;
-    if (role === "detached") {
+    if (disk.state.role === "detached") {
       return this.#placement === "unused" ? await recordDetachment(this.ports, stored) : undefined;
     }
-    const { record } = stored;
-    // Delete this copy only if live nodes have a complete set of copies without it. Even an outdated or damaged copy
-    // may be the last one.
-    const isSurplus = record?.isComplete && record.store === stored.store && record.epoch >= epoch &&
-      record.inSync.every((copy) =>
-        copy.id !== id && copy.node !== this.ports.nodeId() && this.ports.hasLiveCopy(copy.node)
-      );
-    if (!isSurplus || this.follower.hasOwner || this.ports.isRunning()) return;
-    using _paused = await this.follower.pause();
-    // Discard the copy only if its record in the store is unchanged, because an owner may have begun to replicate to
-    // this node since the store was read.
-    if ((await store.read()).revision === stored.revision) {
-      await disk.discard(role !== "follower" || history !== record.history);
-    }
+    await discardIfSurplus(this.ports, this.follower, stored);
   }
 
   /**
@@ -271,35 +258,44 @@ export class Replica {
     if (fence !== undefined) await this.#own(forcedClaim(this.ports), fence);
   }
 
+  /** Owns reserved data, unless gossip or the store knows of a takeover. A silent store does not keep it from that. */
+  async #stepReserved(): Promise<void> {
+    const { ports } = this;
+    [this.problem, this.wantsLease] = [undefined, this.#placement === "chosen"];
+    const fence = this.#fenceToOwn();
+    if (fence === undefined) return;
+    const stored = this.mayRun ? undefined : await ports.store.read().catch(() => undefined);
+    using _paused = await this.follower.pause();
+    const reservation = reservationOf(ports.disk);
+    if (reservation === undefined) return;
+    const { record } = reservation;
+    if (ports.hasLaterOwner(record.epoch)) this.#supersededEpoch = record.epoch;
+    else if (stored !== undefined && !isStillReserved(stored, record)) await this.#endExemption();
+    else await this.#own(reservedClaim(ports, reservation), fence);
+  }
+
+  /** Makes this copy ask the store again before it owns the data, also after a reboot. */
+  async #endExemption(): Promise<void> {
+    const { disk } = this.ports;
+    using _paused = await this.follower.pause();
+    if (!(disk.state?.isForced || disk.state?.reservation) || !disk.isIntact()) return;
+    this.wantsLease = this.mayRun = false;
+    await disk.save({ ...disk.state, isForced: false, reservation: undefined });
+    await this.#giveLeaseBack();
+  }
+
   #mayOwn(stored: StoredRecord): boolean {
     const { state } = this.ports.disk;
     this.#judgedId = state?.id;
     if (state !== undefined && state.role !== "detached" && !this.ports.disk.isIntact()) {
       this.problem = "its folder or the file .copy.here in it was deleted or replaced, or its disk is away";
     } else if (state?.epoch === this.#supersededEpoch) this.problem = "another node has taken the data over";
-    else if (this.#isHandingOver(stored)) this.problem = "its disk is full";
+    else if (this.#fullDisk.isHandingOver(stored.record)) this.problem = "its disk is full";
     else {
       const hasCrashed = this.#hasCrashed && state?.role === "owner";
       this.problem = whyNoOwner(stored, this.ports.disk.isIntact() ? state : undefined, hasCrashed);
     }
     return this.problem === undefined && this.#placement === "chosen";
-  }
-
-  #checkDisk(): void {
-    const { ports } = this;
-    this.#fullSinceMs = ports.isDiskFull() ? Math.min(this.#fullSinceMs, ports.clock.steadyMs()) : Infinity;
-  }
-
-  /** Whether this node is the last owner, and other nodes can take its place. */
-  #isReplaceable(record: OwnerRecord): boolean {
-    const { disk: { state }, hasLiveCopy, mayRunOn, isRunning } = this.ports;
-    const settings = this.ports.settings();
-    if (settings === undefined || record.owner !== state?.id || state.isForced) return false;
-    return canReplaceOwner(record, settings, (node) => hasLiveCopy(node) && mayRunOn(node), isRunning());
-  }
-
-  #isHandingOver({ record }: StoredRecord): boolean {
-    return this.ports.clock.steadyMs() < this.#handsOverUntilMs && record !== undefined && this.#isReplaceable(record);
   }
 
   /**
@@ -316,45 +312,29 @@ export class Replica {
     return this.ports.settings() !== undefined && (isResumed || !this.ports.isRunning()) ? fence : undefined;
   }
 
-  /**
-   * Acts as the data's owner for as long as this node is chosen to run the service and holds the lease with the fencing
-   * token `fence`.
-   */
-  async #own({ record, revision }: Claim, fence: number): Promise<void> {
+  /** Acts as the data's owner for as long as this node is chosen to run the service and has the token `fence`. */
+  async #own(claimed: Claim, fence: number): Promise<void> {
     const { ports, ports: { disk, clock } } = this;
-    const { dataId, history, epoch, owner: id } = record;
-    const isForced = revision === undefined;
-    const opened = await disk.own(
-      { id, dataId, history, epoch, fence, role: "owner", isForced, isIrreplaceable: isIrreplaceable(record) },
-      () => this.owner?.nextTicket(),
-    );
+    const [{ epoch }, isForced] = [claimed.record, claimed.revision === undefined];
+    const opened = await disk.own(ownerState(ports, claimed, fence), () => this.owner?.nextTicket());
     using capture = opened.capture;
-    const header = { dataId, history, epoch, fence, startChecksum: opened.checksum };
-    const owner = this.owner = new Owner(
-      ports,
-      capture,
-      header,
-      isForced ? undefined : ports.store,
-      record,
-      revision ?? 0,
-    );
+    const owner = this.owner = new Owner(ports, capture, claimed, opened.checksum, () => this.wake());
     try {
       this.#resumedFence = undefined;
-      // Count a full disk anew, so that the worker has time to start and the followers to report their disks.
-      [this.#fullSinceMs, this.#handsOverUntilMs] = [Infinity, -Infinity];
-      const onEnd = ports.onOwner(capture, record);
+      this.#fullDisk.reset();
+      const onEnd = ports.onOwner(capture, claimed.record);
       ports.log(`this node owns its data${isForced ? ", without the store" : ""}`);
       [this.mayRun, this.#hasCrashed] = [this.#placement === "chosen", false];
-      this.#publish();
       for (;;) {
+        if (this.exemption !== undefined && ports.hasLaterOwner(epoch)) owner.onLaterEpoch();
+        this.#publish();
         const seen = this.#woken.count;
         if (
           !this.mayRun || this.#isClosed || this.#task || owner.isSuperseded || ports.fence() !== fence ||
-          !disk.isIntact()
+          owner.needsRestart || !disk.isIntact()
         ) break;
-        this.#checkDisk();
-        if (clock.steadyMs() - this.#fullSinceMs >= FULL_DISK_MS && this.#isReplaceable(owner.record)) {
-          [this.problem, this.#handsOverUntilMs] = ["its disk is full", clock.steadyMs() + HAND_OVER_MS_MAX];
+        if (this.#fullDisk.beginsHandOver(owner.record)) {
+          this.problem = "its disk is full";
           ports.log("this node's disk is full, so another node takes over");
           break;
         }
@@ -371,28 +351,10 @@ export class Replica {
   }
 
   async #release(owner: Owner, onEnd: () => Promise<void>): Promise<void> {
-    const { disk } = this.ports;
     this.mayRun = false;
     this.#publish();
     while (this.ports.isRunning()) await this.ports.clock.wait(PROCESS_POLL_MS, this.#woken, this.#woken.count);
-    const mayReachCopies = (): boolean =>
-      disk.isIntact() && !owner.isSuperseded && this.ports.fence() === owner.header.fence;
-    const isTransferring = (): boolean =>
-      owner.links.values().some(({ error, table }) => error === undefined && table === undefined);
-    let isSynced = false;
-    if (mayReachCopies() && await owner.capture.onProgramEnd().then(() => true, () => false)) {
-      do isSynced = await owner.sync(2 * SLOW_MS).then(() => true, () => false); while (
-        !isSynced && owner.record.hasUnprotected && mayReachCopies() && isTransferring()
-      );
-    }
-    await onEnd();
-    const table = owner.close();
-    if (!disk.isIntact()) return;
-    // Sync the files before marking the copy as released. If the sync fails, the copy's stored role stays "owner", so
-    // after a power cut the node knows that it may have lost writes.
-    await owner.capture.syncToDisk();
-    owner.capture[Symbol.dispose]();
-    await disk.release(isSynced ? table : undefined);
+    const isSynced = await release(owner, onEnd);
     if (isSynced && this.#task === undefined) await owner.markReleased();
   }
 

@@ -1,9 +1,11 @@
 import { CellError, MS, SECOND } from "../../../base/mod.ts";
 import type { FleetCore } from "../../../cluster/fleet/core/mod.ts";
 import { REQUEST_MS_MAX } from "../../../cluster/fleet/exactly_one/lease_renewer.ts";
-import { type CopyPeer, Replica, type ReplicaPorts } from "../../../data/replication/mod.ts";
+import { type CopyPeer, type CopySettings, Replica, type ReplicaPorts } from "../../../data/replication/mod.ts";
 import { SimulatedDisk } from "../../../data/replication/testing/simulated_disk.ts";
 import { type Copy, Ownership } from "../mod.ts";
+import { withMistake } from "./mistakes.ts";
+import { asOlder } from "./older_node.ts";
 import { isOfKind, SERVICE } from "./releases.ts";
 import { SimulatedLeases } from "./simulated_leases.ts";
 import type { SimulatedNode } from "./simulated_node.ts";
@@ -27,7 +29,7 @@ export class AgentRun {
   readonly #leases: SimulatedLeases;
   readonly #copies = new Map<string, Copy & { readonly replica: Replica }>();
   readonly #loaded = Promise.withResolvers<void>();
-  #hasReadSettings = false;
+  #settings: CopySettings | undefined;
 
   constructor(readonly node: SimulatedNode) {
     this.process = new SimulatedProcess(node.world.timeline);
@@ -93,7 +95,8 @@ export class AgentRun {
     const { platter, world, worker } = this.node;
     const check = (holds: boolean, violation: string): void => world.invariants.check(holds, violation);
     const disk = new SimulatedDisk(platter, { check, newId: () => world.newId() }, () => this.#pause());
-    const replica = new Replica({ ...this.#replicaPorts(), disk }, worker?.isUp === true);
+    const ports = withMistake({ ...this.#replicaPorts(), disk }, world.options.mistake);
+    const replica = new Replica(this.node.isOlder ? asOlder(ports, platter) : ports, worker?.isUp === true);
     const hasFiles = (): boolean => platter.rows.size > 0;
     this.#copies.set(SERVICE, { folder: SERVICE, replica, disk, hasFiles, isReplacing: () => false });
     this.ownership.review(SERVICE);
@@ -108,7 +111,12 @@ export class AgentRun {
       clock: { steadyMs: () => clock.nowMs, wallMs: () => clock.nowMs, wait: (...args) => process.wait(...args) },
       store: {
         read: () => this.askStore(({ stored }) => stored),
-        swap: (revision, record) => this.askStore((store) => store.swap(revision, record)),
+        swap: (revision, record) =>
+          this.askStore((store) => {
+            const swapped = store.swap(revision, record);
+            world.invariants.checkCandidates(world);
+            return swapped;
+          }),
       },
       peer: (id) => ({
         open: (header) => this.#askFollower(id, (follower) => follower.open(header)),
@@ -116,8 +124,8 @@ export class AgentRun {
       }),
       settings: () => {
         const release = this.supervisor.isHeldBack ? undefined : node.deployed?.candidate ?? node.deployed?.active;
-        this.#hasReadSettings ||= release !== undefined && !isOfKind(release, "uncopied");
-        return this.#hasReadSettings ? world.options.settings : undefined;
+        if (release !== undefined && !isOfKind(release, "uncopied")) this.#settings = world.settingsOf(release);
+        return this.#settings;
       },
       isDiskFull: () => false,
       isRunning: () => node.worker !== undefined,

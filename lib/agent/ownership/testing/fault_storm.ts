@@ -1,6 +1,7 @@
 import { MS, SECOND, tolerating } from "../../../base/mod.ts";
 import { Random } from "../../../base/sim/mod.ts";
 import { CURRENT } from "../../../cluster/fleet/core/testing/hello_service_fixture.ts";
+import { isReserved } from "../../../data/replication/mod.ts";
 import { isOfKind, SERVICE } from "./releases.ts";
 import type { SimulatedNode } from "./simulated_node.ts";
 import { World, type WorldOptions } from "./world.ts";
@@ -15,7 +16,7 @@ type Event = (node: SimulatedNode, world: World) => void;
 const CLUSTERS: readonly WorldOptions["nodes"][] = [
   [CURRENT],
   [CURRENT, CURRENT],
-  [CURRENT, CURRENT, CURRENT],
+  [{ ...CURRENT, isPublic: true }, CURRENT, CURRENT],
   [CURRENT, CURRENT, CURRENT],
   [CURRENT, CURRENT, CURRENT, CURRENT],
   [CURRENT, CURRENT, {}],
@@ -26,6 +27,9 @@ const SETTINGS: readonly WorldOptions["settings"][] = [
   { copies: 3, minCopies: 1 },
   { copies: 2 },
   { copies: 1 },
+  { copies: 3, failover: "manual" },
+  { copies: 3, minCopies: 1, failover: "manual" },
+  { copies: 2, minCopies: 1, failover: "manual" },
 ];
 
 const FAULTS: Record<string, Event> = {
@@ -37,7 +41,7 @@ const FAULTS: Record<string, Event> = {
   "crash of the worker": (node) => node.worker?.end(),
   "stall of the agent": (node, { random }) => node.stallAgent(random.integer(0, FAULT_MS_MAX)),
   "stall of the worker": (node, { random }) => node.worker?.process.stall(random.integer(0, FAULT_MS_MAX)),
-  "partition": (node, world) => world.nodes.forEach((other) => (world.cut(node, other), world.cut(other, node))),
+  "partition": (node, world) => world.isolate(node),
   "one-way cut": (node, world) => world.cut(node, world.random.pick(world.nodes)),
   "lossy network": (_, world) => void (world.lossRate = 0.1),
   "unavailable store": (_, { store }) => void (store.isDown = true),
@@ -51,21 +55,37 @@ const COMMANDS: Record<string, Event> = {
   "stop": ({ member }) => member.resize(SERVICE, { isStopped: true }),
   "good release": (node, world) => world.deploy(node, "good"),
   "broken release": (node, world) => world.deploy(node, "broken"),
-  "uncopied release": (node, world) => world.deploy(node, "uncopied"),
-  "broken uncopied release": (node, world) => world.deploy(node, "broken uncopied"),
+  "other settings": (node, world) => world.deploy(node, "good", world.random.pick(SETTINGS)),
+  "other settings that are undone": (node, world) => world.deploy(node, "broken", world.random.pick(SETTINGS)),
+  "upgrade or downgrade": (node, { older }) => {
+    node.isOlder = older.includes(node) && !node.isOlder;
+    node.startAgent();
+  },
   "hold": ({ agent }, { random }) => {
     agent!.ownership.assertCopied(SERVICE);
     agent!.process.after(random.integer(0, FAULT_MS_MAX), agent!.ownership.hold(SERVICE).end);
   },
 };
 
+/** A storm has one of these groups. Both begin new histories, and the invariants could not tell those apart. */
+const NEW_HISTORIES: readonly Record<string, Event>[] = [{
+  "uncopied release": (node, world) => world.deploy(node, "uncopied"),
+  "broken uncopied release": (node, world) => world.deploy(node, "broken uncopied"),
+}, {
+  "takeover": (_, world) => takeOver(world),
+  "takeover from a node that is cut off": (node, world) => (world.isolate(node), takeOver(world)),
+}];
+
 /** Runs random faults and commands, ends them, and waits for the service. Throws if an invariant is broken. */
 export function storm(seed: number): void {
   const random = new Random(seed);
-  const world = new World({ seed, nodes: random.pick(CLUSTERS), settings: random.pick(SETTINGS) });
+  const nodes = random.pick(CLUSTERS);
+  const older = [...nodes.keys()].filter((index) => index > 0 && random.withProbability(0.25));
+  const world = new World({ seed, nodes, older, settings: random.pick(SETTINGS) });
+  const commands = { ...COMMANDS, ...random.pick(NEW_HISTORIES) };
   for (let round = 0; round < ROUNDS; round++) {
     const node = (random.withProbability(0.6) ? world.serving : undefined) ?? random.pick(world.nodes);
-    const [name, event] = random.pick(Object.entries(node.isReady && random.withProbability(0.45) ? COMMANDS : FAULTS));
+    const [name, event] = random.pick(Object.entries(node.isReady && random.withProbability(0.45) ? commands : FAULTS));
     node.note(`* ${name}`);
     tolerating(["FAILED_PRECONDITION", "INVALID_ARGUMENT", "NOT_FOUND"], () => event(node, world));
     world.run(random.integer(0, random.pick([500 * MS, 4 * SECOND, FAULT_MS_MAX])));
@@ -73,6 +93,13 @@ export function storm(seed: number): void {
   }
   repair(world);
   awaitService(world);
+  world.until(() => world.nodes.filter(({ worker }) => worker).length === 1, "a former owner goes on");
+  world.until(() => world.invariants.areAllKept(world), "the answered writes of a history are lost");
+}
+
+function takeOver({ nodes, random }: World): void {
+  const able = nodes.filter(({ isReady, worker, platter }) => isReady && !worker && platter.state);
+  if (able.length > 0) random.pick(able).takeOver();
 }
 
 function reboot(node: SimulatedNode): void {
@@ -87,7 +114,7 @@ function repair(world: World): void {
 
 /** Undoes only the commands that rightly keep a service down. All else has to come back by itself. */
 function awaitService(world: World): void {
-  const { nodes, invariants, options, store } = world;
+  const { nodes, invariants, store } = world;
   const { member } = nodes[0]!;
   const settle = (): void => world.until(() => world.isSettled, "the service does not return: its roll-out hangs");
   world.until(() => nodes.every(({ isReady }) => isReady), "the agents do not start");
@@ -101,7 +128,15 @@ function awaitService(world: World): void {
   const { answers } = invariants;
   world.until(() => invariants.answers > answers, "the service does not return: it answers no call");
   if (isOfKind(member.core.plan(SERVICE)!.releases[0]!, "uncopied")) return;
-  const copies = Math.min(options.settings.copies, options.nodes.filter(({ machine }) => machine).length);
-  world.until(() => store.stored.record?.inSync.length === copies, "the copies do not return");
+  const settings = world.settingsOf(member.core.plan(SERVICE)!.releases[0]!);
+  const fit = nodes.filter((node) => member.core.placement.mayRunOn(SERVICE, node.member.id));
+  const copies = Math.min(settings.copies, fit.length);
+  world.until(
+    () =>
+      store.stored.record?.inSync.filter(({ node }) => fit.some(({ member }) => member.id === node)).length === copies,
+    "the copies do not return",
+  );
+  const mayFailOver = settings.failover !== "manual" && copies > 1;
+  world.until(() => !(mayFailOver && isReserved(store.stored.record!)), "the reservation does not end");
   world.untilWritten();
 }

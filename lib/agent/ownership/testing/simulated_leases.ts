@@ -1,5 +1,9 @@
-import { LeaseRenewer, type StoreRequest } from "../../../cluster/fleet/exactly_one/lease_renewer.ts";
-import { replyWithoutStore } from "../../../cluster/fleet/exactly_one/lease_store_requests.ts";
+import {
+  type Exemption,
+  LeaseRenewer,
+  type LeaseState,
+  type StoreRequest,
+} from "../../../cluster/fleet/exactly_one/lease_renewer.ts";
 import type { ServiceLeases } from "../mod.ts";
 import type { AgentRun } from "./agent_run.ts";
 import { SERVICE } from "./releases.ts";
@@ -20,6 +24,14 @@ export class SimulatedLeases implements ServiceLeases {
     if (this.#renewer.isWanted === isWanted) return;
     this.#renewer.isWanted = isWanted;
     this.#schedule(0);
+  }
+
+  exempt(_service: string, exemption: Exemption | undefined): void {
+    if (this.#renewer.exempt(exemption, this.agent.node.clock.nowMs)) this.#schedule(0);
+  }
+
+  leaseState(): LeaseState {
+    return this.#renewer.stateAt(this.agent.node.clock.nowMs);
   }
 
   fenceOf(): number | undefined {
@@ -52,11 +64,10 @@ export class SimulatedLeases implements ServiceLeases {
   }
 
   async #send(request: StoreRequest): Promise<void> {
-    const { node, ownership } = this.agent;
-    const fence = ownership.fenceWithoutStore(SERVICE);
-    const reply = fence !== undefined
-      ? await replyWithoutStore(request, fence, node.name)
-      : await this.agent.askStore((store) => store.answer(node.name, request)).catch(() => ({ failure: "no answer" }));
+    const { node } = this.agent;
+    const reply = await this.agent.askStore((store) => store.answer(node.name, request)).catch(() => ({
+      failure: "no answer",
+    }));
     this.#renewer.onReply(reply, node.clock.nowMs);
     this.#step();
   }

@@ -15,6 +15,10 @@ export class SimulatedNode implements PermitSlot {
   readonly platter = new Platter();
   deployed: Deployed | undefined;
   permit: Permit | undefined;
+  /** See `PermitFile.setSoleCopy`. */
+  soleFence: number | undefined;
+  /** Whether its next agent and worker are those of Cell 0.2.0. */
+  isOlder = false;
   worker: SimulatedWorker | undefined;
   agent: AgentRun | undefined;
 
@@ -51,6 +55,17 @@ export class SimulatedNode implements PermitSlot {
     this.platter.rows = new Set(this.platter.synced);
   }
 
+  /** `cell data takeover --from` this node. */
+  takeOver(): void {
+    const { world } = this;
+    const states = world.nodes.filter((node) => node.agent && world.areConnected(this, node))
+      .flatMap(({ platter }) => platter.state ?? []);
+    const highest = (field: "epoch" | "fence"): number => Math.max(0, ...states.map((state) => state[field]));
+    world.invariants.hasTakeover = true;
+    this.agent!.replica().takeOver({ epoch: highest("epoch"), fence: highest("fence") })
+      .catch((error: Error) => this.note(`no takeover: ${error.message}`));
+  }
+
   note(line: string): void {
     this.world.note(`${this.name}: ${line}`);
   }
@@ -62,12 +77,17 @@ export class SimulatedNode implements PermitSlot {
   }
 
   write(permit: Permit): void {
-    const { worker } = this;
     this.permit = permit;
-    // A busy worker does not see a withdrawal, and a stalled one sees no renewal.
-    if (worker?.fence === permit.fence && permit.untilMs > 0) {
-      worker.process.after(0, () => worker.untilMs = Math.max(worker.untilMs, permit.untilMs));
-    }
+    this.worker?.onPermit();
+  }
+
+  isBounded(): boolean {
+    return !this.worker?.seemsEndless ||
+      this.world.options.mistake === "the agent does not wait for the worker's deadline";
+  }
+
+  setSoleCopy(fence: number | undefined): void {
+    if (fence !== undefined || this.world.options.mistake !== "the worker stays alone") this.soleFence = fence;
   }
 
   vacate(): boolean {

@@ -140,6 +140,7 @@ export class SimulatedSupervisor implements SupervisorPort {
     const { node, ownership } = this.agent;
     try {
       if (isOfKind(release, "uncopied")) ownership.beforeUncopiedStart(SERVICE);
+      ownership.review(SERVICE);
       const fence = ownership.fenceOf(SERVICE);
       if (fence === undefined) throw new CellError("FAILED_PRECONDITION", "this node has no lease");
       node.worker = new SimulatedWorker(node, release, fence);

@@ -1,5 +1,6 @@
 import { MS, SECOND } from "../../../base/mod.ts";
 import type { Release } from "../../../cluster/fleet/core/mod.ts";
+import { ENDLESS_MS } from "../../../host/home/mod.ts";
 import type { AgentRun } from "./agent_run.ts";
 import { isOfKind, SERVICE } from "./releases.ts";
 import type { SimulatedNode } from "./simulated_node.ts";
@@ -21,14 +22,27 @@ export class SimulatedWorker {
   isDraining = false;
   /** When the kernel kills it, by its node's clock. */
   untilMs = 0;
+  /** Whether its acknowledgement says that it has no deadline. A worker of Cell 0.2.0 never takes that back. */
+  seemsEndless = false;
+  readonly #isOlder: boolean;
   /** Whether the folder may have a write that no sync has covered. */
   #isDirty = true;
   /** The agent for whose sync the gate waits. */
   #asked: AgentRun | undefined;
 
   constructor(readonly node: SimulatedNode, readonly release: Release, readonly fence: number) {
+    this.#isOlder = node.isOlder;
     this.process = new SimulatedProcess(node.world.timeline);
     this.process.after(node.world.random.integer(1, START_MS_MAX), () => this.#begin());
+  }
+
+  /** A busy worker does not see a withdrawal, and a stalled one sees no change at all. */
+  onPermit(): void {
+    this.process.after(0, () => {
+      const { permit, clock } = this.node;
+      if (!this.isUp || permit?.fence !== this.fence) return;
+      if (permit.untilMs > 0 || this.untilMs === ENDLESS_MS) this.#setDeadline(Math.max(permit.untilMs, clock.nowMs));
+    });
   }
 
   drain(): void {
@@ -50,17 +64,24 @@ export class SimulatedWorker {
     const { node, node: { permit, agent } } = this;
     const isPermitted = permit?.fence === this.fence && permit.untilMs > node.clock.nowMs;
     if (!isPermitted || isOfKind(this.release, "broken")) return this.end();
-    [this.isUp, this.untilMs] = [true, permit.untilMs];
+    this.isUp = true;
     node.note(`release ${this.release.number} is up, with fence ${this.fence}`);
     agent?.process.after(0, () => agent.supervisor.onUp(this));
-    this.#enforcePermit();
+    this.#setDeadline(permit.untilMs);
     this.#serve();
   }
 
-  #enforcePermit(): void {
-    const leftMs = this.node.clock.untilMs(this.untilMs);
-    if (leftMs === 0) this.end();
-    else this.node.world.timeline.after(leftMs, () => this.#enforcePermit());
+  get #isAlone(): boolean {
+    return !this.#isOlder && this.node.permit?.untilMs === ENDLESS_MS && this.node.soleFence === this.fence;
+  }
+
+  #setDeadline(untilMs: number): void {
+    const { clock, world } = this.node;
+    this.untilMs = untilMs;
+    this.seemsEndless = untilMs === ENDLESS_MS || (this.#isOlder && this.seemsEndless);
+    if (untilMs !== ENDLESS_MS) {
+      world.timeline.after(clock.untilMs(untilMs), () => this.untilMs === untilMs && this.end());
+    }
   }
 
   /** Takes a call, which may insert a row, and is answered with all rows. */
@@ -76,7 +97,11 @@ export class SimulatedWorker {
       this.#isDirty = true;
     }
     if (!this.#isDirty) invariants.onRead(this, platter.rows);
-    else if (agent !== undefined) void this.#answerWrite(agent, new Set(platter.rows));
+    else if (this.#isAlone) {
+      platter.sync();
+      this.#isDirty = false;
+      invariants.onWrite(this, new Set(platter.rows));
+    } else if (agent !== undefined) void this.#answerWrite(agent, new Set(platter.rows));
   }
 
   async #answerWrite(agent: AgentRun, rows: ReadonlySet<string>): Promise<void> {

@@ -1,10 +1,12 @@
 import { drainMicrotasks } from "bun:jsc";
-import { COPIES_CONDITION, MINUTE, MS, SECOND } from "../../../base/mod.ts";
+import { COPIES_CONDITION, MANUAL_FAILOVER_CONDITION, MINUTE, MS, SECOND } from "../../../base/mod.ts";
 import { Random, type Timeline } from "../../../base/sim/mod.ts";
-import type { NodeTraits } from "../../../cluster/fleet/core/testing/simulated_agent.ts";
+import type { Release } from "../../../cluster/fleet/core/mod.ts";
+import { type NodeTraits, wordOf } from "../../../cluster/fleet/core/testing/simulated_agent.ts";
 import { SimulatedFleet } from "../../../cluster/fleet/core/testing/simulated_fleet.ts";
-import type { ReplicaPorts } from "../../../data/replication/mod.ts";
+import type { CopySettings } from "../../../data/replication/mod.ts";
 import { Invariants } from "./invariants.ts";
+import type { Mistake } from "./mistakes.ts";
 import { type ReleaseKind, SERVICE } from "./releases.ts";
 import { SimulatedNode } from "./simulated_node.ts";
 import { SimulatedStore } from "./simulated_store.ts";
@@ -20,8 +22,12 @@ export interface WorldOptions {
   readonly seed: number;
   /** A node without a `machine` runs a Cell that is too old for `[cell.data]`. */
   readonly nodes: readonly NodeTraits[];
-  /** The service's `[cell.data]`. */
-  readonly settings: NonNullable<ReturnType<ReplicaPorts["settings"]>>;
+  /** The indexes of the nodes that begin with Cell 0.2.0. @default none */
+  readonly older?: readonly number[];
+  /** The first release's `[cell.data]`. */
+  readonly settings: CopySettings;
+  /** @default none */
+  readonly mistake?: Mistake | undefined;
 }
 
 /**
@@ -33,12 +39,15 @@ export class World {
   readonly random: Random;
   readonly store: SimulatedStore;
   readonly nodes: readonly SimulatedNode[];
+  /** The nodes that begin with Cell 0.2.0, and may go back to it. They get no release with manual failover. */
+  readonly older: readonly SimulatedNode[];
   readonly invariants = new Invariants();
   /** The share of messages to the store and the copies that are lost, and that of those that are very late. */
   lossRate = 0;
   readonly #fleet: SimulatedFleet;
   readonly #cuts: (readonly [SimulatedNode, SimulatedNode])[] = [];
   readonly #notes: string[] = [];
+  readonly #settings = new Map<string, CopySettings>();
   #ids = 0;
 
   /** The service runs, and has answered a write. */
@@ -50,10 +59,12 @@ export class World {
     this.timeline = this.#fleet.gossip.timeline;
     this.store = new SimulatedStore(this.timeline);
     this.nodes = this.#fleet.nodes.map((member) => new SimulatedNode(this, member));
+    this.older = options.older?.map((index) => this.nodes[index]!) ?? [];
+    for (const node of this.older) node.isOlder = true;
     for (const node of this.nodes) node.startAgent();
     this.until(() => this.nodes.every(({ isReady }) => isReady), "the agents do not start");
     this.deploy(this.nodes[0]!, "good");
-    this.until(() => this.isSettled && this.invariants.written.size > 0, "the service does not start");
+    this.until(() => this.isSettled && this.invariants.writes > 0, "the service does not start");
   }
 
   /** The node whose worker serves. */
@@ -68,11 +79,25 @@ export class World {
   }
 
   /** `cell deploy` on a node. Throws FAILED_PRECONDITION where the command refuses. */
-  deploy({ member, member: { changes } }: SimulatedNode, kind: ReleaseKind): void {
-    const asked = { keep: "exactly-one", where: kind.includes("uncopied") ? [] : [COPIES_CONDITION] } as const;
+  deploy(
+    { member, member: { changes } }: SimulatedNode,
+    kind: ReleaseKind,
+    settings: CopySettings = this.options.settings,
+  ): void {
+    const manual = [MANUAL_FAILOVER_CONDITION, ...this.older.map(({ name }) => `node!=${name}`)];
+    const where = [COPIES_CONDITION, ...settings.failover === "manual" ? manual : []];
+    const asked = { keep: "exactly-one", where: kind.includes("uncopied") ? [] : where } as const;
     changes.assertOneSetOfFiles(SERVICE, changes.sizing(SERVICE, asked));
     changes.assertDataStays(SERVICE, changes.sizing(SERVICE, asked));
-    member.keep(SERVICE, `${kind} ${this.newId()}`, asked);
+    const word = `${kind} ${this.newId()}`;
+    this.#settings.set(word, settings);
+    this.note(`${word}: ${JSON.stringify(settings)}`);
+    member.keep(SERVICE, word, asked);
+  }
+
+  /** Returns a release's `[cell.data]`. */
+  settingsOf(release: Release): CopySettings {
+    return this.#settings.get(wordOf(release.package))!;
   }
 
   /** Throws if an invariant was broken meanwhile. */
@@ -93,8 +118,8 @@ export class World {
 
   /** Runs until a further write is answered. */
   untilWritten(): void {
-    const { size } = this.invariants.written;
-    this.until(() => this.invariants.written.size > size, "the service does not return: it answers no write");
+    const { writes } = this.invariants;
+    this.until(() => this.invariants.writes > writes, "the service does not return: it answers no write");
   }
 
   /** Drops all messages in one direction. Datagrams still pass in the other. */
@@ -102,6 +127,11 @@ export class World {
     if (from === to) return;
     this.#cuts.push([from, to]);
     this.#fleet.gossip.network.cut(from.member.gossip.address, to.member.gossip.address);
+  }
+
+  /** Cuts a node off from all others. */
+  isolate(node: SimulatedNode): void {
+    for (const other of this.nodes) (this.cut(node, other), this.cut(other, node));
   }
 
   /** Mends the network and the store, and starts the missing agents. */

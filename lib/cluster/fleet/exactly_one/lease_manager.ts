@@ -4,8 +4,8 @@ import { outsideCalls } from "../../../rpc/mod.ts";
 import { AGENT_KEY_PREFIX, connectAsAgent, isSilence, STORE, type StoreClient } from "../../../store/client/mod.ts";
 import { bootMs } from "../../../host/sys/mod.ts";
 import { WorkerPermitFile } from "./worker_permit_file.ts";
-import { askStore, replyWithoutStore } from "./lease_store_requests.ts";
-import { LeaseRenewer, type StoreReply, type StoreRequest } from "./lease_renewer.ts";
+import { askStore } from "./lease_store_requests.ts";
+import { type Exemption, LeaseRenewer, type LeaseState, type StoreReply, type StoreRequest } from "./lease_renewer.ts";
 
 /** How long an exiting agent waits for the store to revoke its leases. The next agent releases any that remain. */
 const RELEASE_MS_MAX = 2 * SECOND;
@@ -17,11 +17,6 @@ export interface LeaseManagerOptions {
   node(): string;
   /** Returns a message that names the absent nodes for which a service waits; undefined if it is not waiting. */
   absenceOf(service: string): string | undefined;
-  /**
-   * Returns the fencing token of a service that a user has forced to run here without the store.
-   * @default always undefined
-   */
-  fenceWithoutStore?(service: string): number | undefined;
   /** Called when `holds` or `problem` changes for a service. */
   onChange(service: string): void;
   log(line: string): void;
@@ -73,6 +68,16 @@ export class LeaseManager {
     const wanted = entry ?? this.#add(service);
     wanted.renewer.isWanted = isWanted;
     this.#schedule(service, wanted, 0);
+  }
+
+  /** See `LeaseRenewer.exempt`. Call it after `want`. */
+  exempt(service: string, exemption: Exemption | undefined): void {
+    const entry = this.#entries.get(service);
+    if (entry?.renewer.exempt(exemption, bootMs())) this.#schedule(service, entry, 0);
+  }
+
+  leaseState(service: string): LeaseState {
+    return this.#entries.get(service)?.renewer.stateAt(bootMs()) ?? "none";
   }
 
   holds(service: string): boolean {
@@ -198,19 +203,17 @@ export class LeaseManager {
   }
 
   async #send(service: string, entry: Entry, request: StoreRequest): Promise<void> {
-    const fence = this.options.fenceWithoutStore?.(service);
-    const reply = fence !== undefined
-      ? await replyWithoutStore(request, fence, this.options.node())
-      : await this.#connected()
-        .then((client) => askStore(client, request, { service, node: this.options.node() }))
-        .catch((error): StoreReply => ({ failure: this.#reasonOf(toCellError(error)) }));
+    const reply = await this.#connected()
+      .then((client) => askStore(client, request, { service, node: this.options.node() }))
+      .catch((error): StoreReply => ({ failure: this.#reasonOf(toCellError(error)) }));
     this.#guarded(service, entry, reply);
   }
 
   #tell(service: string, entry: Entry): void {
     const [fence, problem] = [this.fenceOf(service), this.problem(service)];
     if (fence === entry.fence && problem === entry.problem) return;
-    if (fence !== undefined) this.options.log(`${service}: this node has the lease, with fence ${fence}`);
+    const lease = entry.renewer.isExempt ? "needs no lease" : "has the lease";
+    if (fence !== undefined) this.options.log(`${service}: this node ${lease}, with fence ${fence}`);
     else if (problem !== undefined) this.options.log(`${service}: no lease: ${problem}`);
     [entry.fence, entry.problem] = [fence, problem];
     this.options.onChange(service);

@@ -5,7 +5,7 @@ import { LeaseRenewer, PERMIT_MS } from "./lease_renewer.ts";
 const RENEWED = { key: { lease: 3, fence: 7, owner: "attic" }, lease: 3 };
 
 test("an early renewal is not satisfied by a request that was already in flight", () => {
-  const slot = { write() {}, vacate: () => false, clear() {} };
+  const slot = { write() {}, setSoleCopy() {}, isBounded: () => true, vacate: () => false, clear() {} };
   const renewer = new LeaseRenewer(slot, { lease: 3, fence: 7, untilMs: PERMIT_MS });
   renewer.isWanted = true;
   expect(renewer.next(100)).toEqual({ kind: "renew", lease: 3 });

@@ -1,5 +1,5 @@
 import { alignedDelayMs, MS, SECOND, toCellError } from "../../../base/mod.ts";
-import type { Permit } from "../../../host/home/mod.ts";
+import { ENDLESS_MS, type Permit } from "../../../host/home/mod.ts";
 import { OWNER_SHARE } from "../../../store/kv/mod.ts";
 
 /** The lease's time to live after its last renewal. */
@@ -22,6 +22,18 @@ const RENEW_MS = 2 * SECOND;
 const RETRY_MS = 250 * MS;
 /** The interval between checks of whether the worker has exited. */
 const VACATE_MS = 50 * MS;
+/** The `Permit.lease` of an exempt worker whose node has no lease. No real lease has this id. */
+const NO_LEASE = 0;
+
+/** The terms on which a worker runs without a lease, because no other node may take over. */
+export interface Exemption {
+  readonly fence: number;
+  /** Whether the worker may confirm its writes by itself. */
+  readonly isAlone: boolean;
+}
+
+/** "held": the store has recently renewed this node's lease. "enforced": no worker can outlive that lease, either. */
+export type LeaseState = "none" | "held" | "enforced";
 
 /** The key in the Raft store that records which node may run an `exactly-one` service. */
 export interface OwnerKey {
@@ -58,6 +70,10 @@ export type StoreReply =
 export interface PermitSlot {
   /** Stores the permit. Throws if it cannot ensure that the worker sees it. */
   write(permit: Permit): void;
+  /** Whether no worker relies on a permit without a deadline. */
+  isBounded(): boolean;
+  /** See `PermitFile.setSoleCopy`. */
+  setSoleCopy(fence: number | undefined): void;
   /** Withdraws the permit if no worker runs, so that none can begin; returns whether it did. */
   vacate(): boolean;
   /** Deletes the permit after the lease has been released. */
@@ -77,6 +93,11 @@ export class LeaseRenewer {
   /** The node that owned the key at the last read; undefined if the key was free or had this renewer's lease. */
   otherOwner: string | undefined;
   #permit: Permit | undefined;
+  #exemption: Exemption | undefined;
+  /** The `isAlone` of the last permit that this renewer wrote. */
+  #wasAlone: boolean | undefined;
+  /** The deadline that the last renewal allows. */
+  #leasedUntilMs = 0;
   /** The id of a lease that no worker uses any more and that must be revoked. */
   #spent: number | undefined;
   #isFree = false;
@@ -89,6 +110,11 @@ export class LeaseRenewer {
   constructor(private readonly slot: PermitSlot, inherited?: Permit) {
     if (inherited?.untilMs === 0) this.#spent = inherited.lease;
     else this.#permit = inherited;
+    if (inherited?.untilMs === ENDLESS_MS) this.#exemption = { fence: inherited.fence, isAlone: false };
+  }
+
+  get isExempt(): boolean {
+    return this.#exemption !== undefined;
   }
 
   /** Whether the renewer is finished: the lease is not wanted, owned or being released, and no request is in flight. */
@@ -111,13 +137,37 @@ export class LeaseRenewer {
     this.#renewFromMs = this.#dueAtMs = nowMs;
   }
 
+  /**
+   * Begins, changes or ends an exemption. Writes the permit at once, and returns whether it has changed. A worker whose
+   * exemption ends without a lease only has the time to drain.
+   */
+  exempt(exemption: Exemption | undefined, nowMs: number): boolean {
+    const before = this.#permit;
+    this.#exemption = exemption;
+    if (exemption !== undefined) this.#writeExempt();
+    else if (before?.untilMs === ENDLESS_MS) {
+      this.#write({
+        lease: before.lease,
+        fence: before.fence,
+        untilMs: Math.max(this.#leasedUntilMs, nowMs + DRAIN_MS),
+      });
+      this.renewEarly(nowMs);
+    }
+    return this.#permit !== before;
+  }
+
+  stateAt(nowMs: number): LeaseState {
+    if ((this.#permit?.lease ?? NO_LEASE) === NO_LEASE || nowMs >= this.#leasedUntilMs - DRAIN_MS) return "none";
+    return !this.isExempt && !this.owesRenewal && this.slot.isBounded() ? "enforced" : "held";
+  }
+
   /** When `next` has something to do, or `fenceAt` changes. */
   nextAtMs(nowMs: number): number {
     const askAtMs = this.#asked !== undefined || this.isOver ? Infinity : this.#dueAtMs;
     if (this.#permit === undefined) return askAtMs;
     if (!this.isWanted) return Math.min(askAtMs, this.#vacateAtMs);
     const drainAtMs = this.#permit.untilMs - DRAIN_MS;
-    return Math.min(askAtMs, drainAtMs > nowMs ? drainAtMs : Infinity);
+    return Math.min(askAtMs, drainAtMs > nowMs && !this.isExempt ? drainAtMs : Infinity);
   }
 
   /** Returns the fencing token for a worker at `nowMs`, or undefined if no worker may run. */
@@ -128,6 +178,7 @@ export class LeaseRenewer {
 
   /** The request that is due. A lease that is no longer wanted is renewed until the worker has finished its calls. */
   next(nowMs: number): StoreRequest | undefined {
+    this.#writeExempt();
     if (!this.isWanted && this.#permit !== undefined && nowMs >= this.#vacateAtMs) {
       this.#vacateAtMs = nowMs + VACATE_MS;
       if (this.slot.vacate()) [this.#spent, this.#permit, this.#dueAtMs] = [this.#permit.lease, undefined, nowMs];
@@ -135,7 +186,7 @@ export class LeaseRenewer {
     if (this.#asked !== undefined || this.isOver || nowMs < this.#dueAtMs) return undefined;
     const request: StoreRequest = this.#spent !== undefined
       ? { kind: "revoke", lease: this.#spent }
-      : this.#permit !== undefined
+      : this.#permit !== undefined && this.#permit.lease !== NO_LEASE
       ? { kind: "renew", lease: this.#permit.lease }
       : { kind: this.#isFree ? "claim" : "look" };
     this.#asked = { request, atMs: nowMs };
@@ -158,15 +209,20 @@ export class LeaseRenewer {
     this.otherOwner = isOwn ? undefined : key?.owner;
     if (request.kind === "revoke") {
       this.#spent = undefined;
-      this.slot.clear();
-    } else if (request.kind === "renew" && this.#permit === undefined) {
+      if (this.#permit === undefined) this.slot.clear();
+    } else if (request.kind === "renew" && this.#permit?.lease !== request.lease) {
       // Ignore the reply, because the worker's permit was withdrawn while the renewal was in flight.
     } else if (isOwn) {
       // Align the renewal times of all this node's leases, so that the Raft store can confirm them with the same round
       // of heartbeats.
       this.#dueAtMs = atMs < this.#renewFromMs ? nowMs : atMs + alignedDelayMs(RENEW_MS, atMs);
-      return this.#write({ lease: key.lease, fence: key.fence, untilMs: atMs + PERMIT_MS });
-    } else if (this.#permit !== undefined) {
+      this.#leasedUntilMs = atMs + PERMIT_MS;
+      if (this.isExempt && this.#permit !== undefined) return this.#writeExempt(key.lease);
+      // A worker that was exempt keeps its fence, which may be that of an earlier lease.
+      const fence = this.#permit?.lease === key.lease ? this.#permit.fence : key.fence;
+      return this.#write({ lease: key.lease, fence, untilMs: this.#leasedUntilMs });
+    } else if (this.isExempt) this.#writeExempt(NO_LEASE);
+    else if (this.#permit !== undefined) {
       this.#write({ ...this.#permit, untilMs: 0 });
       this.#permit = undefined;
     }
@@ -174,14 +230,26 @@ export class LeaseRenewer {
     if (this.#isFree || this.#spent !== undefined) this.#dueAtMs = nowMs;
   }
 
+  /** Writes the permit of an exempt worker, unless it is unchanged. */
+  #writeExempt(lease: number = this.#permit?.lease ?? NO_LEASE): void {
+    const [exemption, permit] = [this.#exemption, this.#permit];
+    if (exemption === undefined || (permit === undefined && !this.isWanted)) return;
+    if (lease === NO_LEASE) this.#leasedUntilMs = 0;
+    const isWritten = permit?.untilMs === ENDLESS_MS && permit.lease === lease && permit.fence === exemption.fence &&
+      this.#wasAlone === exemption.isAlone;
+    if (!isWritten) this.#write({ lease, fence: exemption.fence, untilMs: ENDLESS_MS }, exemption.isAlone);
+  }
+
   /**
    * Writes the permit. On failure the lease is left to expire instead of being revoked, since a worker may still run on
    * the previous permit.
    */
-  #write(permit: Permit): void {
+  #write(permit: Permit, isAlone: boolean = false): void {
     try {
+      if (!isAlone && this.#wasAlone !== false) this.slot.setSoleCopy(undefined);
       this.slot.write(permit);
-      this.#permit = permit;
+      if (isAlone) this.slot.setSoleCopy(permit.fence);
+      [this.#permit, this.#wasAlone] = [permit, isAlone];
     } catch (error) {
       this.#permit = undefined;
       this.failure = toCellError(error).message;

@@ -40,11 +40,6 @@ export async function askStore(
   }
 }
 
-/** Fakes the reply of a store in which this node always owns the key. It uses lease id 0, which no real lease has. */
-export function replyWithoutStore({ kind }: StoreRequest, fence: number, node: string): Promise<StoreReply> {
-  return Promise.resolve(kind === "revoke" ? { key: undefined } : { key: { lease: 0, fence, owner: node }, lease: 0 });
-}
-
 function ownerKeyOf(item: Item | null | undefined): OwnerKey | undefined {
   return item == null ? undefined : { lease: item.lease ?? 0, fence: item.create_revision, owner: String(item.value) };
 }

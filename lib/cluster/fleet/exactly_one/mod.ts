@@ -16,6 +16,10 @@
  * acquired that lock and withdrawn the permit. So a move lasts one drain and one start, without waiting for the lease
  * to expire.
  *
+ * **An exemption.** While no other node may take over, the permit has no deadline and needs no store. The agent still
+ * keeps the lease whenever the store answers, so that the exemption can end without a restart. The worker keeps its
+ * fence even if that lease is a later one. A key without a lease would block an agent of an earlier version forever.
+ *
  * **Invariants**, checked in simulated partitions against the real Raft and store (`testing/`): no two workers live at
  * the same time; a worker's fence is never below an earlier worker's, and is higher if it runs on another node; after a
  * partition heals, a worker runs again.
@@ -24,3 +28,4 @@
  * the worker; a queue of waiting nodes.
  */
 export { LeaseManager } from "./lease_manager.ts";
+export type { Exemption, LeaseState } from "./lease_renewer.ts";

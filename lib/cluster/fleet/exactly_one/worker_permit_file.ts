@@ -60,6 +60,10 @@ export class WorkerPermitFile implements PermitSlot {
     }
   }
 
+  setSoleCopy(fence: number | undefined): void {
+    PermitFile.setSoleCopy(this.service, fence);
+  }
+
   vacate(): boolean {
     const file = this.#file;
     if (file === undefined || !file.tryLock()) return false;

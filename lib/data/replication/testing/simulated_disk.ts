@@ -2,6 +2,7 @@ import type { Capture, ChangeReader } from "../../capture/mod.ts";
 import { type Change, decodeChanges, FileTable } from "../../changes/mod.ts";
 import type { CopyState, Position } from "../owner_record.ts";
 import type { CopyDisk } from "../ports.ts";
+import { reservationOf } from "../reservation.ts";
 import type { World } from "./world.ts";
 
 /** A row whose batch has many pieces. */
@@ -15,6 +16,8 @@ export class Platter {
   rows = new Set<string>();
   /** Those that a power cut leaves. */
   synced = new Set<string>();
+  /** The rows that were saved before replication could remove them. */
+  setAside = new Set<string>();
   isDamaged = false;
   isFull = false;
 
@@ -44,15 +47,18 @@ export class SimulatedDisk implements CopyDisk {
   /** See `FolderCopy.detach`. */
   detach(): void {
     const { state } = this;
-    this.platter.state = state?.role === "released" ? { ...state, role: "detached", isForced: false } : undefined;
+    this.platter.state = state?.role === "released" || reservationOf(this)
+      ? { ...state!, role: "detached", isForced: false }
+      : undefined;
   }
 
   save(state: CopyState): Promise<void> {
     return this.#write(() => void (this.platter.state = state));
   }
 
-  follow(state: CopyState): Promise<FileTable> {
+  follow(state: CopyState, setAsideUnless: string | undefined): Promise<FileTable> {
     return this.#write(() => {
+      if (setAsideUnless !== undefined) this.platter.setAside = this.platter.setAside.union(this.platter.rows);
       this.platter.state = this.state?.role === "follower" ? { ...state, id: this.state.id } : state;
       this.platter.sync();
       this.#findDamage();
@@ -102,8 +108,9 @@ export class SimulatedDisk implements CopyDisk {
     });
   }
 
-  discard(): Promise<void> {
-    return this.#write(() => void Object.assign(this.platter, new Platter()));
+  discard(keepsFiles: boolean): Promise<void> {
+    const setAside = keepsFiles ? this.platter.setAside.union(this.platter.rows) : this.platter.setAside;
+    return this.#write(() => void Object.assign(this.platter, new Platter(), { setAside }));
   }
 
   #findDamage(): void {

@@ -142,6 +142,11 @@ export class SimulatedNode {
       mayRunOn: (id) => world.node(id).isFit,
       isDiskFull: () => this.platter.isFull,
       fence: () => this.#fence,
+      // The simulation in `lib/agent/ownership` covers reservations, which need the real lease and placement.
+      wantsReservation: () => false,
+      successor: () => undefined,
+      hasLaterOwner: () => false,
+      leaseState: () => this.#fence === undefined ? "none" : "enforced",
       isLeaseIdle: () => this.#permit === undefined,
       isRunning: () => this.worker !== undefined,
       onOwner: () => pause,

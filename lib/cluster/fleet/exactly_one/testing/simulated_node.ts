@@ -82,6 +82,13 @@ export class SimulatedNode implements PermitSlot {
     }
   }
 
+  isBounded(): boolean {
+    return true;
+  }
+
+  /** Its service has no data. */
+  setSoleCopy(): void {}
+
   vacate(): boolean {
     if (this.hasWorker && this.context.mistake !== "lease is given back before the worker ends") return false;
     this.#file &&= { ...this.#file, untilMs: 0 };

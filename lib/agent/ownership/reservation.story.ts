@@ -1,0 +1,144 @@
+import { expect, test } from "bun:test";
+import { MS, SECOND } from "../../base/mod.ts";
+import { CURRENT } from "../../cluster/fleet/core/testing/hello_service_fixture.ts";
+import { LEASE_MS } from "../../cluster/fleet/exactly_one/lease_renewer.ts";
+import { type CopySettings, isReserved } from "../../data/replication/mod.ts";
+import { type Mistake, MISTAKES } from "./testing/mistakes.ts";
+import { SERVICE } from "./testing/releases.ts";
+import type { SimulatedNode } from "./testing/simulated_node.ts";
+import { World, type WorldOptions } from "./testing/world.ts";
+
+const MANUAL: CopySettings = { copies: 3, minCopies: 1, failover: "manual" };
+
+function started(
+  count: number,
+  settings: CopySettings,
+  options?: Partial<WorldOptions>,
+): { world: World; owner: SimulatedNode; other: SimulatedNode } {
+  const world = new World({ seed: 1, nodes: Array(count).fill(CURRENT), settings, ...options });
+  untilInSync(world, Math.min(count, settings.copies));
+  return { world, owner: world.serving!, other: world.nodes.find((node) => node !== world.serving)! };
+}
+
+function untilInSync(world: World, count: number): void {
+  world.until(() => world.store.stored.record!.inSync.length === count, "the copies are not made");
+}
+
+test.each([[1, 3], [2, 1]])(
+  "%d node(s) with copies = %d need neither store nor agent, nor a store to boot",
+  (count, copies) => {
+    const { world, owner, owner: { worker } } = started(count, { copies });
+    world.store.isDown = true;
+    owner.killAgent();
+    world.run(LEASE_MS);
+    world.untilWritten();
+    owner.startAgent();
+    world.run(5 * SECOND);
+    expect(owner.worker === worker).toBe(true);
+    owner.cutPower();
+    owner.startAgent();
+    world.untilWritten();
+    void owner.agent!.end().then(() => owner.startAgent());
+    world.until(() => owner.worker === undefined, "the worker does not end");
+    world.untilWritten();
+  },
+);
+
+test("with manual failover an owner that is cut off writes, nobody replaces it, and a move then has its writes", () => {
+  const { world, owner, owner: { worker }, other } = started(3, MANUAL);
+  world.isolate(owner);
+  world.run(LEASE_MS);
+  world.untilWritten();
+  expect([owner.worker === worker, owner.platter.state!.reservation!.soleSinceMs]).toEqual([true, expect.any(Number)]);
+  owner.cutPower();
+  world.run(LEASE_MS);
+  expect(world.serving?.name).toBeUndefined();
+  owner.startAgent();
+  world.untilWritten();
+  world.repair();
+  world.until(() => world.isSettled && owner.platter.state!.reservation!.record.isComplete, "the copies stay behind");
+  world.store.isDown = true;
+  world.run(LEASE_MS);
+  owner.member.move(SERVICE, owner.member, other.member);
+  world.run(5 * SECOND);
+  expect(world.serving?.name).toBe(owner.name);
+  world.repair();
+  world.until(() => world.serving === other, "the service does not move");
+  world.untilWritten();
+});
+
+test("the store of reserved data may be recovered without a takeover", () => {
+  const { world, owner, owner: { worker } } = started(1, MANUAL);
+  world.store.stored = { ...world.store.stored, store: "second" };
+  world.until(() => world.store.stored.record!.store === "second", "the record stays outdated");
+  expect(owner.worker === worker).toBe(true);
+});
+
+test("an owner stops at its first contact after a takeover, and both histories are kept", () => {
+  const { world, owner, other } = started(2, MANUAL);
+  world.store.isDown = true;
+  world.isolate(owner);
+  other.takeOver();
+  world.until(() => other.worker?.isUp === true, "the takeover starts no worker");
+  world.until(() => !owner.platter.synced.isSubsetOf(other.platter.rows), "the old owner does not write");
+  expect(other.worker!.fence).toBeGreaterThan(owner.worker!.fence);
+  world.repair();
+  world.store.isDown = true;
+  world.until(() => world.serving === other && owner.worker?.isDraining !== false, "it goes on", 5 * SECOND);
+  world.until(() => owner.platter.state!.role === "follower", "the old owner does not follow");
+  world.untilWritten();
+  expect(world.invariants.areAllKept(world)).toBe(true);
+});
+
+/** Two nodes, of which one has been away for so long that the owner has reserved the data. */
+function withoutFollower(options?: Partial<WorldOptions>): ReturnType<typeof started> {
+  const { world, world: { nodes: [owner, other] } } = started(2, { copies: 2, minCopies: 1 }, options);
+  if (world.serving !== owner) owner!.member.move(SERVICE, other!.member, owner!.member);
+  world.until(() => world.serving === owner, "the service does not move to the store's node");
+  other!.cutPower();
+  owner!.isOlder = false;
+  owner!.startAgent();
+  world.until(() => owner!.soleFence !== undefined, "the data is not reserved");
+  return { world, owner: owner!, other: other! };
+}
+
+test.each([[[], true], [[0], false]])("a second copy ends the reservation (older workers: %j)", (older, staysUp) => {
+  const { world, owner, owner: { worker } } = withoutFollower({ older });
+  world.store.isDown = true;
+  world.run(LEASE_MS);
+  world.repair();
+  untilInSync(world, 2);
+  world.untilWritten();
+  expect([isReserved(world.store.stored.record!), owner.worker === worker]).toEqual([false, staysUp]);
+});
+
+/** Switches between the modes while the store is silent, and while the worker stalls. */
+function switchDuringFaults(mistake?: Mistake): void {
+  const { world, owner } = started(2, { copies: 2 }, { mistake });
+  const deploy = (settings: CopySettings): void => {
+    world.until(() => world.isSettled, "the roll-out hangs");
+    world.deploy(owner, "good", settings);
+    world.until(() => owner.deployed?.candidate !== undefined, "the release does not begin", LEASE_MS, 10 * MS);
+  };
+  world.store.isDown = true;
+  deploy(MANUAL);
+  world.run(LEASE_MS);
+  world.repair();
+  world.untilWritten();
+  deploy({ copies: 1 });
+  world.until(() => owner.soleFence !== undefined, "the worker is not alone");
+  deploy({ ...MANUAL, minCopies: 2 });
+  world.run(5 * SECOND);
+  world.untilWritten();
+  owner.worker!.process.stall(5 * SECOND);
+  deploy({ copies: 2 });
+  world.until(() => !isReserved(world.store.stored.record!), "the reservation does not end");
+}
+
+test("the modes can be switched during faults", () => {
+  expect(() => switchDuringFaults()).not.toThrow();
+});
+
+test.each([...MISTAKES])("the simulation finds the mistake: %s", (mistake) => {
+  expect(() => switchDuringFaults(mistake)).toThrow(/^invariant: (two owners|an answered write)/);
+});

@@ -1,0 +1,63 @@
+import { alignedDelayMs, CellError, SECOND } from "../../base/mod.ts";
+import { isSame, type OwnerRecord, type Reservation } from "./owner_record.ts";
+import type { ReplicaPorts } from "./ports.ts";
+import { isStillReserved } from "./reservation.ts";
+
+/** How often the owner of reserved data looks in the store for a takeover. */
+const PUBLISH_MS = 4 * SECOND;
+
+/** Keeps an owner's reservation on its disk, and the store's record equal to it whenever the store answers. */
+export class ReservationKeeper {
+  #publishAtMs = 0;
+
+  /** `storeId` follows a store that is restored. `onLost` is called when the store no longer reserves the data. */
+  constructor(private readonly ports: ReplicaPorts, public storeId: string, private readonly onLost: () => void) {}
+
+  get current(): Reservation | undefined {
+    return this.ports.disk.state?.reservation;
+  }
+
+  /** Stores a reservation, unless it is unchanged. The store must already reserve the data. */
+  async save(record: OwnerRecord, isAlone: boolean): Promise<void> {
+    const { ports: { clock, log }, current: before } = this;
+    const soleSinceMs = record.inSync.length === 1 ? before?.soleSinceMs ?? clock.wallMs() : undefined;
+    const reservation = { record, isAlone, soleSinceMs };
+    if (isSame(reservation, before)) return;
+    await this.#write(reservation);
+    if (before === undefined) log("no other node takes its data over by itself, so it runs without a lease");
+    this.#publishAtMs = 0;
+  }
+
+  drop(): Promise<void> {
+    return this.#write(undefined);
+  }
+
+  publishIfDue(): void {
+    const nowMs = this.ports.clock.steadyMs();
+    if (this.current === undefined || nowMs < this.#publishAtMs) return;
+    this.#publishAtMs = nowMs + alignedDelayMs(PUBLISH_MS, nowMs);
+    // Reserved data does not need the store, and a later turn tries again.
+    void this.publish().catch(() => {});
+  }
+
+  /**
+   * Updates the store's record. Returns its revision, or undefined if either record has changed meanwhile. Throws if the
+   * store does not answer.
+   */
+  async publish(): Promise<number | undefined> {
+    const { ports: { store }, current: before } = this;
+    const stored = await store.read();
+    if (before === undefined || this.current !== before) return undefined;
+    if (!isStillReserved(stored, before.record)) return void this.onLost();
+    const record = { ...before.record, store: this.storeId = stored.store };
+    return isSame(record, stored.record) ? stored.revision : await store.swap(stored.revision, record);
+  }
+
+  async #write(reservation: Reservation | undefined): Promise<void> {
+    const { disk, onChange } = this.ports;
+    // Saving the state would make a deleted or replaced folder count as the copy again.
+    if (!disk.isIntact()) throw new CellError("DATA_LOSS", "the owner's folder is gone");
+    await disk.save({ ...disk.state!, reservation });
+    onChange();
+  }
+}
