@@ -2,7 +2,7 @@ import { CellError } from "../../base/mod.ts";
 import type { CopyHint, FleetLeases } from "../../cluster/fleet/core/mod.ts";
 import { decide, type Decision, type Mode, modeOf } from "./decision.ts";
 import type { Copy, OwnershipPorts } from "./ports.ts";
-import { type ReplicaSurroundings, surroundingsOf } from "./replica_surroundings.ts";
+import { otherCopies, type ReplicaSurroundings, surroundingsOf } from "./replica_surroundings.ts";
 
 /**
  * A running command's request that this node own a service's data, which otherwise has no owner while the service is
@@ -79,7 +79,8 @@ export class Ownership implements FleetLeases {
     const { hint, problem } = copy?.replica ?? {};
     if (hint !== undefined || problem === undefined || this.#mode(service) !== "copied") return hint;
     // The chosen node has lost its copy. Without a hint, placement would take it for the first owner, and wait for it.
-    const isAwaited = this.#isPlacedHere(service) && this.#otherCopies(service).includes("ready");
+    const isAwaited = this.#isPlacedHere(service) &&
+      otherCopies(service, this.ports.placement()).some(({ state }) => state === "ready");
     // Files that are no copy may be newer than all copies, so only the user may give them up.
     return isAwaited && !copy?.hasFiles() ? { epoch: 0, state: "behind" } : undefined;
   }
@@ -177,21 +178,16 @@ export class Ownership implements FleetLeases {
     const copy = this.ports.copies().get(service);
     if (copy?.disk.isIntact() && copy.disk.state?.role !== "follower") return isInterrupted(copy);
     if (!this.ports.placement()?.desiredState(service)?.size.trial?.before.hasCopies) return false;
-    const others = this.#otherCopies(service);
-    if (others.includes("owner") || others.includes("detached")) return false;
-    return others.includes("ready") || copy?.replica.hint?.state === "ready";
+    const others = otherCopies(service, this.ports.placement());
+    // A former owner that is away still reports itself as the owner, of an earlier epoch.
+    const latest = Math.max(copy?.replica.hint?.epoch ?? 0, ...others.map(({ epoch }) => epoch));
+    const hasOwner = others.some(({ state, epoch }) => epoch === latest && (state === "owner" || state === "detached"));
+    return !hasOwner && latest > 0;
   }
 
   #isPlacedHere(service: string): boolean {
     const placement = this.ports.placement();
     return placement?.plan(service)?.shares.has(placement.selfId) === true;
-  }
-
-  /** Returns the states that the other nodes last reported of their copies. */
-  #otherCopies(service: string): CopyHint["state"][] {
-    const placement = this.ports.placement();
-    return [...placement?.plan(service)?.reports.values() ?? []]
-      .filter(({ node }) => node.id !== placement?.selfId).flatMap(({ status }) => status.copy?.state ?? []);
   }
 
   #mode(service: string): Mode {

@@ -1,3 +1,4 @@
+import type { CopyHint, PlacementView } from "../../cluster/fleet/core/mod.ts";
 import type { LeaseState } from "../../cluster/fleet/exactly_one/mod.ts";
 import { wantsReservation } from "./decision.ts";
 import type { OwnershipPorts } from "./ports.ts";
@@ -12,10 +13,17 @@ export interface ReplicaSurroundings {
   readonly wantsReservation: typeof wantsReservation;
   successor(): string | undefined;
   hasLaterOwner(epoch: number): boolean;
+  hasCopyElsewhere(): boolean;
   leaseState(): LeaseState;
   fence(): number | undefined;
   isLeaseIdle(): boolean;
   onChange(): void;
+}
+
+/** Returns the copies that the other nodes last reported. */
+export function otherCopies(service: string, placement: PlacementView | undefined): CopyHint[] {
+  return [...placement?.plan(service)?.reports.values() ?? []]
+    .filter(({ node }) => node.id !== placement?.selfId).flatMap(({ status }) => status.copy ?? []);
 }
 
 /** Returns the surroundings of a service's replica. `onChange` is called when the replica's state has changed. */
@@ -41,9 +49,9 @@ export function surroundingsOf(service: string, ports: OwnershipPorts, onChange:
       return chosen === target || isSentAway ? chosen.id : undefined;
     },
     hasLaterOwner: (epoch) =>
-      [...placement()?.plan(service)?.reports.values() ?? []].some(({ node, status: { copy } }) =>
-        node.id !== placement()?.selfId && copy?.state === "owner" && copy.epoch > epoch
-      ),
+      otherCopies(service, placement()).some((copy) => copy.state === "owner" && copy.epoch > epoch),
+    hasCopyElsewhere: () =>
+      otherCopies(service, placement()).some(({ epoch, state }) => epoch > 0 && state !== "detached"),
     leaseState: () => leases.leaseState(service),
     fence: () => leases.fenceOf(service),
     isLeaseIdle: () => leases.isIdle(service),

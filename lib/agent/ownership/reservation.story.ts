@@ -3,6 +3,7 @@ import { MS, SECOND } from "../../base/mod.ts";
 import { CURRENT } from "../../cluster/fleet/core/testing/hello_service_fixture.ts";
 import { LEASE_MS } from "../../cluster/fleet/exactly_one/lease_renewer.ts";
 import { type CopySettings, isReserved } from "../../data/replication/mod.ts";
+import { Platter } from "../../data/replication/testing/simulated_disk.ts";
 import { type Mistake, MISTAKES } from "./testing/mistakes.ts";
 import { SERVICE } from "./testing/releases.ts";
 import type { SimulatedNode } from "./testing/simulated_node.ts";
@@ -141,4 +142,37 @@ test("the modes can be switched during faults", () => {
 
 test.each([...MISTAKES])("the simulation finds the mistake: %s", (mistake) => {
   expect(() => switchDuringFaults(mistake)).toThrow(/^invariant: (two owners|an answered write)/);
+});
+
+test("an owner that has lost its disk, and the store with it, does not start empty", () => {
+  const { world, owner } = started(2, { copies: 2 });
+  owner.cutPower();
+  Object.assign(owner.platter, new Platter());
+  world.store.stored = { store: "second", record: undefined, revision: 0 };
+  owner.startAgent();
+  world.run(2 * LEASE_MS);
+  expect(world.store.stored.record).toBeUndefined();
+});
+
+test("an owner that has lost its disk starts no release without [cell.data] on a former owner's outdated report", () => {
+  const { world, owner: former } = started(4, { copies: 4 });
+  former.cutPower();
+  world.untilWritten();
+  world.run(2 * SECOND);
+  const owner = world.serving!;
+  owner.cutPower();
+  world.deploy(world.nodes.find(({ agent }) => agent)!, "uncopied");
+  Object.assign(owner.platter, new Platter());
+  owner.startAgent();
+  world.untilWritten();
+  expect(world.serving === owner).toBe(false);
+});
+
+test("an interrupted owner of reserved data runs a release without [cell.data] on its files", () => {
+  const { world, owner, other } = started(2, { copies: 1 });
+  owner.cutPower();
+  world.deploy(other, "uncopied");
+  owner.startAgent();
+  world.until(() => world.isSettled && world.serving === owner, "the service does not return");
+  expect(owner.platter.state?.role).toBe("detached");
 });

@@ -114,6 +114,8 @@ export interface ReplicaPorts {
   successor(): string | undefined;
   /** Whether another node reports that it owns the data in an epoch after `epoch`. */
   hasLaterOwner(epoch: number): boolean;
+  /** Whether another node, alive or not, has last reported a copy. */
+  hasCopyElsewhere(): boolean;
   /** Whether the disk of the data folder has too little room for further writes. */
   isDiskFull(): boolean;
   /** Returns the fencing token, or undefined if this node neither holds the lease nor is exempt from it. */

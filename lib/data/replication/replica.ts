@@ -291,7 +291,9 @@ export class Replica {
       this.problem = "its folder or the file .copy.here in it was deleted or replaced, or its disk is away";
     } else if (state?.epoch === this.#supersededEpoch) this.problem = "another node has taken the data over";
     else if (this.#fullDisk.isHandingOver(stored.record)) this.problem = "its disk is full";
-    else {
+    else if (state === undefined && stored.record === undefined && this.ports.hasCopyElsewhere()) {
+      this.problem = "other nodes have copies of its data, of which the store has no record";
+    } else {
       const hasCrashed = this.#hasCrashed && state?.role === "owner";
       this.problem = whyNoOwner(stored, this.ports.disk.isIntact() ? state : undefined, hasCrashed);
     }

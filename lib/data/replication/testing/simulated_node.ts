@@ -147,6 +147,7 @@ export class SimulatedNode {
       successor: () => undefined,
       hasLaterOwner: () => false,
       leaseState: () => this.#fence === undefined ? "none" : "enforced",
+      hasCopyElsewhere: () => world.nodes.some((node) => node !== this && node.platter.state?.role === "follower"),
       isLeaseIdle: () => this.#permit === undefined,
       isRunning: () => this.worker !== undefined,
       onOwner: () => pause,
