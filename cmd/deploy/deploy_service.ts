@@ -1,7 +1,7 @@
+import { scopedRelease } from "../../lib/deploy/app/mod.ts";
 import { mergedChanges } from "../../lib/deploy/consequences/mod.ts";
 import { execute, plan } from "../../lib/deploy/mod.ts";
 import type { Context, DeployOptions, Prepared, PreviewedRelease, Release } from "../../lib/deploy/model/mod.ts";
-import { stageOfSource } from "../../lib/deploy/stage/mod.ts";
 import { chooseTarget, connectToTarget, isLocalAgent } from "../../lib/deploy/targets/mod.ts";
 import { programSettings } from "../../lib/project/package/mod.ts";
 import { firstExample } from "../call/example_call.ts";
@@ -19,7 +19,7 @@ import { assertBounds, type DeployFlags } from "./deploy_options.ts";
 
 /** `cell deploy` and `cell swap` of one service. */
 export async function deployService(program: Program, named: Release, flags: DeployFlags): Promise<void> {
-  const release = { ...named, stage: stageOfSource(named.source) };
+  const release = scopedRelease(named);
   const target = await chooseTarget({ emit: sayEvent }, release, flags);
   const given = { ...flags, ...flags.replicas !== undefined && { instances: flags.replicas } };
   assertBounds(given);

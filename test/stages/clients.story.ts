@@ -23,20 +23,27 @@ beforeAll(async () => {
   node.write("hello/index.ts", HELLO.replace("Hello", "Welcome"));
   node.write("hello/cell.toml", "[cell.capsid]\n");
   await node.ok(["deploy", "./hello"]);
+  const prefixed = node.write("blog-hello.ts", HELLO.replace("Hello", "Howdy"));
+  await node.ok(["deploy", prefixed, "--stage", "pr-17"]);
 });
 afterAll(() => node[Symbol.asyncDispose]());
 
 for (const { language, tools, client, file, source, command } of CLIENT_PROGRAMS) {
   test.skipIf(lacksTools(...tools))(
-    `a client in ${language} calls its stage, unless the service is shared`,
+    `a client in ${language} calls its stage, unless the service is shared, and adds a prefix`,
     async () => {
       await node.ok(["generate", "hello", "--output", join(language, client)]);
       const cwd = dirname(node.write(join(language, file), source));
       const stage = stageVariables({ name: "pr-17", shared: ["hello-again"] });
       const env = { ...process.env as Record<string, string>, CELL_HOME: node.home, ...stage };
-      const twice = `${command} && CELL_STAGE_SHARED=dht,hello ${command.split(" && ").at(-1)}`;
-      const { stdout, stderr } = await node.cell(["-c", twice], { command: ["sh"], cwd, env });
-      expect(stdout, stderr).toBe(PRINTED + PRINTED.replace("Hello", "Welcome"));
+      const again = ["CELL_STAGE_SHARED=dht,hello", "CELL_APP=blog CELL_APP_SERVICES=api,hello"]
+        .map((variables) => `${variables} ${command.split(" && ").at(-1)}`);
+      const { stdout, stderr } = await node.cell(["-c", [command, ...again].join(" && ")], {
+        command: ["sh"],
+        cwd,
+        env,
+      });
+      expect(stdout, stderr).toBe(PRINTED + PRINTED.replace("Hello", "Welcome") + PRINTED.replace("Hello", "Howdy"));
     },
   );
 }

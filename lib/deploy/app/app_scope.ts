@@ -1,10 +1,12 @@
 import { relative } from "node:path";
-import { CellError, type Stage } from "../../base/mod.ts";
-import { currentStage, stageVariables } from "../../host/home/mod.ts";
-import { readApp } from "../../project/app/mod.ts";
+import { type AppNames, CellError, plainName, prefixedName, type Stage } from "../../base/mod.ts";
+import { appVariables, currentStage, stageVariables } from "../../host/home/mod.ts";
+import { appAround, readApp } from "../../project/app/mod.ts";
 import { type BuildOptions, type ServiceConfig, serviceIdentity } from "../../project/package/mod.ts";
 import type { AppMember } from "../../service/agent_api/mod.ts";
 import { type AgentClient, unlessTooOld } from "../../service/agent_client/mod.ts";
+import type { Release } from "../model/mod.ts";
+import { stageOfApp, stageOfSource } from "../stage/mod.ts";
 
 /** A service of an application, in production or in a stage. */
 export interface ScopedService {
@@ -21,6 +23,9 @@ export interface ScopedService {
 export interface AppScope {
   /** The application's name in the cluster: APP or APP/STAGE. */
   readonly app: string;
+  readonly names: AppNames;
+  /** See `App.isNamed`. */
+  readonly isNamed: boolean;
   readonly stage: Stage | undefined;
   /** The services in this scope. For a stage, this excludes the services shared with production. */
   readonly services: readonly ScopedService[];
@@ -33,42 +38,42 @@ export function scopedName(app: string): string {
 
 /**
  * Reads the application at `path` for the stage that `--stage` or CELL_STAGE selects. Also records in `process.env`
- * which services that stage shares with production.
+ * which services that stage shares with production, and which have a prefix.
  */
 export function enterApp(path: string): AppScope {
   const app = readApp(path);
   const stageName = currentStage();
-  const stage = stageName === undefined ? undefined : { name: stageName, shared: app.shared };
-  Object.assign(process.env, stageVariables(stage));
-  const services = app.services.filter(({ name }) => !stage?.shared.includes(name)).map(({ name, folder }) => {
-    const own = stage && { ...stage, overrides: app.stages[stage.name]?.[name] };
-    const { name: service, config } = serviceIdentity(folder, name, own);
+  const stage = stageName === undefined ? undefined : stageOfApp(app, stageName);
+  const names = { name: app.name, prefixed: app.prefixed };
+  Object.assign(process.env, stageVariables(stage), appVariables(names));
+  const services = app.services.filter(({ name }) => !stage || !app.shared.includes(name)).map(({ name, folder }) => {
+    const own = stage && stageOfApp(app, stage.name, name);
+    const { name: service, config } = serviceIdentity(folder, prefixedName(name, names), own);
     return { service, name, folder, config, stage: own };
   });
-  return { app: scopedName(app.name), stage, services };
+  return { app: scopedName(app.name), names, isNamed: app.isNamed, stage, services };
 }
 
-/** The services that `app` has deployed. Throws ALREADY_EXISTS if one of `wanted` belongs to another application. */
-export async function membersOf(
-  agent: AgentClient,
-  app: string,
-  wanted: readonly Pick<ScopedService, "service">[] = [],
-): Promise<AppMember[]> {
+/** Completes the release of a single source with its stage, the application around it, and that application's prefix. */
+export function scopedRelease(release: Release): Release {
+  const { source, name } = release;
+  const stage = stageOfSource(source);
+  if (typeof source !== "string") return release;
+  const app = appAround(source);
+  if (!app?.prefixed.length) return { ...release, stage, app };
+  const short = plainName(serviceIdentity(source, name).name, stage?.name);
+  return { ...release, stage, app, name: prefixedName(short, app) };
+}
+
+/** The services that deploys of the whole application `app` have recorded. */
+export async function membersOf(agent: AgentClient, app: string): Promise<AppMember[]> {
   const members = await unlessTooOld(agent.appMembers());
   if (members === undefined) {
     const advice = "Install this binary there, then: cell restart nucleus";
     const { node } = await agent.status();
     throw new CellError("FAILED_PRECONDITION", `the agent of ${node} is too old for applications. ${advice}`);
   }
-  const taken = members.filter((one) =>
-    one.app !== app && one.isKept && wanted.some(({ service }) => service === one.service)
-  );
-  if (taken.length === 0) return members.filter((member) => member.app === app);
-  const why = taken.map((one) => `${one.service} belongs to the application ${one.app}`).join("; ");
-  throw new CellError(
-    "ALREADY_EXISTS",
-    `deploying ${app}: ${why}. Give yours another [cell] name, and use that name in the cell: imports and uses of its callers`,
-  );
+  return members.filter((member) => member.app === app);
 }
 
 /** Returns the names of the members that the cluster still keeps. */

@@ -1,7 +1,16 @@
-import { CellError, hasReason, mapConcurrent, stagedName, sum, toCellError, tolerating } from "../../base/mod.ts";
+import {
+  CellError,
+  hasReason,
+  mapConcurrent,
+  prefixedName,
+  stagedName,
+  sum,
+  toCellError,
+  tolerating,
+} from "../../base/mod.ts";
 import { currentStage } from "../../host/home/mod.ts";
 import { appFolderAround, readApp, readAppName } from "../../project/app/mod.ts";
-import { type AgentClient, connectToAgent, unlessTooOld } from "../../service/agent_client/mod.ts";
+import { type AgentClient, connectToAgent, serviceOwners, unlessTooOld } from "../../service/agent_client/mod.ts";
 import { deletePrefix, type StoreClient } from "../../store/client/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { followRollout, removeKept } from "../rollout/mod.ts";
@@ -51,7 +60,9 @@ export async function removeStage(context: Context, stage: string, options: Remo
   );
   for (const app of new Set(apps.sort())) locks.use(await lockApp(context, app));
   const kept = (await agent.fleet()).services.filter((one) => one.stage === stage).map(({ name }) => name);
-  const isMeant = stageSelection(stage, kept, await appMembers(), { asked, deletesData: options.deleteData === true });
+  const owners = (await serviceOwners(agent, kept)).map((owner) => ({ ...owner, isKept: true }));
+  const members = [...owners, ...await appMembers()];
+  const isMeant = stageSelection(stage, kept, members, { asked, deletesData: options.deleteData === true });
   const [services, others] = [kept.filter(isMeant), kept.filter((name) => !isMeant(name))];
   const isLast = others.length === 0;
   for (const service of services) await options.approve(service);
@@ -88,8 +99,8 @@ export function askedApp(name: string | undefined): AskedApp | undefined {
     return name === undefined ? undefined : { name, services: [] };
   }
   // A faulty service must not keep its stage from being removed.
-  const services = tolerating(CellError, () => readApp(folder).services) ?? [];
-  return { name: readAppName(folder), services: services.map(({ name }) => name) };
+  const app = tolerating(CellError, () => readApp(folder));
+  return { name: readAppName(folder), services: app?.services.map(({ name }) => prefixedName(name, app)) ?? [] };
 }
 
 /** Runs `work` on each reachable node. `missed` in the result has a message for each other node. */

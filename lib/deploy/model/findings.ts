@@ -22,6 +22,7 @@ export const FINDING_LEVELS = {
   "events-waiting": "warning",
   "imports-unknown": "warning",
   "majority-behind-router": "warning",
+  "owned-by-app": "note",
   "secrets-deleted": "warning",
   "service-problem": "warning",
   "type-problems-forced": "warning",
@@ -32,7 +33,9 @@ export const FINDING_LEVELS = {
   "also-deployed-elsewhere": "warning",
   "count-follows-load": "note",
   "files-elsewhere": "warning",
+  "files-found": "warning",
   "files-left-behind": "warning",
+  "files-of-other-app": "warning",
   "files-separate": "warning",
   "files-unmigrated": "warning",
   "guards-unknown": "warning",
@@ -46,6 +49,8 @@ export const FINDING_LEVELS = {
   "sandbox-weak": "warning",
   "scaling-rule-idle": "warning",
   "settings-lost": "warning",
+  "starts-empty": "note",
+  "starts-stopped": "warning",
   "starts-without-variables": "warning",
   "trial-unvisited": "note",
 
@@ -83,6 +88,7 @@ export const FINDING_LEVELS = {
 
   // Applications
   "adopted": "note",
+  "app-unnamed": "warning",
   "stage-removal-incomplete": "warning",
   "stays-removed": "warning",
 } as const satisfies Record<string, FindingLevel>;

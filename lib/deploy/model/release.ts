@@ -1,3 +1,4 @@
+import type { AppNames } from "../../base/mod.ts";
 import type { BuildStage, BuiltPackage } from "../../project/package/mod.ts";
 import type {
   DeployChange,
@@ -21,6 +22,8 @@ export interface Release {
   name?: string | undefined;
   /** Undefined in production. */
   stage?: BuildStage | undefined;
+  /** The application whose folder has the source. With a prefix, `name` has it too. */
+  app?: AppNames | undefined;
   /** Whether it is deployed with its whole application. */
   isInApp?: boolean;
 }

@@ -1,7 +1,8 @@
 import { statSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
+import { shortName } from "../../base/mod.ts";
 import { findAbove, passedOver } from "../../host/file_trust/mod.ts";
-import { stageVariables } from "../../host/home/mod.ts";
+import { appVariables, stageVariables } from "../../host/home/mod.ts";
 import { verifyPins } from "../../project/macros/mod.ts";
 import {
   buildPackage,
@@ -27,16 +28,20 @@ import { InheritedGuards } from "./inherited_guards.ts";
  */
 export async function prepareSource(
   context: DeployContext,
-  { source, name, stage, isInApp = false }: Release,
+  { source, name, stage, app, isInApp = false }: Release,
   { on, dryRun, variables }: DeployOptions,
 ): Promise<void> {
   if (typeof source !== "string") return;
   report(context, "untrusted-file", undefined, new Set(passedOver(source)));
   // The build fetches the schemas of imported services, so it must know which services the stage shares with
-  // production.
-  Object.assign(process.env, stageVariables(stage), buildVariables(variables));
+  // production, and which have a prefix.
+  Object.assign(process.env, stageVariables(stage), appVariables(app), buildVariables(variables));
   await runBuildCommand(source, (line) => report(context, "build-command", undefined, line), stage);
-  await context.provideDependencies(source, name, { dryRun, node: on, isDeferred: isInApp });
+  await context.provideDependencies(source, name && shortName(name, { app }), {
+    dryRun,
+    node: on,
+    isDeferred: isInApp,
+  });
 }
 
 /** Builds the package of a prepared source, and reports its warnings. Throws if the source has errors. */
@@ -77,7 +82,7 @@ async function makeRoom(): Promise<void> {
 async function build(
   context: DeployContext,
   path: string,
-  { name, stage, isInApp }: Release,
+  { name, stage, app, isInApp }: Release,
   guards: InheritedGuards,
 ): Promise<BuiltPackage> {
   const source = serviceSource(path, name, stage);
@@ -94,6 +99,7 @@ async function build(
     ...carriesOver("guards", { hasConfig: false, isInApp }) && { guardsOf: (service: string) => guards.of(service) },
     deployedPackageOf: (service) => deployedPackage(context.agent, service),
     stage,
+    app,
   });
   // Verify the recorded macro expansions, because the user may have edited a type during the build.
   await verifyPins(files);

@@ -1,12 +1,15 @@
 import { CellError } from "../../base/mod.ts";
 import { assertCapsidPaths, programSettings } from "../../project/package/mod.ts";
-import { membersOf } from "../app/mod.ts";
-import type { Context } from "../model/mod.ts";
+import { findKept, ownerText, serviceOwners } from "../../service/agent_client/mod.ts";
+import { assertOwn, membersOf } from "../app/mod.ts";
+import { type Context, report } from "../model/mod.ts";
 import { isLocalAgent } from "../targets/mod.ts";
+import { checkData } from "./data_consequences.ts";
 import type { Draft } from "./draft.ts";
 import { checkEvents } from "./event_compatibility.ts";
 import { checkHomeMajority } from "./home_majority.ts";
 import { checkSecrets } from "./missing_secrets.ts";
+import { checkAppName, checkLeftCallees, checkPrefix } from "./prefix_checks.ts";
 import { checkPruning } from "./prune.ts";
 import { assertOneDatabase } from "./single_database.ts";
 import { checkTypes } from "./type_check.ts";
@@ -31,7 +34,9 @@ interface Check {
  * another deploy may have taken a name, and the secrets of a service that is not deployed yet expire.
  */
 const CHECKS: readonly Check[] = [
-  { run: checkOwners, alone: [], inApp: ["read", "locked"] },
+  { run: checkAgent, alone: [], inApp: ["read"] },
+  { run: checkOwners, alone: ["built"], inApp: ["read", "locked"] },
+  { run: checkPrefix, alone: ["built"], inApp: ["read", "locked"] },
   { run: checkGuards, alone: ["built"], inApp: [] },
   { run: checkDatabases, alone: ["built"], inApp: ["built"] },
   { run: checkHosts, alone: [], inApp: ["built"] },
@@ -42,7 +47,11 @@ const CHECKS: readonly Check[] = [
   // Only the preview tells which services of an application change.
   { run: checkEvents, alone: ["built"], inApp: ["previewed"] },
   { run: checkSandboxPaths, alone: ["built"], inApp: [] },
+  { run: checkLeftCallees, alone: [], inApp: ["previewed"] },
   { run: checkPruning, alone: [], inApp: ["previewed"] },
+  { run: checkData, alone: ["previewed"], inApp: ["previewed"] },
+  { run: checkStopped, alone: ["previewed"], inApp: ["previewed"] },
+  { run: checkAppName, alone: [], inApp: ["previewed"] },
 ];
 
 /** Runs the checks of one moment. Throws the first refusal. */
@@ -52,8 +61,31 @@ export async function runChecks(context: Context, moment: Moment, draft: Draft):
   }
 }
 
-async function checkOwners({ agent }: Context, { scope }: Draft): Promise<void> {
-  if (scope !== undefined) await membersOf(agent, scope.app, scope.services);
+/** Refuses to replace a service of another application. A source outside of all applications may, and is told so. */
+async function checkOwners(context: Context, { scope, owner, packages }: Draft): Promise<void> {
+  // A role has no folder, and belongs to no application.
+  const services = (scope?.services ?? packages).flatMap(({ service, folder }) =>
+    folder === undefined ? [] : [service]
+  );
+  if (services.length === 0) return;
+  const owners = await serviceOwners(context.agent, services);
+  if (owner !== undefined) return assertOwn(owner, owners, `deploying ${scope?.app ?? services[0]}`);
+  for (const one of owners) report(context, "owned-by-app", one.service, ownerText(one));
+}
+
+/** Throws if the agent is too old for applications. */
+async function checkAgent({ agent }: Context, { scope }: Draft): Promise<void> {
+  if (scope !== undefined) await membersOf(agent, scope.app);
+}
+
+async function checkStopped(context: Context, { services, options }: Draft): Promise<void> {
+  const { agent } = context;
+  for (const { action, kept, built: { service } } of options.instances === 0 ? [] : services) {
+    if (action !== "update") continue;
+    const isStopped = (kept ?? await findKept(agent, service))?.isStopped ??
+      (await agent.status()).services.some(({ name, state }) => name === service && state === "stopped");
+    if (isStopped) report(context, "starts-stopped", service, `${service} is stopped, and this deploy starts it`);
+  }
 }
 
 function checkGuards(_: Context, { guards, packages, options }: Draft): void {

@@ -1,3 +1,4 @@
+import type { AppNames } from "../../base/mod.ts";
 import type { AppPlan, ServiceLinks } from "../../project/app/mod.ts";
 import type { BuiltPackage } from "../../project/package/mod.ts";
 import type { Schema } from "../../schema/mod.ts";
@@ -36,6 +37,8 @@ export interface Draft {
   readonly target: Target;
   /** Undefined for a single service. */
   readonly scope: AppScope | undefined;
+  /** The application whose folder has the sources, also for a single service. */
+  readonly owner: AppNames | undefined;
   readonly guards: InheritedGuards;
   /** Empty before the build, like `schemas`. */
   readonly packages: readonly BuiltPackage[];

@@ -54,10 +54,12 @@ test("a service alone and in an application gets the same findings and refusals"
   }
 });
 
-test("a package without the list of secrets, as Cell 0.2.0 built it, stays until something else changes", async () => {
+test("a package without secrets and application, as Cell 0.2.0 built it, stays until something else changes", async () => {
   await using cluster = new FakeCluster();
   cluster.secrets.add("web KEY");
-  await cluster.deploy(cluster.app({ web: "" }));
+  const outsideOfApp = cluster.service("web");
+  cluster.app({ web: "" });
+  await cluster.deploy(outsideOfApp);
   await cluster.deploy(cluster.app({ web: 'secrets = ["KEY"]' }));
   expect(cluster.changes).not.toContain("keep web");
   await cluster.deploy(cluster.app({ web: 'secrets = ["KEY"]' }, 2));

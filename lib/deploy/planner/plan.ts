@@ -1,4 +1,4 @@
-import { mapConcurrent } from "../../base/mod.ts";
+import { mapConcurrent, prefixedName } from "../../base/mod.ts";
 import { type AppLock, type AppScope, lockApp, readAppTypes, shownPath } from "../app/mod.ts";
 import { reportChanges } from "../consequences/mod.ts";
 import type {
@@ -52,6 +52,7 @@ export async function plan(caller: DeployContext, subject: Subject, options: Dep
     options,
     target,
     scope,
+    owner: scope?.names ?? releases[0]?.app,
     guards,
     packages: [],
     schemas: new Map(),
@@ -83,8 +84,9 @@ function partsOf(subject: Subject): { scope?: AppScope; releases: Release[]; tar
   const releases = scope.services.map(({ folder, name, stage }): Release => ({
     mode: "deploy",
     source: shownPath(folder),
-    name,
+    name: prefixedName(name, scope.names),
     stage,
+    app: scope.names,
     isInApp: true,
   }));
   return { scope, releases, target: { kind: "cluster" } };

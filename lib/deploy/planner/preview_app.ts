@@ -1,4 +1,4 @@
-import { CellError, mapConcurrent, nameList, serviceInStage } from "../../base/mod.ts";
+import { CellError, fullName, mapConcurrent, nameList } from "../../base/mod.ts";
 import { planDeploy, type ServiceLinks } from "../../project/app/mod.ts";
 import { type BuiltPackage, packageManifest, programSettings } from "../../project/package/mod.ts";
 import { NO_EVENTS } from "../../schema/mod.ts";
@@ -126,11 +126,11 @@ function linksOf(
   sites: readonly HttpSite[],
 ): ServiceLinks {
   const { uses, http } = programSettings(config);
-  const { imports, remoteImports, stage } = packageManifest(sha256);
+  const { imports, remoteImports, stage, app } = packageManifest(sha256);
   const called = [...Object.keys({ ...imports, ...remoteImports }), ...uses];
   return {
     name: service,
-    calls: called.map((name) => serviceInStage(name, stage)),
+    calls: called.map((name) => fullName(name, { app, stage })),
     publishes: Object.keys(events.publishes),
     handles: Object.values(events.handles).map(({ on }) => on),
     hostOwners: sites.filter(({ hosts, path }) =>

@@ -1,4 +1,4 @@
-import { CellError, nameList } from "../../base/mod.ts";
+import { type AppNames, CellError, nameList } from "../../base/mod.ts";
 import type { ServiceLinks } from "../../project/app/mod.ts";
 import { BACKUP_KEY_SECRET } from "../../project/package/mod.ts";
 import { deployedMembers } from "../app/mod.ts";
@@ -6,11 +6,12 @@ import { removalWarnings } from "../consequences/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import type { Draft } from "./draft.ts";
 import { callersOf } from "./outside_callers.ts";
+import { otherName } from "./prefix_checks.ts";
 
 /** Throws FAILED_PRECONDITION if `--prune` would remove a service that is still needed, and warns of what it deletes. */
-export async function checkPruning(context: Context, { app, options: { prune, force } }: Draft): Promise<void> {
-  if (app === undefined || !prune) return;
-  if (!force) assertSameApp(app.name, app.links, deployedMembers(app.members));
+export async function checkPruning(context: Context, { app, owner, options: { prune, force } }: Draft): Promise<void> {
+  if (app === undefined || owner === undefined || !prune) return;
+  if (!force) assertSameApp(app.name, owner, app.links, deployedMembers(app.members));
   for (const service of app.order.left) {
     const siblings = app.links.filter(({ calls }) => calls.includes(service)).map(({ name }) => name);
     await assertPrunable(context, service, force ? [] : [...siblings, ...callersOf(service, await app.outside())]);
@@ -21,8 +22,13 @@ export async function checkPruning(context: Context, { app, options: { prune, fo
  * Guards `--prune` against two unrelated applications with the same name. Throws FAILED_PRECONDITION if the local
  * `services` share no service name and no HTTP host with the `deployed` ones.
  */
-function assertSameApp(app: string, services: readonly ServiceLinks[], deployed: readonly string[]): void {
-  const related = services.flatMap(({ name, hostOwners = [] }) => [name, ...hostOwners]);
+function assertSameApp(
+  app: string,
+  owner: AppNames,
+  services: readonly ServiceLinks[],
+  deployed: readonly string[],
+): void {
+  const related = services.flatMap(({ name, hostOwners = [] }) => [name, otherName(name, owner), ...hostOwners]);
   if (deployed.length === 0 || related.some((name) => deployed.includes(name))) return;
   throw new CellError(
     "FAILED_PRECONDITION",

@@ -1,4 +1,4 @@
-import { answerWithin, CellError, didYouMean, SECOND, serviceInStage } from "../../base/mod.ts";
+import { answerWithin, CellError, didYouMean, fullName, SECOND } from "../../base/mod.ts";
 import { programSettings } from "../../project/package/mod.ts";
 import type { AgentClient } from "../../service/agent_client/mod.ts";
 import { openService } from "../../service/mod.ts";
@@ -23,11 +23,11 @@ export async function checkUses(context: Context, { scope, packages }: Draft): P
 }
 
 /** Returns the used services that the application's deploy neither contains nor installs. */
-function outsideUses({ app, services, stage }: AppScope): string[] {
+function outsideUses({ app, names, services, stage }: AppScope): string[] {
   const outside = new Set<string>();
   for (const { name, config } of services) {
     for (const used of programSettings(config).uses) {
-      const sibling = services.find(({ service }) => service === serviceInStage(used, stage));
+      const sibling = services.find(({ service }) => service === fullName(used, { app: names, stage }));
       if (sibling === undefined) outside.add(used);
       else if (!programSettings(sibling.config).isTcp) {
         throw new CellError("INVALID_ARGUMENT", `deploying ${app}: ${name} uses ${used}, which has no [cell.tcp]`);

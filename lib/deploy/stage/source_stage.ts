@@ -1,7 +1,7 @@
 import { dirname, resolve } from "node:path";
-import { UsageError } from "../../base/mod.ts";
-import { currentStage, stageVariables } from "../../host/home/mod.ts";
-import { appFolderAround, readApp } from "../../project/app/mod.ts";
+import { prefixedName, UsageError } from "../../base/mod.ts";
+import { appVariables, currentStage, stageVariables } from "../../host/home/mod.ts";
+import { type App, appAround, appFolderAround, overridesOf, readApp } from "../../project/app/mod.ts";
 import type { BuildStage } from "../../project/package/mod.ts";
 import type { DeploySource } from "../model/mod.ts";
 
@@ -18,14 +18,21 @@ export function stageOfSource(source: DeploySource): BuildStage | undefined {
   const path = resolve(source);
   const above = appFolderAround(path);
   if (above === undefined) return { name, shared: [] };
-  const { shared, services, stages } = readApp(above);
-  const service = services.find(({ folder }) => folder === path || folder === dirname(path));
-  return { name, shared, overrides: service && stages[name]?.[service.name] };
+  const app = readApp(above);
+  const service = app.services.find(({ folder }) => folder === path || folder === dirname(path));
+  return stageOfApp(app, name, service?.name);
 }
 
-/** Lets a script in a stage call the services that its application shares with production. */
+/** Returns a stage of an application, with the overrides for the service of this short name. */
+export function stageOfApp(app: App, name: string, service?: string): BuildStage {
+  const shared = app.shared.map((one) => prefixedName(one, app));
+  return { name, shared, overrides: service === undefined ? undefined : overridesOf(app.stages, name, service) };
+}
+
+/** Lets a script in a stage call its application's services, and those that it shares with production. */
 export function shareServicesOf(script: string): void {
   const stage = stageOfSource(script);
   // Outside an application, a child process of a staged service inherits its parent's shared services.
   if (stage?.shared.length) Object.assign(process.env, stageVariables(stage));
+  Object.assign(process.env, appVariables(appAround(script)));
 }

@@ -12,7 +12,7 @@ export interface AskedApp {
 
 /**
  * Returns a predicate that selects the services to remove from a stage, which several applications may share. A service
- * that was deployed on its own belongs to the application that has it in production or in its folder.
+ * without a known owner belongs to the application that has it in production or in its folder.
  *
  * Without `asked`, all services are selected. In that case it throws UsageError if several applications would lose
  * services or, with `deletesData`, the data of services that they removed earlier.

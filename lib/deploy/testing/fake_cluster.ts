@@ -1,6 +1,8 @@
 import { rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { CellError } from "../../base/mod.ts";
+import { PREFIXED_VARIABLE } from "../../host/home/mod.ts";
+import { packageManifest } from "../../project/package/mod.ts";
 import type {
   AppMember,
   DeployPreview,
@@ -14,7 +16,7 @@ import type { AgentClient } from "../../service/agent_client/mod.ts";
 import type { RoleEntry } from "../../service/role/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import { STORE } from "../../store/client/mod.ts";
-import { enterApp } from "../app/mod.ts";
+import { enterApp, scopedRelease } from "../app/mod.ts";
 import { execute } from "../mod.ts";
 import type { DeployContext, DeployEvent, DeployOptions, Target } from "../model/mod.ts";
 import { plan, type Subject } from "../planner/mod.ts";
@@ -31,6 +33,11 @@ export class FakeCluster implements AsyncDisposable {
   readonly members = new Map<string, AppMember>();
   /** The package that each service runs. */
   readonly running = new Map<string, string>();
+  /** The services that have files in `data/`. */
+  readonly files = new Set<string>();
+  readonly stopped = new Set<string>();
+  /** The keys of `[app]` that `app` writes. */
+  appTable = 'name = "shop"';
   isLocked = false;
   readonly #before = new Map<string, string | undefined>();
   readonly #place = new TestHome();
@@ -49,7 +56,7 @@ export class FakeCluster implements AsyncDisposable {
   /** Writes a program whose cell.toml continues with `settings`, and returns it as a subject of its own. */
   service(name: string, settings = "", target: Target = { kind: "cluster" }): Subject {
     const path = this.#place.write(`shop/${name}/cell.toml`, `[cell]\ncommand = ["true"]\n${settings}`);
-    return { release: { mode: "deploy", source: dirname(path) }, target };
+    return { release: scopedRelease({ mode: "deploy", source: dirname(path) }), target };
   }
 
   /** Writes the application `shop` with exactly these services. Another `version` changes all their packages. */
@@ -59,7 +66,7 @@ export class FakeCluster implements AsyncDisposable {
       this.service(name, settings);
       this.#place.write(`shop/${name}/version.txt`, String(version));
     }
-    return { scope: enterApp(dirname(this.#place.write("shop/cell.toml", '[app]\nname = "shop"'))) };
+    return { scope: enterApp(dirname(this.#place.write("shop/cell.toml", `[app]\n${this.appTable}`))) };
   }
 
   /** Plans and executes a deploy. `changes` and `events` then have only its own entries. */
@@ -70,6 +77,7 @@ export class FakeCluster implements AsyncDisposable {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
+    delete process.env[PREFIXED_VARIABLE];
     return this.#place[Symbol.asyncDispose]();
   }
 
@@ -82,7 +90,9 @@ export class FakeCluster implements AsyncDisposable {
     });
     const methods: Partial<Record<keyof AgentClient, unknown>> = {
       members: none,
+      services: none,
       sites: none,
+      nodeExposures: none,
       releases: none,
       discover: none,
       serviceImports: none,
@@ -91,7 +101,19 @@ export class FakeCluster implements AsyncDisposable {
         node: "ann",
         services: [...this.running.keys()].map((name) => ({ name, releases: [{ number: 1, role: "active" }] })),
       }),
-      whereabouts: async () => ({ absence: null, deployedOn: [], filesOn: [] }),
+      whereabouts: async (name: string) => ({
+        absence: null,
+        deployedOn: [],
+        filesOn: [],
+        hasFilesHere: this.files.has(name),
+      }),
+      packagedApps: async (services: string[]) =>
+        [...this.running].flatMap(([service, id]) => {
+          const { app } = packageManifest(id);
+          return app && services.includes(service)
+            ? [{ service, app: app.name, hasPrefix: app.prefixed.length > 0 }]
+            : [];
+        }),
       fleet: async () => ({ nodes: [], services: [...this.running.keys()].map((name) => this.#kept(name)) }),
       kept: async (name: string) => this.#kept(name),
       followKept: (name: string) => [{ service: this.#kept(name), isSettled: true }],
@@ -152,7 +174,19 @@ export class FakeCluster implements AsyncDisposable {
     const id = this.running.get(name);
     if (id === undefined) return null;
     const releases = [{ id, package: id } as KeptRelease];
-    return { name, release: 1, releases, up: 1, wanted: 1, undone: null, holders: [], problems: [], notes: [] };
+    const isStopped = this.stopped.has(name);
+    return {
+      name,
+      isStopped,
+      release: 1,
+      releases,
+      up: 1,
+      wanted: 1,
+      undone: null,
+      holders: [],
+      problems: [],
+      notes: [],
+    };
   }
 
   async *#lock(heartbeats: AsyncIterable<boolean>): AsyncGenerator<null, void, void> {

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { dirname, join } from "node:path";
 import { makeTemporaryFolder } from "../../host/sys/mod.ts";
 import { serviceSource } from "../package/mod.ts";
-import { isAppFolder, readApp, readAppName } from "./mod.ts";
+import { appAround, isAppFolder, overridesOf, readApp, readAppName } from "./mod.ts";
 
 const root = makeTemporaryFolder("cell-app-");
 afterAll(() => rmSync(root, { recursive: true }));
@@ -42,6 +42,9 @@ test.each([
   ["[stage.qa.wep]", /no such service.*web/],
   ['[stage.qa.web]\nname = "www"', /cannot rename/],
   ["[stage.production.web]", /production is not a stage/],
+  ['[stage."pr-**".web]', /cell.toml:2: .*with one \*/],
+  ['[stage."pr-*".web.data]\nbackup = "s3://bucket/web"', /cannot share a backup/],
+  [`name = "${"a".repeat(60)}"\nprefix = true`, /cell.toml:3: .*the limit is 63/],
   ["[cell]", /An application is no service/],
   ["name = ", /cell.toml:2: it is not TOML/],
 ])("the mistake %j is named with its place", (text, error) => {
@@ -69,4 +72,20 @@ test("an application's folder is no service, and a script in it has no settings"
   const folder = shop({ "seed.ts": "" });
   expect(() => serviceSource(folder, undefined)).toThrow("is an application");
   expect(serviceSource(join(folder, "seed.ts"), undefined).hasConfig).toBe(false);
+});
+
+test("a stage's own table wins over a pattern, and a longer pattern over a shorter one", () => {
+  const tables = `[stage]
+pr-1.web.env = { A = "own" }
+"pr-*".web.env = { A = "pr", B = "pr" }
+"*".web.env = { B = "all", C = "all" }`;
+  const { stages } = readApp(shop({ "cell.toml": `[app]\n${tables}`, "web/cell.toml": "" }));
+  expect(overridesOf(stages, "pr-1", "web")).toEqual({ env: { A: "own", B: "pr", C: "all" } });
+  expect(overridesOf(stages, "my-pr-1", "web")).toEqual({ env: { B: "all", C: "all" } });
+});
+
+test("a faulty sibling does not hide a service's application, and a prefix must be unambiguous", () => {
+  const files = { "web/cell.toml": "", "shop-web/cell.toml": "" };
+  expect(appAround(join(shop({ ...files, "bad/cell.toml": "=" }), "web"))).toEqual({ name: "shop", prefixed: [] });
+  expect(() => appAround(shop({ ...files, "cell.toml": "[app]\nprefix = true" }))).toThrow("shop-web would mean two");
 });

@@ -1,7 +1,7 @@
 import { join, relative, resolve } from "node:path";
-import { CellError } from "../../base/mod.ts";
+import { type AppNames, CellError, CLUSTER_SERVICES, prefixedName } from "../../base/mod.ts";
 import { inspectPath, usersThatCount } from "../../host/file_trust/mod.ts";
-import { assertUserServiceName, serviceNameOf } from "../../host/home/mod.ts";
+import { assertUserServiceName, isServiceName, serviceNameOf } from "../../host/home/mod.ts";
 import { KeyReader, rowsOf } from "../../host/toml/mod.ts";
 import {
   CONFIG_FILE,
@@ -12,7 +12,7 @@ import {
   serviceIdentity,
 } from "../package/mod.ts";
 import { APP_KEYS } from "./app_keys.ts";
-import { findServiceFolders } from "./find_services.ts";
+import { appFolderAround, findServiceFolders } from "./find_services.ts";
 import { readStageTables, type StageTables } from "./stage_tables.ts";
 
 /** One service of an application. */
@@ -25,8 +25,9 @@ export interface AppService {
 }
 
 /** An application as its folder describes it. */
-export interface App {
-  readonly name: string;
+export interface App extends AppNames {
+  /** Whether `[app] name` is written. Otherwise the name depends on the folder of the checkout. */
+  readonly isNamed: boolean;
   /** The absolute path of the application's folder. */
   readonly folder: string;
   /** The production services that all stages share. */
@@ -41,10 +42,13 @@ export interface App {
  * error.
  */
 export function readApp(path: string): App {
-  const { reader, ...app } = readAppTable(path);
+  const { reader, prefix, ...app } = readAppTable(path);
   const services = readServices(app.folder);
   const hosts = services.flatMap(({ config }) => programSettings(config).http?.hosts ?? []);
-  return { ...app, services, stages: readStageTables(reader, services.map(({ name }) => name), hosts) };
+  const names = services.map(({ name }) => name);
+  const prefixed = prefix ? names : [];
+  assertPrefixFits(reader, { name: app.name, prefixed });
+  return { ...app, prefixed, services, stages: readStageTables(reader, names, hosts) };
 }
 
 /** Reads only an application's name, even if its services are invalid. Throws like `readApp`. */
@@ -52,14 +56,48 @@ export function readAppName(path: string): string {
   return readAppTable(path).name;
 }
 
-function readAppTable(path: string): Pick<App, "name" | "folder" | "shared"> & { reader: KeyReader } {
+/**
+ * Returns the names of the application that contains `path`; undefined if there is none, or if its `cell.toml` belongs
+ * to another user. Only with a prefix does it read the services, and throw for a faulty one.
+ */
+export function appAround(path: string): AppNames | undefined {
+  const folder = appFolderAround(path);
+  if (folder === undefined || !inspectPath(configFile(folder), usersThatCount(path))?.isOwn) return undefined;
+  const { name, prefix } = parseAppTable(folder, configFile(folder));
+  return { name, prefixed: prefix ? readApp(folder).prefixed : [] };
+}
+
+type AppTable = Pick<App, "name" | "isNamed" | "folder" | "shared"> & { prefix: boolean; reader: KeyReader };
+
+function readAppTable(path: string): AppTable {
   const folder = resolve(path);
-  const file = trustedConfigFile(folder, folder);
+  return parseAppTable(folder, trustedConfigFile(folder, folder));
+}
+
+function parseAppTable(folder: string, file: string): AppTable {
   const reader = new KeyReader({ keys: APP_KEYS, code: "INVALID_ARGUMENT", advice }, file, readConfigText(file) ?? "");
   if (reader.table("app") === undefined) throw refusal(folder, `expected a ${CONFIG_FILE} with [app]`);
   reader.refuseUnknown([], [...rowsOf(APP_KEYS).map((row) => row.path.split(".")), ["stage"]]);
-  const { name = serviceNameOf(join(folder, "index.ts")), shared } = reader.read(APP_KEYS.app);
-  return { name, folder, shared, reader };
+  const { name, ...keys } = reader.read(APP_KEYS.app);
+  return {
+    ...keys,
+    name: name ?? serviceNameOf(join(folder, "index.ts")),
+    isNamed: name !== undefined,
+    folder,
+    reader,
+  };
+}
+
+/** Throws unless each short name has exactly one meaning, and a valid full name. */
+function assertPrefixFits(reader: KeyReader, app: AppNames): void {
+  for (const name of app.prefixed) {
+    const full = prefixedName(name, app);
+    const refused = (why: string): CellError =>
+      reader.refused(["app", "prefix"], `${why}. Give ${name} another [cell] name`);
+    if (CLUSTER_SERVICES.includes(name)) throw refused(`${name} means Cell's own service`);
+    if (!isServiceName(full)) throw refused(`${full} would have ${full.length} characters, and the limit is 63`);
+    if (app.prefixed.includes(full)) throw refused(`${full} would mean two of the application's services`);
+  }
 }
 
 function readServices(root: string): AppService[] {

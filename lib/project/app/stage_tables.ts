@@ -1,11 +1,11 @@
-import { assertStageName, didYouMean, toCellError } from "../../base/mod.ts";
+import { assertStageName, CellError, didYouMean, toCellError } from "../../base/mod.ts";
 import { isTable, type KeyReader, rowsOf } from "../../host/toml/mod.ts";
-import { CELL_KEYS } from "../package/mod.ts";
+import { CELL_KEYS, mergeOverrides } from "../package/mod.ts";
 
 /** The table `[stage.STAGE.SERVICE]` as it is written. It has the keys of a service's `[cell]`. */
 export type ServiceOverrides = { readonly [key: string]: unknown };
 
-/** The tables below `[stage]`, by stage and by service. */
+/** The tables below `[stage]`, by stage and by service. In a stage's name, one `*` stands for any text. */
 export type StageTables = { readonly [stage: string]: { readonly [service: string]: ServiceOverrides } };
 
 /** Reads `[stage]`. Throws INVALID_ARGUMENT with the line of an unknown service, an unknown key or a wrong value. */
@@ -18,7 +18,7 @@ export function readStageTables(
   const stages = JSON.parse(JSON.stringify(reader.table("stage") ?? {})) as StageTables;
   for (const stage of Object.keys(stages)) {
     try {
-      assertStageName(stage);
+      assertStagePattern(stage);
     } catch (error) {
       throw reader.refused(["stage", stage], toCellError(error).message);
     }
@@ -29,6 +29,9 @@ export function readStageTables(
         throw reader.refused(keys, `the application has no such service.${advice}`);
       }
       checkOverrides(reader, keys);
+      if (stage.includes("*") && reader.table(...keys, "data")?.["backup"] !== undefined) {
+        throw reader.refused([...keys, "data", "backup"], "several stages cannot share a backup. Set it for one stage");
+      }
       // Refuse a host name that production uses. Even under another path prefix, the stage would get some of
       // production's requests.
       const place = [...keys, "http", "hosts"];
@@ -38,6 +41,25 @@ export function readStageTables(
     }
   }
   return stages;
+}
+
+/**
+ * Merges the tables that apply to a service in a stage. The stage's own table wins over all patterns, and a longer
+ * pattern over a shorter one.
+ */
+export function overridesOf(stages: StageTables, stage: string, service: string): ServiceOverrides {
+  const patterns = Object.keys(stages).filter((key) => key.includes("*") && new Bun.Glob(key).match(stage));
+  const merged = {};
+  for (const key of [...patterns.sort((a, b) => a.length - b.length), stage]) {
+    if (Object.hasOwn(stages, key)) mergeOverrides(merged, stages[key]![service] ?? {});
+  }
+  return merged;
+}
+
+function assertStagePattern(pattern: string): void {
+  if (!pattern.includes("*")) return assertStageName(pattern);
+  if (/^(?!-|.*--|.*-$)[a-z0-9-]*\*[a-z0-9-]*$/.test(pattern)) return;
+  throw new CellError("INVALID_ARGUMENT", 'a pattern is the name of a stage with one * in it, such as "pr-*"');
 }
 
 function checkOverrides(reader: KeyReader, keys: string[]): void {

@@ -1,0 +1,18 @@
+import { type AppNames, CellError } from "../../base/mod.ts";
+import { ownerText, type ServiceOwner, withoutStage } from "../../service/agent_client/mod.ts";
+
+/** Throws ALREADY_EXISTS if another application than `app` is among `owners`. The message begins with `action`. */
+export function assertOwn(app: AppNames, owners: readonly ServiceOwner[], action: string): void {
+  const taken = owners.filter((owner) => withoutStage(owner.app) !== app.name);
+  const [first] = taken;
+  if (first === undefined) return;
+  const advice = app.prefixed.length > 0
+    ? "Give yours another [cell] name, and use that name in the cell: imports and uses of its callers"
+    : `To give the services of ${app.name} names of their own, such as ${app.name}-${first.service}, ` +
+      "write into the application's cell.toml: [app] prefix = true";
+  throw new CellError(
+    "ALREADY_EXISTS",
+    `${action}: ${taken.map(ownerText).join("; ")}. ${advice}\n` +
+      `Only if this folder is another checkout of that application, write: [app] name = "${withoutStage(first.app)}"`,
+  );
+}

@@ -1,0 +1,69 @@
+import { expect, test } from "bun:test";
+import { conditionsOfPackage, packageManifest } from "../../project/package/mod.ts";
+import { FORMAT_8_CONDITION } from "../../base/mod.ts";
+import type { DeployOptions } from "../model/mod.ts";
+import { FakeCluster, SHOP } from "../testing/fake_cluster.ts";
+import { plan, type Subject } from "./mod.ts";
+
+const PREFIXED = 'name = "shop"\nprefix = true';
+
+async function said(cluster: FakeCluster, subject: Subject, options: DeployOptions = {}): Promise<string> {
+  await using planned = await plan(cluster.context, subject, options);
+  return planned.findings.map(({ text }) => text).join("\n");
+}
+
+test.each(["whole", "alone"])("no other application replaces a service that was deployed %s", async (manner) => {
+  await using cluster = new FakeCluster();
+  const [outside, shop] = [cluster.service("web"), cluster.app({ web: "" })];
+  await cluster.deploy(manner === "whole" ? shop : cluster.service("web"));
+  cluster.appTable = 'name = "blog"';
+  for (const subject of [cluster.app({ web: "" }), cluster.service("web")]) {
+    await expect(said(cluster, subject, { force: true })).rejects.toThrow(/application shop.*\[app\] prefix = true/);
+  }
+  expect(await said(cluster, outside)).toContain("web belongs to the application shop");
+});
+
+test("a prefix applies to names, the order and access lists, and keeps the services off older nodes", async () => {
+  await using cluster = new FakeCluster();
+  cluster.appTable = PREFIXED;
+  await cluster.deploy(cluster.app({ ...SHOP, db: '[cell.tcp]\n[cell.access]\nallow = ["api", "w*", "other"]' }));
+  expect([...cluster.running.keys()]).toEqual(["shop-db", "shop-api", "shop-web"]);
+  const manifest = packageManifest(cluster.running.get("shop-db")!);
+  expect(manifest.allow?.toSorted()).toEqual(["other", "shop-api", "shop-web", "w*"]);
+  expect(conditionsOfPackage(manifest)).toContain(FORMAT_8_CONDITION);
+  await expect(said(cluster, cluster.app({ api: SHOP.api }))).rejects.toThrow("shop-api would call a db outside");
+});
+
+test.each([
+  ['name = "shop"', PREFIXED, "web", "shop-web"],
+  [PREFIXED, 'name = "shop"', "shop-web", "web"],
+])("going from %j to %j is refused until data and secrets have moved", async (before, after, from, to) => {
+  await using cluster = new FakeCluster();
+  cluster.appTable = before;
+  await cluster.deploy(cluster.app({ web: "" }));
+  cluster.appTable = after;
+  cluster.files.add(from);
+  cluster.secrets.add(`${from} KEY`);
+  await expect(said(cluster, cluster.app({ web: "" }), { force: true })).rejects.toThrow(`mv data/${from} data/${to}`);
+  cluster.files.add(to).delete(from);
+  await expect(said(cluster, cluster.service("web"))).rejects.toThrow(`cell secret set ${to} KEY --new`);
+  cluster.secrets.add(`${to} KEY`);
+  await cluster.deploy(cluster.app({ web: "" }), { prune: true });
+  expect([...cluster.running.keys()]).toEqual([to]);
+});
+
+test("a plan states its consequences for data and for stopped services", async () => {
+  await using cluster = new FakeCluster();
+  await cluster.deploy(cluster.app({ web: "", job: "" }));
+  cluster.files.add("web");
+  cluster.stopped.add("job");
+  const renaming = await said(cluster, cluster.app({ site: "", job: "" }), { prune: true, dryRun: true });
+  expect(renaming).toContain("site starts empty");
+  expect(renaming).toMatch(/web leaves its data behind.*name = "web".*mv data\/web data\/site/s);
+  expect(renaming).toContain("job is stopped, and this deploy starts it");
+  cluster.running.clear();
+  cluster.appTable = 'name = "blog"';
+  expect(await said(cluster, cluster.app({ web: "" }))).toContain("web finds the files of the application shop");
+  cluster.appTable += "\nprefix = true";
+  expect(await said(cluster, cluster.app({ web: "" }))).toContain("blog-web starts empty");
+});

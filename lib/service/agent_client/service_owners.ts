@@ -1,0 +1,52 @@
+/**
+ * A deploy of a whole application records its services in the cluster. A service without such a record belongs to the
+ * application that its package names, because it may have been deployed alone, and to a single node.
+ */
+import { toCellError } from "../../base/mod.ts";
+import type { PackagedApp } from "../agent_api/mod.ts";
+import { answeringMembers, askNodes } from "./ask_nodes.ts";
+import type { AgentClient } from "./connect_to_agent.ts";
+import { whereaboutsOf } from "./fleet_queries.ts";
+import { isTooOld, unlessTooOld } from "./older_agents.ts";
+
+/** A deployed service, and its application as APP or APP/STAGE. */
+export type ServiceOwner = Pick<PackagedApp, "service" | "app">;
+
+/** Returns the owners of the deployed ones among `services`, or of all deployed services. */
+export async function serviceOwners(agent: AgentClient, services?: readonly string[]): Promise<ServiceOwner[]> {
+  const members = (await unlessTooOld(agent.appMembers()) ?? [])
+    .filter(({ service, isKept }) => isKept && (services?.includes(service) ?? true));
+  const isUnrecorded = (service: string): boolean => !members.some((member) => member.service === service);
+  const packaged = await packagedApps(agent, services?.filter(isUnrecorded));
+  return [...members, ...packaged.filter(({ service }) => isUnrecorded(service))];
+}
+
+/** Asks the nodes that run `services`, or all nodes, for `AppsApi.packagedApps`. A silent or older node adds none. */
+export async function packagedApps(agent: AgentClient, services: string[] | undefined): Promise<PackagedApp[]> {
+  if (services?.length === 0) return [];
+  const here = await agent.packagedApps(services).catch((error: unknown) => {
+    // The deploy-only ssh key of an older server refuses the methods that it does not know.
+    if (isTooOld(error) || toCellError(error).code === "PERMISSION_DENIED") return [];
+    throw error;
+  });
+  const missing = services?.filter((service) => !here.some((one) => one.service === service));
+  const places = missing && await Promise.all(missing.map((service) => whereaboutsOf(agent, service)));
+  const nodes = places?.flatMap(({ deployedOn }) => deployedOn);
+  if (nodes?.length === 0) return here;
+  const others = answeringMembers(await agent.members())
+    .filter(({ isSelf, name }) => !isSelf && (nodes?.includes(name) ?? true));
+  const elsewhere = (await askNodes(others, (other) => other.packagedApps(missing))).flatMap(({ value }) =>
+    value ?? []
+  );
+  return [...new Map([...elsewhere, ...here].map((one) => [one.service, one])).values()];
+}
+
+/** Returns APP of APP/STAGE. */
+export function withoutStage(app: string): string {
+  return app.split("/")[0]!;
+}
+
+/** The sentence that names a service's owner. */
+export function ownerText({ service, app }: ServiceOwner): string {
+  return `${service} belongs to the application ${app}`;
+}
