@@ -1,5 +1,6 @@
 import type { Program } from "../command/command.ts";
 import { EXIT } from "../command/exit_code.ts";
+import { withOwnerNote } from "../options/owner_hook.ts";
 import { stderrStyle, stdoutStyle } from "../terminal/color.ts";
 import { type CommandEntry, commandsOf } from "./commands.ts";
 import { noteHome } from "./wrong_home_hint_loader.ts";
@@ -22,7 +23,7 @@ export async function runCommand(program: Program, name: string | undefined, arg
   if (entry.group !== "Development" && name !== "setup" && !args.includes("--help")) await noteHome();
   const { command } = await entry.load();
   const { parse } = await import("./parse_command.ts");
-  await parse(withStageOption(name, command(program)), args);
+  await parse(withOwnerNote(name, withStageOption(name, command(program))), args);
   return entry.keepsRunning === true;
 }
 

@@ -8,8 +8,10 @@ import { type AnyCommand, createCommand } from "../command/command.ts";
 import { downtimeNote } from "../deploy_output/downtime_note.ts";
 import { printingContext } from "../deploy_output/print_event.ts";
 import { warnOfNetwork, withNetwork } from "../observe/network_status_notes.ts";
+import { assertAppOptions, orApp } from "../options/app_options.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
 import { parseDeployedName } from "../options/service_name.ts";
+import { isAppOperand } from "../remote/app_operand.ts";
 import { stderrStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
 import { restartKept } from "./kept/lifecycle_commands.ts";
@@ -36,22 +38,29 @@ export function command(): AnyCommand {
   })
     .argument(
       "<service>",
-      "a deployed service, or nucleus",
-      (name) => name === NUCLEUS ? name : parseDeployedName(name),
+      "a deployed service, nucleus, or . for this application",
+      orApp((name) => name === NUCLEUS ? name : parseDeployedName(name)),
     )
     .option("-d, --detach", "do not wait until it is done")
     .option("--on <node>", ON_NODE)
-    .action(async (service, { detach, on }) => {
-      await using agent = await connectToAgent({ node: on });
-      if (service === NUCLEUS) return await restartAgent(agent, on, detach === true);
-      if (await meansCluster(agent, service, on)) return await restartKept(agent, service, detach);
-      await sayingWhere(service, on, () => agent.restart(service));
-      if (detach) return say(`${service}: restarting${onNode(on)}`);
-      const last = await followProgress(printingContext(agent), service);
-      const gap = await downtimeNote(agent, service, await downtimeOf(printingContext(agent), service));
-      say(`${service}: restarted, ${counted(last?.up ?? 0, "instance")} up${onNode(on)}${gap}`);
-      await warnOfPorts(printingContext(agent), service);
+    .action(async (service, { detach, on }, command) => {
+      if (!isAppOperand(service)) return await restart(service, on, detach);
+      assertAppOptions(command, ["detach"]);
+      const { changeEachService } = await import("./app/each_service.ts");
+      await changeEachService(service, { first: "callees", apply: (one, node) => restart(one, node, detach) });
     });
+}
+
+async function restart(service: string, on: string | undefined, detach: true | undefined): Promise<void> {
+  await using agent = await connectToAgent({ node: on });
+  if (service === NUCLEUS) return await restartAgent(agent, on, detach === true);
+  if (await meansCluster(agent, service, on)) return await restartKept(agent, service, detach);
+  await sayingWhere(service, on, () => agent.restart(service));
+  if (detach) return say(`${service}: restarting${onNode(on)}`);
+  const last = await followProgress(printingContext(agent), service);
+  const gap = await downtimeNote(agent, service, await downtimeOf(printingContext(agent), service));
+  say(`${service}: restarted, ${counted(last?.up ?? 0, "instance")} up${onNode(on)}${gap}`);
+  await warnOfPorts(printingContext(agent), service);
 }
 
 async function restartAgent(agent: AgentClient, node: string | undefined, detach: boolean): Promise<void> {

@@ -1,11 +1,14 @@
 import { onNode, SPECIES_PATTERN, UsageError } from "../../lib/base/mod.ts";
 import { removalWarnings } from "../../lib/deploy/consequences/mod.ts";
 import { decommissionRole, meansCluster, removeKept } from "../../lib/deploy/rollout/mod.ts";
+import { currentStage } from "../../lib/host/home/mod.ts";
 import { connectToAgent, sayingWhere, whereaboutsOf } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand, type Program } from "../command/command.ts";
 import { printingContext } from "../deploy_output/print_event.ts";
+import { assertAppOptions, orApp } from "../options/app_options.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
 import { parseDeployedName, parseServiceName } from "../options/service_name.ts";
+import { appNameOf, isAppOperand } from "../remote/app_operand.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { confirmKeyRemoval } from "./kept/confirm_key_removal.ts";
@@ -23,7 +26,7 @@ export function command(program: Program): AnyCommand {
     ],
     notes: "A service that the cluster keeps is removed from all nodes.",
   })
-    .argument("[service]", "a deployed service", parseDeployedName)
+    .argument("[service]", "a deployed service, or . for this application", orApp(parseDeployedName))
     .option("--species <species>", "only the releases of this species, see `cell status [--all]`", parseSpecies)
     .option("--on <node>", ON_NODE)
     .option("--app <name>", "only this application's (default: this folder's)", parseServiceName)
@@ -40,22 +43,61 @@ export function command(program: Program): AnyCommand {
         if ((species ?? on) !== undefined) throw new UsageError("--species and --on are about one service: name it");
         return await (await import("./app/rm_stage.ts")).rmStage(program, stage, { app, deleteData, yes });
       }
+      if (isAppOperand(service)) {
+        if (app !== undefined) throw new UsageError("--app: the path names an application already");
+        assertAppOptions(rm, ["yes", "delete-data"]);
+        return await removeApp(program, service, yes, deleteData);
+      }
       if (app !== undefined || deleteData) {
         throw new UsageError("--app and --delete-data are for a whole stage: give --stage, and no service");
       }
-      await using agent = await connectToAgent({ node: on });
-      if (species === undefined && on === undefined) warn(await removalWarnings(printingContext(agent), service));
-      if (await meansCluster(agent, service, on)) {
-        if (species === undefined) await confirmKeyRemoval(agent, service, yes);
-        return await removeKept(printingContext(agent), service, species);
-      }
-      if (species === undefined) await decommissionRole(program, agent, service, on);
-      await sayingWhere(service, on, () => agent.remove(service, species));
-      say(`${service}: ${species === undefined ? "" : `species ${species} `}removed${onNode(on)}`);
-      if (species === undefined && (await whereaboutsOf(agent, service)).hasFilesHere) {
-        say(`its files stay${on === undefined ? "" : `${onNode(on)},`} in data/${service}`);
-      }
+      await remove(program, service, { species, on, yes });
     });
+}
+
+interface RemoveOptions {
+  readonly species?: string | undefined;
+  readonly on?: string | undefined;
+  readonly yes: boolean | undefined;
+}
+
+async function removeApp(
+  program: Program,
+  operand: string,
+  yes: boolean | undefined,
+  deleteData: boolean | undefined,
+): Promise<void> {
+  const stage = currentStage();
+  if (stage !== undefined) {
+    const { rmStage } = await import("./app/rm_stage.ts");
+    return await rmStage(program, stage, { app: await appNameOf(operand), deleteData, yes });
+  }
+  if (deleteData) throw new UsageError("--delete-data is for a stage. The files of production stay in data/");
+  const { changeEachService } = await import("./app/each_service.ts");
+  await changeEachService(operand, {
+    first: "callers",
+    async approve(agent, service) {
+      await confirmKeyRemoval(agent, service, yes);
+      const secrets = (await agent.secrets(service)).map(({ name }) => name);
+      if (secrets.length > 0) warn([`removing ${service} deletes its secrets: ${secrets.join(", ")}`]);
+    },
+    apply: (service, on) => remove(program, service, { on, yes: true }),
+  });
+}
+
+async function remove(program: Program, service: string, { species, on, yes }: RemoveOptions): Promise<void> {
+  await using agent = await connectToAgent({ node: on });
+  if (species === undefined && on === undefined) warn(await removalWarnings(printingContext(agent), service));
+  if (await meansCluster(agent, service, on)) {
+    if (species === undefined) await confirmKeyRemoval(agent, service, yes);
+    return await removeKept(printingContext(agent), service, species);
+  }
+  if (species === undefined) await decommissionRole(program, agent, service, on);
+  await sayingWhere(service, on, () => agent.remove(service, species));
+  say(`${service}: ${species === undefined ? "" : `species ${species} `}removed${onNode(on)}`);
+  if (species === undefined && (await whereaboutsOf(agent, service)).hasFilesHere) {
+    say(`its files stay${on === undefined ? "" : `${onNode(on)},`} in data/${service}`);
+  }
 }
 
 function parseSpecies(text: string): string {

@@ -1,5 +1,4 @@
 import { existsSync } from "node:fs";
-import { relative } from "node:path";
 import { UsageError } from "../../lib/base/mod.ts";
 import { beginRollback, type ReleaseHistory, releaseHistory } from "../../lib/deploy/rollout/mod.ts";
 import { isServiceName } from "../../lib/host/home/mod.ts";
@@ -15,6 +14,7 @@ import { formatDuration } from "../options/duration.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
 import { parseCount } from "../options/parse_count.ts";
 import { parseDeployedName } from "../options/service_name.ts";
+import { noAppError } from "../remote/app_operand.ts";
 import { stdoutStyle } from "../terminal/color.ts";
 import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
@@ -58,7 +58,7 @@ export function command({ roles }: Program): AnyCommand {
     .option("--on <node>", ON_NODE)
     .action(async (service, { to, list, ...options }, command) => {
       if (isAppPath(service)) {
-        assertAppOptions(command, ["dry-run", "json"], "Name the service instead of the folder");
+        assertAppOptions(command, ["dry-run", "json"]);
         return await (await import("./app/roll_back_app.ts")).rollBackApp(service, options);
       }
       if (options.dryRun) {
@@ -85,11 +85,7 @@ export function command({ roles }: Program): AnyCommand {
 function parseTarget(text: string): string {
   if (isAppPath(text)) return text;
   if (isServiceName(text) || !existsSync(text)) return parseDeployedName(text);
-  const app = appFolderAround(text);
-  const whole = app === undefined
-    ? ""
-    : `, or the application's folder: ${relative(".", app).replace(/^(?!\.)/, "./")}`;
-  throw new UsageError(`${text} has no cell.toml with [app]. Give the name of a service${whole}`);
+  throw noAppError(text, appFolderAround(text));
 }
 
 /** Whether `text` is the path of an application. A valid service name always means the service. */

@@ -3,8 +3,10 @@ import { followProgress, meansCluster } from "../../lib/deploy/rollout/mod.ts";
 import { connectToAgent, sayingWhere } from "../../lib/service/agent_client/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { printingContext } from "../deploy_output/print_event.ts";
+import { assertAppOptions, orApp } from "../options/app_options.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
 import { parseDeployedName } from "../options/service_name.ts";
+import { isAppOperand } from "../remote/app_operand.ts";
 import { say } from "../terminal/stderr.ts";
 import { stopKept } from "./kept/lifecycle_commands.ts";
 
@@ -21,14 +23,21 @@ export function command(): AnyCommand {
     ],
     notes: "A service that the cluster keeps stops on all nodes.",
   })
-    .argument("<service>", "a deployed service", parseDeployedName)
+    .argument("<service>", "a deployed service, or . for this application", orApp(parseDeployedName))
     .option("-d, --detach", "do not wait until it is done")
     .option("--on <node>", ON_NODE)
-    .action(async (service, { detach, on }) => {
-      await using agent = await connectToAgent({ node: on });
-      if (await meansCluster(agent, service, on)) return await stopKept(agent, service, detach);
-      await sayingWhere(service, on, () => agent.stop(service));
-      if (!detach) await followProgress(printingContext(agent), service);
-      say(`${service}: ${detach ? "stopping" : "stopped"}${onNode(on)}`);
+    .action(async (service, { detach, on }, command) => {
+      if (!isAppOperand(service)) return await stop(service, on, detach);
+      assertAppOptions(command, ["detach"]);
+      const { changeEachService } = await import("./app/each_service.ts");
+      await changeEachService(service, { first: "callers", apply: (one, node) => stop(one, node, detach) });
     });
+}
+
+async function stop(service: string, on: string | undefined, detach: true | undefined): Promise<void> {
+  await using agent = await connectToAgent({ node: on });
+  if (await meansCluster(agent, service, on)) return await stopKept(agent, service, detach);
+  await sayingWhere(service, on, () => agent.stop(service));
+  if (!detach) await followProgress(printingContext(agent), service);
+  say(`${service}: ${detach ? "stopping" : "stopped"}${onNode(on)}`);
 }

@@ -10,6 +10,8 @@ import {
   readLogs,
 } from "../../lib/host/logs/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
+import { assertAppOptions } from "../options/app_options.ts";
+import { isAppOperand } from "../remote/app_operand.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { parseCount } from "../options/parse_count.ts";
 import { durationWithin } from "../options/duration.ts";
@@ -38,7 +40,7 @@ export function command(): AnyCommand {
     ],
     notes: "A service under `cell run` prints to its own terminal instead.",
   })
-    .argument("[service]", "a deployed service, or nucleus; NODE/SERVICE", parsePlacedName)
+    .argument("[service]", "a service, nucleus, NODE/SERVICE, or . (the application)", parsePlacedName)
     .option("--all", "of all nodes; without a name, of all services")
     .option("-f, --follow", "keep printing new lines")
     .option("-n, --lines <count>", `how many (default: ${LINES_DEFAULT}, all with --since)`, parseLines)
@@ -47,7 +49,7 @@ export function command(): AnyCommand {
     .option("--access", "the requests at the public listeners of all nodes")
     .option("--on <node>", "of another node of the cluster, as NODE/SERVICE")
     .option("--json", "print { instance, time, stream, text, node } lines")
-    .action(async (placed, { all, follow, lines, since, instance, access, on, json }) => {
+    .action(async (placed, { all, follow, lines, since, instance, access, on, json }, command) => {
       if (placed === undefined && (!all || access || instance !== undefined)) {
         throw new UsageError(all ? "--access and --instance need a service's name" : "name a service, or give --all");
       }
@@ -66,6 +68,12 @@ export function command(): AnyCommand {
         follow: follow === true,
         ...sinceMs !== undefined && { since: new Date(sinceMs) },
       };
+      if (isAppOperand(service)) {
+        assertAppOptions(command, ["all", "follow", "lines", "since", "on", "json"]);
+        const only = await (await import("../options/app_services.ts")).servicesOfApp(service);
+        const nodes = await (node === undefined ? nodesFor(ALL_SERVICES) : namedNode(node));
+        return await printMerged({ ...query, service: ALL_SERVICES }, nodes, { all, json }, only);
+      }
       if (access) {
         if (instance !== undefined) throw new UsageError("--instance: an access log belongs to the whole service");
         const { printAccessLog } = await import("./access_log.ts");
@@ -110,6 +118,7 @@ async function printMerged(
   query: LogQuery,
   { nodes, isCluster, note }: LogNodes,
   { all, json }: Record<"all" | "json", true | undefined>,
+  only?: readonly string[],
 ): Promise<void> {
   if (note !== undefined) say(`note: ${note}`);
   const style = stdoutStyle();
@@ -121,7 +130,8 @@ async function printMerged(
       textLine(line.node === unnamed ? line : { ...line, instance: `${line.node}/${line.instance}` }, style);
   const laterNodes = async () => isCluster ? (await nodesFor(ALL_SERVICES)).nodes : [];
   const output = new StreamOutput();
-  for await (const lines of mergedLines(query, nodes, laterNodes, query.follow ? outputAbortSignal() : undefined)) {
+  const signal = query.follow ? outputAbortSignal() : undefined;
+  for await (const lines of mergedLines(query, nodes, laterNodes, signal, only)) {
     if (lines.length === 0 && query.last > 0 && query.since === undefined && query.service !== ALL_SERVICES) {
       const name = query.instance === undefined ? query.service : `${query.service}@${query.instance}`;
       const text = `no node that answers has a log of ${name}`;
@@ -167,8 +177,9 @@ async function printRemote(node: string, query: LogQuery, format: (line: LogLine
   await output.end();
 }
 
-/** Parses `NODE/SERVICE`, or `SERVICE` for this node. Throws UsageError. */
+/** Parses `NODE/SERVICE`, `SERVICE` for this node, or the path of an application. Throws UsageError. */
 function parsePlacedName(text: string): { node: string | undefined; service: string } {
+  if (isAppOperand(text)) return { node: undefined, service: text };
   const slash = text.lastIndexOf("/");
   if (slash === -1) return { node: undefined, service: parseObservedName(text) };
   if (slash === 0) throw new UsageError(`expected NODE/SERVICE, found "${text}"`);

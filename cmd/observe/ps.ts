@@ -10,6 +10,8 @@ import {
 } from "../../lib/service/inspect/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { EXIT } from "../command/exit_code.ts";
+import { orApp } from "../options/app_options.ts";
+import { isAppOperand } from "../remote/app_operand.ts";
 import { stdoutStyle, type Style } from "../terminal/color.ts";
 import { clusterTable, processTable } from "./process_table.ts";
 import { gapNotes, withSandboxes } from "./sandbox_columns.ts";
@@ -18,6 +20,9 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { stdoutWidth } from "../terminal/tty.ts";
 import { sayUnanswered } from "./unanswered_nodes.ts";
+
+/** One service, the services of an application, or undefined for all. */
+type Selection = string | readonly string[] | undefined;
 
 /** `cell ps` */
 export function command(): AnyCommand {
@@ -33,7 +38,7 @@ export function command(): AnyCommand {
       "MEMORY: private memory. ERRORS: failed calls and 5xx so far, if any. CALLS/S and\n" +
       "CPU: of the last heartbeat interval; with `cell run`, of half a second.",
   })
-    .argument("[service]", "only this service", parseObservedName)
+    .argument("[service]", "only this service; . for this application, on all nodes", orApp(parseObservedName))
     .option("-a, --all", "of every node; exit code 1 if one is silent or has failed")
     .option("--on <node>", "of another node of the cluster: its name or id")
     .option("--near <node>", "as --all, the nearest to this node first")
@@ -43,6 +48,10 @@ export function command(): AnyCommand {
       if (all && on !== undefined) throw new UsageError("--all is every node, --on is one: give one of them");
       if (near !== undefined && on !== undefined) {
         throw new UsageError("--near sorts every node, --on is one: give one of them");
+      }
+      if (service !== undefined && isAppOperand(service)) {
+        const services = await (await import("../options/app_services.ts")).servicesOfApp(service);
+        return await (on === undefined ? listCluster(services, near, wide, json) : listNode(on, services, wide, json));
       }
       if (all || near !== undefined) return await listCluster(service, near, wide, json);
       if (on !== undefined) return await listNode(on, service, wide, json);
@@ -59,15 +68,17 @@ export function command(): AnyCommand {
     });
 }
 
-function wanted<T extends ServiceProcess>(processes: readonly T[], service: string | undefined): T[] {
-  return processes.filter((process) =>
-    service === undefined ? process.service !== NUCLEUS && isListed(process.service) : process.service === service
-  );
+function wanted<T extends ServiceProcess>(processes: readonly T[], selection: Selection): T[] {
+  return processes.filter(({ service }) => isSelected(service, selection));
+}
+
+function isSelected(service: string, selection: Selection): boolean {
+  return selection === undefined ? service !== NUCLEUS && isListed(service) : [selection].flat().includes(service);
 }
 
 /** Lists the processes of every node. Nodes that did not answer are named, and cause a non-zero exit code. */
 async function listCluster(
-  service: string | undefined,
+  service: Selection,
   nearNode: string | undefined,
   isWide: boolean,
   json: true | undefined,
@@ -76,12 +87,12 @@ async function listCluster(
   const { processes, services, answers, failed } = await clusterProcesses(nearNode, isWide);
   const shown = await withMeasuredRates(wanted(processes, service));
   const idle = services.filter(({ node, name }) =>
-    (service === undefined ? isListed(name) : name === service) &&
+    isSelected(name, service) &&
     !shown.some((process) => process.node === node && process.service === name)
   );
   const isComplete = sayUnanswered(answers);
   if (!isComplete || failed.length > 0) process.exitCode = EXIT.failed;
-  if (service !== undefined && shown.length === 0 && idle.length === 0 && isComplete) {
+  if (typeof service === "string" && shown.length === 0 && idle.length === 0 && isComplete) {
     const names = [...services.map(({ name }) => name), ...processes.map((process) => process.service)];
     const { assertNotAway } = await import("../../lib/service/agent_client/mod.ts");
     await assertNotAway(service);
@@ -100,7 +111,7 @@ async function listCluster(
 
 async function listNode(
   node: string,
-  service: string | undefined,
+  service: Selection,
   isWide: boolean,
   json: true | undefined,
 ): Promise<void> {
@@ -109,7 +120,11 @@ async function listNode(
   const shown = wanted(processes, service);
   if (json) return await printJson(shown);
   if (shown.length > 0) await printLines(processTable(shown, stdoutWidth(), stdoutStyle()));
-  else say(service === undefined ? `nothing is running on ${node}` : `no instance of ${service} runs on ${node}`);
+  else {say(
+      service === undefined
+        ? `nothing is running on ${node}`
+        : `no instance of ${[service].flat().join(", ")} runs on ${node}`,
+    );}
   for (const note of gapNotes(shown)) say(note);
 }
 
@@ -163,7 +178,7 @@ function notes(
   service: string | undefined,
 ): string[] {
   const withoutInstances = (node?.services ?? [])
-    .filter(({ name }) => service === undefined ? isListed(name) : name === service)
+    .filter(({ name }) => isSelected(name, service))
     .filter(({ name }) => !shown.some((process) => process.service === name))
     .map(({ name, state }) => `${name} (${state}${idleAdvice(state)})`);
   const silence = refusal === undefined ? "the nucleus does not answer" : `the nucleus refuses (${refusal})`;

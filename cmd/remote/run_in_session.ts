@@ -7,6 +7,7 @@ import { home } from "../../lib/host/home/mod.ts";
 import { reportAndExit } from "../command/report_error.ts";
 import { refuseNonUtf8Arguments } from "../process/non_utf8_arguments.ts";
 import { signalExitCode } from "../process/signal_relay.ts";
+import { withAppNames } from "./app_operand.ts";
 import { setRemoteSession } from "./current_session.ts";
 import { useServerNode } from "./run_on_client.ts";
 import { runOnServer } from "./run_on_server.ts";
@@ -25,7 +26,7 @@ export async function runInSession(
   hostVariable?: string,
 ): Promise<string[] | undefined> {
   if (words.some((word) => word.includes("\uFFFD"))) refuseNonUtf8Arguments(process.argv.length - 2);
-  const sent = await withAppOfFolder(words);
+  const sent = await withAppNames(await withAppOfFolder(words));
   exitOnUnhandledSignals();
   const client = await openSession(host, reportAndExit);
   const run = (): Promise<void> => runOnServer(client, sent, place === "server-stdin" || words.includes("-", 1));

@@ -5,7 +5,7 @@
 
 /** Whether a command line only removes a stage. */
 export function isStageRemoval([name, ...args]: readonly string[]): boolean {
-  const options = /^(?:\0(?:--yes|--delete-data|--(?:app|stage)[=\0]\w[\w-]*))+$/;
+  const options = /^(?:\0(?:--yes|--delete-data|(?:app:|--(?:app|stage)[=\0])\w[\w-]*))+$/;
   return name === "rm" && options.test(["", ...args].join("\0")) && args.some((word) => word.startsWith("--stage"));
 }
 

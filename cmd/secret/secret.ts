@@ -13,6 +13,7 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { warn } from "../terminal/warn.ts";
+import { assertOwnName } from "./own_name.ts";
 import { readSecret, readSecretsFiles } from "./read_secret_value.ts";
 import { replacedSecretWarnings } from "../../lib/deploy/consequences/mod.ts";
 import type { SettleOptions } from "../../lib/deploy/model/mod.ts";
@@ -82,6 +83,7 @@ function setCommand(): AnyCommand {
       }
       if (options.new && options.on === undefined) await ensureAgent();
       await using agent = await connectFleet(options.on);
+      if (options.new) await assertOwnName(agent, service);
       const place = await placeOf(agent, service, options.on).catch((error: unknown) => {
         if (!(error instanceof CellError) || error.code !== "NOT_FOUND") throw error;
         if (options.new) return "waiting" as const;

@@ -13,20 +13,21 @@ const HELD_LINES_MAX = 10_000;
 /**
  * Yields the lines of several nodes in time order, in batches. With `follow` it continues until `signal` aborts, and
  * calls `laterNodes` to find nodes that join. Without it, it throws if no node answered. The streams stay open until
- * the process exits.
+ * the process exits. `only` limits a query of all services to these.
  */
 export async function* mergedLines(
   query: LogQuery,
   nodes: readonly LogNode[],
   laterNodes: () => Promise<readonly LogNode[]>,
   signal: AbortSignal | undefined,
+  only?: readonly string[],
 ): AsyncGenerator<NodeLine[], void, void> {
   const sinceMs = query.since?.getTime() ?? Date.now();
   const logs = new Map<string, NodeLogs>();
   const add = (node: LogNode): void => {
     // Use an empty key for this node, because its id is unknown while its agent is down.
     const key = node.isSelf ? "" : node.id;
-    if (!logs.has(key)) logs.set(key, new NodeLogs(node, query, sinceMs));
+    if (!logs.has(key)) logs.set(key, new NodeLogs(node, query, sinceMs, only));
   };
   nodes.forEach(add);
   const order = new LineOrder();

@@ -32,7 +32,12 @@ export class NodeLogs {
   #isPolling = false;
 
   /** `sinceMs` is the time from which to follow a log that `history` has not read. */
-  constructor(private readonly node: LogNode, private readonly query: LogQuery, private sinceMs: number) {}
+  constructor(
+    private readonly node: LogNode,
+    private readonly query: LogQuery,
+    private sinceMs: number,
+    private readonly only?: readonly string[],
+  ) {}
 
   /** The last lines of each log. */
   async history(): Promise<NodeLine[]> {
@@ -64,11 +69,12 @@ export class NodeLogs {
   async #services(): Promise<string[]> {
     const { service } = this.query;
     const stage = service === ALL_SERVICES ? currentStage() : undefined;
-    const isInStage = (name: string): boolean => stagedName(name, stage) === name;
-    if (this.node.isSelf) return stage === undefined ? [service] : loggedServices().filter(isInStage);
+    const isFiltered = (stage ?? this.only) !== undefined;
+    const isWanted = (name: string): boolean => this.only?.includes(name) ?? stagedName(name, stage) === name;
+    if (this.node.isSelf) return isFiltered ? loggedServices().filter(isWanted) : [service];
     const agent = await (this.#agent ??= connectToAgent({ node: this.node.id, timeoutMs: ANSWER_MS_MAX }));
-    if (this.#isOlder || stage !== undefined) {
-      return (await agent.status()).services.map(({ name }) => name).filter(isInStage);
+    if (this.#isOlder || isFiltered) {
+      return (await agent.status()).services.map(({ name }) => name).filter(isWanted);
     }
     try {
       await Array.fromAsync(agent.logs({ service, last: 0, follow: false }));

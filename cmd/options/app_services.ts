@@ -1,0 +1,16 @@
+import { CellError } from "../../lib/base/mod.ts";
+import { currentStage } from "../../lib/host/home/mod.ts";
+import { connectToAgent, serviceOwners } from "../../lib/service/agent_client/mod.ts";
+import { appNameOf } from "../remote/app_operand.ts";
+
+/**
+ * Returns the sorted names of the services that an application has deployed in the command's stage. The cluster is
+ * asked, because the folder may lack one, or have a name that belongs to another application. Throws NOT_FOUND for none.
+ */
+export async function servicesOfApp(operand: string): Promise<string[]> {
+  const app = [await appNameOf(operand), currentStage() ?? []].flat().join("/");
+  await using agent = await connectToAgent();
+  const services = (await serviceOwners(agent)).filter((owner) => owner.app === app).map(({ service }) => service);
+  if (services.length === 0) throw new CellError("NOT_FOUND", `the application ${app} is not deployed`);
+  return services.sort();
+}
