@@ -120,9 +120,10 @@ export class DataNode implements DataApi {
 
   /** Call it before a worker of this package starts. Throws like `Ownership.beforeUncopiedStart`. */
   beforeStart(service: string, sha256: string): void {
-    if (this.#copies.has(service) && dataSettings(packageManifest(sha256)) === undefined) {
-      this.ownership.beforeUncopiedStart(service);
-    }
+    if (!this.#copies.has(service)) return;
+    if (dataSettings(packageManifest(sha256)) === undefined) this.ownership.beforeUncopiedStart(service);
+    // The worker must not begin on the terms of the previous release, which may have needed fewer copies.
+    this.ownership.review(service);
   }
 
   async dataStatus(service: string): Promise<NodeDataStatus> {

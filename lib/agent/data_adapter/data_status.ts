@@ -105,7 +105,10 @@ export function dataFindings(copy: LocalCopy): KnownFinding[] {
     add("writes-failing", `writes fail, because ${inSync}: ${why}. ${advice}`, { causedBy });
   } else if (count < wantedCopies) {
     const missing = wantedCopies - count;
-    add("copies-missing", `its data has ${count} of ${wantedCopies} copies: ${why}`, { causedBy, missing });
+    add("copies-missing", `its data has ${count} of ${wantedCopies} copies: ${why}${soleWritesText(copy)}`, {
+      causedBy,
+      missing,
+    });
   }
   if (copy.settings()!.minCopies === 1 && wantedCopies > 1) {
     add("single-copy-writes", "with min_copies = 1, it answers writes that only one node has");
@@ -127,6 +130,13 @@ export function dataFindings(copy: LocalCopy): KnownFinding[] {
   const backup = copy.backup();
   if (backup?.problem) add("backup-failing", `its backup in ${backup.place} ${backup.problem}`);
   return findings;
+}
+
+/** Returns a further sentence if an owner with manual failover has lost all its followers; otherwise "". */
+function soleWritesText({ disk, ownName, settings }: LocalCopy): string {
+  const { soleSinceMs, record } = disk.state?.reservation ?? {};
+  if (soleSinceMs === undefined || record?.waiver !== null || settings()?.failover !== "manual") return "";
+  return `. Writes answered since ${new Date(soleSinceMs).toISOString().slice(0, 19)}Z may exist only on ${ownName()}`;
 }
 
 function forkAdvice(service: string, folder: string): string {

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { CellError, KeyedMutex, SECOND } from "../../base/mod.ts";
 import { type Capture, foldLogs, openCapture } from "../capture/mod.ts";
 import { decodeChanges, FileTable, findDamage, FolderWriter, scanFolder } from "../changes/mod.ts";
-import { type CopyDisk, type CopyState, counterOfOwner, type Position } from "../replication/mod.ts";
+import { type CopyDisk, type CopyState, counterOfOwner, type Position, reservationOf } from "../replication/mod.ts";
 import { CACHE_TAG, PathFilter } from "../watch/mod.ts";
 import { isForked, type Takeover } from "./forks.ts";
 import { Journal } from "./journal.ts";
@@ -78,11 +78,11 @@ export class FolderCopy implements CopyDisk {
 
   /**
    * Prepares for the service to run on this node without replication. If this node was the data's owner and released it
-   * cleanly, its files still count as the data. Otherwise the folder stops being a copy.
+   * cleanly, or has a reservation, its files still count as the data. Otherwise the folder stops being a copy.
    */
   detach(): void {
     this.#released = undefined;
-    if (this.isIntact() && this.#stored!.role === "released") {
+    if ((this.isIntact() && this.#stored!.role === "released") || reservationOf(this) !== undefined) {
       this.#write({ ...this.#stored!, role: "detached", isForced: false });
     } else this.#forget();
   }
