@@ -213,7 +213,8 @@ export class ClusterNode extends CommandMachine {
   }
 }
 
-function signal(pid: number, name: NodeJS.Signals): void {
+/** Signals a process that may have ended. */
+export function signal(pid: number, name: NodeJS.Signals): void {
   try {
     process.kill(pid, name);
   } catch {

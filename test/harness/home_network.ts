@@ -113,6 +113,15 @@ export class HomeNetwork implements AsyncDisposable {
     this.#existing.delete(device);
   }
 
+  /** Drops all packets between a machine and the others, until the result is disposed of. */
+  isolate(machine: HomeMachine): Disposable {
+    const namespace = this.#name(machine);
+    const chain = (hook: string, match: string): string =>
+      `chain ${hook} { type filter hook ${hook} priority 0; ${match} "eth0" drop; };`;
+    nft(namespace, `table inet cut { ${chain("input", "iifname")} ${chain("output", "oifname")} }`);
+    return { [Symbol.dispose]: () => nft(namespace, "delete table inet cut") };
+  }
+
   /** The provider gives the router another public address. The router forgets all connections. */
   changePublicAddress(): void {
     this.#routerNumber = this.#routerNumber % 200 + 21;

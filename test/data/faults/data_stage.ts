@@ -1,5 +1,5 @@
 import { existsSync, rmSync } from "node:fs";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import { MINUTE } from "../../../lib/base/mod.ts";
 import { lacksTools, skipsWithout } from "../../../lib/base/testing/mod.ts";
 import type { NodeDataStatus, OwnedDataStatus } from "../../../lib/service/agent_api/mod.ts";
@@ -7,7 +7,6 @@ import type { MemberStatus } from "../../../lib/store/client/mod.ts";
 import { untilNodeSpecsKnown } from "../../cluster/fleet/hello_fixture.ts";
 import { type ClusterNode, HomeStage, until, whyNoHomeStage } from "../../harness/mod.ts";
 import { startNamespaceRelay } from "../../harness/namespace_relay.ts";
-import { nft } from "../../harness/network_namespaces.ts";
 import { LoopDisk } from "./loop_disk.ts";
 import { deployService, DRIZZLE_FOLDER, type Service, SERVICES } from "./services.ts";
 
@@ -119,11 +118,7 @@ export class DataStage implements AsyncDisposable {
 
   /** Drops all packets between a machine and the others, until the result is disposed of. */
   isolate(machine: Machine): Disposable {
-    const namespace = basename(this.home.network.namespacePath(machine));
-    const chain = (hook: string, match: string): string =>
-      `chain ${hook} { type filter hook ${hook} priority 0; ${match} "eth0" drop; };`;
-    nft(namespace, `table inet cut { ${chain("input", "iifname")} ${chain("output", "oifname")} }`);
-    return { [Symbol.dispose]: () => nft(namespace, "delete table inet cut") };
+    return this.home.network.isolate(machine);
   }
 
   /** Like `rm -rf`, it may leave files that running processes make meanwhile. */
