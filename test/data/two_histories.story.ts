@@ -94,4 +94,17 @@ describe.skipIf(whyNoHomeStage() !== undefined)("data on a VPS, with copies at h
     renameSync(fork, join(vps.folder, "history"));
     await untilSaid(ann, "health --all", /^healthy/m);
   }, LIMIT_MS);
+
+  test("an owner that was off during the takeover has no second history", async () => {
+    await ann.call("orders", "place", "copied");
+    await untilInSync(ann);
+    await stage.cutPower("ann");
+    await stage.cluster.untilSeen(vps, "ann", "failed");
+    await vps.ok(["data", "takeover", "orders", "--from", "vps", "--yes"]);
+    await untilSaid(vps, "call orders list", /copied/);
+    await vps.call("orders", "place", "later");
+    await stage.boot("ann");
+    await untilInSync(vps);
+    expect((await vps.ok(["data", "orders"])).stderr).not.toContain("two histories");
+  }, LIMIT_MS);
 });
