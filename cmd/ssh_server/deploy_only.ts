@@ -19,7 +19,7 @@ const QUERIES: readonly AgentMethod[] = [
   "fleet", "kept", "whereabouts", "keptFailure", "releases", "origins", "guards", "secrets", "scaling", "sandboxWarnings",
   "follow", "followKept", "gap", "endsForPort", "portNews", "logs", "readings", "dataStatus", "schemaChanges",
   "sites", "publicNode", "renewCertificate", "eventParties", "eventsStatus", "delayedStatus", "schedules",
-  "appMembers", "packagedApps", "serviceImports", "lockApp", "packageFiles", "latestPackage",
+  "nodeExposures", "appMembers", "packagedApps", "serviceImports", "lockApp", "packageFiles", "latestPackage",
 ];
 
 /**

@@ -10,7 +10,7 @@ import { World } from "./testing/world.ts";
 const LIMIT_MS = 2 * MINUTE;
 const MARGIN_MS = 30 * SECOND;
 
-/** Two boards, of which one knows nothing of homes, a VPS, and a node that is too old for data. */
+/** Two boards, of which one knows nothing of returns, a VPS, and a node that is too old for data. */
 function homeStage(
   copies = 3,
   seed = 1,
@@ -53,7 +53,7 @@ test.each([3, 2])("with %d copies, data starts on the public node and returns th
   expect(vps.member.status(SERVICE)).toMatchObject({ problems: [], notes: [] });
 }, LIMIT_MS);
 
-test("a further failover leaves the home as it is, and a reboot of the home begins the wait anew", () => {
+test("a further failover keeps the preferred owner, whose reboot begins the wait anew", () => {
   const { world, vps } = homeStage();
   failOver(world);
   world.run(RETURN_AFTER_MS - MARGIN_MS);
@@ -65,7 +65,7 @@ test("a further failover leaves the home as it is, and a reboot of the home begi
   expectNoMove(world, RETURN_AFTER_MS + MARGIN_MS);
 }, LIMIT_MS);
 
-test("an operator's move stands, also to an older node, and its target becomes the home", () => {
+test("an operator's move stands, also to an older node, and its target is preferred from then on", () => {
   const { world, board, older } = homeStage();
   for (const target of [older, board]) {
     board.member.move(SERVICE, world.serving!.member, target.member);
@@ -90,7 +90,7 @@ test.each(["a move", "manual failover", "a drain"])("after a failover, %s ends t
 }, LIMIT_MS);
 
 test.each([0, 300, 900])(
-  "a home that fails %d ms into the return loses no write, and gets the data later",
+  "a node that fails %d ms into the return loses no write, and gets the data later",
   (afterMs) => {
     const { world, vps } = homeStage();
     failOver(world);

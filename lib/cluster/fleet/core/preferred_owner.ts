@@ -1,6 +1,6 @@
 /**
- * The _home_ of a service's data is the node that owned it before a failover. That node says so in an extension record,
- * which keeps the owners in between from taking themselves for the home.
+ * The _preferred owner_ of a service's data is the node that owned it before a failover. That node says so in an
+ * extension record, which keeps the owners in between from taking themselves for the preferred owner.
  */
 import { ByteReader, ByteWriter, ifWellFormed } from "../../../base/mod.ts";
 import { highestEpoch, moveTargetOf } from "./copy_placement.ts";
@@ -9,12 +9,12 @@ import { type MemberNode, unfitness } from "./fleet_membership.ts";
 import type { VersionId } from "./record_types.ts";
 import type { Plan, PlanContext } from "./service_plan.ts";
 
-const DATA_HOME: ExtensionType = { name: "data-home", version: 1, signers: "managers" };
+const PREFERRED_OWNER: ExtensionType = { name: "preferred-owner", version: 1, signers: "managers" };
 /** A failover raises the epoch by one. New data and `cell data takeover` raise it by at least this much. */
 const NEW_HISTORY_EPOCHS = 1000;
 
-/** A node's statement that it is the home of a service's data. */
-export interface HomeClaim {
+/** A node's statement that it is the preferred owner of a service's data. */
+export interface OwnerClaim {
   /** The last epoch in which the node owned the data. */
   readonly epoch: number;
   /** The service's `movesId` at that time. */
@@ -26,30 +26,30 @@ export interface HomeClaim {
 }
 
 /** A claim with the id of its node. */
-export interface Home extends HomeClaim {
+export interface PreferredOwner extends OwnerClaim {
   readonly node: string;
 }
 
 /** Publishes this node's claim, or withdraws it. Throws like `Extensions.write`. */
-export function publishHome(extensions: Extensions, service: string, claim: HomeClaim | undefined): void {
+export function publishOwnerClaim(extensions: Extensions, service: string, claim: OwnerClaim | undefined): void {
   const payload = claim &&
     new ByteWriter().uint53(claim.epoch).hex(claim.movesId).uint8(claim.returns).uint48(claim.returnedAtMs).finish();
-  extensions.write(DATA_HOME, service, payload ?? new Uint8Array());
+  extensions.write(PREFERRED_OWNER, service, payload ?? new Uint8Array());
 }
 
 /** Returns the latest claim that no move, drain, change of `where` or takeover has ended. */
-export function homeOf(plan: Plan, extensions: Extensions, context: PlanContext): Home | undefined {
+export function preferredOwnerOf(plan: Plan, extensions: Extensions, context: PlanContext): PreferredOwner | undefined {
   const { service, size, reports, copies } = plan;
-  const holds = ({ node, epoch, movesId }: Home): boolean =>
+  const holds = ({ node, epoch, movesId }: PreferredOwner): boolean =>
     fits(plan, context.membership.get(node)) && highestEpoch(reports.values()) - epoch < NEW_HISTORY_EPOCHS &&
     ((moveTargetOf(size) ?? node) === node || (movesId === size.movesId && copies?.target === undefined));
-  return extensions.read(DATA_HOME).filter(({ body }) => body.key === service)
+  return extensions.read(PREFERRED_OWNER).filter(({ body }) => body.key === service)
     .flatMap(({ writer, body }) => ifWellFormed(() => ({ node: writer, ...readClaim(body.payload) })) ?? [])
     .filter(holds).sort((one, other) => other.epoch - one.epoch)[0];
 }
 
-/** Whether an owner may become the home: it fits, and no move to another node is outstanding. */
-export function mayBecomeHome(plan: Plan, owner: MemberNode, { membership }: PlanContext): boolean {
+/** Whether an owner may become the preferred owner: it fits, and no move to another node is outstanding. */
+export function mayBePreferred(plan: Plan, owner: MemberNode, { membership }: PlanContext): boolean {
   const target = moveTargetOf(plan.size) ?? owner.id;
   const hasArrived = plan.reports.get(target)?.status.arrivedBy === plan.size.movesId;
   return fits(plan, owner) && (target === owner.id || hasArrived || !fits(plan, membership.get(target)));
@@ -59,7 +59,7 @@ function fits({ size, authors }: Plan, node: MemberNode | undefined): boolean {
   return node !== undefined && unfitness(node, size.where, authors) === undefined;
 }
 
-function readClaim(payload: Uint8Array): HomeClaim {
+function readClaim(payload: Uint8Array): OwnerClaim {
   const reader = new ByteReader(payload);
   return {
     epoch: reader.uint53("the epoch"),
