@@ -37,6 +37,10 @@ export function lastError(instance: string, ending: Ending | undefined): string[
   return errorIn(instance, ENDS.test(lines.at(-1) ?? "") ? lines.slice(0, -1) : lines);
 }
 
+/** Matches the worker's report that its program has failed. */
+const PROGRAM_EXIT = /\bthe program \S+ exited with code /;
+/** The maximum number of lines between a program's error and its exit. Java prints a long stack trace there. */
+const PROGRAM_ERROR_LINES_MAX = 50;
 /** Matches the messages with which a worker gives up starting its program. */
 const PROGRAM_FAILURE = /^(?:the program |not ready within |a process that it has not started )/;
 
@@ -65,6 +69,12 @@ export function errorIn(instance: string, lines: readonly string[]): string[] {
   const printed = lines.findLastIndex((line) => COMPLAINS.test(line));
   const error = printed === -1 ? [] : lines.slice(printed);
   return error.filter((line) => /^\S/.test(line)).length > LINES_SHOWN_MAX ? [] : error;
+}
+
+/** Like `errorIn`. If a program has exited, the worker reports only that, so this includes the program's last lines. */
+export function causesIn(instance: string, lines: readonly string[]): string[] {
+  const reported = lines.findLastIndex((line) => PROGRAM_EXIT.test(line));
+  return reported === -1 ? errorIn(instance, lines) : lines.slice(Math.max(0, reported - PROGRAM_ERROR_LINES_MAX));
 }
 
 /** Returns only the log lines of the last process. Earlier attempts usually printed the same. */

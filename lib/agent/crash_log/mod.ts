@@ -7,6 +7,7 @@
  * is the only place that decides this.
  */
 export {
+  causesIn,
   errorIn,
   headlineOf,
   lastError,

@@ -4,6 +4,7 @@ import { effectiveUserId } from "../../host/sys/mod.ts";
 import type { Ending, Failure, InstanceView } from "../core/mod.ts";
 import { ownerOfPortIn } from "../../service/mod.ts";
 import {
+  causesIn,
   errorIn,
   headlineOf,
   lastError,
@@ -24,8 +25,9 @@ const ROOT_ADVICE =
   "A service runs as the user of its agent, and this agent runs as root. Run the agent as a normal user, " +
   "who then owns the data folder as well. See cell help guide setup.";
 /** Matches the "address in use" messages of common runtimes and libraries. */
-export const ADDRESS_IN_USE =
-  /EADDRINUSE|address (?:is )?already in use|\bport \S+ (?:is )?(?:already )?in use|bind: address in use/i;
+export const ADDRESS_IN_USE = /EADDRINUSE|address (?:is )?(?:already )?in use|\bport \S+ (?:is )?(?:already )?in use/i;
+/** Matches a message that names a port, and not a time of day. Some programs do not say which port is taken. */
+export const NAMES_PORT = /(?:(?<!(?<![\d.])\d\d):|\bport |', )\d/i;
 /** The advice for a conflict over an exclusive resource. */
 export const SWAP_ADVICE =
   'If the old instance has a port or lock that the new one needs, write swap = "after" below [cell] in cell.toml: ' +
@@ -50,7 +52,7 @@ export function failureError(
   const hasOthers = instances.some(({ id, state }) =>
     id.service === service && (state === "up" || state === "degraded")
   );
-  const advice = instance === undefined ? "" : adviceFor(lines, lastError(instance, ending), hasOthers);
+  const advice = instance === undefined ? "" : adviceFor(lines, causesOf(instance, ending), hasOthers);
   const why = (instance && programReason(reason, headlineOf(instance, ending))) ?? reason;
   const error = new CellError(code, `${service}: ${why}${log}${advice}`, { data: { service, lines } });
   return withReason(error, { kind: OF_MACHINE.has(ending) ? "machine" : "unserved", service });
@@ -61,6 +63,12 @@ function linesAbout(instance: string): string[] {
   const lines = readCrashLog(instance, LINES_SEARCHED_MAX);
   const error = errorIn(instance, lines);
   return error.length > LINES_SHOWN_MAX ? error.slice(0, LINES_SHOWN_MAX) : lines.slice(-LINES_SHOWN_MAX);
+}
+
+/** The lines that may say why an instance has exited by itself. */
+function causesOf(instance: string, ending: Ending | undefined): string[] {
+  const error = lastError(instance, ending);
+  return error.length === 0 ? [] : [...error, ...causesIn(instance, readCrashLog(instance, LINES_SEARCHED_MAX))];
 }
 
 /** Returns advice for a failure: not to run as root, which process has the port, or to use a stop-first swap. */

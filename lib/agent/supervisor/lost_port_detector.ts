@@ -2,7 +2,7 @@ import { MS, SECOND } from "../../base/mod.ts";
 import { formatInstanceId } from "../../host/home/mod.ts";
 import { mentionsPort, openPorts } from "../../host/sys/mod.ts";
 import type { Effect, InstanceId, InstanceView, SupervisorCore } from "../core/mod.ts";
-import { ADDRESS_IN_USE, SWAP_ADVICE } from "./instance_failure_error.ts";
+import { ADDRESS_IN_USE, NAMES_PORT, SWAP_ADVICE } from "./instance_failure_error.ts";
 import { LINES_SEARCHED_MAX, readCrashLog } from "../crash_log/mod.ts";
 import { countProcesses, heldPorts } from "../process/mod.ts";
 import type { DeployedServices } from "../deployed/mod.ts";
@@ -11,8 +11,6 @@ import type { KnownFinding } from "../../service/findings/mod.ts";
 /** How long to wait for a port to reopen. Servers that find their port taken usually retry after a second. */
 const REOPENING_MS = 1.5 * SECOND;
 const POLL_MS = 100 * MS;
-/** Matches a message that names a port. Some programs do not say which port is taken. */
-const NAMES_PORT = /(?::|\bport )\d/i;
 
 /** Tracks the ports of a service during a restart or swap. */
 interface Change {

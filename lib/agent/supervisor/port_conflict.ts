@@ -4,8 +4,8 @@ import { OPENING_MS } from "../../service/mod.ts";
 import type { StoredService } from "../state/mod.ts";
 import { mentionsPort } from "../../host/sys/mod.ts";
 import type { ExitStatus, InstanceId, InstanceView, ResourceConflict, SwapMode } from "../core/mod.ts";
-import { ADDRESS_IN_USE } from "./instance_failure_error.ts";
-import { errorIn, LINES_SEARCHED_MAX, readCrashLog } from "../crash_log/mod.ts";
+import { ADDRESS_IN_USE, NAMES_PORT } from "./instance_failure_error.ts";
+import { causesIn, LINES_SEARCHED_MAX, readCrashLog } from "../crash_log/mod.ts";
 import { type HeldPort, heldPorts } from "../process/mod.ts";
 
 /**
@@ -22,7 +22,7 @@ export function portConflictOf(
   const hasFailed = code !== null && code !== 0 && signal === null;
   if (!hasFailed || (upMs !== null && upMs > OPENING_MS)) return undefined;
   const instance = formatInstanceId(id);
-  const complaints = errorIn(instance, readCrashLog(instance, LINES_SEARCHED_MAX)).filter((text) =>
+  const complaints = causesIn(instance, readCrashLog(instance, LINES_SEARCHED_MAX)).filter((text) =>
     ADDRESS_IN_USE.test(text)
   );
   if (complaints.length === 0) return undefined;
@@ -49,13 +49,16 @@ export async function endsForPort(
 
 /**
  * Matches "address in use" messages against the ports that other instances hold. Only both together prove a conflict.
- * The runtime's message omits the number of a UDP port.
+ * The runtime's message omits the number of a UDP port, and that of the C library omits every number.
  */
 export function conflictIn(complaints: readonly string[], held: readonly HeldPort[]): ResourceConflict | undefined {
-  const found = held.find(({ port, isUdp }) =>
-    complaints.some((text) => mentionsPort(text, port) || (isUdp && /bind EADDRINUSE [^:]+$/.test(text)))
-  );
+  const found =
+    held.find(({ port, isUdp }) =>
+      complaints.some((text) => mentionsPort(text, port) || (isUdp && /bind EADDRINUSE [^:]+$/.test(text)))
+    ) ?? (complaints.some((text) => NAMES_PORT.test(text)) ? undefined : held.find(({ isOfProgram }) => isOfProgram));
   if (found === undefined) return undefined;
-  const advice = "which two processes can share only with reusePort: true (Bun.serve)";
+  const advice = found.isOfProgram
+    ? "which two programs cannot share"
+    : "which two processes can share only with reusePort: true (Bun.serve)";
   return { owner: found.id.number, reason: `${formatInstanceId(found.id)} has port ${found.port}, ${advice}` };
 }
