@@ -120,6 +120,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
     "test/project/service_bundling",
     "test/project/npm_dependencies",
     "test/programs/packing_and_placement",
+    "test/programs/release_files",
     "test/agent/deploy",
   ],
   "lib/raft": ["test/store"],

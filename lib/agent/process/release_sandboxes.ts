@@ -3,15 +3,16 @@ import { dirname, isAbsolute } from "node:path";
 import { CellError, SECOND, toCellError } from "../../base/mod.ts";
 import {
   bubblewrapConfiner,
+  canLauncherMount,
   chooseSandbox,
   type ChosenSandbox,
   type Confiner,
   deviceGap,
+  isUntrusted,
   landlockConfiner,
   landlockGaps,
   type Launch,
   Limiter,
-  linkPackageAliases,
   localPathProblem,
   makeOwnFolder,
   planSandbox,
@@ -20,6 +21,7 @@ import {
   type SandboxPlan,
   type SandboxView,
   viewOf,
+  withMounts,
 } from "../../host/sandbox/mod.ts";
 import {
   assetFolder,
@@ -32,9 +34,19 @@ import {
   SANDBOX_VARIABLE,
 } from "../../host/home/mod.ts";
 import { makeLogFiles } from "../../host/logs/mod.ts";
-import { completePackage, packageManifest, packagePath, programSettings, roleOf } from "../../project/package/mod.ts";
+import type { FolderMount } from "../../host/sys/mod.ts";
+import {
+  completePackage,
+  packageManifest,
+  packagePath,
+  prepareView,
+  programSettings,
+  roleOf,
+  showsFiles,
+} from "../../project/package/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
 import type { WorkerCode } from "./process_manager.ts";
+import { addViewsToLegacySandboxes, exactFolders, SHARED_FILES_WARNING } from "./release_mounts.ts";
 import { collectorAuthorityFiles } from "./worker_environment.ts";
 
 /**
@@ -46,11 +58,15 @@ const RESOLVER_RENEWAL_MS = 1 * SECOND;
 /** The part of a release that decides its sandbox. */
 export type SandboxedCode = Pick<WorkerCode, "package" | "marks">;
 
+/** The kind of process that a sandbox is for. */
+type SandboxUse = "instance" | "before_release" | "exec";
+
 /** Gives the releases of this node their sandboxes. */
 export class ReleaseSandboxes {
   readonly limiter: Limiter;
   readonly #bubblewrap: { readonly [view in SandboxView]: Confiner };
   readonly #landlock: Confiner;
+  #canLauncherMount: boolean | undefined;
   #resolverRenewedAtMs = -Infinity;
   /** The last logged warnings of each service. */
   readonly #told = new Map<string, string>();
@@ -71,7 +87,8 @@ export class ReleaseSandboxes {
   choose({ package: sha256, marks }: SandboxedCode): ChosenSandbox | undefined {
     const isInstalled = marks.origin !== undefined;
     if (!isInstalled && roleOf(sha256) !== undefined) return undefined;
-    const wish = { settings: packageManifest(sha256).capsid, isInstalled, predatesSandbox: marks.predatesSandbox };
+    const manifest = packageManifest(sha256);
+    const wish = { settings: manifest.capsid, isInstalled, predatesSandbox: marks.predatesSandbox };
     const network = wish.settings?.network ?? "all";
     const chosen = chooseSandbox(wish, (level) => this.#confiner(level, viewOf(wish)).problem(network));
     const problem = chosen.level === "none" ? undefined : localPathProblem(chosen.settings);
@@ -83,7 +100,22 @@ export class ReleaseSandboxes {
       isRequired: chosen.settings.sandbox === "required",
     });
     const devices = isInstalled && chosen.level !== "none" ? deviceGap() ?? [] : [];
-    return { ...chosen, warnings: [chosen.warnings, open, unkept, this.#unboundedFiles(chosen), devices].flat() };
+    const overlaps = showsFiles(manifest) && manifest.swap !== "after" && !this.#canMount(chosen);
+    const files = [this.#unboundedFiles(chosen), overlaps ? SHARED_FILES_WARNING : []].flat();
+    return { ...chosen, warnings: [chosen.warnings, open, unkept, files, devices].flat() };
+  }
+
+  #canMount({ level }: ChosenSandbox): boolean {
+    return level === "bubblewrap" || (this.#canLauncherMount ??= canLauncherMount(this.launcher));
+  }
+
+  #mounts(service: string, sha256: string, chosen: ChosenSandbox, use: SandboxUse): FolderMount[] {
+    if (!showsFiles(packageManifest(sha256))) return [];
+    addViewsToLegacySandboxes(service);
+    if (!this.#canMount(chosen)) return [];
+    // An untrusted service could replace a mount point in its data folder with a link while the sandbox starts.
+    const folders = use === "before_release" && !isUntrusted(chosen) ? exactFolders(service, sha256) : [];
+    return [prepareView(service, sha256), ...folders];
   }
 
   /**
@@ -102,7 +134,7 @@ export class ReleaseSandboxes {
    * Creates the files that a worker cannot create in its sandbox, and returns the sandbox's plan. The caller removes
    * the plan's own folder.
    */
-  prepare(id: InstanceId, code: SandboxedCode, chosen: ChosenSandbox, log: "log" | "no log" = "log"): SandboxPlan {
+  prepare(id: InstanceId, code: SandboxedCode, chosen: ChosenSandbox, use: SandboxUse = "instance"): SandboxPlan {
     const instance = formatInstanceId(id);
     const [executable, script] = this.launcher.filter((word) => isAbsolute(word));
     const isConfined = chosen.level !== "none";
@@ -114,24 +146,21 @@ export class ReleaseSandboxes {
       completePackage(code.package);
       this.#makeAssetFolder(id.service, code);
     }
-    const showsFiles = Object.keys(packageManifest(code.package).tree?.shown ?? {}).length > 0;
-    const plan = planSandbox(chosen, {
+    return planSandbox(chosen, {
       service: id.service,
       instance,
       program: [executable!, ...script === undefined ? [] : [dirname(script)], ...collectorAuthorityFiles()],
       package: packagePath(code.package),
-      showsFiles,
-      logs: isConfined && log === "log" ? makeLogFiles(instance) : [],
+      mounts: this.#mounts(id.service, code.package, chosen, use),
+      logs: isConfined && use === "instance" ? makeLogFiles(instance) : [],
       copies: chosen.level === "bubblewrap" && chosen.view === "own" ? this.#resolverCopies() : undefined,
       ownFolder: makeOwnFolder(),
     });
-    if (showsFiles) linkPackageAliases(id.service, code.package, plan);
-    return plan;
   }
 
   /** The launch that runs `worker` under `plan`. */
   wrap(plan: SandboxPlan, worker: Launch): Launch {
-    if (plan.level === "none") return worker;
+    if (plan.level === "none") return plan.mounts ? withMounts(this.launcher, plan.mounts, worker) : worker;
     const told = {
       [SANDBOX_VARIABLE]: plan.level,
       [OWN_FOLDER_VARIABLE]: plan.ownFolder,

@@ -15,6 +15,7 @@ import {
   type ExitStatus,
   type Failure,
   type InstanceId,
+  type InstanceView,
   type ServiceSpec,
   SupervisorCore,
 } from "../core/mod.ts";
@@ -36,6 +37,7 @@ import { recordRolloutResult, type ResultEffect } from "./record_rollout_result.
 import { WorkerStats } from "./worker_stats.ts";
 import { type BeforeReleaseRuns, type TaskLeases, Tasks } from "../tasks/mod.ts";
 import { beforeReleaseRunsOf, blockOf } from "./before_release.ts";
+import { updateSharedView } from "./shared_view.ts";
 
 /** The retry delay after a rollout result could not be stored, as on a full disk. */
 const STORE_RETRY_MS = 5 * SECOND;
@@ -141,6 +143,7 @@ export class Supervisor {
 
   /** Starts supervising, and starts the missing instances. */
   begin(): void {
+    for (const { name } of this.deployed.all()) this.#showFiles(name);
     this.scaled.review();
     for (const service of this.deployed.all()) this.apply(this.core.setSpec(this.#specOf(service), this.now()));
     this.#beforeRelease = beforeReleaseRunsOf(this, this.options.store);
@@ -160,6 +163,7 @@ export class Supervisor {
 
   #follow(name: string, service: StoredService | undefined): void {
     this.scaled.review(name);
+    this.#showFiles(name);
     if (service !== undefined) this.sparedLogs.delete(name);
     if (service !== undefined) return this.apply(this.core.setSpec(this.#specOf(service), this.now()));
     this.#restarts.forget(name);
@@ -284,6 +288,7 @@ export class Supervisor {
       case "spawn":
         return this.#spawn(effect);
       case "proceed":
+        this.#showFiles(effect.id.service, this.#viewOf(effect.id)?.release);
         return this.heldWorkers.proceed(this.processes.pidOf(effect.id));
       case "drain":
         this.lostPorts.ending(effect.id);
@@ -313,6 +318,7 @@ export class Supervisor {
       this.#memory.assertHeadroom();
       checkDataDisk(id.service);
       const env = this.options.environmentOf?.(id.service, code) ?? code.env;
+      if (!isHeld) this.#showFiles(id.service, release);
       pid = this.processes.spawn(id, { release, package: code.package, env, marks: code.marks, isHeld });
     } catch (error) {
       // A missing lease is expected when the service moves to another node: the lease is released just before the stop.
@@ -322,6 +328,14 @@ export class Supervisor {
     }
     this.#queue.push(...this.core.onSpawned(id, pid, this.now()));
     this.#restarts.write(this.core.instances().filter((instance) => instance.id.service === id.service));
+  }
+
+  #showFiles(service: string, starting?: number): void {
+    this.#attempt(`showing the files of ${service}`, () => updateSharedView(this.deployed.get(service), starting));
+  }
+
+  #viewOf({ service, number }: InstanceId): InstanceView | undefined {
+    return this.core.instances().find(({ id }) => id.service === service && id.number === number);
   }
 
   async #ping(id: InstanceId): Promise<void> {
@@ -406,8 +420,8 @@ export class Supervisor {
   }
 
   /** Returns an instance's uptime; null if it is not up. */
-  #upMsOf({ service, number }: InstanceId): number | null {
-    const view = this.core.instances().find(({ id }) => id.service === service && id.number === number);
+  #upMsOf(id: InstanceId): number | null {
+    const view = this.#viewOf(id);
     return view === undefined ? null : this.workers.uptimeMs(view, this.now());
   }
 
@@ -425,7 +439,7 @@ export class Supervisor {
         ...ofSpecies,
         beside,
         timeouts: timeoutsOf(release.package),
-        blocked: blockOf(service, release),
+        blocked: blockOf(release),
       };
     });
     const mode = scalingModeOf(service);

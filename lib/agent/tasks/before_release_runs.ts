@@ -1,7 +1,7 @@
 import { retryWithin, SECOND, toCellError } from "../../base/mod.ts";
 import { formatInstanceId } from "../../host/home/mod.ts";
 import { LogFile } from "../../host/logs/mod.ts";
-import { beforeReleaseOf, packageManifest } from "../../project/package/mod.ts";
+import { beforeReleaseOf, packageManifest, packagePath } from "../../project/package/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { LINES_SHOWN_MAX } from "../crash_log/mod.ts";
 import type { DeployedServices } from "../deployed/mod.ts";
@@ -17,8 +17,6 @@ const INTERRUPTED = "was interrupted";
 
 /** The operations of the supervisor that `BeforeReleaseRuns` uses. */
 export interface BeforeReleaseHost {
-  /** Whether a worker has started that may still link its own files into the working directory. */
-  mayLinkFiles(service: string, release: StoredRelease): boolean;
   tell(service: string, level: "info" | "error", message: string): void;
   /**
    * Stores the result of a `before_release` hook, and lets the release start or aborts it. Throws like `StateStore`.
@@ -52,7 +50,7 @@ export class BeforeReleaseRuns {
     }
     for (const service of this.#marked.services) {
       const release = this.#dueOf(service);
-      if (release === undefined || this.#runs.has(service) || this.host.mayLinkFiles(service, release)) continue;
+      if (release === undefined || this.#runs.has(service)) continue;
       this.#runs.set(service, { release });
       outsideCalls(() => void this.#run(service, release).then(() => (this.#runs.delete(service), this.review())));
     }
@@ -72,13 +70,17 @@ export class BeforeReleaseRuns {
     const output = { tail: "" };
     let started: StartedTask | undefined;
     const failure = await Promise.try(async () => {
-      const { command, timeoutMs } = beforeReleaseOf(packageManifest(release.package))!;
+      const manifest = packageManifest(release.package);
+      const { command, timeoutMs } = beforeReleaseOf(manifest)!;
       started = this.tasks.start(service, release, { command, isBeforeRelease: true });
       this.#runs.set(service, { release, task: started.task });
       host.tell(service, "info", "before_release runs");
       const exitCode = await follow(started.task, timeoutMs, output);
-      if (exitCode !== 0) return `the command exited with code ${exitCode}`;
-      return void await started.copied();
+      if (exitCode === 0) return void await started.copied();
+      const { serviceFolders, writeAdvice } = await import("../worker/file_advice.ts");
+      const folders = serviceFolders(service, { path: packagePath(release.package), manifest });
+      output.tail += `\n${writeAdvice(output.tail, folders) ?? ""}`;
+      return `the command exited with code ${exitCode}`;
     }).catch((error: unknown) => toCellError(error).message);
     const isCut = this.tasks.isEnding || started?.hasLease() === false || started?.task.stopReason === INTERRUPTED;
     if (failure !== undefined && isCut) return host.tell(service, "info", `before_release ${INTERRUPTED}`);

@@ -6,25 +6,25 @@ import {
   ENDLESS_MS,
   markDescendants,
   markSandboxed,
-  ownersOf,
   ownFolder,
   PermitFile,
   UNACKNOWLEDGED_MS,
 } from "../../host/home/mod.ts";
 import { bootMs, dieAt, TreeWatcher } from "../../host/sys/mod.ts";
 import {
-  holdFiles,
+  linkFilesOfTask,
   type Package,
   programSettings,
   scriptOf,
+  seesOwnFiles,
   serviceFiles,
-  showFilesUnlessHeld,
 } from "../../project/package/mod.ts";
 import { FENCE_VARIABLE } from "../../service/agent_api/mod.ts";
 import { importFile } from "../../service/mod.ts";
 import { findProgram, openTunnels, searchPath, spawnProblem } from "../../service/program/mod.ts";
 import { enterPackage, openRelease, prepareTree, protectOtherReleases, type WorkerOptions } from "../worker/mod.ts";
 import { followControlFile, TASK_VARIABLE, type TaskOrder } from "./control_file.ts";
+import { TemporaryWorkingFolder } from "./temporary_working_folder.ts";
 
 const POLL_MS = 50 * MS;
 /** A task's command is killed this long before this node's lease on the service expires. */
@@ -50,11 +50,13 @@ export async function runTask(runtime: Runtime, scriptCommand: readonly string[]
   await openTunnels(service, programSettings(opened.manifest).uses, tree, warn);
   const hasLease = followLease(service);
   if (!hasLease()) throw new CellError("FAILED_PRECONDITION", `this node has lost the lease of ${service}`);
-  const handOverFiles = order.isBeforeRelease ? holdFiles(opened) : undefined;
-  if (!order.isBeforeRelease && ownersOf(service).length === 0) showFilesUnlessHeld(opened);
+  const temporary = order.isBeforeRelease && !seesOwnFiles(opened)
+    ? new TemporaryWorkingFolder(opened, warn)
+    : undefined;
+  await linkFilesOfTask(opened);
   let started: ReturnType<typeof spawn>;
   try {
-    started = spawn(order, opened, scriptCommand);
+    started = spawn(order, opened, scriptCommand, temporary?.path ?? dataDirectory(service));
   } catch (error) {
     warn(error instanceof CellError ? error.message : `${order.command[0]} cannot be started: ${spawnProblem(error)}`);
     return NOT_STARTED;
@@ -75,7 +77,7 @@ export async function runTask(runtime: Runtime, scriptCommand: readonly string[]
   await holdsWithin(Infinity, () => tree.kill(), { intervalMs: POLL_MS });
   watcher.removeGroup(child.pid);
   await drained;
-  if (exitCode === 0) handOverFiles?.();
+  temporary?.close(exitCode === 0 ? "passed" : "failed");
   return exitCode;
 }
 
@@ -95,10 +97,11 @@ function spawn(
   { service, command, terminal, isBeforeRelease }: TaskOrder,
   opened: Package,
   scriptCommand: readonly string[],
+  cwd: string,
 ): { child: Bun.Subprocess; drained?: Promise<void> } {
-  const [{ folder }, cwd] = [serviceFiles(opened), dataDirectory(service)];
+  const [{ folder }, data] = [serviceFiles(opened), dataDirectory(service)];
   // Expand `{data}` only for `before_release`. The arguments of `cell exec` may be SQL or code.
-  const [word = "", ...args] = isBeforeRelease ? command.map((one) => one.replaceAll("{data}", () => cwd)) : command;
+  const [word = "", ...args] = isBeforeRelease ? command.map((one) => one.replaceAll("{data}", () => data)) : command;
   const file = resolve(folder, word);
   const words = scriptOf(command) !== undefined && existsSync(file)
     ? [...scriptCommand, service, opened.sha256, file, ...args]

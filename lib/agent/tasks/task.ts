@@ -63,7 +63,7 @@ export class Task implements AsyncDisposable {
     using undo = new DisposableStack();
     using childFds = new DisposableStack();
     const chosen = sandboxes?.choose(code);
-    const plan = chosen && sandboxes!.prepare(id, code, chosen, "no log");
+    const plan = chosen && sandboxes!.prepare(id, code, chosen, asked.isBeforeRelease ? "before_release" : "exec");
     const folder = undo.adopt(plan?.ownFolder ?? makeOwnFolder(), removeSandbox);
     const controlFile = join(folder, "control");
     this.#control = undo.use(createControlFile(controlFile));

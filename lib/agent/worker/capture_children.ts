@@ -19,8 +19,6 @@ export class WorkerChildren {
    * no allowance for it.
    */
   isWatched = true;
-  /** Called with the children's output after it is logged. */
-  onLines: ((text: string) => void) | undefined;
   #outputs: { readonly stdout: ChildOutput; readonly stderr: ChildOutput } | undefined;
   #watcher: TreeWatcher | undefined;
   #isPreparing = false;
@@ -37,6 +35,11 @@ export class WorkerChildren {
       if (this.isWatched) this.watcher();
       return Array.isArray(first) ? spawn(first, this.#piped(second ?? {})) : spawn(this.#piped(first ?? {}), second);
     };
+  }
+
+  /** Calls `onLines` with the output of the worker and its children, after it is logged. */
+  watchLines(onLines: (text: string) => void): void {
+    this.log.afterLines = onLines;
   }
 
   /** Returns the process that kills the worker's children when the worker dies, and starts it if necessary. */
@@ -63,7 +66,8 @@ export class WorkerChildren {
 
   #pipes(): { readonly stdout: ChildOutput; readonly stderr: ChildOutput } {
     if (this.#outputs !== undefined) return this.#outputs;
-    const output = (stream: "stdout" | "stderr") => new ChildOutput(this.log, stream, (text) => this.onLines?.(text));
+    const output = (stream: "stdout" | "stderr") =>
+      new ChildOutput(this.log, stream, (text) => this.log.afterLines?.(text));
     const [stdout, stderr] = [output("stdout"), output("stderr")];
     this.log.beforeLine = () => (stdout.catchUp(), stderr.catchUp());
     return this.#outputs = { stdout, stderr };

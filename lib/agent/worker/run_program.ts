@@ -1,9 +1,16 @@
+import { join, normalize } from "node:path";
 import { SECOND } from "../../base/mod.ts";
 import { type Claim, dataDirectory } from "../../host/home/mod.ts";
-import { type Package, programSettings, releaseSettings, serviceFiles } from "../../project/package/mod.ts";
+import {
+  type Package,
+  programSettings,
+  releaseSettings,
+  seesOwnFiles,
+  serviceFiles,
+} from "../../project/package/mod.ts";
 import { handlersOf, importFile, type ServeOptions } from "../../service/mod.ts";
 import { type ServedProgram, serveProgram } from "../../service/program/mod.ts";
-import { isProxyMethod } from "../../service/proxy_protocol/mod.ts";
+import { isProxyMethod, type ProgramSettings } from "../../service/proxy_protocol/mod.ts";
 import type { WorkerChildren } from "./capture_children.ts";
 
 /**
@@ -11,12 +18,6 @@ import type { WorkerChildren } from "./capture_children.ts";
  * reason.
  */
 const MARGIN_MS_MAX = 1 * SECOND;
-/** Matches the messages with which programs report a refused write. */
-const REFUSED_WRITE =
-  /EROFS|[Rr]ead-only file system|readonly database|(?:EACCES|Permission denied).*\/packages\/[0-9a-f]{64}/;
-const WRITE_ADVICE =
-  "warn: packed files and their folders are read-only. Write new files by a relative path, or into a folder " +
-  "with a .gitkeep. To change a packed file there, write another file and rename it";
 
 /** The resources that a worker has set up before it starts its program. */
 export interface PreparedWorker {
@@ -37,13 +38,8 @@ export async function runProgram(opened: Package, worker: PreparedWorker): Promi
   const { folder, hasEntry } = serviceFiles(opened);
   const { startTimeoutMs } = releaseSettings(manifest);
   const hasMethods = !Object.keys(schema.methods).every(isProxyMethod);
-  children.onLines = hasEntry ? undefined : (text) => {
-    if (!REFUSED_WRITE.test(text)) return;
-    children.onLines = undefined;
-    note(WRITE_ADVICE);
-  };
   return await serveProgram(schema, claim, note, serving, {
-    settings: programSettings(manifest),
+    settings: settingsOf(opened),
     entry: !hasEntry ? undefined : {
       load: () => importFile(opened.entry, { log: hasMethods ? note : () => {}, name: manifest.entry }),
       handlersOf: hasMethods ? (exports) => handlersOf(manifest.entry, exports, { ...manifest, schema }) : undefined,
@@ -58,4 +54,15 @@ export async function runProgram(opened: Package, worker: PreparedWorker): Promi
     watcher: () => children.watcher(),
     flushOutput: () => children.flush(),
   });
+}
+
+/** If the working directory shows another release, the command names its files by their paths in the package. */
+function settingsOf(opened: Package): ProgramSettings {
+  const settings = programSettings(opened.manifest);
+  if (settings.command === undefined || seesOwnFiles(opened)) return settings;
+  const { shown } = opened.manifest.tree!;
+  const command = settings.command.map((word, index) =>
+    index > 0 && Object.hasOwn(shown, normalize(word)) ? join(opened.path, shown[normalize(word)]!) : word
+  );
+  return { ...settings, command };
 }

@@ -193,7 +193,11 @@ async function start(
   await untilAllowed(schema.species, parser?.dataSettings(manifest));
   const startedAtMs = isHeld ? performance.now() : 0;
   prepareTree(opened, threadPreload);
-  linkFiles(opened, release, note);
+  await linkFiles(opened, release, note);
+  if (manifest.tree !== undefined) {
+    const { fileAdviser, serviceFolders } = await import("./file_advice.ts");
+    children.watchLines(fileAdviser(serviceFolders(service, opened), note));
+  }
   const entry = await prepare?.(opened) ?? opened.entry;
   process.argv.splice(1, Infinity, entry);
   const serving = {

@@ -11,6 +11,8 @@ const UNREACHED =
   /\b(?:ECONNREFUSED|ENETUNREACH|ENOTFOUND|EAI_AGAIN|ESERVFAIL|connect EACCES|Unable to connect|Failed to connect)\b|typo in the url/;
 /** The error of ssh for a root-owned file that was created or replaced after the sandbox started. */
 const SSH_REFUSAL = "Bad owner or permissions on /";
+/** Matches a refused write to the package, whose path the worker has shortened. `fileAdviser` explains that error. */
+export const WRITE_TO_PACKAGE: RegExp = /\bEROFS: [^\n']*'(\w[^\n']*)'/;
 const MISSING = /\bENOENT\b[^\n']*'(\/[^\n']*)'/;
 
 /**
@@ -40,6 +42,7 @@ export function withSandboxAdvice(worker: WorkerArguments, note: (line: string) 
       const remedy = `\`cell restart ${worker.service}\` shows it the present settings of ssh`;
       return note(`the sandbox (${level}) may be the cause: root's files appear as those of nobody. ${remedy}`);
     }
+    if (WRITE_TO_PACKAGE.test(line)) return;
     const isDatabase = DATABASE.test(line);
     const missing = MISSING.exec(line)?.[1];
     if (isTold || (missing === undefined && !isDatabase && !REFUSED.test(line))) return;

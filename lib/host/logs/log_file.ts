@@ -39,6 +39,8 @@ export interface LogFileOptions {
 export class LogFile {
   /** Called before each message of this process, so that what its children have printed earlier comes first. */
   beforeLine: (() => void) | undefined;
+  /** Called with each message of this process after it is logged. */
+  afterLines: ((text: string) => void) | undefined;
   /** The paths of the log's files; undefined until the logs folder exists. */
   #paths: LogPaths | undefined;
   readonly #takesOutput: boolean;
@@ -66,6 +68,7 @@ export class LogFile {
   line(stream: WrittenStream, message: string): void {
     this.beforeLine?.();
     this.childLine(stream, message);
+    this.afterLines?.(message);
   }
 
   /** As `line`, for a message of a child process. */

@@ -4,7 +4,6 @@ import { home } from "../home/mod.ts";
 import { mountPoints } from "./mount_points.ts";
 import { isWithin, resolvedPath } from "./allowed_path_checks.ts";
 import type { SandboxPlan } from "./sandbox_plan.ts";
-import { aliasFolderOf } from "./running_sandbox_records.ts";
 
 /**
  * The capabilities that a root worker loses. With them it could undo a mount, inspect another process, open a file by
@@ -19,7 +18,7 @@ const CLOSED = ["--perms", "0700"];
 /** The parts of a plan that bubblewrap carries out. */
 export type BubblewrapSetup =
   & Pick<SandboxPlan, "view" | "hidden" | "read" | "write" | "network" | "limits">
-  & Partial<Pick<SandboxPlan, "ownFolder" | "shelvedPackage" | "copies">>;
+  & Partial<Pick<SandboxPlan, "mounts" | "copies">>;
 
 /**
  * The options of bubblewrap for a plan. There is no `--die-with-parent`, because workers outlive their agent, and no
@@ -67,7 +66,6 @@ function ownView(plan: BubblewrapSetup): string[] {
     ...["/tmp", "/dev/shm"].flatMap((path) => [...size, "--tmpfs", path]),
     ...machineMounts({ ...plan, read: plan.read.filter(isOutside), write: plan.write.filter(isOutside) }),
     ...covered.flatMap((place) => [...CLOSED, "--tmpfs", place]),
-    ...plan.shelvedPackage === undefined ? [] : ["--ro-bind", aliasFolderOf(plan.ownFolder!), join(home(), "packages")],
     ...mounts({ ...plan, read: plan.read.filter(isInside), write: plan.write.filter(isInside) }, (path) => path),
     ...covered.flatMap((place) => ["--remount-ro", place]),
     ...["--remount-ro", "/dev", "--remount-ro", "/"],
@@ -75,15 +73,15 @@ function ownView(plan: BubblewrapSetup): string[] {
 }
 
 /**
- * Returns bubblewrap's mount options for `read` and `write`, with each folder before the paths in it. `placeOf` maps a
- * path to its mount point in the sandbox.
+ * Returns bubblewrap's mount options for `read`, `write` and `mounts`, with each folder before the paths in it.
+ * `placeOf` maps a path to its mount point in the sandbox.
  */
-function mounts({ read, write }: BubblewrapSetup, placeOf: (path: string) => string): string[] {
+function mounts({ read, write, mounts: replaced = [] }: BubblewrapSetup, placeOf: (path: string) => string): string[] {
   const paths = [...new Set([...read, ...write])].sort();
   return paths.flatMap((path) => {
     const parent = isWithin(dirname(path), home()) ? [...CLOSED, "--dir", dirname(placeOf(path))] : [];
     return [...parent, bindOption(path, write.includes(path)), resolvedPath(path), placeOf(path)];
-  });
+  }).concat(replaced.flatMap(({ source, target }) => ["--ro-bind", resolvedPath(source), placeOf(target)]));
 }
 
 /**

@@ -3,7 +3,7 @@
  * with chmod. bubblewrap cannot mount a device read-only and keep it usable. So the launcher makes /dev read-only
  * first, and bubblewrap's mounts inherit that.
  */
-import { canMakeDevicesReadOnly, ownsDevices } from "../sys/mod.ts";
+import { canMount, ownsDevices } from "../sys/mod.ts";
 import type { SandboxView } from "./sandbox_plan.ts";
 
 /**
@@ -11,11 +11,11 @@ import type { SandboxView } from "./sandbox_plan.ts";
  * devices.
  */
 export function guardsDevices(view: SandboxView): boolean {
-  return view === "own" && ownsDevices() && canMakeDevicesReadOnly();
+  return view === "own" && ownsDevices() && canMount();
 }
 
 /** Why a worker that sees only its own files can change the machine's devices; undefined if it cannot. */
 export function deviceGap(): string | undefined {
-  if (!ownsDevices() || canMakeDevicesReadOnly()) return undefined;
+  if (!ownsDevices() || canMount()) return undefined;
   return "the agent is root without CAP_SYS_ADMIN, so a service can change the modes of /dev/null and other devices";
 }

@@ -89,6 +89,7 @@ function wrap(launcher: readonly string[], plan: SandboxPlan, worker: Launch): L
     ]),
     allowsTcp: plan.network === "all",
     capabilities: seesMachine ? ROOT_KEEPS : [],
+    mounts: plan.mounts ?? [],
     guardsDevices: guardsDevices(plan.view),
     env: { ...worker.env, ...temporary },
   };

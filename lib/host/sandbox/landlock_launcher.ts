@@ -4,9 +4,11 @@ import {
   type Capability,
   dropPrivileges,
   execute,
+  type FolderMount,
   inheritable,
   type LandlockRules,
   makeDevicesReadOnly,
+  mountPrivately,
   redirect,
   restrictByLandlock,
   restrictBySeccomp,
@@ -14,23 +16,30 @@ import {
 } from "../sys/mod.ts";
 
 /** The agent's instructions for the launcher, passed as JSON in an open file. */
-export interface LaunchOrder extends LandlockRules {
+export interface MountOrder {
+  readonly mounts: readonly FolderMount[];
+  readonly env: { readonly [name: string]: string };
+}
+
+/** The instructions for a Landlock sandbox. */
+export interface LaunchOrder extends MountOrder, LandlockRules {
   /** The only capabilities that a worker of root keeps. */
   readonly capabilities: readonly Capability[];
   /** Whether the launcher makes /dev read-only first. */
   readonly guardsDevices: boolean;
-  readonly env: { readonly [name: string]: string };
 }
 
 /** The launcher's first argument when bubblewrap does all else, and only signals are left to restrict. */
 export const SIGNALS_ONLY = "signals";
 /** The launcher's first argument when it only makes /dev read-only for bubblewrap. The number of files to pass on follows. */
 export const DEVICES_ONLY = "devices";
+/** The launcher's first argument for a worker without a sandbox. The descriptor of a `MountOrder` follows. */
+export const MOUNTS_ONLY = "mounts";
 /** The first file descriptor after stdin, stdout and stderr. */
 export const FIRST_FILE = 3;
 
 /**
- * Confines this process and then executes `command` in it. `how` is `SIGNALS_ONLY`, `DEVICES_ONLY` or the descriptor of
+ * Confines this process and then executes `command` in it. `how` is one of the constants above, or the descriptor of
  * a file with a `LaunchOrder`. The `exec` is needed because Landlock restricts only one thread, and the runtime starts
  * several before any of our code runs.
  */
@@ -43,14 +52,25 @@ export function launchConfined([how, ...command]: readonly string[]): never {
     guardDevices();
     passFilesOn(Number(command.shift()));
   }
-  const env = how === SIGNALS_ONLY || how === DEVICES_ONLY ? process.env : obey(Number(how));
+  const env = how === SIGNALS_ONLY || how === DEVICES_ONLY
+    ? process.env
+    : how === MOUNTS_ONLY
+    ? mountAsOrdered(Number(command.shift())).env
+    : obey(Number(how));
   process.chdir(folder);
   return execute({ command, env, ignoredSignals: [], heldSignals: [] });
 }
 
-function obey(fd: number): LaunchOrder["env"] {
-  const order = JSON.parse(readFileSync(fd, "utf8")) as LaunchOrder;
+function mountAsOrdered<Order extends MountOrder>(fd: number): Order {
+  // The order of an agent of Cell 0.2.0 has no mounts.
+  const order: Order = { mounts: [], ...JSON.parse(readFileSync(fd, "utf8")) };
   closeSync(fd);
+  if (order.mounts.length > 0) mountPrivately(order.mounts);
+  return order;
+}
+
+function obey(fd: number): LaunchOrder["env"] {
+  const order = mountAsOrdered<LaunchOrder>(fd);
   if (order.guardsDevices) guardDevices();
   dropPrivileges(order.capabilities);
   restrictByLandlock(order);

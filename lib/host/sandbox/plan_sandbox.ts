@@ -1,6 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { assetFolder, home, nodeFile } from "../home/mod.ts";
+import type { FolderMount } from "../sys/mod.ts";
 import type { ChosenSandbox } from "./choose_sandbox.ts";
 import { homePlaces, isWithin } from "./allowed_path_checks.ts";
 import { RESOLVER_FILES, RESOLVER_FOLDERS, resolverInodes } from "./dns_resolver_files.ts";
@@ -27,8 +28,7 @@ export interface InstanceFiles {
   readonly program: readonly string[];
   /** The folder of its release's package. */
   readonly package: string;
-  /** Whether the working directory has links into the package. */
-  readonly showsFiles: boolean;
+  readonly mounts: readonly FolderMount[];
   readonly logs: readonly string[];
   readonly ownFolder: string;
   /** The copies of the resolver's files, if the sandbox mounts them. */
@@ -53,8 +53,7 @@ function javaSettings(): string[] {
 export function planSandbox({ level, view, isInstalled, settings }: ChosenSandbox, files: InstanceFiles): SandboxPlan {
   const hidden = homePlaces(files.service);
   const inHome = (...names: string[]): string => join(home(), ...names);
-  // The view "machine" includes all packages, because releases share a working directory whose symlinks point into the
-  // newest package.
+  // The view "machine" includes all packages, because without `mounts` the working directory leads into the newest.
   const code = view === "machine"
     ? [inHome("packages"), ...files.program.filter((path) => hidden.some((place) => isWithin(path, place)))]
     : [...systemFiles(), ...files.program, files.package];
@@ -77,7 +76,7 @@ export function planSandbox({ level, view, isInstalled, settings }: ChosenSandbo
       ...settings.write.map((path) => resolve(path)),
     ],
     ownFolder: files.ownFolder,
-    ...files.showsFiles && level === "bubblewrap" && view === "own" && { shelvedPackage: basename(files.package) },
+    ...files.mounts.length > 0 && { mounts: files.mounts },
     ...files.copies && { copies: files.copies },
     ...isLandlocked && { resolverInodes: resolverInodes([...resolver, ...asked]) },
     network: settings.network,

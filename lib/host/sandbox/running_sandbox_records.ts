@@ -54,10 +54,7 @@ export function makeOwnFolder(): string {
   return own;
 }
 
-/**
- * Returns the folder of symlinks to an instance's package. It is mounted as `packages/` in a sandbox whose plan has
- * `shelvedPackage`.
- */
+/** Returns the folder that Cell 0.2.0 has mounted as `packages/` in a sandbox whose plan has `shelvedPackage`. */
 export function aliasFolderOf(ownFolder: string): string {
   return `${ownFolder}.packages`;
 }

@@ -1,3 +1,4 @@
+import type { FolderMount } from "../sys/mod.ts";
 import type { NetworkChoice, ResourceLimits } from "./capsid_settings.ts";
 
 /** The mechanism that confines an instance. */
@@ -27,10 +28,9 @@ export interface SandboxPlan {
   readonly write: readonly string[];
   /** The one folder in `run/` that the instance may write, for its sockets. It is in `write`, too. */
   readonly ownFolder: string;
-  /**
-   * The SHA-256 of the instance's package. Set only if the sandbox's `packages/` is a folder of symlinks to that
-   * package (`package_path_symlinks.ts`).
-   */
+  /** The folders of the home that the instance sees in place of others. They apply at every level. */
+  readonly mounts?: readonly FolderMount[];
+  /** In a plan of Cell 0.2.0: the SHA-256 of the instance's package, if the sandbox has an `aliasFolderOf`. */
   readonly shelvedPackage?: string;
   /** Under bubblewrap: the agent's copies that stand in for paths of `read` (`dns_resolver_files.ts`). */
   readonly copies?: { readonly [path: string]: string };

@@ -8,7 +8,7 @@
  * - Replacing this process by another program (exec).
  * - A kernel timer that kills this process even if it hangs.
  * - Yielding the processor, and moving to another one.
- * - Confining this process: Landlock, seccomp, capabilities, a read-only /dev.
+ * - Confining this process: Landlock, seccomp, capabilities, a read-only /dev, private mounts.
  * - Flushing the drive's cache on macOS, where fsync does not.
  * - Shared memory, and passing a descriptor to another process.
  * - Notifying systemd.
@@ -133,7 +133,8 @@ export {
 } from "./confinement/landlock.ts";
 export { type Capability, dropPrivileges } from "./confinement/drop_privileges.ts";
 export { withholdLowPorts, withLowPorts } from "./confinement/low_port_capability.ts";
-export { canMakeDevicesReadOnly, makeDevicesReadOnly, ownsDevices } from "./confinement/read_only_devices.ts";
+export { type FolderMount, mountPrivately } from "./confinement/private_mounts.ts";
+export { canMount, makeDevicesReadOnly, ownsDevices } from "./confinement/read_only_devices.ts";
 export { restrictBySeccomp, seccompFilter } from "./confinement/seccomp.ts";
 export { hasMarkOf, markStart } from "./process/child_rlimit_mark.ts";
 export { displayPath } from "./files/display_path.ts";

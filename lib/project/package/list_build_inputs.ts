@@ -1,5 +1,6 @@
 import { existsSync, realpathSync } from "node:fs";
 import { dirname, extname, join, resolve } from "node:path";
+import { CellError } from "../../base/mod.ts";
 import { declareModule, type Schema } from "../../schema/mod.ts";
 import { readWithEvidence } from "../../schema/typescript/mod.ts";
 import { foldersAbove } from "../../host/file_trust/mod.ts";
@@ -34,6 +35,12 @@ export async function listBuildInputs(
   schemas: (service: string) => Schema | undefined,
   trialCommand?: readonly string[],
 ): Promise<BuildInputs> {
+  if (config.writable?.length) {
+    throw new CellError(
+      "INVALID_ARGUMENT",
+      "[cell] writable: a published service may be installed under any name, so it has to write by relative paths",
+    );
+  }
   const remoteDeclarations = (service: string): string | undefined => {
     const schema = schemas(service);
     return schema && declareModule({ ...schema, name: service });

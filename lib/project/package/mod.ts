@@ -28,6 +28,11 @@
  * is packed as a tree: its original files below `app/`, which run as they do under `cell run` (`unbundled/`). Foreign
  * programs and sites are packed as trees too.
  *
+ * **All releases of a service share one working directory**, the data folder (`working_directory/`). It has a link for
+ * each packed file of each running release. The links name no release: they lead through a view, and each process has
+ * the view of its own release mounted there. Workers change the links, since the agent must not write where a sandboxed
+ * service can plant symlinks.
+ *
  * **Bun's macros run in a child process** (`bun_macros/spawn_bundler.ts`), because only a process can be killed in an
  * endless loop. The bundler first runs in this process with macros disabled. So a source without macros starts no child
  * and has no time limit.
@@ -126,13 +131,17 @@ export {
   sourceEntry,
 } from "./find_source_entry.ts";
 export { assertStaysWritable } from "./store/writable_paths.ts";
+export { fillWritable } from "./working_directory/fill_writable.ts";
+export { linkFiles, linkFilesOfTask, seesOwnFiles } from "./working_directory/link_files.ts";
+export { foldersOf, isLinkIntoPackage, LinkedFolder, targetOf } from "./working_directory/linked_folder.ts";
 export {
-  holdFiles,
-  isLinkIntoPackage,
-  linkFiles,
-  showFilesUnlessHeld,
+  createViewIn,
+  prepareView,
+  shareView,
   showsFiles,
-} from "./store/working_directory_links.ts";
+  viewedPackage,
+  viewSharedAtMs,
+} from "./working_directory/release_view.ts";
 export { type BuildInputs, listBuildInputs } from "./list_build_inputs.ts";
 export { buildVariables, runBuildCommand } from "./run_build_command.ts";
 export { runTrial, TRIAL_LAUNCHER } from "./npm_trial_start_child.ts";

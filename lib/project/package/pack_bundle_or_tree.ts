@@ -56,7 +56,7 @@ export async function packCode(request: CodeRequest): Promise<PackedCode> {
     ? await (await import("./unbundled/mod.ts")).packTree(request)
     : { files: bundledFiles(file, graph), services: graph.services, warnings: [], notes: [] };
   const own = graph.files.filter((input) => !isInstalled(input));
-  const shown = Object.keys(code.tree?.shown ?? {});
+  const shown = Object.keys({ ...code.tree?.shown, ...code.tree?.writable });
   const warnings = [
     ...macroWarnings(graph, code),
     ...code.warnings,
@@ -73,8 +73,8 @@ export async function packCode(request: CodeRequest): Promise<PackedCode> {
 
 /** Whether the service must be packed as a tree of files, because a bundle would behave differently. */
 export function needsTree(config: ServiceConfig, graph: ImportGraph): boolean {
-  const { files = [], external = [] } = config;
-  return files.length + external.length > 0 || programSettings(config).http?.static !== undefined ||
+  const { files = [], external = [], writable = [] } = config;
+  return files.length + external.length + writable.length > 0 || programSettings(config).http?.static !== undefined ||
     beforeReleaseOf(config) !== undefined || !graph.isFaithful ||
     graph.files.some((input) => locationDependence(input) !== undefined) || renamesOwnCode(graph);
 }

@@ -3,7 +3,7 @@ import { expect, test } from "bun:test";
 import { chmodSync, chownSync, copyFileSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { lacksTools, skipsWithout } from "../../../lib/base/testing/mod.ts";
-import { canMakeDevicesReadOnly, ownsDevices } from "../../../lib/host/sys/mod.ts";
+import { canMount, ownsDevices } from "../../../lib/host/sys/mod.ts";
 import { NodeMachine } from "../harness/mod.ts";
 import { lacksLevel, LEVELS } from "./skip_unsupported_levels.ts";
 import { tenant } from "./tenant_service.ts";
@@ -11,7 +11,7 @@ import { tenant } from "./tenant_service.ts";
 const USER = 4711;
 
 function lacksRoot(): boolean {
-  return !(ownsDevices() && canMakeDevicesReadOnly()) && skipsWithout("root that may mount");
+  return !(ownsDevices() && canMount()) && skipsWithout("root that may mount");
 }
 
 /** A machine whose agent finds a bubblewrap that fails on one option. */

@@ -69,9 +69,7 @@ inLongRun("a packed file is data only when the service has changed it, and a lin
   place.write("p/views/a.html", "packed");
   place.write("p/cell.toml", '[cell]\nfiles = ["views"]\n');
   const opened = await openPackage((await buildPackage(place.write("p/shop.ts", "export const f = () => 1;"))).sha256);
-  // The timer would outlive the home of this test.
-  using _ = spyOn(globalThis, "setInterval").mockReturnValue({ unref() {} } as never);
-  linkFiles(opened, 1, () => expect.unreachable());
+  using _ = await linkFiles(opened, 1, () => expect.unreachable());
   const link = join(dataDirectory("shop"), "views/a.html");
   expect(hasData("shop")).toBe(false);
   lutimesSync(link, 1, 1);

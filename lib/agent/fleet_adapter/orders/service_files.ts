@@ -4,7 +4,7 @@ import { join, relative, sep } from "node:path";
 import { CACHE_TAG, isCacheTag } from "../../../data/watch/mod.ts";
 import { errorCode, orElse } from "../../../base/mod.ts";
 import { copiesFolder, HERE_SUFFIX, home, isDataDiskMissing, readJson } from "../../../host/home/mod.ts";
-import { isLinkIntoPackage, packageManifest } from "../../../project/package/mod.ts";
+import { isLinkIntoPackage, packageManifest, viewSharedAtMs } from "../../../project/package/mod.ts";
 
 const CACHE_FOLDER = ".cache";
 const PYTHON_CACHE = "__pycache__";
@@ -26,6 +26,7 @@ export function hasData(service: string, onFolder: (path: string) => void = () =
   }
   const root = join(home(), "data", service);
   const folders = [root];
+  const shownAtMs = viewSharedAtMs(service);
   for (let folder, count = 0; (folder = folders.pop()) !== undefined; count++) {
     if (count === FOLDERS_MAX) return true;
     try {
@@ -37,9 +38,9 @@ export function hasData(service: string, onFolder: (path: string) => void = () =
       for (const entry of entries) {
         const path = join(folder, entry.name);
         if (entry.name === CACHE_FOLDER && !entry.isFile() || path === join(root, RUNTIME_CACHE)) continue;
-        if (entry.name === PYTHON_CACHE) continue;
+        if (entry.name === PYTHON_CACHE || entry.name.endsWith(HERE_SUFFIX)) continue;
         if (entry.isDirectory()) folders.push(path);
-        else if (isData(entry, path)) return true;
+        else if (isData(entry, path, shownAtMs)) return true;
       }
     } catch (error) {
       // A name that is no UTF-8 does not open under its decoded form.
@@ -49,19 +50,19 @@ export function hasData(service: string, onFolder: (path: string) => void = () =
   return isDataDiskMissing(service);
 }
 
-function isData(entry: Dirent, path: string): boolean {
-  if (entry.name.endsWith(HERE_SUFFIX) || DRAFT_PATTERN.test(entry.name)) return false;
+function isData(entry: Dirent, path: string, shownAtMs: number): boolean {
+  if (DRAFT_PATTERN.test(entry.name)) return false;
   if (!entry.isSymbolicLink()) return entry.isFile();
-  return !isLinkIntoPackage(path) || orElse(() => isChangedThroughLink(path), false);
+  return !isLinkIntoPackage(path) || orElse(() => isChangedThroughLink(path, shownAtMs), false);
 }
 
 /**
  * Whether a packaged file was modified through its link. It is read-only, but root or a service that changes its mode
  * can write it.
  */
-function isChangedThroughLink(link: string): boolean {
+function isChangedThroughLink(link: string, shownAtMs: number): boolean {
   const file = statSync(link);
-  if (!file.isFile() || file.mtimeMs <= lstatSync(link).mtimeMs) return false;
+  if (!file.isFile() || file.mtimeMs <= Math.max(shownAtMs, lstatSync(link).mtimeMs)) return false;
   // The service may change the link at any time, so only a file that a manifest lists is read.
   const target = realpathSync(link);
   const [sha256, ...names] = relative(realpathSync(join(home(), "packages")), target).split(sep);

@@ -19,8 +19,8 @@ export function ownsDevices(): boolean {
   return process.platform === "linux" && effectiveUserId() === 0 && statSync(NULL_DEVICE).uid === 0;
 }
 
-/** Whether this process has the capability that `makeDevicesReadOnly` needs. Root in a container mostly lacks it. */
-export function canMakeDevicesReadOnly(): boolean {
+/** Whether this process has the capability that mounting needs. Root in a container mostly lacks it. */
+export function canMount(): boolean {
   const [, bits = "0"] = /^CapEff:\s(\w+)$/m.exec(textIfReadable("/proc/self/status") ?? "") ?? [];
   return (BigInt(`0x${bits}`) & CAP_SYS_ADMIN) !== 0n;
 }

@@ -13,6 +13,8 @@ const NUMBERS = {
   getpeername: [52, 205],
   mount: [165, 40],
   syncfs: [306, 267],
+  mount_setattr: [442, 442],
+  move_mount: [429, 429],
   unshare: [272, 97],
   pipe2: [293, 59],
   prctl: [157, 167],

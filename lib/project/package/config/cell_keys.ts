@@ -49,6 +49,7 @@ import {
   PATH_PREFIX,
   REQUEST_TARGET,
   STOP_SIGNAL,
+  WRITABLE_PATH,
 } from "./program_value_types.ts";
 
 const IDLE_TIME = between(
@@ -138,6 +139,10 @@ export const CELL_KEYS = {
     }),
     files: key("cell.files", listOf(text('a list such as ["templates/**"]')), {
       doc: "Patterns of further files that a deploy packs, relative to the folder.",
+    }),
+    writable: key("cell.writable", listOf(WRITABLE_PATH), {
+      doc:
+        "Paths beside the code that are [data](../services/packing.md#paths-that-are-data). The first start fills them.",
     }),
     build: key("cell.build", COMMAND, {
       example: '["npm", "run", "build"]',

@@ -1,5 +1,6 @@
 import { CellError, tolerating } from "../../../base/mod.ts";
 import { isTable, listOf, refined, text, type ValueType } from "../../../host/toml/mod.ts";
+import { isInnerName } from "../format/tree_manifest.ts";
 
 /** The maximum number of hosts of a service. Each is part of a record that all nodes store. */
 const HOSTS_MAX = 16;
@@ -114,3 +115,16 @@ function targetOf(path: string): string {
 function quoted(word: string): string {
   return JSON.stringify(word);
 }
+
+/** A path inside the service's folder. A final slash marks a folder. */
+export const WRITABLE_PATH: ValueType<string> = {
+  expected: 'paths inside the folder, without wildcards, such as ["conf/", "app.ini"]',
+  read(value) {
+    if (typeof value !== "string" || /[*?\\]|^[!~]|\{data\}/.test(value)) return undefined;
+    const path = value.replace(/^\.\//, "");
+    if (/(?:^|\/)node_modules(?:\/|$)/.test(path)) {
+      throw new RangeError(`${quoted(value)} cannot be data, because node_modules belongs to one release`);
+    }
+    return isInnerName(path.replace(/\/$/, "")) ? path : undefined;
+  },
+};

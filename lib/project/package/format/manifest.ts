@@ -163,8 +163,8 @@ export function hasSchedule({ events }: PackageManifest): boolean {
 }
 
 /** Whether a package has a setting that Cell 0.2.0 does not know. */
-export function needsFormat8({ settings, app }: PackageManifest): boolean {
-  if (app?.prefixed.length) return true;
+export function needsFormat8({ settings, app, tree }: PackageManifest): boolean {
+  if (app?.prefixed.length || tree?.declared !== undefined) return true;
   return /manual/i.test(String(settings?.["cell.data.failover"]));
 }
 

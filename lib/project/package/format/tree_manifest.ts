@@ -26,10 +26,17 @@ export interface TreeManifest {
   /** The package's files that appear in the service's working directory, by their path there. */
   shown: { [name: string]: string };
   /**
-   * The paths of a foreign program that link into its data folder, relative to `folder`. The value gives the initial
+   * The paths beside the code that link into the data folder, relative to `folder`. The value gives the initial
    * content: a file of the package to copy, "" for no file, or null for a folder.
    */
   writable?: { [name: string]: string | null };
+  /** The keys of `writable` that `[cell] writable` names. Cell has guessed the keys outside of these paths. */
+  declared?: string[];
+}
+
+/** Whether a relative path stays inside its folder, and is written in its shortest form. */
+export function isInnerName(name: string): boolean {
+  return name.split("/").every(isPlainName);
 }
 
 /** Whether a path stays inside the tree of a package. */
@@ -41,7 +48,7 @@ export function isTreeName(name: string): boolean {
 
 /** Reads the `tree` of a manifest with these files. Throws INVALID_ARGUMENT when a path of it leads out of the package. */
 export function parseTree(value: unknown, files: readonly string[]): TreeManifest {
-  const { entry, folder, options, links, executables, native, shown, writable } = (value ?? {}) as Partial<
+  const { entry, folder, options, links, executables, native, shown, writable, declared } = (value ?? {}) as Partial<
     TreeManifest
   >;
   const known = new Set(files);
@@ -63,7 +70,7 @@ export function parseTree(value: unknown, files: readonly string[]): TreeManifes
   const isTexts = (list: unknown): boolean => Array.isArray(list) && list.every((text) => typeof text === "string");
   if (!isTable(native) || !Object.values(native).every(isTexts)) throw wrong("native", "lists of platforms");
   if (
-    !isTable(shown) || !Object.keys(shown).flatMap((name) => name.split("/")).every(isPlainName) ||
+    !isTable(shown) || !Object.keys(shown).every(isInnerName) ||
     !Object.values(shown).every(isPath)
   ) {
     throw wrong("shown", "names of paths in the package");
@@ -75,6 +82,9 @@ export function parseTree(value: unknown, files: readonly string[]): TreeManifes
     )
   ) {
     throw wrong("writable", "paths in the service's folder");
+  }
+  if (declared !== undefined && !(isTexts(declared) && declared.every((name) => Object.hasOwn(writable ?? {}, name)))) {
+    throw wrong("declared", "some of the writable paths");
   }
   const toData = Object.fromEntries(Object.keys(writable ?? {}).map((name) => [`${folder}/${name}`, ""]));
   const inData = [...files, ...Object.keys(links)].find((name) => isBehindLink(name, toData));
@@ -88,6 +98,7 @@ export function parseTree(value: unknown, files: readonly string[]): TreeManifes
     native,
     shown,
     ...writable && { writable },
+    ...declared && { declared },
   };
 }
 

@@ -49,7 +49,9 @@ export async function openPackage(sha256: string, { isVerified = false } = {}): 
  * Returns the absolute path in a package that corresponds to the folder of the service's `cell.toml`, and whether the
  * package has a TypeScript entry. Foreign programs and sites have none.
  */
-export function serviceFiles({ path, manifest: { tree } }: Package): { folder: string; hasEntry: boolean } {
+export function serviceFiles(
+  { path, manifest: { tree } }: Pick<Package, "path" | "manifest">,
+): { folder: string; hasEntry: boolean } {
   if (tree === undefined) return { folder: path, hasEntry: true };
   return { folder: join(path, tree.folder ?? PROJECT_FOLDER), hasEntry: tree.entry !== undefined };
 }

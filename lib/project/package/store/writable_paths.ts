@@ -1,10 +1,11 @@
 /** Keeps a program's data visible at the same paths from one release to the next. */
 import { type Dirent, lstatSync, readdirSync, symlinkSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { join, relative } from "node:path";
 import { CellError, orElse, succeeds } from "../../../base/mod.ts";
 import { HERE_SUFFIX } from "../../../host/home/mod.ts";
 import type { PackageManifest } from "../format/manifest.ts";
 import { isBehindLink } from "../format/tree_manifest.ts";
+import { foldersOf } from "../working_directory/linked_folder.ts";
 import type { DiskSteps } from "./disk_steps.ts";
 
 /**
@@ -25,9 +26,10 @@ const DEPTH_MAX = 8;
 export function* linksToData(folder: string, { service, tree }: PackageManifest): DiskSteps<void> {
   if (tree?.writable === undefined || tree.entry !== undefined) return;
   const { shown, writable } = tree;
-  const parents = new Set<string>();
-  for (let name of Object.keys({ ...shown, ...writable })) while (name !== ".") parents.add(name = dirname(name));
-  for (const parent of parents) {
+  const names = Object.keys({ ...shown, ...writable });
+  // A static site has no such names, and must not serve the data of an earlier release.
+  if (names.length === 0) return;
+  for (const parent of foldersOf(names)) {
     if (parent.startsWith("node_modules") || isBehindLink(parent, writable)) continue;
     const [packed, data] = [join(folder, tree.folder!, parent), join(folder, "../../data", service, parent)];
     if (isBehindLink(join(tree.folder!, parent), tree.links)) continue;
@@ -52,7 +54,8 @@ export function assertStaysWritable(before: PackageManifest, after: PackageManif
     throw new CellError(
       "FAILED_PRECONDITION",
       `deploying ${after.service}: the running release can write ${packedFile}, and this one would find the packed file in its ` +
-        "place. Name the file in .gitignore, or remove it from the folder. --force deploys it as it is. See cell help guide packing",
+        "place. Name the file in [cell] writable or .gitignore, or remove it from the folder. " +
+        "--force deploys it as it is. See cell help guide packing",
     );
   }
   const lost = Object.entries(before.tree?.writable ?? {}).find(([name, seed]) =>
@@ -63,7 +66,7 @@ export function assertStaysWritable(before: PackageManifest, after: PackageManif
   throw new CellError(
     "FAILED_PRECONDITION",
     `deploying ${after.service}: the running release can write into ${lost}/, and this one has packed files there, which ` +
-      `make it read-only. Name the folder in .gitignore, or add ${lost}/.gitkeep and keep code and static files out of it. ` +
+      `make it read-only. Name the folder in [cell] writable or .gitignore, or add ${lost}/.gitkeep and keep code and static files out of it. ` +
       "--force deploys it as it is. See cell help guide packing",
   );
 }

@@ -3,8 +3,9 @@ import { lstatSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { orElse } from "../../../base/mod.ts";
 import { isInstalled } from "../bundler/import_graph.ts";
+import { isBehindLink, type TreeManifest } from "../format/tree_manifest.ts";
 import { CODE_NAME } from "../server_files.ts";
-import { databasesNamedIn, isDatabase } from "./database_files.ts";
+import { databasesBeside, databasesNamedIn, isDatabase } from "./database_files.ts";
 import { isInside, kindOf } from "./file_patterns.ts";
 import type { FolderListing } from "./folder_files.ts";
 import type { TreeContent } from "./tree_layout.ts";
@@ -14,6 +15,8 @@ import type { TreeContent } from "./tree_layout.ts";
  * created empty.
  */
 const TOOL_FOLDER = /^(?:node_modules|\.?venv|env|vendor|target|build|dist|\..*cache)$/;
+/** Matches folders whose code names databases that the service hardly opens. */
+const LIBRARY_FOLDER = /^(?:vendor|site-packages|tests?)$/;
 const DATA_NAME = /\.(?:jsonl?|csv|log)$/i;
 const KEEP_NAME = /^\.(?:git)?keep$/;
 /** Matches code that stores data in Flask's `instance` folder. */
@@ -28,6 +31,8 @@ export interface DataPaths {
   readonly seeded: string[];
   /** The data files that get no initial copy from the package, because the program creates them itself. */
   readonly unseeded: string[];
+  /** The source that names each database beside itself, by the path of the database. These paths may be read-only. */
+  readonly named: ReadonlyMap<string, string>;
 }
 
 /**
@@ -51,6 +56,7 @@ export function dataPaths(
     ...ignored.filter((path) => kindOf(path) === "folder" && !TOOL_FOLDER.test(basename(path))),
   ];
   const unseeded = ignored.filter((path) => kindOf(path) === "file" && (isDatabase(path) || DATA_NAME.test(path)));
+  const beside = new Map<string, string>();
   for (const source of sources) {
     const text = readFileSync(source, "utf8");
     const named = databasesNamedIn(text).flatMap((name) => [join(root, name), join(dirname(source), name)]);
@@ -58,6 +64,7 @@ export function dataPaths(
       if (kindOf(dirname(path)) === "folder") unseeded.push(path);
       else folders.push(dirname(path));
     }
+    for (const name of databasesBeside(text)) beside.set(join(dirname(source), name), source);
     if (source.endsWith(".py") && FLASK_INSTANCE.test(text)) folders.push(join(root, "instance"));
   }
   const isFree = (path: string): boolean => !content.holds(path) && !hasLinkOnTheWay(path, root);
@@ -65,14 +72,27 @@ export function dataPaths(
     folders: [...marked, ...folders.filter(isFree)],
     seeded: files.filter(isDatabase),
     unseeded: unseeded.filter(isFree),
+    named: beside,
   };
+}
+
+/** Returns a warning for each of the databases in `named` that `tree` leaves read-only. */
+export function databaseWarnings(root: string, named: DataPaths["named"], { writable = {} }: TreeManifest): string[] {
+  return [...named].flatMap(([path, source]) => {
+    const [name, code] = [relative(root, path), relative(root, source)];
+    const isOfLibrary = code.split("/").some((part) => LIBRARY_FOLDER.test(part));
+    if (!isInside(path, root) || isOfLibrary || isBehindLink(name, writable) || hasLinkOnTheWay(path, root)) return [];
+    return `${code} names the database ${name} beside its code, where files are read-only. To keep it as data: ` +
+      `[cell] writable = [${JSON.stringify(name)}]`;
+  });
 }
 
 function isExecutable(file: string): boolean {
   return (statSync(file).mode & 0o100) !== 0;
 }
 
-function hasLinkOnTheWay(path: string, root: string): boolean {
+/** Whether a path, or a folder between it and `root`, is a symlink. */
+export function hasLinkOnTheWay(path: string, root: string): boolean {
   return path !== root &&
     (orElse(() => lstatSync(path).isSymbolicLink(), false) || hasLinkOnTheWay(dirname(path), root));
 }

@@ -12,6 +12,16 @@ const JOURNAL_SUFFIX = /-(?:wal|shm|journal)$/;
 const QUOTED_DATABASE =
   /(?:\+\s{0,20}["'`]\/|["'`](?:sqlite:\/\/\/|file:)?(?:\.\/)?)((?:[\w-]{1,50}\/){0,4}[\w-]{1,50}\.(?:db|sqlite3?))["'`]/g;
 
+/**
+ * Matches a database's path after an expression for a folder, such as `__DIR__ . "/app.db"`, `${__dirname}/../app.db` or
+ * `join(dir, "../app.db")`.
+ */
+const DATABASE_BESIDE_CODE =
+  /(?:(?:[.+]\s{0,20}["'`]|[})]"?|\$\w{1,50}"?)\/|["'`](?=\.\.\/)|(?:__DIR__|__dirname|__dir__|SEPARATOR|parent)\s?[.,/]\s?["'`])((?:[\w.-]{1,50}\/){0,6}[\w.-]{1,50}\.(?:db3?|sqlite3?))(?![\w./-])/g;
+/** Matches the expressions with which code finds its own folder. */
+const OWN_FOLDER =
+  /__(?:dir|file)__|__dirname|import\.meta\.|os\.Executable|FindBin|\bdirname\b|\b(?:BASE|ROOT|APP)_?(?:DIR|PATH|ROOT)\b/i;
+
 /** Whether a file is a database. A program opens one for writing even if it only reads. */
 export function isDatabase(path: string): boolean {
   return DATABASE_NAME.test(path) || existsSync(`${path}-wal`);
@@ -25,6 +35,14 @@ export function isJournal(path: string): boolean {
 /** The relative paths of the databases that a source names. */
 export function databasesNamedIn(source: string): string[] {
   return [...source.matchAll(QUOTED_DATABASE)].map(([, name]) => name!);
+}
+
+/** The paths of the databases that a source names relative to its own folder. */
+export function databasesBeside(source: string): string[] {
+  if (!/\.(?:db|sqlite)/.test(source) || !OWN_FOLDER.test(source)) return [];
+  return [...source.matchAll(DATABASE_BESIDE_CODE)].map(({ 1: name, index }) =>
+    source.slice(0, index).trimEnd().endsWith("dirname(__DIR__)") ? `../${name}` : name!
+  );
 }
 
 /**

@@ -21,6 +21,7 @@ import {
 import { type Reference, referenceReader, type Requirement } from "./file_references.ts";
 import { programSettings } from "../config/program_settings.ts";
 import { listStaticFolder } from "./folder_files.ts";
+import { DeclaredPaths } from "./declared_paths.ts";
 import { TreeContent } from "./tree_layout.ts";
 import { beforeReleaseFiles } from "./before_release_files.ts";
 
@@ -31,10 +32,12 @@ const NO_MODULE = /\.(?:test|spec|d)\.[cm]?[jt]sx?$/;
 const TEXT = /["'`]([@\w][\w@./-]*)["'`]/g;
 const FILES_ADVICE = 'Name what it needs in cell.toml: [cell] files = ["FOLDER/**"]';
 const STATE_ADVICE = "Write by a relative path: the working directory outlasts restarts and releases";
+const DATA_ADVICE = "Or name the path in [cell] writable";
 
 /** Finds the files that a service needs, from its imports, its paths, its `cell.toml` and the manifests of its packages. */
 export class NeededFiles {
   readonly content = new TreeContent();
+  readonly declared: DeclaredPaths;
   /** The service's file, without links in its path. */
   readonly entry: string;
   /** The folder of the nearest package.json, else that of the service's file. */
@@ -67,6 +70,7 @@ export class NeededFiles {
 
   constructor(readonly request: CodeRequest) {
     this.entry = realpathSync(request.file);
+    this.declared = new DeclaredPaths(request.configFolder, request.config.writable);
     this.#hidden = new UntrustedPackageFilter(this.entry);
     this.#foreign = new UntrustedImports(this.entry);
     this.projectFolder = dirname(findAbove(this.entry, "package.json").path ?? this.entry);
@@ -84,6 +88,7 @@ export class NeededFiles {
     await this.#visit(await this.#graphOf([this.entry], isInstalled));
     this.#addConfigured(files);
     this.#addStatic();
+    for (const file of this.declared.files()) if (!this.#isExcluded(file)) this.content.add(file);
     await this.#addBeforeRelease();
     for (const name of external) this.#addExternal(name);
     for (let followed = 0; followed < this.#scripts.size;) {
@@ -245,9 +250,10 @@ export class NeededFiles {
 
   #addReference({ place, pattern, kind }: Reference, file: string): void {
     if (kind === "worker") return this.#addWorker(pattern!.slice(1), place);
+    if (pattern !== undefined && this.declared.has(pattern)) return;
     if (kind === "write") {
       return void this.warnings.push(
-        `${place}: this writes beside the source, where deployed files are read-only. ${STATE_ADVICE}`,
+        `${place}: this writes beside the source, where deployed files are read-only. ${STATE_ADVICE}. ${DATA_ADVICE}`,
       );
     }
     const base = pattern === undefined ? undefined : baseOf(pattern);

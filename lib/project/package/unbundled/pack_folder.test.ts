@@ -1,5 +1,5 @@
 import { Database } from "bun:sqlite";
-import { expect, spyOn, test } from "bun:test";
+import { expect, test } from "bun:test";
 import {
   chmodSync,
   chownSync,
@@ -42,10 +42,8 @@ function namesIn({ manifest }: Package): string[] {
   return Object.keys(manifest.files).filter((name) => name.startsWith("app/")).map((name) => name.slice("app/".length));
 }
 
-function show(opened: Package): string {
-  // The timer would outlive the home of the test.
-  using _ = spyOn(globalThis, "setInterval").mockReturnValue({ unref() {} } as never);
-  linkFiles(opened, 1, () => expect.unreachable());
+async function show(opened: Package): Promise<string> {
+  using _ = await linkFiles(opened, 1, () => expect.unreachable());
   return dataDirectory("web");
 }
 
@@ -99,7 +97,7 @@ test("only the production packages are packed, with their commands", async () =>
   });
   mkdirSync(join(folder, "node_modules/.bin"));
   for (const name of ["c", "tool"]) symlinkSync(`../${name}/cli.js`, join(folder, "node_modules/.bin", name));
-  const modules = join(show(await pack(folder)), "node_modules");
+  const modules = join(await show(await pack(folder)), "node_modules");
   const isThere = (name: string): boolean => existsSync(join(modules, name));
   expect(["@a/b/package.json", "c/types.d.ts", ".bin/c", ".bin/tool", "tool"].map(isThere))
     .toEqual([true, true, true, false, false]);
@@ -110,12 +108,12 @@ test("what a program writes stays in its data folder, and leaves the package who
   const folder = write(place, { "cell.toml": PROGRAM, "app.py": "1", "instance/app.db": "seed" });
   write(place, { "uploads/.gitkeep": "" });
   const first = await pack(folder);
-  const data = show(first);
+  const data = await show(first);
   writeFileSync(join(data, "instance/app.db"), "orders");
   writeFileSync(join(serviceFiles(first).folder, "uploads/x"), "");
   expect(readFileSync(join(serviceFiles(first).folder, "instance/app.db"), "utf8")).toBe("orders");
   await openPackage(first.sha256);
-  show(await pack(write(place, { "app.py": "2", "instance/app.db": "another seed" })));
+  await show(await pack(write(place, { "app.py": "2", "instance/app.db": "another seed" })));
   expect(["app.py", "instance/app.db", "uploads/x"].map((name) => readFileSync(join(data, name), "utf8")))
     .toEqual(["2", "orders", ""]);
 });
@@ -127,7 +125,7 @@ test("a database that is open on the desk is seeded with all its rows, and witho
   desk.run("pragma journal_mode = wal; create table t (n); insert into t values (1)");
   const opened = await pack(folder);
   expect(namesIn(opened)).toEqual(["app.py"]);
-  show(opened);
+  await show(opened);
   using deployed = new Database(join(serviceFiles(opened).folder, "app.db"));
   deployed.run("insert into t values (2)");
   expect(deployed.query("select n from t").values()).toEqual([[1], [2]]);
@@ -142,7 +140,7 @@ test("a database is data however it is packed, and is no static file", async () 
   symlinkSync("a.db", join(folder, "current"));
   const opened = await pack(write(place, { "cell.toml": `${PROGRAM}files = ["b.db"]\n${config}` }));
   expect(namesIn(opened)).toEqual([".gitignore", "index.html"]);
-  const data = show(opened);
+  const data = await show(opened);
   for (const name of ["current", "b.db"]) writeFileSync(join(serviceFiles(opened).folder, name), name);
   expect(["a.db", "b.db"].map((name) => readFileSync(join(data, name), "utf8"))).toEqual(["current", "b.db"]);
 });
@@ -159,7 +157,7 @@ test("a program writes beside its code what git ignores, what it names as a data
         .concat("web/.gitkeep").map((name) => [name, "desk"]),
     ),
   }));
-  const [data, { folder }] = [show(opened), serviceFiles(opened)];
+  const [data, { folder }] = [await show(opened), serviceFiles(opened)];
   const written = ["desk.db", "todo.json", "state/x", "db.sqlite3", "instance/site.db", "uploads/a", "uploads/small/a"];
   for (const name of written) {
     expect(existsSync(join(folder, name)), name).toBe(false);
@@ -175,7 +173,7 @@ test("a later release finds the data of paths that are gone from the desk, and n
   await using place = new TestHome();
   const files = { "cell.toml": PROGRAM, "src/a.py": "", "src/app.db": "", "uploads/.gitkeep": "", "old/b.py": "" };
   const folder = write(place, files);
-  const data = show(await pack(folder));
+  const data = await show(await pack(folder));
   for (const name of ["src/app.db", "uploads/x"]) writeFileSync(join(data, name), "live");
   for (const name of ["src/app.db", "uploads", "old"]) rmSync(join(folder, name), { recursive: true });
   const later = serviceFiles(await pack(folder)).folder;
@@ -187,7 +185,7 @@ test("a release may not make a folder read-only that the one before writes into"
   await using place = new TestHome();
   const folder = write(place, { "cell.toml": PROGRAM, "app.py": "", "uploads/.gitkeep": "" });
   const first = await pack(folder);
-  const data = show(first);
+  const data = await show(first);
   assertStaysWritable(first.manifest, (await pack(write(place, { "uploads/test.png": "" }))).manifest);
   rmSync(join(folder, "uploads/.gitkeep"));
   const { manifest } = await pack(folder);
@@ -208,7 +206,7 @@ test("a release may not pack a file that the one before writes", async () => {
   });
   const first = await pack(folder);
   expect(Object.keys(first.manifest.tree!.writable!)).toEqual(["app.db", "db.json"]);
-  const data = show(first);
+  const data = await show(first);
   rmSync(join(folder, ".gitignore"));
   const { manifest } = await pack(folder);
   assertStaysWritable(first.manifest, manifest, data);
@@ -220,10 +218,9 @@ test("a release has its writable folder again after a later one has failed", asy
   await using place = new TestHome();
   const folder = write(place, { "cell.toml": PROGRAM, "app.py": "", "uploads/.gitkeep": "" });
   const [first, failed] = [await pack(folder), await pack(write(place, { "uploads/a.py": "" }))];
-  using timer = spyOn(globalThis, "setInterval").mockReturnValue({ unref() {} } as never);
-  linkFiles(first, 1, () => expect.unreachable());
-  linkFiles(failed, 2, () => expect.unreachable());
-  (timer.mock.calls[0]![0] as () => void)();
+  using running = await linkFiles(first, 1, () => expect.unreachable());
+  await show(failed);
+  await running!.review();
   expect(readdirSync(join(dataDirectory("web"), "uploads"))).toEqual([]);
 });
 

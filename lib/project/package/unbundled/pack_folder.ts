@@ -4,12 +4,13 @@ import { CellError, counted, formatSize } from "../../../base/mod.ts";
 import { programSettings } from "../config/program_settings.ts";
 import { CONFIG_FILE, type ServiceConfig } from "../config/service_config.ts";
 import { platformsOf } from "../format/native_platform.ts";
-import { LINKED_FOLDER, type TreeManifest } from "../format/tree_manifest.ts";
+import type { TreeManifest } from "../format/tree_manifest.ts";
 import type { PackedCode } from "../pack_bundle_or_tree.ts";
 import { sourceFile } from "../store/file_content.ts";
 import { beforeReleaseFiles } from "./before_release_files.ts";
 import { NeededFiles } from "./needed_files.ts";
-import { dataPaths } from "./data_paths.ts";
+import { databaseWarnings, type DataPaths, dataPaths } from "./data_paths.ts";
+import { DeclaredPaths, SEEDS_FOLDER } from "./declared_paths.ts";
 import { consistentCopy, isJournal } from "./database_files.ts";
 import { exclusionsOf, filesMatching, isInside, kindOf, matcherOf } from "./file_patterns.ts";
 import { type FolderListing, gitignoreFilter, listFolder, listStaticFolder } from "./folder_files.ts";
@@ -21,8 +22,6 @@ import { assertSize } from "./tree_size.ts";
  * Matches the part of a path that gets a link in the working directory: a whole npm package, or else the file itself.
  */
 const SHOWN_PART = /^node_modules\/(?:@[^/]+\/)?[^/]+|^.*/s;
-/** The folder with the initial contents of files whose paths in the package link to the data folder. */
-const SEEDS_FOLDER = `${LINKED_FOLDER}/seeds`;
 const NO_FILES = { files: [], links: [], emptyFolders: [], databases: [] };
 
 /**
@@ -39,6 +38,10 @@ export async function packFolder(folder: string, config: ServiceConfig): Promise
   if (command === undefined && served.files.length === 0) {
     throw new CellError("INVALID_ARGUMENT", `[cell.http] static: ${join(folder, http!.static!)} has no files to serve`);
   }
+  if (command === undefined && config.writable?.length) {
+    throw new CellError("INVALID_ARGUMENT", "[cell] writable: a static site has no code that writes. Set command");
+  }
+  const declared = new DeclaredPaths(folder, config.writable);
   const content = await beforeReleaseContent(folder, config);
   const warnings: string[] = [];
   for (const file of [...own.files, ...served.files, ...configuredFiles(folder, patterns)]) {
@@ -59,14 +62,16 @@ export async function packFolder(folder: string, config: ServiceConfig): Promise
     }
   }
   warnings.push(...unpackedArguments(content, folder, command?.slice(1) ?? []));
+  declared.assertNotDeclared(program);
+  warnings.push(...declared.staticWarnings(http?.static));
   assertSize(content, folder);
 
   const layout = new TreeLayout(content, join(folder, CONFIG_FILE));
-  const { folders, seeded, unseeded } = command === undefined
-    ? { folders: [], seeded: [], unseeded: [] }
+  const { folders, seeded, unseeded, named }: DataPaths = command === undefined
+    ? { folders: [], seeded: [], unseeded: [], named: new Map<string, string>() }
     : dataPaths(folder, content, { own, ignored, served: served.files });
   const nameOf = (path: string): string =>
-    seeded.includes(path) || folders.some((one) => isInside(path, one))
+    declared.has(path) || seeded.includes(path) || folders.some((one) => isInside(path, one))
       ? join(SEEDS_FOLDER, relative(folder, path))
       : layout.nameOf(path)!;
   const contents = new Map(
@@ -77,7 +82,7 @@ export async function packFolder(folder: string, config: ServiceConfig): Promise
     isInside(path, folder) && !seeded.includes(path)
   );
   const shown = command === undefined ? [] : inner.map((path) => SHOWN_PART.exec(relative(folder, path))![0]);
-  const tree: TreeManifest = {
+  const guessed: TreeManifest = {
     folder: nameOf(folder),
     options: {},
     links: Object.fromEntries([...content.links].map(([link, target]) => [nameOf(link), layout.nameOf(target)!])),
@@ -91,6 +96,8 @@ export async function packFolder(folder: string, config: ServiceConfig): Promise
       ]),
     ),
   };
+  const tree = declared.addTo(guessed, content.files);
+  warnings.push(...databaseWarnings(folder, named, tree));
   const bytes = contents.values().reduce((sum, { length }) => sum + length, 0);
   return {
     files: new Map([...contents].map(([file, content]) => [nameOf(file), content])),

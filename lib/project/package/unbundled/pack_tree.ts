@@ -3,7 +3,7 @@ import { basename, join, relative } from "node:path";
 import { CellError, counted, formatSize } from "../../../base/mod.ts";
 import { isInstalled } from "../bundler/import_graph.ts";
 import { beforeReleaseOf } from "../config/before_release.ts";
-import { needsProgramFormat } from "../config/program_settings.ts";
+import { needsProgramFormat, programSettings } from "../config/program_settings.ts";
 import { configFile } from "../config/service_config.ts";
 import { hasNativeMagic, MAGIC_BYTES, ownPlatform, platformsOf, runsOn } from "../format/native_platform.ts";
 import { atOnce } from "../store/disk_steps.ts";
@@ -13,6 +13,8 @@ import { protectsPackages, unshareFiles } from "../store/unshare_files.ts";
 import type { CodeRequest, PackedCode } from "../pack_bundle_or_tree.ts";
 import { type TreeManifest, withPaths } from "../format/tree_manifest.ts";
 import type { TrialImport } from "../npm_trial_start_child.ts";
+import { consistentCopy, isDatabase } from "./database_files.ts";
+import { SEEDS_FOLDER } from "./declared_paths.ts";
 import { NeededFiles } from "./needed_files.ts";
 import { npmManifestOf, packageFolderOf, packageNameOf } from "./npm_packages.ts";
 import { TreeLayout } from "./tree_layout.ts";
@@ -34,18 +36,22 @@ const USUAL_LIBRARY = /^(?:lib(?:c|m|dl|rt|pthread|resolv|util|stdc\+\+|gcc_s)[.
  */
 export async function packTree(request: CodeRequest): Promise<PackedCode> {
   const needed = new NeededFiles(request);
+  const { declared } = needed;
+  declared.assertNotDeclared(needed.entry);
   await needed.find();
   for (const file of request.opened ?? []) needed.addFile(file);
   const trials = trialsOf(needed);
   const loaded = trials === undefined ? [] : await tryInPlace(needed, trials);
   assertSize(needed.content, needed.entry);
-  const hasFolder = needsProgramFormat(request.config) || beforeReleaseOf(request.config) !== undefined;
+  const hasFolder = needsProgramFormat(request.config) || beforeReleaseOf(request.config) !== undefined ||
+    Boolean(request.config.writable?.length);
   const layout = new TreeLayout(
     needed.content,
     needed.entry,
     hasFolder ? [configFile(request.configFolder)] : [],
   );
-  const nameOf = (path: string): string => layout.nameOf(path)!;
+  const nameOf = (path: string): string =>
+    declared.has(path) ? join(SEEDS_FOLDER, relative(request.configFolder, path)) : layout.nameOf(path)!;
   const contents = new Map([...needed.content.files].sort().map((file) => [file, sourceFile(file)]));
   const links = [...needed.content.links].filter(([, target]) => layout.nameOf(target) !== undefined);
   const isProgram = ([file, content]: [string, SourceFile]): boolean =>
@@ -54,17 +60,21 @@ export async function packTree(request: CodeRequest): Promise<PackedCode> {
     entry: nameOf(needed.entry),
     ...hasFolder && { folder: nameOf(request.configFolder) },
     options: withPaths(request.options, (path) => layout.nameOf(path)),
-    links: Object.fromEntries(links.map((link) => link.map(nameOf))),
+    links: Object.fromEntries(links.map(([link, target]) => [nameOf(link), layout.nameOf(target)!])),
     executables: [...contents].filter(isProgram).map(([file]) => nameOf(file)),
     native: nativePlatforms(contents, needed, layout.root),
     shown: Object.fromEntries([...needed.shown].map(([name, path]) => [name, nameOf(path)])),
   };
   return {
-    files: new Map([...contents].map(([file, content]) => [nameOf(file), content])),
+    files: new Map(
+      [...contents].map((
+        [file, content],
+      ) => [nameOf(file), declared.has(file) && isDatabase(file) ? consistentCopy(file) : content]),
+    ),
     services: [...needed.services],
-    warnings: needed.warnings,
+    warnings: [...needed.warnings, ...declared.staticWarnings(programSettings(request.config).http?.static)],
     notes: [noteOn(contents, needed, layout.root)],
-    tree,
+    tree: declared.addTo(tree, contents.keys()),
     tryStored: async (sha256) => {
       if (trials === undefined || loaded.length === 0) return;
       const { path, entry, manifest } = await openPackage(sha256);

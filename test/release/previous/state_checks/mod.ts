@@ -11,6 +11,7 @@ import { deployedServices } from "./deployed_services.ts";
 import { events } from "./events.ts";
 import { gatewayTokens } from "./gateway_tokens.ts";
 import { keptService } from "./kept_service.ts";
+import { linkedFiles } from "./linked_files.ts";
 import { macroPins } from "./macro_lock_file.ts";
 import { registry } from "./registry.ts";
 import { scalingRules } from "./scaling_rules.ts";
@@ -35,13 +36,14 @@ const STORED_THINGS: readonly StoredThing[] = [
   registry,
   gatewayTokens,
   macroPins,
+  linkedFiles,
   sites,
   certificates,
   application,
   copiedData,
 ];
 
-const SINCE_CFCEE229: readonly StoredThing[] = [schedules, sites, certificates, application, copiedData];
+const SINCE_CFCEE229: readonly StoredThing[] = [schedules, linkedFiles, sites, certificates, application, copiedData];
 
 /** The things that a home of `commit` can have, in the order in which they are made and checked. Not for 5e40779. */
 export function storedThingsOf(commit: ReleasedCommit): readonly StoredThing[] {
