@@ -22,8 +22,11 @@ const HELLOS_MAX = 40;
  * tries once.
  */
 const QUICK_RETRIES_MAX = 13;
-/** How long a restarted relay may take to confirm its earlier finding. Its check of an IPv6 firewall takes seconds. */
-const CONFIRM_MS_MAX = 250 * MS;
+/**
+ * How long a restarted relay may take to confirm its earlier finding. Visitors wait for the tunnel, and the check of
+ * an IPv6 firewall takes seconds.
+ */
+const CONFIRM_MS_MAX = 50 * MS;
 /**
  * A reverse tunnel stays open until this many members outrank its relay, because connections may still use the tunnel.
  */

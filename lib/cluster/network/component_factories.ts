@@ -8,7 +8,7 @@ import { SchemaCache } from "../service_discovery/mod.ts";
 import { startGossip } from "./start_gossip.ts";
 import { callerHost } from "../peer_api/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
-import { onMember, onRemapped, shutOut } from "./member_change_handlers.ts";
+import { onHello, onMember, onRemapped, shutOut } from "./member_change_handlers.ts";
 import type { NetworkContext } from "./network_context.ts";
 
 /** The maximum number of gossip contacts given to a new member. */
@@ -82,6 +82,7 @@ export function makePortHandlers(context: NetworkContext, admission: Admission):
   });
   handlers.answer(pipeMethods({
     relayTable: context.relayTable,
+    expectsTunnels: () => context.expectsTunnels,
     node,
     advertisements,
     instanceHost,
@@ -116,6 +117,7 @@ export function joinGossip(
     peers: context.peers,
     changes,
     onMember: (member) => onMember(context, member),
+    onHello: (sender) => onHello(context, sender),
     onRevoked: (node) => onRevoked(node),
     onRemapped: (node) => onRemapped(context, node),
     onRecord: (record) => context.options.node.onRecord?.(record),

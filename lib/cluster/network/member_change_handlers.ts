@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import type { ClusterMember } from "../gossip/mod.ts";
+import type { ClusterMember, StreamTarget } from "../gossip/mod.ts";
 import { shortId } from "../../net/identity/mod.ts";
 import { closeQuicLinksOf } from "../../net/quic/mod.ts";
 import { memberSummary } from "../service_discovery/mod.ts";
@@ -21,6 +21,12 @@ export function onMember(context: NetworkContext, member: ClusterMember): void {
   if (state !== "failed" && state !== "left") return context.peers.dropMoved(id);
   context.peers.drop(id, gone(record.name, state));
   context.transports.forget(id);
+}
+
+/** Reconnects to an agent that has just started, without waiting for the exchange of state. */
+export function onHello(context: NetworkContext, sender: StreamTarget): void {
+  context.peers.redial(sender);
+  if (context.reverseTunnels?.isBehindRouter) context.reverseTunnels.checkSoon(0);
 }
 
 /**

@@ -40,8 +40,6 @@ import { NetworkContext, type NetworkInputs } from "./network_context.ts";
 const RELAYED_CALLS_MS_MAX = 25 * SECOND;
 /** The time for other agents' calls when a relay restarts. Its tunnels never end sooner, and visitors wait meanwhile. */
 const RELAY_STOP_MS = 150 * MS;
-/** How long after the network's start the reverse tunnels of the previous agent are expected back. */
-const TUNNELS_RETURN_MS = 5 * SECOND;
 
 /** The inputs of a `Network`, and the callbacks for when it has to stop. */
 export interface NetworkOptions extends NetworkInputs {
@@ -83,8 +81,7 @@ export class Network implements CredentialsIssuer {
     this.#admission = makeAdmission(context, this.authorities);
     this.schemas = makeSchemas(context);
     const isRejoining = (): boolean =>
-      context.onForMs < TUNNELS_RETURN_MS && context.known.hasNodeBehindRouter && !context.peers.hasReverseTunnels &&
-      !context.reverseTunnels?.isBehindRouter;
+      context.expectsTunnels && !(context.peers.hasReverseTunnels && this.remoteNodes.present().length > 0);
     this.lookup = new ServiceLookup({ remoteNodes: this.remoteNodes, node, changes, isRejoining, ended: this.ended });
   }
 

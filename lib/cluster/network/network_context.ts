@@ -36,6 +36,9 @@ import type { Tokens } from "../joining/mod.ts";
 import { agentPeer, type LocalNode, PeerHandlers } from "../peer_api/mod.ts";
 import type { AgentCredentials, CertificateRenewer } from "../credentials/mod.ts";
 
+/** How long after the network's start the reverse tunnels of the previous agent are expected back. */
+const TUNNELS_RETURN_MS = 5 * SECOND;
+
 /** How long to wait for a network address before a token is created, and the poll interval meanwhile. */
 const ADDRESS_MS_MAX = 3 * SECOND;
 const ADDRESS_POLL_MS = 100 * MS;
@@ -136,6 +139,11 @@ export class NetworkContext {
   /** HOST:PORT where other nodes reach this one's agent. */
   get hints(): string[] {
     return this.addresses.map((host) => formatAddress(host, this.nodePort));
+  }
+
+  /** Whether this agent has just started, and nodes behind routers may be about to open their tunnels to it. */
+  get expectsTunnels(): boolean {
+    return this.onForMs < TUNNELS_RETURN_MS && this.known.hasNodeBehindRouter && !this.reverseTunnels?.isBehindRouter;
   }
 
   /** How long the network has been on. */

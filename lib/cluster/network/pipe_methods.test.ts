@@ -18,6 +18,7 @@ function world() {
   const accepted: Link[] = [];
   const advertisements = new AdvertisementTable(() => {});
   const pipes = pipeMethods({
+    expectsTunnels: () => false,
     relayTable: new RelayTable(() => {}),
     node: { acceptAgent: (link) => accepted.push(link) },
     advertisements,

@@ -1,5 +1,5 @@
 import { type Link, type RemotePeer, tunnelLink } from "../../net/mod.ts";
-import { CellError, ConnectionQuota } from "../../base/mod.ts";
+import { CellError, ConnectionQuota, holdsWithin } from "../../base/mod.ts";
 import { NUCLEUS } from "../../host/home/mod.ts";
 import { pipeToTcp } from "../../net/tls/mod.ts";
 import { currentCall } from "../../rpc/mod.ts";
@@ -28,6 +28,8 @@ export interface PipeEnds {
   readonly instanceHost: string;
   readonly peers: Pick<PeerPool, "takeReverseTunnel" | "overReverseTunnel">;
   readonly relayTable: RelayTable;
+  /** Whether a missing reverse tunnel is worth waiting for. True only for seconds. */
+  expectsTunnels(): boolean;
   /** The port of this agent. */
   nodePort(): number;
   /** Returns the peer identity of a node's agent, for a tunneled link. */
@@ -58,14 +60,17 @@ export function pipeMethods(ends: PipeEnds): PeerAnswers {
 
     async *pass(caller, node, instance, bytes) {
       const what = `relaying to ${instance} of node ${node.slice(0, 8)}`;
+      using _slot = relays.take(caller.node, what);
+      const { peer, signal } = currentCall()!;
+      const isDecided = (): boolean => !ends.expectsTunnels() || ends.peers.overReverseTunnel(node) !== undefined;
+      await holdsWithin(Infinity, isDecided, { signal });
       const agent = ends.peers.overReverseTunnel(node);
       if (agent === undefined) {
         throw new CellError("UNAVAILABLE", `${what}: that node has no connection to this one`, {
           data: { started: false },
         });
       }
-      using _slot = relays.take(caller.node, what);
-      using _entry = ends.relayTable.add({ peer: currentCall()!.peer, instance, node });
+      using _entry = ends.relayTable.add({ peer, instance, node });
       yield* agent.relay(instance, bytes);
     },
 

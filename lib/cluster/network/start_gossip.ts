@@ -6,6 +6,7 @@ import {
   type GossipEvents,
   GossipNode,
   type GossipStreams,
+  type StreamTarget,
 } from "../gossip/mod.ts";
 import { GOSSIP_PORT, type NodeSettings } from "../../host/home/mod.ts";
 import type { NodeIdentity, RevocationSet } from "../../net/identity/mod.ts";
@@ -31,10 +32,12 @@ export interface AgentGossipOptions {
   readonly revocations: RevocationSet;
   readonly file: ClusterFile;
   readonly tokens: Tokens;
-  readonly peers: Pick<PeerPool, "of" | "dropMoved" | "redial">;
+  readonly peers: Pick<PeerPool, "of" | "dropMoved">;
   readonly changes: ChangeNotifier;
   /** Called when another node joins, leaves or changes. */
   onMember(member: ClusterMember): void;
+  /** See `GossipEvents.onHello`. */
+  onHello(sender: StreamTarget): void;
   onRevoked(node: string): void;
   /** See `GossipEvents.onRemapped`. */
   onRemapped(node: string): void;
@@ -86,7 +89,7 @@ function gossipAt(port: number, options: AgentGossipOptions): Promise<GossipNode
       onCatalog: (service) => options.changes.notify(service),
       onRevoked: (node) => options.onRevoked(node),
       onRemapped: (node) => options.onRemapped(node),
-      onHello: (target) => options.peers.redial(target),
+      onHello: (target) => options.onHello(target),
       onRoundTrip: (node, rttMs, sample) => options.coordinates.onRoundTrip(node, rttMs, sample),
       onUnanswered: (node) => options.coordinates.onUnanswered(node),
       onCoordinate: (statement) => options.coordinates.onCoordinate(statement),
