@@ -579,7 +579,7 @@ function assertOwnerStays({ service, copies, reports }: Plan): void {
   const { node, status } = reports.get(copies!.candidates[0]?.id ?? "") ?? {};
   if (status?.copy?.state === "owner" && !node!.spec?.isDrained && !copies!.isMoving) return;
   throw refusal(
-    `taking [cell.data] from ${service}: the owner of its data is not reachable from here, drained or changing, ` +
+    `taking [cell.data] from ${service}: the owner of its data is away (not reachable from here), drained or changing, ` +
       `so it could start without ` +
       `its files. Try again when it runs where it is to stay. See cell data ${service}`,
   );
