@@ -173,6 +173,7 @@ export class LeaseManager {
   #step(service: string, entry: Entry): void {
     const { renewer } = entry;
     const nowMs = bootMs();
+    entry.slot.restore();
     const request = renewer.next(nowMs);
     if (request !== undefined) void this.#send(service, entry, request);
     if (renewer.isOver) this.#drop(service, entry);

@@ -128,6 +128,10 @@ test("an endless permit outlasts the agent, and is bounded only once the worker 
   rmSync(join(home, "run"), { recursive: true });
   await worker.process.exited;
   expect(worker.output()).toContain("its lease");
+  slot.restore();
+  const restored = PermitFile.open("billing")!;
+  expect(restored.read()).toEqual(endless);
+  restored.close();
 });
 
 test("the mark of a sole copy counts only with an endless permit of the same fence", () => {

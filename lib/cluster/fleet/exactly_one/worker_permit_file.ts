@@ -9,6 +9,7 @@ export class WorkerPermitFile implements PermitSlot {
   #file: PermitFile | undefined;
   /** The permit that was last written to the open permit file, or renewed in it. */
   #permit: Permit | undefined;
+  #soleFence: number | undefined;
 
   constructor(private readonly service: string) {}
 
@@ -62,6 +63,17 @@ export class WorkerPermitFile implements PermitSlot {
 
   setSoleCopy(fence: number | undefined): void {
     PermitFile.setSoleCopy(this.service, fence);
+    this.#soleFence = fence;
+  }
+
+  /** Writes an endless permit anew if its file was deleted and its worker has ended. No renewal would notice the loss. */
+  restore(): void {
+    const [file, permit] = [this.#file, this.#permit];
+    if (permit?.untilMs !== ENDLESS_MS || !file?.isRemoved || !file.tryLock()) return;
+    this.#file = PermitFile.create(this.service);
+    file.close();
+    this.write(permit);
+    this.setSoleCopy(this.#soleFence);
   }
 
   vacate(): boolean {
