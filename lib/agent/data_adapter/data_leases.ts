@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { CellError, holdsWithin, pollWithin, SECOND } from "../../base/mod.ts";
 import { LeaseManager } from "../../cluster/fleet/exactly_one/mod.ts";
 import type { Fleet } from "../../cluster/fleet/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
@@ -7,8 +8,11 @@ import { outsideCalls } from "../../rpc/mod.ts";
 import { type Copy, Ownership } from "../ownership/mod.ts";
 import type { LocalServices } from "../services/mod.ts";
 import type { DataNode } from "./data_node.ts";
+import { LoneFenceFile } from "./lone_fence_file.ts";
 
 const NO_COPIES: ReadonlyMap<string, Copy> = new Map();
+/** How long a join waits for the leases. The joining node waits 10 s for its answer. */
+const JOIN_MS_MAX = 6 * SECOND;
 
 /** The parts of the agent that data replication uses. */
 export interface DataOptions {
@@ -36,12 +40,15 @@ export class DataLeases extends Ownership {
     });
     super({
       leases,
+      loneFences: new LoneFenceFile(log),
+      isAlone: () => cluster.isAlone,
       placement: () => fleet().placement,
       copies: () => this.node?.copies ?? NO_COPIES,
       addCopy: (service) => void this.load().then((node) => node.add(service)),
       requestReconcile: (service) => fleet().requestReconcile(service),
     });
     this.manager = leases;
+    cluster.beforeJoin = () => this.#prepareJoin();
     const load = (): Promise<DataNode> => this.load();
     cluster.answer({
       async *openCopy(_caller, service, header) {
@@ -65,6 +72,7 @@ export class DataLeases extends Ownership {
   begin(): void {
     this.manager.begin();
     this.node?.begin();
+    void this.#followMembership();
   }
 
   assertPossible(service: string): Promise<void> {
@@ -90,5 +98,22 @@ export class DataLeases extends Ownership {
   close(): void {
     this.manager.close();
     this.node?.close();
+  }
+
+  async #followMembership(): Promise<void> {
+    const { cluster } = this.options;
+    const waiting = { changed: cluster.changed, signal: this.options.fleet().ended };
+    while (!waiting.signal.aborted) {
+      const { isAlone } = cluster;
+      if (await holdsWithin(Infinity, () => cluster.isAlone !== isAlone, waiting)) this.review();
+    }
+  }
+
+  async #prepareJoin(): Promise<Disposable> {
+    const join = this.beginJoin();
+    const obstacle = await pollWithin(JOIN_MS_MAX, () => join.prepare(), (found) => found === undefined);
+    if (obstacle === undefined) return join;
+    join[Symbol.dispose]();
+    throw new CellError("FAILED_PRECONDITION", `joining: ${obstacle}`);
   }
 }

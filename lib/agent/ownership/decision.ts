@@ -29,8 +29,8 @@ export interface Decision {
   /** The replica's role. "chosen" creates the replica if there is none. */
   readonly placement: Placement | undefined;
   readonly wantsLease: boolean | undefined;
-  /** The terms on which the worker runs without the lease; null if it needs the lease. */
-  readonly exemption: Exemption | null | undefined;
+  /** The terms on which the worker runs without the lease; null if it needs the lease. "if alone": see `LoneNode`. */
+  readonly exemption: Exemption | "if alone" | null | undefined;
   /** Whether a worker may run while this node has the lease, or is exempt from it. */
   readonly mayRun: boolean;
 }
@@ -78,7 +78,7 @@ function withCopies({ isChosen, isHeld, isStopped, replica }: Facts): Decision {
 function withoutCopies({ isChosen, replica }: Facts): Decision {
   // The last owner needs the lease until the copies have its last writes.
   if (replica?.owner) return { placement: "unused", ...leaseOf(replica), mayRun: false };
-  return { placement: "unused", wantsLease: isChosen, exemption: null, mayRun: true };
+  return { placement: "unused", wantsLease: isChosen, exemption: "if alone", mayRun: true };
 }
 
 function leaseOf({ wantsLease, exemption }: NonNullable<Facts["replica"]>): Pick<Decision, "wantsLease" | "exemption"> {

@@ -12,6 +12,8 @@
  * the reverse order: the worker ends, the copies get the last writes, and the lease goes last. For a service without
  * `[cell.data]`, placement asks for the lease directly.
  *
+ * On a cluster of one, a service without data needs its lease only once, and again before a join (`lone_node.ts`).
+ *
  * `decide` (`decision.ts`) has these rules as a function of plain facts, with one case for each `Mode`. `Ownership`
  * collects the facts after each change, and passes the decision on. `../data_adapter` connects it to the agent.
  *
@@ -25,4 +27,4 @@
  * of node, fault or command is a row in the tables of `testing/fault_storm.ts`. `CELL_SEED` replays one storm.
  */
 export { type Hold, Ownership } from "./ownership.ts";
-export type { Copy, ServiceLeases } from "./ports.ts";
+export type { Copy, LoneFences, ServiceLeases } from "./ports.ts";

@@ -1,6 +1,7 @@
 import { CellError } from "../../base/mod.ts";
 import type { CopyHint, FleetLeases } from "../../cluster/fleet/core/mod.ts";
 import { decide, type Decision, type Mode, modeOf } from "./decision.ts";
+import { LoneNode, type PendingJoin } from "./lone_node.ts";
 import type { Copy, OwnershipPorts } from "./ports.ts";
 import { otherCopies, type ReplicaSurroundings, surroundingsOf } from "./replica_surroundings.ts";
 
@@ -19,9 +20,12 @@ export class Ownership implements FleetLeases {
   /** Whether the placement has chosen this node, by service. */
   readonly #chosen = new Map<string, boolean>();
   readonly #holds = new Set<{ readonly service: string; isPinned: boolean }>();
+  readonly #lone: LoneNode;
   #isEnding = false;
 
-  constructor(private readonly ports: OwnershipPorts) {}
+  constructor(private readonly ports: OwnershipPorts) {
+    this.#lone = new LoneNode(ports, () => this.review());
+  }
 
   want(service: string, isWanted: boolean): void {
     this.#chosen.set(service, isWanted);
@@ -36,7 +40,13 @@ export class Ownership implements FleetLeases {
   /** Call it when a lease's fencing token or problem has changed. */
   onLeaseChange(service: string): void {
     this.#replica(service)?.wake();
+    if (this.#decide(service).exemption === "if alone") this.#exempt(service, "if alone");
     this.ports.requestReconcile(service);
+  }
+
+  /** See `LoneNode.beginJoin`. */
+  beginJoin(): PendingJoin {
+    return this.#lone.beginJoin();
   }
 
   /** Returns the ports that tie a new replica to the placement and the lease. */
@@ -210,6 +220,12 @@ export class Ownership implements FleetLeases {
     if (placement === "chosen" && replica === undefined) this.ports.addCopy(service);
     if (placement !== undefined && !this.#isEnding) replica?.place(placement);
     if (wantsLease !== undefined) this.ports.leases.want(service, wantsLease);
+    if (exemption !== undefined) this.#exempt(service, exemption);
+  }
+
+  #exempt(service: string, decided: Decision["exemption"]): void {
+    if (decided !== "if alone") this.ports.loneFences.set(service, undefined);
+    const exemption = decided === "if alone" ? this.#lone.exemptionOf(service, this.#chosen.get(service)) : decided;
     if (exemption !== undefined) this.ports.leases.exempt(service, exemption ?? undefined);
   }
 }

@@ -49,10 +49,20 @@ export interface Copy {
   isReplacing(): boolean;
 }
 
+/** The durable fences of the services that `LoneNode` has exempted from their leases. */
+export interface LoneFences {
+  readonly all: ReadonlyMap<string, number>;
+  /** Stores or deletes a fence. If the disk fails, the service has none. */
+  set(service: string, fence: number | undefined): void;
+}
+
 /** The dependencies of `Ownership`. */
 export interface OwnershipPorts {
   /** Call `Ownership.onLeaseChange` when a lease changes. */
   readonly leases: ServiceLeases;
+  readonly loneFences: LoneFences;
+  /** See `Cluster.isAlone`. Call `Ownership.review` when it changes. */
+  isAlone(): boolean | undefined;
   /** Undefined while the cluster's records are not loaded. Call `Ownership.review` when they change. */
   placement(): PlacementView | undefined;
   /** The copies by service. Call `Ownership.review` after adding or dropping one. */

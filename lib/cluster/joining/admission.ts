@@ -39,7 +39,10 @@ export class Admission {
       "it was demoted, or did not make the token. Make another: cell token create",
     );
     const ownerOfName = (name: string) => this.options.ownerOfName(name) ?? this.#arrivingAs(name);
-    const onAdmitted = (name: string, id: string) => this.#reserve(name, id);
+    const onAdmitted = (name: string, id: string): void => {
+      this.#reserve(name, id);
+      this.options.onAdmitted?.(name, id);
+    };
     return await admit(request, address, { ...this.options, authority, ownerOfName, onAdmitted });
   }
 

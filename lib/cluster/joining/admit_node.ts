@@ -29,6 +29,8 @@ export interface AdmissionContext {
   hasSeveralRoots?(): boolean;
   /** Returns the HOST:PORT gossip addresses of members. */
   contacts(): string[];
+  /** Prepares this node's services for another member. The result is disposed of after the join. Throws to refuse it. */
+  beforeJoin?(): Promise<Disposable | undefined>;
   /** Called when a node is admitted under `name`. */
   onAdmitted?(name: string, id: NodeId): void;
   log(line: string): void;
@@ -40,7 +42,7 @@ export interface AdmissionContext {
  *
  * Throws PERMISSION_DENIED for an invalid token; INVALID_ARGUMENT for a malformed request; ALREADY_EXISTS, with a
  * `free` name, if another member has the name; FAILED_PRECONDITION, with `needsRoots`, if the machine has to send
- * KNOWS_ROOTS and did not.
+ * KNOWS_ROOTS and did not. Also throws like `beforeJoin`, which leaves the token unused.
  */
 export async function admit(
   { secret: shown, request }: JoinRequest,
@@ -62,6 +64,7 @@ export async function admit(
       "this cluster has several authorities, and this machine's cell knows one only. Install the version of the others.";
     throw new CellError("FAILED_PRECONDITION", `joining as ${name}: ${why}`, { data: { needsRoots: true } });
   }
+  using _prepared = await context.beforeJoin?.();
   assertAdmissible(id, name, context);
   context.tokens.redeem(secret);
   context.onAdmitted?.(name, id);

@@ -53,6 +53,8 @@ export interface ClusterOptions {
 export class Cluster {
   readonly tokens: Tokens;
   readonly overview: ClusterOverview;
+  /** Runs before this node admits another node or joins a cluster. See `AdmissionContext.beforeJoin`. */
+  beforeJoin: (() => Promise<Disposable>) | undefined;
   /** Notified whenever something changes that callers follow: members, instances, the network. */
   readonly #changes = new ChangeNotifier();
   readonly #file: ClusterFile;
@@ -96,6 +98,13 @@ export class Cluster {
   /** Whether the network is on, and if not why. */
   get condition(): NetworkCondition {
     return networkCondition(this.#networkFacts());
+  }
+
+  /** Whether the cluster has no other member, reachable or not. Undefined while the network should be on, and is not. */
+  get isAlone(): boolean | undefined {
+    if (this.#network !== undefined) return this.#network.isAlone;
+    const { memory } = this.#networkFacts();
+    return memory?.network === false ? memory.departure === "" : undefined;
   }
 
   /** The network's problems while it is on. */
@@ -322,6 +331,7 @@ export class Cluster {
       );
     }
     await this.#assertFree(token.fingerprint);
+    using _prepared = await this.beforeJoin?.();
     const kept = await this.#keptIdentity(token);
     const attempt = {
       token,
@@ -430,6 +440,7 @@ export class Cluster {
       version,
       node,
       handlers: this.#handlers,
+      beforeJoin: async () => await this.beforeJoin?.(),
       onRemoved: (network) => void this.#onRemoved(network),
       onOutlived: (network) => void this.#onOutlived(network),
       log,

@@ -50,6 +50,8 @@ export function makeAdmission(context: NetworkContext, authorities: AuthorityMan
     ownerOfName: (name) => context.remoteNodes.ownerOfName(name),
     gossipKeys: () => context.startedGossip().keys(),
     contacts: () => context.startedGossip().contacts(CONTACTS_MAX),
+    beforeJoin: () => context.options.beforeJoin(),
+    onAdmitted: (name, id) => context.known.admit(name, id),
     managers: settings.network.managers,
     log,
   });

@@ -101,6 +101,11 @@ export class Network implements CredentialsIssuer {
     return this.#context.identity;
   }
 
+  /** Whether this node is the only member. A node that is no authority has joined others, even if it has met none. */
+  get isAlone(): boolean {
+    return this.authorities.own !== undefined && this.#context.known.isEmpty;
+  }
+
   /** Aborted when the network is turned off. */
   get ended(): AbortSignal {
     return this.#ended.signal;

@@ -61,6 +61,8 @@ export interface NetworkInputs {
   readonly node: LocalNode;
   /** The handlers of methods between agents that stay registered when the network restarts. */
   readonly handlers: PeerHandlers;
+  /** See `AdmissionContext.beforeJoin`. */
+  beforeJoin(): Promise<Disposable | undefined>;
   readonly log: (line: string) => void;
 }
 

@@ -80,3 +80,17 @@ test("a member in the file of an earlier release is looked for at the usual goss
     nodePort: 9043,
   }]);
 });
+
+test("a node counts from its admission until its removal, also after a crash and while it is away", () => {
+  expect(open().isEmpty).toBe(true);
+  open().admit("bob", "bob");
+  const known = open();
+  expect(known.isEmpty).toBe(false);
+  for (const state of ["failed", "left"] as const) {
+    known.see(member("bob", state), RECORD);
+    expect(known.isEmpty).toBe(false);
+  }
+  known.forget("bob");
+  known.flush();
+  expect(open().isEmpty).toBe(true);
+});

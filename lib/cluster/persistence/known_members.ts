@@ -33,6 +33,12 @@ interface Departed extends Pick<Known, "id" | "name" | "listensAt"> {
   readonly leftAt: number;
 }
 
+/** A node that has got a certificate from this node, and that gossip has not reported yet. */
+interface Admitted extends Pick<Known, "id" | "name"> {
+  /** In milliseconds since 1970. */
+  readonly admittedAt: number;
+}
+
 /**
  * Persists the other cluster members across restarts. Gossip reports only the nodes that are running, so without this
  * list a node that is down while this agent, or the whole site, restarts would never be reported as missing.
@@ -42,6 +48,7 @@ interface Departed extends Pick<Known, "id" | "name" | "listensAt"> {
 export class KnownMembers {
   readonly #members: Map<string, Known>;
   readonly #departed: Map<string, Departed>;
+  #admitted: Admitted[];
   #timer: ReturnType<typeof setTimeout> | undefined;
 
   /** `cluster` is the id of the current cluster. Stored members of any other cluster are ignored. */
@@ -50,9 +57,22 @@ export class KnownMembers {
     private readonly cluster: string,
     private readonly log: (line: string) => void,
   ) {
-    const { members = [], departed = [] } = this.#read();
+    const { members = [], departed = [], admitted = [] } = this.#read();
+    this.#admitted = admitted.filter(({ admittedAt }) => Date.now() - admittedAt < NODE_LIFETIME_MS);
     this.#members = new Map(members.map((member) => [member.id, member]));
     this.#departed = new Map(departed.map((member) => [member.id, member]));
+  }
+
+  /** Whether no other node belongs to the cluster, may come back to it, or is about to arrive. */
+  get isEmpty(): boolean {
+    return this.#members.size === 0 && this.#admitted.length === 0 && this.#recentlyDeparted().length === 0;
+  }
+
+  /** Records at once that a node gets a certificate, so that it counts after a crash too. */
+  admit(name: string, id: string): void {
+    this.#admitted = [...this.#admitted, { id, name, admittedAt: Date.now() }].slice(-MEMBERS_MAX);
+    this.#writeSoon();
+    this.flush();
   }
 
   /** Records a member's change, as reported by gossip. */
@@ -63,6 +83,7 @@ export class KnownMembers {
       & Pick<NodeRecord, "isBehindRouter" | "knowsRoots">,
   ): void {
     const listensAt = isBehindRouter ? null : { addresses, gossipPort, nodePort };
+    this.#admitted = this.#admitted.filter((other) => other.id !== id && other.name !== name);
     if (state === "left") return this.#depart({ id, name, address, listensAt, leftAt: Date.now() });
     this.#departed.delete(id);
     const before = this.#members.get(id);
@@ -81,6 +102,7 @@ export class KnownMembers {
   /** Forgets a node. Returns its HOST:NODEPORT, unless another node has the same address. */
   forget(id: string): string | undefined {
     const { address } = this.#members.get(id) ?? this.#departed.get(id) ?? {};
+    this.#admitted = this.#admitted.filter((other) => other.id !== id);
     if (this.#members.delete(id) || this.#departed.delete(id)) this.#writeSoon();
     const others = [...this.#members.values(), ...this.#departed.values()];
     return others.some((other) => other.address === address) ? undefined : address;
@@ -156,7 +178,11 @@ export class KnownMembers {
     clearTimeout(this.#timer);
     this.#timer = undefined;
     try {
-      const nodes = { members: [...this.#members.values()], departed: this.#recentlyDeparted() };
+      const nodes = {
+        members: [...this.#members.values()],
+        departed: this.#recentlyDeparted(),
+        admitted: this.#admitted,
+      };
       writeJson(this.path, { format: FORMAT, cluster: this.cluster, ...nodes }, { isIndented: true });
     } catch (error) {
       this.log(`warn: remembering the members of the cluster: ${toCellError(error).message}`);
@@ -178,11 +204,21 @@ export class KnownMembers {
     this.#timer.unref();
   }
 
-  #read(): { readonly members?: Known[]; readonly departed?: Departed[] } {
-    type Document = { format: unknown; cluster: unknown; members: unknown[]; departed?: unknown[] };
-    return readJson(this.path, ({ format, cluster, members, departed = [] }: Document) => {
+  #read(): { readonly members?: Known[]; readonly departed?: Departed[]; readonly admitted?: Admitted[] } {
+    type Document = {
+      format: unknown;
+      cluster: unknown;
+      members: unknown[];
+      departed?: unknown[];
+      admitted?: unknown[];
+    };
+    return readJson(this.path, ({ format, cluster, members, departed = [], admitted = [] }: Document) => {
       if (format !== FORMAT || cluster !== this.cluster) return {};
-      return { members: members.filter(isKnown), departed: departed.filter(isDeparted) };
+      return {
+        members: members.filter(isKnown),
+        departed: departed.filter(isDeparted),
+        admitted: admitted.filter(isAdmitted),
+      };
     }, { onDamage: ({ message }) => this.log(`warn: reading ${this.path}: ${message}`) }) ?? {};
   }
 }
@@ -204,6 +240,11 @@ function isWhereabouts(value: unknown): value is Whereabouts {
 function isDeparted(value: unknown): value is Departed {
   const { id, name, leftAt } = (value ?? {}) as Partial<Departed>;
   return typeof id === "string" && typeof name === "string" && typeof leftAt === "number";
+}
+
+function isAdmitted(value: unknown): value is Admitted {
+  const { id, name, admittedAt } = (value ?? {}) as Partial<Admitted>;
+  return typeof id === "string" && typeof name === "string" && typeof admittedAt === "number";
 }
 
 function isKnown(value: unknown): value is Known {

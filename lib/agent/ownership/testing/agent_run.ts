@@ -37,6 +37,12 @@ export class AgentRun {
     this.#leases = new SimulatedLeases(this);
     this.ownership = new Ownership({
       leases: this.#leases,
+      loneFences: {
+        all: node.loneFences,
+        set: (service, fence) =>
+          void (fence === undefined ? node.loneFences.delete(service) : node.loneFences.set(service, fence)),
+      },
+      isAlone: () => !node.isOlder && node.world.nodes.length === 1,
       placement: () => this.core?.placement,
       copies: () => this.#copies,
       addCopy: () => void this.#pause().then(() => this.#addCopy()),

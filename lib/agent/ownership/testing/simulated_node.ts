@@ -13,6 +13,8 @@ export class SimulatedNode implements PermitSlot {
   readonly name: string;
   readonly clock: SimulatedClock;
   readonly platter = new Platter();
+  /** See `LoneFences`. */
+  readonly loneFences = new Map<string, number>();
   deployed: Deployed | undefined;
   permit: Permit | undefined;
   /** See `PermitFile.setSoleCopy`. */

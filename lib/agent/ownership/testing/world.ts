@@ -24,6 +24,10 @@ export interface WorldOptions {
   readonly nodes: readonly NodeTraits[];
   /** The indexes of the nodes that begin with Cell 0.2.0. @default none */
   readonly older?: readonly number[];
+  /** How many of the last nodes are no members until `join`. @default 0 */
+  readonly later?: number;
+  /** @default "good" */
+  readonly firstRelease?: ReleaseKind;
   /** The first release's `[cell.data]`. */
   readonly settings: CopySettings;
   /** @default none */
@@ -38,13 +42,15 @@ export class World {
   readonly timeline: Timeline;
   readonly random: Random;
   readonly store: SimulatedStore;
-  readonly nodes: readonly SimulatedNode[];
+  /** The members. */
+  readonly nodes: SimulatedNode[];
   /** The nodes that begin with Cell 0.2.0, and may go back to it. They get no release with manual failover. */
   readonly older: readonly SimulatedNode[];
   readonly invariants = new Invariants();
   /** The share of messages to the store and the copies that are lost, and that of those that are very late. */
   lossRate = 0;
   readonly #fleet: SimulatedFleet;
+  readonly #later: SimulatedNode[];
   readonly #cuts: (readonly [SimulatedNode, SimulatedNode])[] = [];
   readonly #notes: string[] = [];
   readonly #settings = new Map<string, CopySettings>();
@@ -52,19 +58,23 @@ export class World {
 
   /** The service runs, and has answered a write. */
   constructor(readonly options: WorldOptions) {
-    const { seed, nodes } = options;
+    const { seed, nodes, later = 0, firstRelease = "good" } = options;
     const random = this.random = new Random(seed ^ 0xda7a);
     const skews = nodes.map(() => ({ offsetMs: random.integer(0, SECOND), drift: random.integer(-1, 1) * DRIFT_MAX }));
-    this.#fleet = new SimulatedFleet({ seed, nodes, skew: (index) => skews[index]! });
+    this.#fleet = new SimulatedFleet({ seed, nodes, later, skew: (index) => skews[index]! });
     this.timeline = this.#fleet.gossip.timeline;
     this.store = new SimulatedStore(this.timeline);
     this.nodes = this.#fleet.nodes.map((member) => new SimulatedNode(this, member));
     this.older = options.older?.map((index) => this.nodes[index]!) ?? [];
     for (const node of this.older) node.isOlder = true;
+    this.#later = this.nodes.splice(nodes.length - later);
     for (const node of this.nodes) node.startAgent();
     this.until(() => this.nodes.every(({ isReady }) => isReady), "the agents do not start");
-    this.deploy(this.nodes[0]!, "good");
-    this.until(() => this.isSettled && this.invariants.writes > 0, "the service does not start");
+    this.deploy(this.nodes[0]!, firstRelease);
+    this.until(
+      () => this.isSettled && this.invariants[firstRelease === "good" ? "writes" : "answers"] > 0,
+      "the service does not start",
+    );
   }
 
   /** The node whose worker serves. */
@@ -98,6 +108,22 @@ export class World {
   /** Returns a release's `[cell.data]`. */
   settingsOf(release: Release): CopySettings {
     return this.#settings.get(wordOf(release.package))!;
+  }
+
+  /** Lets the later nodes join, if the first node's agent admits them within `timeoutMs`. Returns whether it did. */
+  join(timeoutMs: number): boolean {
+    const { ownership, process } = this.nodes[0]!.agent!;
+    using join = ownership.beginJoin();
+    for (
+      const endMs = this.timeline.now + timeoutMs;
+      process.isStalled || join.prepare() !== undefined;
+      this.run(POLL_MS)
+    ) {
+      if (this.timeline.now >= endMs) return false;
+    }
+    this.nodes.push(...this.#later);
+    for (const node of this.#later.splice(0)) node.startAgent();
+    return true;
   }
 
   /** Throws if an invariant was broken meanwhile. */
