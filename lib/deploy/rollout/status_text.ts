@@ -50,8 +50,14 @@ export function stepText(kept: KeptService): string {
     ...where("starting"),
     ...nodesIn(kept, "starting").flatMap(({ reason }) => reason === "before_release runs" ? [reason] : []),
     ...where("leaving"),
+    ...(isInterrupted(kept) ? ["visitors wait because the old instance has stopped"] : []),
   ];
   return parts.map((part) => `, ${part}`).join("");
+}
+
+/** Whether a service with `[cell.data]` has no instance while a release replaces an earlier one. */
+function isInterrupted({ copies, isRollingOut, releases, up }: KeptService): boolean {
+  return copies !== undefined && isRollingOut && releases.length > 1 && up === 0;
 }
 
 /** Describes which release still serves calls, and where, after a release was undone. */

@@ -14,6 +14,7 @@ export async function checkHealth(
   source: Source,
   { health, path, hosts }: HttpSettings,
   signal: AbortSignal,
+  onStatus?: (status: number | undefined) => void,
 ): Promise<string | undefined> {
   const target = Buffer.from(health ?? path).toString("latin1").replace(/[^!-~]/g, escape);
   const host = hosts[0]?.replace("*", "www") ?? "localhost";
@@ -33,6 +34,7 @@ export async function checkHealth(
   await promise;
   signal.removeEventListener("abort", giveUp);
   const { status, error } = reply;
+  onStatus?.(status);
   if (status === undefined) {
     reply.cancel();
     return error?.message ?? `GET ${target} got no answer in time`;

@@ -30,8 +30,11 @@ export interface HttpOptions {
 export interface HttpService {
   /** The handlers, by the name of their proxy method. */
   readonly handlers: Record<string, Handler>;
-  /** The health check. Resolves to the reason why it fails, or to undefined. It fails when `signal` aborts. */
-  check(signal: AbortSignal): Promise<string | undefined>;
+  /**
+   * The health check. Resolves to the reason why it fails, or to undefined. It fails when `signal` aborts. `onStatus`
+   * gets the status of the answer, or undefined if none came.
+   */
+  check(signal: AbortSignal, onStatus?: (status: number | undefined) => void): Promise<string | undefined>;
   /** Whether a request waits for the head of its response. */
   isAwaited(): boolean;
   close(): void;
@@ -70,7 +73,7 @@ export function serveHttp(options: HttpOptions): HttpService {
   return {
     handlers: Object.fromEntries(Object.entries(functions).map(([name, fn]) => [name, { fn }])),
     // Bypass the static files, which would hide a failing program.
-    check: (signal) => checkHealth(behind === NO_SOURCE ? source : behind, settings, signal),
+    check: (signal, onStatus) => checkHealth(behind === NO_SOURCE ? source : behind, settings, signal, onStatus),
     isAwaited: () => unanswered.hasAny(),
     close: () => source.close(),
   };

@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { BUSY_MS_MAX, HealthState, OUT_MS_MAX } from "./health_checks.ts";
+import { BROKEN_AFTER_MS, BUSY_MS_MAX, HealthState, OUT_MS_MAX, StartErrors } from "./health_checks.ts";
 
 test("two failures in a row take an instance out, and one passed check brings it back", () => {
   const state = new HealthState();
@@ -22,4 +22,14 @@ test("an instance that is busy with a request gets more time", () => {
   expect(state.record("late", BUSY_MS_MAX - 1, true)).toBe("nothing");
   expect(state.record("late", BUSY_MS_MAX - 1, false)).toBe("nothing");
   expect(state.record("late", BUSY_MS_MAX, true)).toBe("given up");
+});
+
+test.each([
+  [[undefined, 500, 500, 500], true],
+  [[undefined, undefined, 500, 500], false],
+  [[500, 500, undefined, 500], false],
+  [[503, 503, 503, 503], false],
+])("a start that answers %j is broken: %p", (statuses, isBroken) => {
+  const errors = new StartErrors();
+  expect(statuses.some((status, index) => errors.record(status, index * BROKEN_AFTER_MS / 2))).toBe(isBroken);
 });

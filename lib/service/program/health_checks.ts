@@ -1,7 +1,13 @@
 import { MINUTE, MS, SECOND, TIMER_MS_MAX } from "../../base/mod.ts";
 
-/** Resolves to the reason why the program is not healthy, or to undefined. It gives up when `signal` aborts. */
-export type HealthCheck = (signal: AbortSignal) => Promise<string | undefined>;
+/**
+ * Resolves to the reason why the program is not healthy, or to undefined. It gives up when `signal` aborts. A check over
+ * HTTP calls `onStatus`, with undefined if it got no answer.
+ */
+export type HealthCheck = (
+  signal: AbortSignal,
+  onStatus?: (status: number | undefined) => void,
+) => Promise<string | undefined>;
 
 const CHECK_MS_MAX = 5 * SECOND;
 /** The pause between checks of a healthy program, and of one whose last check has failed. */
@@ -20,6 +26,23 @@ export const BUSY_MS_MAX: number = 5 * MINUTE;
  * The bounds of the pause between health checks while a program starts. The pause is a tenth of the time waited so far.
  */
 const START_PAUSE_MS = { min: 5 * MS, max: 250 * MS };
+
+/** A starting program counts as broken after it has answered every check with 500 for this long. */
+export const BROKEN_AFTER_MS: number = 5 * SECOND;
+
+/** Tells a broken start from a slow one. A slow program does not answer yet, or answers with a status such as 503. */
+export class StartErrors {
+  /** Whether any check was answered with 500. */
+  hasAny = false;
+  #sinceMs = Infinity;
+
+  /** Records the status of a check. Returns whether the program is broken. */
+  record(status: number | undefined, nowMs: number): boolean {
+    this.hasAny ||= status === 500;
+    this.#sinceMs = status === 500 ? Math.min(this.#sinceMs, nowMs) : Infinity;
+    return nowMs - this.#sinceMs >= BROKEN_AFTER_MS;
+  }
+}
 
 /** Checks until a check passes, `untilMs` of `performance.now` has come, or `signal` aborts. Resolves to the last reason. */
 export async function awaitHealth(

@@ -81,7 +81,8 @@ class ProgramMonitor implements ProgramHooks {
       this.#exposure = { addresses: this.started.port?.exposed() ?? [], atMs: nowMs };
     }
     const { problem } = this.#health;
-    return { exposed: this.#exposure.addresses, ...problem !== undefined && { problem } };
+    const { hadCleanStart = true } = this.started;
+    return { exposed: this.#exposure.addresses, hadCleanStart, ...problem !== undefined && { problem } };
   }
 
   async stop(): Promise<void> {

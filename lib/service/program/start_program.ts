@@ -9,7 +9,7 @@ import { ChildProgram } from "./child_program.ts";
 import { withPlaceholders } from "./command_line.ts";
 import { lockDataFolder } from "./data_lock.ts";
 import { scheduledProgram } from "./scheduled_program.ts";
-import { awaitHealth, type HealthCheck } from "./health_checks.ts";
+import { awaitHealth, BROKEN_AFTER_MS, type HealthCheck, StartErrors } from "./health_checks.ts";
 import { HOST, ProgramPort, throwWithoutPort } from "./program_port.ts";
 
 /** A program without a port counts as ready after running for this long. */
@@ -43,6 +43,8 @@ export interface ProgramOptions {
   readonly startTimeoutMs: number;
   /** The time of `performance.now` at which the start is given up. */
   readonly readyByMs: number;
+  /** Whether a broken start (see `StartErrors`) is given up before that time. @default false */
+  readonly givesUpEarly?: boolean;
   /** Returns the watcher that kills this process's descendants when this process ends. */
   watcher(): TreeWatcher;
   /** Logs what the children have printed so far. */
@@ -66,6 +68,8 @@ export interface StartedProgram extends Front {
   /** See `ScheduledProgram.currentRun`. */
   readonly currentRun?: () => ChildProgram | undefined;
   readonly port: ProgramPort | undefined;
+  /** See `ProgramReport`. @default true */
+  readonly hadCleanStart?: boolean;
 }
 
 /** Starts the child or loads the entry, and resolves when it is ready. Throws FAILED_PRECONDITION with the reason otherwise. */
@@ -100,13 +104,15 @@ export async function startProgram(
   const exports = loaded && await (entry!.handlersOf ? loaded : untilLoadedOrListening(loaded, port));
   const typed = entry?.handlersOf?.(exports!);
   const front = await frontOf(exports, port, options, log);
+  const errors = new StartErrors();
   try {
-    await untilReady(front, child, port, options);
+    await untilReady(front, child, port, errors, options);
   } finally {
     options.flushOutput();
   }
   return {
     ...front,
+    hadCleanStart: !errors.hasAny,
     handlers: { ...typed, ...front.handlers },
     child,
     port: child || front.usesPort ? port : undefined,
@@ -196,11 +202,17 @@ async function untilReady(
   { check, usesPort }: Front,
   child: ChildProgram | undefined,
   port: ProgramPort | undefined,
-  { readyByMs, startTimeoutMs }: ProgramOptions,
+  errors: StartErrors,
+  { readyByMs, startTimeoutMs, givesUpEarly }: ProgramOptions,
 ): Promise<void> {
   const ended = new AbortController();
   void child?.ended.then((how) => ended.abort(how));
-  const problem = check && await awaitHealth(check, readyByMs, ended.signal);
+  const broken = new AbortController();
+  const onStatus = (status: number | undefined): void => {
+    if (errors.record(status, performance.now()) && givesUpEarly) broken.abort();
+  };
+  const givenUp = AbortSignal.any([ended.signal, broken.signal]);
+  const problem = check && await awaitHealth((signal) => check(signal, onStatus), readyByMs, givenUp);
   if (check === undefined && child !== undefined) {
     await answerWithin(child.ended, Math.min(SETTLE_MS, (readyByMs - performance.now()) / 2));
   }
@@ -213,6 +225,12 @@ async function untilReady(
   }
   if (ended.signal.aborted) throw failure(`${ended.signal.reason}${child!.advice}`);
   if (problem === undefined) return;
+  if (broken.signal.aborted) {
+    throw failure(
+      `its health check fails: ${problem} for ${BROKEN_AFTER_MS / SECOND} s, while visitors waited. ` +
+        "If it only needs longer, set start_timeout",
+    );
+  }
   const why = (usesPort ? port!.mistake() : undefined) ?? `its health check fails: ${problem}`;
   throw failure(`not ready within ${startTimeoutMs / SECOND} s (start_timeout): ${why}`);
 }

@@ -4,6 +4,8 @@ export interface ProgramReport {
   readonly problem?: string;
   /** The addresses beyond loopback at which the program listens. */
   readonly exposed: readonly string[];
+  /** Whether it became ready without answering a health check with 500. Earlier versions do not report it. */
+  readonly hadCleanStart?: boolean;
 }
 
 /**
@@ -11,9 +13,12 @@ export interface ProgramReport {
  * so invalid values are dropped.
  */
 export function programReportIn(hello: { readonly routing?: unknown } | undefined): ProgramReport {
-  const { problem, exposed } = Object(Object(hello?.routing).program) as { [name in keyof ProgramReport]: unknown };
+  const { problem, exposed, hadCleanStart } = Object(Object(hello?.routing).program) as {
+    [name in keyof ProgramReport]: unknown;
+  };
   return {
     exposed: Array.isArray(exposed) ? exposed.filter((address) => /^[\w.:[\]]+$/.test(String(address))) : [],
     ...typeof problem === "string" && { problem },
+    ...typeof hadCleanStart === "boolean" && { hadCleanStart },
   };
 }
