@@ -26,6 +26,8 @@ export interface PreparedWorker {
   readonly children: WorkerChildren;
   /** The time of `performance.now` from which the agent counts `start_timeout`. */
   readonly startedAtMs: number;
+  /** See `givesUpEarly`. */
+  readonly givesUpEarly: boolean;
   /** Aborts when the lease of an exactly-one service is nearly over. */
   readonly leaseEnding: AbortSignal;
   readonly note: (line: string) => void;
@@ -51,6 +53,7 @@ export async function runProgram(opened: Package, worker: PreparedWorker): Promi
     lastChance: worker.leaseEnding,
     startTimeoutMs,
     readyByMs: startedAtMs + startTimeoutMs - Math.min(MARGIN_MS_MAX, startTimeoutMs / 10),
+    givesUpEarly: worker.givesUpEarly,
     watcher: () => children.watcher(),
     flushOutput: () => children.flush(),
   });

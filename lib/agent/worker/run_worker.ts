@@ -190,6 +190,8 @@ async function start(
   delete process.env[CANARY_VARIABLE];
   const parser = manifest.settings && await import("./lazy_release_settings.ts");
   const settings = parser?.releaseSettings(manifest);
+  const givesUpEarly = isHeld && manifest.format === PROGRAM_FORMAT &&
+    await (await import("./early_give_up.ts")).givesUpEarly(worker, opened, note);
   await untilAllowed(schema.species, parser?.dataSettings(manifest));
   const startedAtMs = isHeld ? performance.now() : 0;
   prepareTree(opened, threadPreload);
@@ -211,7 +213,15 @@ async function start(
   };
   if (manifest.format === PROGRAM_FORMAT) {
     const { runProgram } = await import("./run_program.ts");
-    return await runProgram({ ...opened, entry }, { claim, serving, children, startedAtMs, leaseEnding, note });
+    return await runProgram({ ...opened, entry }, {
+      claim,
+      serving,
+      children,
+      startedAtMs,
+      givesUpEarly,
+      leaseEnding,
+      note,
+    });
   }
   if (Object.keys(schema.methods).length === 0) {
     // Wait only briefly for the import: a program's top-level `await` may last for as long as it runs.
