@@ -1,6 +1,6 @@
 import { join, normalize } from "node:path";
 import { SECOND } from "../../base/mod.ts";
-import { type Claim, dataDirectory } from "../../host/home/mod.ts";
+import { assetFolder, type Claim, dataDirectory } from "../../host/home/mod.ts";
 import {
   type Package,
   programSettings,
@@ -8,9 +8,11 @@ import {
   seesOwnFiles,
   serviceFiles,
 } from "../../project/package/mod.ts";
+import type { SiteAdvice } from "../../rpc/routing/mod.ts";
+import { KEPT_RELEASE_VARIABLE } from "../../service/agent_api/mod.ts";
 import { handlersOf, importFile, type ServeOptions } from "../../service/mod.ts";
 import { type ServedProgram, serveProgram } from "../../service/program/mod.ts";
-import { isProxyMethod, type ProgramSettings } from "../../service/proxy_protocol/mod.ts";
+import { type HttpSettings, isProxyMethod, type ProgramSettings } from "../../service/proxy_protocol/mod.ts";
 import type { WorkerChildren } from "./capture_children.ts";
 
 /**
@@ -40,13 +42,16 @@ export async function runProgram(opened: Package, worker: PreparedWorker): Promi
   const { folder, hasEntry } = serviceFiles(opened);
   const { startTimeoutMs } = releaseSettings(manifest);
   const hasMethods = !Object.keys(schema.methods).every(isProxyMethod);
-  return await serveProgram(schema, claim, note, serving, {
-    settings: settingsOf(opened),
+  const settings = settingsOf(opened);
+  const site = settings.http && siteAdvice(opened, settings.http);
+  return await serveProgram(schema, claim, note, { ...serving, site }, {
+    settings,
     entry: !hasEntry ? undefined : {
       load: () => importFile(opened.entry, { log: hasMethods ? note : () => {}, name: manifest.entry }),
       handlersOf: hasMethods ? (exports) => handlersOf(manifest.entry, exports, { ...manifest, schema }) : undefined,
     },
     filesFolder: folder,
+    assetFolder: assetFolder(claim.name),
     workingFolder: dataDirectory(claim.name),
     dataFolder: () => dataDirectory(claim.name),
     exclusiveFolder: manifest.isSingle && manifest.swap === "after" ? dataDirectory(claim.name) : undefined,
@@ -68,4 +73,10 @@ function settingsOf(opened: Package): ProgramSettings {
     index > 0 && Object.hasOwn(shown, normalize(word)) ? join(opened.path, shown[normalize(word)]!) : word
   );
   return { ...settings, command };
+}
+
+/** The tag leaves out the release's variables, because visitors see it and could test guesses of their values. */
+function siteAdvice({ sha256 }: Package, http: HttpSettings): SiteAdvice {
+  const tag = Bun.hash(`${sha256} ${process.env[KEPT_RELEASE_VARIABLE]}`).toString(36);
+  return { tag, hasStaticFiles: http.static !== undefined };
 }
