@@ -1,4 +1,4 @@
-import { CellError, unmetText } from "../../base/mod.ts";
+import { CellError, FORMAT_8_CONDITION, unmetText } from "../../base/mod.ts";
 import { conditionsOfPackage, packageManifest } from "../../project/package/mod.ts";
 import type { DeployRequest, Member } from "../../service/agent_api/mod.ts";
 import { askNodes, unlessTooOld } from "../../service/agent_client/mod.ts";
@@ -19,6 +19,10 @@ export async function ableMembers(
     const reason = await unlessTooOld(
       agent.unfitFor(conditions, request.env === undefined ? request.service : undefined),
     );
+    // An agent of Cell 0.2.0 has no words for this condition, and would only quote it.
+    if (reason && conditions.includes(FORMAT_8_CONDITION) && await agent.unfitFor([FORMAT_8_CONDITION]) !== null) {
+      return unmetText([FORMAT_8_CONDITION], {});
+    }
     return reason === undefined ? unmetText(conditions, {}) : reason;
   });
   const unfit = answers.flatMap(({ member, value }) => value ? [{ node: member.name, reason: value }] : []);
