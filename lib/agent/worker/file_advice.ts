@@ -65,6 +65,6 @@ function otherReleaseAdvice(text: string, { workingFolder }: ServiceFolders): st
 function pathsIn(text: string, error: RegExp, workingFolder: string): string[] {
   if (!error.test(text)) return [];
   const line = text.split("\n").find((line) => error.test(line))!.slice(0, SEARCHED_LENGTH_MAX);
-  const message = line.replace(/^\S+: (?:line )?\d+: | in \S+(?: on line |:)\d+/g, "");
-  return (message.match(/[^\s'"`‘’(),:]+/g) ?? []).map((word) => resolve(workingFolder, word));
+  const output = line.replace(/^\S+: (?:line )?\d+: | in \S+(?: on line |:)\d+/g, "");
+  return (output.match(/[^\s'"`‘’(),:]+/g) ?? []).map((word) => resolve(workingFolder, word));
 }
