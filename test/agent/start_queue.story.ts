@@ -16,7 +16,7 @@ export function nice(): number {
 test("more instances than cores may wait for each other as they start, and they run below the agent", async () => {
   await using node = new NodeMachine();
   await node.ok(["up"]);
-  await node.ok(["deploy", node.write("choir.ts", CHOIR), "--replicas", String(REPLICAS)]);
+  await node.ok(["deploy", node.write("choir.ts", CHOIR), "--instances", String(REPLICAS)]);
   expect(await node.instances("choir")).toMatchObject(Array(REPLICAS).fill({ state: "up", restarts: 0 }));
   const { pid } = await node.call("nucleus", "status") as { pid: number };
   expect(await node.call("choir", "nice")).toBe(Math.min(19, getPriority(pid) + 5));
