@@ -262,16 +262,16 @@ export class Replica {
   async #stepReserved(): Promise<void> {
     const { ports } = this;
     [this.problem, this.wantsLease] = [undefined, this.#placement === "chosen"];
-    const fence = this.#fenceToOwn();
-    if (fence === undefined) return;
+    this.#publish();
+    // Look for a takeover even if this node cannot own yet, because it would keep the lease from the new owner.
     const stored = this.mayRun ? undefined : await ports.store.read().catch(() => undefined);
     using _paused = await this.follower.pause();
     const reservation = reservationOf(ports.disk);
     if (reservation === undefined) return;
-    const { record } = reservation;
+    const [{ record }, fence] = [reservation, this.#fenceToOwn()];
     if (ports.hasLaterOwner(record.epoch)) this.#supersededEpoch = record.epoch;
     else if (stored !== undefined && !isStillReserved(stored, record)) await this.#endExemption();
-    else await this.#own(reservedClaim(ports, reservation), fence);
+    else if (fence !== undefined) await this.#own(reservedClaim(ports, reservation), fence);
   }
 
   /** Makes this copy ask the store again before it owns the data, also after a reboot. */
