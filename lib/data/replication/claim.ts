@@ -8,6 +8,7 @@ import {
   firstRecord,
   isIrreplaceable,
   isReserved,
+  NO_STORE,
   type OwnerRecord,
   type Reservation,
   resumed,
@@ -63,7 +64,7 @@ export async function claim(ports: ReplicaPorts, stored: StoredRecord): Promise<
  * used while the store is unavailable.
  */
 export function forcedClaim({ disk: { state }, nodeId }: ReplicaPorts): Claim {
-  return { record: firstRecord("", { ...state!, epoch: state!.epoch + 1 }, nodeId()), revision: undefined };
+  return { record: firstRecord(NO_STORE, { ...state!, epoch: state!.epoch + 1 }, nodeId()), revision: undefined };
 }
 
 /** Begins the next epoch of reserved data, without the store. */

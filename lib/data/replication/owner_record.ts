@@ -1,6 +1,9 @@
 /** The store's record of a service's data, and the rules for who may own it. These functions are pure. */
 import type { DataSettings } from "../../project/package/mod.ts";
 
+/** The `OwnerRecord.store` of a takeover that the store has not recorded yet. */
+export const NO_STORE = "";
+
 /**
  * Identifies a copy by a random id and its node. A restored or damaged copy gets a new id, and so leaves the in-sync
  * set.
@@ -118,8 +121,8 @@ export function minCopiesOf(
  * Whether the owner must sync its own disk for each write. It must if it may resume as the owner after a crash, or if
  * only one other disk has the write.
  */
-export function needsOwnSync({ inSync, hasUnprotected }: OwnerRecord): boolean {
-  return inSync.length < 3 || hasUnprotected;
+export function needsOwnSync({ store, inSync, hasUnprotected }: OwnerRecord): boolean {
+  return inSync.length < 3 || hasUnprotected || store === NO_STORE;
 }
 
 /**
