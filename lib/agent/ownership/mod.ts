@@ -12,13 +12,16 @@
  * the reverse order: the worker ends, the copies get the last writes, and the lease goes last. For a service without
  * `[cell.data]`, placement asks for the lease directly.
  *
+ * Data that no other node is to take over is reserved for its owner (`wantsReservation`; `lib/data/replication` has the
+ * transitions). Its worker is exempt from the lease, and its node gives way only to the target of a command.
+ *
  * On a cluster of one, a service without data needs its lease only once, and again before a join (`lone_node.ts`).
  *
  * `decide` (`decision.ts`) has these rules as a function of plain facts, with one case for each `Mode`. `Ownership`
  * collects the facts after each change, and passes the decision on. `../data_adapter` connects it to the agent.
  *
  * **Invariants**, checked in one simulation with the real `FleetCore`, `LeaseRenewer` and `Replica` (`testing/`). Only
- * `cell data takeover` may break the first two.
+ * `cell data takeover` may break the first two. It begins a second history, and both are kept.
  * - No answered write is lost.
  * - There are never two owners that answer.
  * - The service returns when the faults end.
