@@ -2,10 +2,11 @@ import { randomBytes } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, MIB, SECOND } from "../../lib/base/mod.ts";
-import { type Case, type Measurement, unpackDebian } from "../harness/mod.ts";
+import { type Case, condaProgram, type Measurement } from "../harness/mod.ts";
 import { KeptCluster } from "./fleet/cluster_fixture.ts";
 import { readOwnCosts } from "./read_process_costs.ts";
 
+const PEAK_MEMORY = join(import.meta.dir, "../../test/project/packages/peak_memory.ts");
 const FILES = 20_000;
 const FILE_BYTES = 10_000;
 const FILES_PER_FOLDER = 50;
@@ -21,7 +22,7 @@ export const deployLarge: Case = {
   needsBinary: true,
   async measure(context) {
     const { resources, binary } = context;
-    const rsync = Bun.which("rsync") ?? unpackDebian(resources, "rsync", "usr/bin/rsync");
+    const rsync = Bun.which("rsync") ?? await condaProgram("rsync");
     const [source, copies] = [join(resources.temporaryDirectory(), "large"), resources.temporaryDirectory()];
     writeProgram(source);
     const cluster = await KeptCluster.start(context, 2);
@@ -52,16 +53,17 @@ export const deployLarge: Case = {
 };
 
 interface Run {
-  readonly stdout: string;
   readonly cpuSeconds: number;
   readonly peakMib: number;
 }
 
+/** Runs a command from a small process, because Linux counts a parent's memory as its child's. */
 function run(command: string[], env: Record<string, string> = {}): Run {
-  const { success, stdout, stderr, resourceUsage } = Bun.spawnSync(command, { env: { ...process.env, ...env } });
+  const { success, stdout, stderr, resourceUsage } = Bun.spawnSync([process.execPath, PEAK_MEMORY, ...command], {
+    env: { ...process.env, ...env },
+  });
   if (!success) throw new CellError("INTERNAL", `${command.join(" ")} failed: ${stderr}`);
-  const { cpuTime, maxRSS } = resourceUsage;
-  return { stdout: stdout.toString(), cpuSeconds: Number(cpuTime.total) / 1e6, peakMib: maxRSS / MIB };
+  return { cpuSeconds: Number(resourceUsage.cpuTime.total) / 1e6, peakMib: Number(stdout.toString()) / MIB };
 }
 
 function row(metric: string, unit: string, value: number, referenceValue: number, valueMax?: number): Measurement {
@@ -70,7 +72,7 @@ function row(metric: string, unit: string, value: number, referenceValue: number
 }
 
 function diskMb(folder: string): number {
-  return parseInt(run(["du", "-s", "--block-size=1", folder]).stdout) / 1e6;
+  return parseInt(Bun.spawnSync(["du", "-s", "--block-size=1", folder]).stdout.toString()) / 1e6;
 }
 
 function writeProgram(source: string): void {

@@ -39,11 +39,15 @@ test.skipIf(process.platform !== "linux")("packages on the disks of two nodes", 
   expect((await ann.cell(["deploy", "job", "--on", "bob"])).exit).not.toBe(0);
   const failed = join(bob.home, "packages", await bob.ask<string>("latestPackage", "job"), "app/photo");
 
-  const photos = [failed];
-  for (const sandbox of ["auto", "off"]) {
+  const deployJob = (sandbox: string): Promise<string> => {
     ann.write("job/cell.toml", `[cell]\ncommand = ["sleep", "1000"]\n[cell.capsid]\nsandbox = "${sandbox}"\n`);
-    photos.push(await deploy("job"));
-  }
+    return deploy("job");
+  };
+  const earlier = await deployJob("auto");
+  expect(Math.abs(statSync(earlier).mtimeMs - statSync(failed).mtimeMs)).toBeLessThanOrEqual(2);
+
+  // Without a sandbox, a program can change only its own release.
+  const running = await deployJob("off");
   await bob.ok(["exec", "job", "--", "sh", "-c", OVERWRITE]);
-  expect(photos.map((path) => readFileSync(path, "utf8") === photo)).toEqual([true, true, false]);
+  expect([earlier, running].map((path) => readFileSync(path, "utf8") === photo)).toEqual([true, false]);
 });

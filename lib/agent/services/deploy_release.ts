@@ -15,6 +15,7 @@ import {
   assertStaysWritable,
   beforeReleaseOf,
   dataSettings,
+  isLargeAndFresh,
   openPackage,
   packageManifest,
   packageSchema,
@@ -39,7 +40,7 @@ import type { StateStore, StoredRelease, StoredService } from "../state/mod.ts";
 export async function codeOf(
   { service, package: sha256 }: DeployRequest,
   use: "here" | "copied" | "kept" = "here",
-  options: Parameters<typeof openPackage>[1] = {},
+  options: Parameters<typeof openPackage>[1] = { isVerified: isLargeAndFresh(sha256) },
 ): Promise<Code> {
   const { schema, manifest } = await openPackage(sha256, options);
   if (manifest.service !== service) {

@@ -46,8 +46,8 @@
  * and an older Cell opens it. Only the sandbox keeps a program from writing through a link, because an owner can change
  * a file's mode and root ignores it. So a package gets copies before its code runs without one (`store/unshare_files.ts`).
  *
- * **An agent hashes a package once in a deploy.** Later steps only look for touched files (`store/recent_checks.ts`).
- * Each worker hashes all files before it starts.
+ * **An agent hashes a package at most once in a deploy.** Later steps only look for touched files
+ * (`store/recent_checks.ts`), or for nothing if it `isLargeAndFresh`. Each worker hashes all files before it starts.
  *
  * **No package blocks the agent.** On a slow machine, checking, sending, storing or removing thousands of files takes
  * longer than peers wait for a heartbeat. So this work is done in steps, and the agent answers between them
@@ -81,6 +81,7 @@ export { assertHasProgram, conditionsOfPackage, hasProgram } from "./format/mach
 export { assertRunsHere, ownPlatform, platformsOf } from "./format/native_platform.ts";
 export {
   completePackage,
+  isLargeAndFresh,
   openPackage,
   type Package,
   packageManifest,

@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import {
+  isLargeAndFresh,
   isStoredWhole,
   packageManifest,
   packagePath,
@@ -12,7 +13,7 @@ import type { PackageStore } from "./cluster_interface.ts";
 export function homePackageStore(makeRoom: (base?: string) => Promise<void>): PackageStore {
   return {
     has: (sha256) => existsSync(packagePath(sha256)),
-    isWhole: isStoredWhole,
+    isWhole: async (sha256) => isLargeAndFresh(sha256) || await isStoredWhole(sha256),
     read: (sha256, base) => readArchive(sha256, base === undefined ? {} : packageManifest(base).files),
     store: (sha256, archive, base) => makeRoom(base).then(() => storeArchive(sha256, archive, base)),
   };

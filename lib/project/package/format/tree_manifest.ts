@@ -8,6 +8,9 @@ export const PROJECT_FOLDER = "app";
 export const LINKED_FOLDER = "linked";
 /** The maximum length of a path in a package, so that it still fits after the home's path. */
 const NAME_LENGTH_MAX = 1024;
+const TOP_FOLDER = new RegExp(`^(?:${PROJECT_FOLDER}|${LINKED_FOLDER})(?:/|$)`);
+/** Matches a path with a zero byte, or with a part that is empty, "." or "..". */
+const ODD_PART = /\0|(?:^|\/)\.{0,2}(?:\/|$)/;
 
 /** The manifest's description of an unbundled package. All paths are relative to the package. */
 export interface TreeManifest {
@@ -36,14 +39,12 @@ export interface TreeManifest {
 
 /** Whether a relative path stays inside its folder, and is written in its shortest form. */
 export function isInnerName(name: string): boolean {
-  return name.split("/").every(isPlainName);
+  return !ODD_PART.test(name);
 }
 
 /** Whether a path stays inside the tree of a package. */
 export function isTreeName(name: string): boolean {
-  const parts = name.split("/");
-  return name.length <= NAME_LENGTH_MAX && (parts[0] === PROJECT_FOLDER || parts[0] === LINKED_FOLDER) &&
-    parts.every(isPlainName);
+  return name.length <= NAME_LENGTH_MAX && TOP_FOLDER.test(name) && !ODD_PART.test(name);
 }
 
 /** Reads the `tree` of a manifest with these files. Throws INVALID_ARGUMENT when a path of it leads out of the package. */
@@ -62,7 +63,7 @@ export function parseTree(value: unknown, files: readonly string[]): TreeManifes
     throw wrong("options", "paths in the package");
   }
   if (!isTable(links) || !Object.entries(links).flat().every(isPath)) throw wrong("links", "paths in the package");
-  const behindLink = [...files, ...Object.keys(links).map(dirname)].find((name) => isBehindLink(name, links));
+  const behindLink = firstBehindLink([...files, ...Object.keys(links).map(dirname)], links);
   if (behindLink !== undefined) throw wrong("links", `no link on the way to ${behindLink}`);
   if (!Array.isArray(executables) || !executables.every((name) => known.has(name))) {
     throw wrong("executables", "some of the files");
@@ -87,7 +88,7 @@ export function parseTree(value: unknown, files: readonly string[]): TreeManifes
     throw wrong("declared", "some of the writable paths");
   }
   const toData = Object.fromEntries(Object.keys(writable ?? {}).map((name) => [`${folder}/${name}`, ""]));
-  const inData = [...files, ...Object.keys(links)].find((name) => isBehindLink(name, toData));
+  const inData = firstBehindLink([...files, ...Object.keys(links)], toData);
   if (inData !== undefined) throw wrong("writable", `no path on the way to ${inData}`);
   return {
     ...entry !== undefined && { entry },
@@ -123,8 +124,15 @@ export function isBehindLink(name: string, links: object): boolean {
   return false;
 }
 
-function isPlainName(name: string): boolean {
-  return name !== "" && name !== "." && name !== ".." && !/[/\0]/.test(name);
+/** Finds the first path that `isBehindLink`. The paths are sorted, so most share the folder of the one before. */
+function firstBehindLink(names: readonly string[], links: object): string | undefined {
+  let freeFolder = ".";
+  for (const name of names) {
+    const folder = dirname(name);
+    if (folder === freeFolder ? Object.hasOwn(links, name) : isBehindLink(name, links)) return name;
+    freeFolder = folder;
+  }
+  return undefined;
 }
 
 function isPath(value: unknown): boolean {

@@ -86,7 +86,8 @@ export async function inTurns<T>(steps: DiskSteps<T>): Promise<T> {
   for (let next = steps.next();;) {
     if (next.done) return next.value;
     try {
-      await (next.value?.inBackground() ?? step());
+      const wait = next.value?.inBackground() ?? step();
+      if (wait !== undefined) await wait;
     } catch (error) {
       next = steps.throw(error);
       continue;

@@ -14,8 +14,9 @@ export interface SourceFile {
 /** Bytes, or the file that has them. */
 export type FileContent = Uint8Array | SourceFile;
 
-/** A buffer that no reader uses at the moment. One buffer for each file would outrun the garbage collector. */
+/** A buffer and a hasher that no reader uses at the moment. New ones for each file would outrun the garbage collector. */
 let spare: Buffer | undefined;
+let spareHasher: Bun.CryptoHasher | undefined;
 
 /** Describes a file without reading it. */
 export function sourceFile(path: string): SourceFile {
@@ -29,7 +30,11 @@ export function* chunksOf(content: FileContent): Generator<Uint8Array, void, voi
   const buffer = spare ?? Buffer.allocUnsafe(CHUNK_BYTES);
   spare = undefined;
   try {
-    for (let count; (count = readSync(fd, buffer, 0, CHUNK_BYTES, null)) > 0;) yield buffer.subarray(0, count);
+    for (let count; (count = readSync(fd, buffer, 0, CHUNK_BYTES, null)) > 0;) {
+      yield buffer.subarray(0, count);
+      // Most files fit into one chunk, and need no second read to find their end.
+      if (count === content.length && count < CHUNK_BYTES) return;
+    }
   } finally {
     spare = buffer;
     closeSync(fd);
@@ -49,11 +54,14 @@ export function* hashing(
   content: FileContent,
   onChunk?: (chunk: Uint8Array) => void,
 ): Generator<undefined, string, void> {
-  const hasher = new Bun.CryptoHasher("sha256");
+  const hasher = spareHasher ?? new Bun.CryptoHasher("sha256");
+  spareHasher = undefined;
   for (const chunk of chunksOf(content)) {
     hasher.update(chunk);
     onChunk?.(chunk);
     yield;
   }
+  // A digest resets the hasher.
+  spareHasher = hasher;
   return hasher.digest("hex");
 }

@@ -1,6 +1,6 @@
 import { chmodSync, lstatSync, mkdirSync, readFileSync, readlinkSync, type Stats, symlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { CellError } from "../../../base/mod.ts";
+import { CellError, MINUTE, orElse } from "../../../base/mod.ts";
 import { home } from "../../../host/home/mod.ts";
 import { parseSchema, type Schema } from "../../../schema/mod.ts";
 import { sha256Of } from "../format/sha256.ts";
@@ -23,6 +23,10 @@ export interface Package {
   readonly schema: Schema;
 }
 
+/** From this number of files on, merely looking at each or parsing their list takes noticeable time. */
+export const MANY_FILES = 1000;
+/** The time in which a large package is expected to roll out. */
+const ROLL_OUT_MS = 5 * MINUTE;
 const READABLE_MODE = 0o400;
 const EXECUTABLE_MODE = 0o500;
 const ADVICE = "Deploy the service again: cell deploy FILE";
@@ -108,6 +112,22 @@ export function* verification(path: string, sha256: string, names?: readonly str
   return manifest;
 }
 
+/**
+ * Whether a package has many files and was stored minutes ago. Its writer has hashed them, and each worker will, so the
+ * steps of a deploy in between need not.
+ */
+export function isLargeAndFresh(sha256: string): boolean {
+  return orElse(() => {
+    const ageMs = Date.now() - lstatSync(join(packagePath(sha256), MANIFEST_FILE)).mtimeMs;
+    return Math.abs(ageMs) < ROLL_OUT_MS && hasManyFiles(packageManifest(sha256));
+  }, false);
+}
+
+/** Whether work for each file of a package takes noticeable time and memory. */
+function hasManyFiles({ files }: PackageManifest): boolean {
+  return Object.keys(files).length >= MANY_FILES;
+}
+
 /** Records that all files of the package in `path` had the right hashes at a time. */
 export function noteVerified(path: string, atMs: number): void {
   verified.add(path, { atMs });
@@ -126,6 +146,8 @@ function verifiedManifest(path: string, sha256: string): PackageManifest {
   }
   const text = verifiedText(path, MANIFEST_FILE, sha256, MANIFEST_BYTES_MAX);
   const manifest = known ?? parseManifest(text, join(path, MANIFEST_FILE));
+  // The timer keeps the manifest from being collected between the steps of a deploy.
+  if (known === undefined && hasManyFiles(manifest)) setTimeout(() => manifest, 1 * MINUTE).unref();
   parsed.add(path, { atMs, manifest: new WeakRef(manifest) });
   return manifest;
 }

@@ -66,6 +66,8 @@ export class PackageDraft implements Disposable, AsyncDisposable {
   readonly #folder = join(this.#packages, temporaryName());
   readonly #files = new Set<string>();
   readonly #folders = new Set([this.#folder]);
+  /** The packages with which the draft shares files. */
+  readonly #linkedPackages = new Set<string>();
 
   constructor() {
     this.#attempt(() => mkdirSync(this.#folder, { mode: FOLDER_MODE }));
@@ -108,7 +110,7 @@ export class PackageDraft implements Disposable, AsyncDisposable {
     this.#attempt(() => this.#makeFolder(dirname(path)));
     try {
       // Nearly all releases have the same schema, and damage to that small file should cost only one of them.
-      if (!(mayLink && name !== SCHEMA_FILE && link(from, path, packageFolder))) {
+      if (!(mayLink && name !== SCHEMA_FILE && this.#link(from, path, packageFolder))) {
         this.#copy(from, path);
         chmodSync(path, FILE_MODE);
       }
@@ -140,6 +142,7 @@ export class PackageDraft implements Disposable, AsyncDisposable {
   *place(sha256: string): DiskSteps<StoredPackage> {
     const path = packagePath(sha256);
     try {
+      yield* this.#undoForbiddenLinks(sha256);
       yield* this.#flush();
       if ((yield* storedState(sha256)) === "damaged") yield* moveAway(path, join(this.#packages, temporaryName()));
       return { sha256, path, isNew: yield* this.#moveIn(path, sha256) };
@@ -168,6 +171,32 @@ export class PackageDraft implements Disposable, AsyncDisposable {
       }
     }
     for (const one of written) yield flush(one, { isLast: one === written.at(-1) });
+  }
+
+  /**
+   * Makes a hard link, which takes no space and needs no sync. Returns false if the package or the file system allows
+   * none. macOS may report either link as a file's real path, and its copies take no space either.
+   */
+  #link(from: string, path: string, packageFolder: string): boolean {
+    if (process.platform !== "linux" || !(this.#linkedPackages.has(packageFolder) || allowsLinks(packageFolder))) {
+      return false;
+    }
+    this.#linkedPackages.add(packageFolder);
+    return succeeds(() => linkSync(from, path));
+  }
+
+  /**
+   * Copies the files if a linked package has forbidden links meanwhile. If it does so later, `unshareFiles` finds all of
+   * the draft's links.
+   */
+  *#undoForbiddenLinks(sha256: string): DiskSteps<void> {
+    if (this.#linkedPackages.values().every((folder) => tolerating(["ENOENT"], () => allowsLinks(folder)) ?? true)) {
+      return;
+    }
+    using copies = new PackageDraft();
+    const { files } = yield* verification(this.#folder, sha256, []);
+    yield* copies.replaceWithCopies(Object.keys(files), this.#folder);
+    yield* verification(this.#folder, sha256);
   }
 
   #copy(from: string, path: string): void {
@@ -220,18 +249,6 @@ export function forbidLinks(packageFolder: string): void {
 
 function allowsLinks(packageFolder: string): boolean {
   return (statSync(`${packageFolder}/${MANIFEST_FILE}`).mode & UNLINKABLE_MODE) !== UNLINKABLE_MODE;
-}
-
-/**
- * Makes a hard link, which takes no space and needs no sync. Returns false if the package or the file system allows
- * none. macOS may report either link as a file's real path, and its copies take no space either.
- */
-function link(from: string, path: string, packageFolder: string): boolean {
-  if (process.platform !== "linux" || !succeeds(() => linkSync(from, path))) return false;
-  // Ask only now: `unshareFiles` forbids links before it looks for them, so one of the two sees the other.
-  if (allowsLinks(packageFolder)) return true;
-  unlinkSync(path);
-  return false;
 }
 
 /** Removes a damaged package, unless another process has already done so. */

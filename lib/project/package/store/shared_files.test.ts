@@ -8,7 +8,7 @@ import { readArchive, storeArchive } from "./archive.ts";
 import { latestPackage } from "./earlier_packages.ts";
 import { type FileContent, sourceFile } from "./file_content.ts";
 import { noteVerified, packageManifest } from "./open_package.ts";
-import { isStoredWhole, type StoredPackage } from "./package_draft.ts";
+import { forbidLinks, isStoredWhole, type StoredPackage } from "./package_draft.ts";
 import { prunePackages, usePackage } from "./prune_packages.ts";
 import { unshareFiles } from "./unshare_files.ts";
 import { writePackage } from "./write_package.ts";
@@ -68,6 +68,19 @@ test("a write to an unshared package changes neither an earlier nor a later one"
   overwritePhoto(running);
   expect(await Promise.all([earlier, running, later].map(({ sha256 }) => isStoredWhole(sha256))))
     .toEqual([true, false, true]);
+});
+
+test("a package that forbids links during an upload shares no file with it", async () => {
+  await using _home = new TestHome();
+  const [first, second] = [release("1"), release("2")];
+  const archive = await Array.fromAsync(readArchive(second.sha256));
+  rmSync(second.path, { recursive: true });
+  async function* upload(): AsyncGenerator<Uint8Array, void, void> {
+    yield* archive;
+    forbidLinks(first.path);
+  }
+  await storeArchive(second.sha256, upload());
+  expect(linksOfPhoto(second)).toBe(1);
 });
 
 test("a recent verification hides no change that restores the file's time", async () => {

@@ -5,7 +5,7 @@ import { MANIFEST_FILE, manifestText, type PackageManifest } from "../format/man
 import { atOnce } from "./disk_steps.ts";
 import { EarlierPackages } from "./earlier_packages.ts";
 import { type FileContent, hashing } from "./file_content.ts";
-import { packagePath } from "./open_package.ts";
+import { MANY_FILES, packagePath } from "./open_package.ts";
 import { PackageDraft, type StoredPackage, storedState } from "./package_draft.ts";
 
 /**
@@ -18,8 +18,10 @@ export function writePackage(
   files: ReadonlyMap<string, FileContent>,
 ): StoredPackage {
   assertSize(manifest.service, files);
+  collectGarbage(files);
   const whole = withHashes(manifest, files);
   let manifestBytes = encode(whole);
+  collectGarbage(files);
   const sha256 = sha256Of(manifestBytes);
   if (atOnce(storedState(sha256)) === "whole") return { sha256, path: packagePath(sha256), isNew: false };
   using draft = new PackageDraft();
@@ -60,6 +62,11 @@ function withHashes(
 ): PackageManifest {
   const hashes = files.entries().map(([name, content]) => [name, atOnce(hashing(content))]);
   return { ...manifest, files: Object.fromEntries(hashes) };
+}
+
+/** Frees the garbage of a pass over many files, so that the next pass reuses its memory. */
+function collectGarbage({ size }: ReadonlyMap<string, FileContent>): void {
+  if (size >= MANY_FILES) Bun.gc(true);
 }
 
 function encode(manifest: PackageManifest): Uint8Array {
