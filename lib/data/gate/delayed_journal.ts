@@ -113,7 +113,7 @@ export class DelayedJournal {
         .catch((error: unknown) => this.#warn(error)).finally(() => this.#replaying = undefined);
     }
     this.#unsentRow = rows.at(-1)!;
-    return await this.#lateOutcomes.of(events);
+    return this.#lateOutcomes.of(events);
   }
 
   async #replay(): Promise<void> {

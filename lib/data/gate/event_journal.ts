@@ -76,7 +76,7 @@ export class EventJournal {
     this.#replaying ??= sending?.then((answer) => this.#onReplayed(events, answer))
       .catch((error: unknown) => this.#warn(error)).finally(() => this.#replaying = undefined);
     this.#schedule();
-    return await this.#lateOutcomes.of(events);
+    return this.#lateOutcomes.of(events);
   }
 
   /** Deletes the events that are handled, dead or dropped. It writes nothing if there are none. */

@@ -1,4 +1,5 @@
 import { setBounded, toCellError } from "../../base/mod.ts";
+import { assertPublishable } from "../../schema/mod.ts";
 import type { OutgoingEvent, PublishOutcome } from "../../service/agent_api/mod.ts";
 
 const EVENT_NAMES_MAX = 1024;
@@ -17,8 +18,7 @@ export class LateOutcomes {
   }
 
   /** Returns the outcomes for events that only the journal has stored so far. */
-  async of(events: readonly (OutgoingEvent & { key?: string | null })[]): Promise<PublishOutcome[]> {
-    const { assertPublishable } = await import("../../events/core/mod.ts");
+  of(events: readonly (OutgoingEvent & { key?: string | null })[]): PublishOutcome[] {
     return events.map(({ event, id, payload, key }) => {
       try {
         assertPublishable(event, id, payload, key);

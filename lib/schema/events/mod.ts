@@ -33,3 +33,4 @@ export {
 } from "./handler_options.ts";
 export { parseServiceEvents, readPeerEvents } from "./parse_events.ts";
 export { stagedEvent } from "./staged_event.ts";
+export { assertPublishable, KEY_LENGTH_MAX, PAYLOAD_BYTES_MAX } from "./publishable_event.ts";
