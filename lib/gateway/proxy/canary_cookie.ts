@@ -28,18 +28,17 @@ export function readCookie(service: string, headers: Headers): CanaryCookie | un
   return found === null ? undefined : { overlap: Number(found[1]), lot: Number(found[2]) / LOTS, tag: found[3] };
 }
 
-/** Adds the cookie to a response, which no cache may then answer with. */
+/** Adds the cookie to a response, and keeps the response out of shared caches. */
 export function setCookie(service: string, { overlap, lot, tag }: CanaryCookie, headers: Headers): void {
   const value = `${overlap}-${Math.round(lot * LOTS)}-${tag}`;
   headers.append("set-cookie", `${nameOf(service)}=${value}; Path=/; HttpOnly; SameSite=Lax`);
-  const kept = directivesOf(headers).filter((directive) => /^no-(?:store|transform)$/i.test(directive));
-  headers.set("cache-control", ["no-cache", ...kept].join(", "));
   makePrivate(headers);
 }
 
 /** Keeps a response out of shared caches, which would give one visitor's release to all. */
 export function makePrivate(headers: Headers): void {
-  const kept = directivesOf(headers).filter((directive) => !/^(?:public|private|s-maxage=.*|)$/i.test(directive));
+  const kept = (headers.get("cache-control") ?? "").split(",").map((directive) => directive.trim())
+    .filter((directive) => !/^(?:public|private|s-maxage=.*|)$/i.test(directive));
   headers.set("cache-control", ["private", ...kept].join(", "));
   for (const name of SHARED_CACHE_HEADERS) headers.delete(name);
 }
@@ -47,11 +46,7 @@ export function makePrivate(headers: Headers): void {
 /** Whether a response lets caches answer with it for some time. */
 export function isCached(headers: Headers): boolean {
   return /(?:max-age|s-maxage)=0*[1-9]/i.test(headers.get("cache-control") ?? "") ||
-    ["expires", ...SHARED_CACHE_HEADERS].some((name) => headers.has(name));
-}
-
-function directivesOf(headers: Headers): string[] {
-  return (headers.get("cache-control") ?? "").split(",").map((directive) => directive.trim());
+    Date.parse(headers.get("expires") ?? "") > Date.now() || SHARED_CACHE_HEADERS.some((name) => headers.has(name));
 }
 
 function nameOf(service: string): string {

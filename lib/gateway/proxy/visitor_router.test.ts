@@ -43,9 +43,10 @@ test("the next overlap assigns a visitor afresh", () => {
   expect(marked(visit({ ...PAGE, cookie }), HTML, next).get("set-cookie")).toContain("-newer;");
 });
 
-test("the cookie of Cell 0.2.0 keeps its lot", () => {
+test("the cookie of Cell 0.2.0 keeps its lot, and stays readable for a gateway of that version", () => {
   const asked = visit({ ...PAGE, cookie: "cell-canary-web=7-9500" });
   expect(new VisitorRouter().affinityOf(asked, TRIAL)).toEqual({ lot: 0.95 });
+  expect(Object.fromEntries(marked(asked))).toEqual({ ...HTML, "cache-control": "private" });
 });
 
 test("a client that is no browser is split by request, also with a malformed or foreign cookie", () => {
@@ -58,6 +59,12 @@ test("a release that runs alone, or beside an old species, answers unchanged", (
   for (const releases of [[OLD], [release("0", "older", "superseded"), OLD]]) {
     expect(Object.fromEntries(marked(visit(PAGE), HTML, releases))).toEqual(HTML);
   }
+});
+
+test("an instance on a node of Cell 0.2.0 makes no overlap by itself", () => {
+  const untagged = { ...OLD, key: "ann/1", site: undefined };
+  expect(Object.fromEntries(marked(visit(PAGE), HTML, [untagged, OLD]))).toEqual(HTML);
+  expect(marked(visit(PAGE), HTML, [untagged, NEW]).has("set-cookie")).toBeTrue();
 });
 
 test("a tab from before the overlap stays with the old release, and another service's tab draws a lot", () => {
@@ -79,7 +86,10 @@ test("a shared cache may not store a page, and a cached answer never has the coo
   const cached = { "cache-control": "Public, max-age=60, s-maxage=600", "cdn-cache-control": "max-age=600" };
   expect(Object.fromEntries(marked(visit({ ...PAGE, cookie }), { ...HTML, ...cached })))
     .toEqual({ ...HTML, "cache-control": "private, max-age=60" });
-  expect(marked(visit(PAGE), { ...HTML, ...cached }).get("cache-control")).toBe("private, no-cache");
+  expect(marked(visit(PAGE), { ...HTML, ...cached }).get("cache-control")).toBe("private, max-age=60");
+  expect(marked(visit({ ...PAGE, cookie }), { location: "/login" }).get("cache-control")).toBe("private");
+  const expired = { location: "/login", expires: "Thu, 19 Nov 1981 08:52:00 GMT" };
+  expect(marked(visit(PAGE), expired).has("set-cookie")).toBeTrue();
   for (const asked of [visit(PAGE, HASHED), visit(PAGE, "/a.pdf"), visit(FROM_PAGE, "/api/a", "/api")]) {
     expect(Object.fromEntries(marked(asked, cached))).toEqual(cached);
   }
@@ -96,6 +106,13 @@ test("only a hashed asset falls back on the old release", () => {
     expect(paths.filter((path) => isServed(headers, path))).toEqual(paths.slice(0, 2));
   }
   expect(lacksAsset(visit({}, HASHED), new Response(null, { headers: HTML }))).toBeTrue();
+});
+
+test("any script can fall back on the release on trial", () => {
+  for (const asked of [visit(FROM_PAGE, "/app.js"), visit({ ...FROM_PAGE, cookie }, "/app.js")]) {
+    expect(otherReleases(asked, TRIAL, OLD)).toEqual([NEW]);
+    expect(mayReplace(asked, NEW, new Response())).toBeTrue();
+  }
 });
 
 test("other nodes with the same release are asked only for static files, and only a few", () => {

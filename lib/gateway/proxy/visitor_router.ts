@@ -49,8 +49,11 @@ export class VisitorRouter {
     const isPage = kind === "page" && (isHtml(answer) || answer.status === 304);
     if (lot === undefined || kind === "asset" || (kind === "call" && isFromOwnPage)) return;
     if (isCached(headers) && (!isPage || isImmutable(answer))) return;
-    if (cookie?.overlap !== overlap || cookie.tag !== tag) setCookie(service, { overlap, lot, tag }, headers);
-    else if (isPage) makePrivate(headers);
+    // A cookie without a tag stays: a gateway of Cell 0.2.0 cannot read a tag, and would assign the visitor afresh.
+    const isSet = cookie !== undefined &&
+      (cookie.tag === undefined || (cookie.overlap === overlap && cookie.tag === tag));
+    if (!isSet) setCookie(service, { overlap, lot, tag }, headers);
+    else if (kind === "page") makePrivate(headers);
   }
 
   #drawLot(): number {
@@ -71,7 +74,7 @@ export function lacksAsset({ kind, path }: Visit, answer: Answer): boolean {
 export function otherReleases(visit: Visit, releases: readonly RunningRelease[], asked: NodeRelease): RunningRelease[] {
   const others = releases.filter(({ key }) => key !== asked.key);
   const onTrial = others.filter(({ state }) => state === "on trial").slice(0, 1);
-  if (!mayBeHashed(visit.path)) return visit.cookie === undefined ? onTrial : [];
+  if (!mayBeHashed(visit.path)) return onTrial;
   const different = others.filter(({ site }) => site === undefined || site.tag !== asked.site?.tag);
   const oneOfEach = Map.groupBy(different, tagOf).values().map(([first]) => first!);
   const withFiles = others.filter(({ site }) => site?.hasStaticFiles);
@@ -79,17 +82,19 @@ export function otherReleases(visit: Visit, releases: readonly RunningRelease[],
 }
 
 /**
- * Whether another release's answer may replace a 404. Only a hashed asset may, so that a deleted file stays deleted.
- * A browser that refuses cookies also gets the new files of a release on trial, from which it may have its page.
+ * Whether another release's answer may replace a 404. An earlier release gives only hashed assets, so that a deleted
+ * file stays deleted. A release on trial gives any asset, because the browser may have its page from there.
  */
 export function mayReplace(visit: Visit, release: RunningRelease, answer: Answer): boolean {
   if (answer.status >= 400 || isHtml(answer)) return false;
-  return looksHashed(visit.path) || isImmutable(answer) || (visit.cookie === undefined && release.state === "on trial");
+  return looksHashed(visit.path) || isImmutable(answer) || release.state === "on trial";
 }
 
 /** Returns a number that all gateways compute for the same overlapping releases; undefined if one release runs alone. */
 function overlapOf(releases: readonly RunningRelease[]): number | undefined {
   const tags = new Set(releases.filter(({ state }) => state !== "superseded").map(tagOf));
+  // An instance without a tag may run the same release, on a node that has not been upgraded yet.
+  tags.delete(NO_TAG);
   if (tags.size < 2 && !releases.some(({ state }) => state === "on trial")) return undefined;
   return (hashText([...tags].sort().join()) >>> 0) % 1e9;
 }
