@@ -2,7 +2,8 @@
 const NEXT_STATIC = /\/_next\/static\/(?!development\/)/;
 const CODE = /\.(?:m?js|css|woff2?|wasm)$/;
 const MEDIA = /\.(?:[ot]tf|png|jpe?g|gif|svg|webp|avif|ico|mp[34]|webm)$/;
-const PAGE = /\.html?$/i;
+/** Pages and source maps. A deploy that deletes one must withdraw it, and no open tab needs it. */
+const NEVER_HASHED = /\.(?:html?|map)$/i;
 /** Matches a hexadecimal hash before the extension, as in main.3f2a9c1b.js. */
 const HEX_HASH = /[.-](?=\d*[a-f])(?=[a-f]*\d)[0-9a-f]{8,}(?:\.chunk)?\.\w+$/;
 /** Captures the eight characters that Vite puts before the extension. */
@@ -17,10 +18,10 @@ const WORDS = [
 /** No file system has longer names. The limit bounds the time that a client can spend in these patterns. */
 const NAME_LENGTH_MAX = 255;
 
-/** Whether a path has room for a hash, and is no page. This holds for every hashed asset. */
+/** Whether a path has room for a hash, and is no page or source map. This holds for every hashed asset. */
 export function mayBeHashed(path: string): boolean {
   const name = fileNameOf(path);
-  if (name.length > NAME_LENGTH_MAX || PAGE.test(name)) return false;
+  if (name.length > NAME_LENGTH_MAX || NEVER_HASHED.test(name)) return false;
   return isNextStatic(path) || /[\w-]{8}(?:\.chunk)?\.\w+$/.test(name);
 }
 

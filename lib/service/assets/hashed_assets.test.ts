@@ -58,5 +58,6 @@ test("the folders of Next and of Create React App are hashed", () => {
   expectHashed(["_next/static/k3Jd/_ssg.js", "static/media/logo.6ce24c58023cc2f8.svg"], {
     "asset-manifest.json": "{}",
     "_next/static/development/_ssg.js": "",
+    "_next/static/chunks/main-3f2a9c1b.js.map": "",
   });
 });
