@@ -5,6 +5,7 @@ import { NUCLEUS, writeJson } from "../../host/home/mod.ts";
 import { commandOf, jsonIfReadable, syncPath } from "../../host/sys/mod.ts";
 import { connectToAgent, startDetached, unlessTooOld, waitForAgent } from "../../service/agent_client/mod.ts";
 import { findingOfOlderLine, healthOf } from "../../service/findings/mod.ts";
+import { OLD_AGENT_MS_MAX } from "./health_rules.ts";
 import { agentPid, ANSWER_MS_MAX, type Condition, readCondition, untilHealthy } from "./node_health.ts";
 import { backUpState, isStateMigrated, restoreState } from "./state_backup.ts";
 import { unitStartCommand } from "./systemd_unit.ts";
@@ -13,7 +14,7 @@ import { hashOf, previousPath, recordFailure, stagedPath, upgradeFile } from "./
 /** A service manager gets this long to start the agent again. */
 const MANAGER_MS_MAX = 20 * SECOND;
 /** An agent gets this long to drain the calls that it relays, and to restart. */
-const RESTART_MS_MAX = 30 * SECOND;
+const RESTART_MS_MAX = OLD_AGENT_MS_MAX + 20 * SECOND;
 
 /**
  * The node's condition before an upgrade. It is stored in a file, because the upgrade script for root runs each step in

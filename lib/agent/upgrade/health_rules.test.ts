@@ -48,6 +48,14 @@ test("a slow start moves the deadline to three minutes at most, and a crash loop
   expect(deadline.atMs).toBe(3 * MINUTE);
 });
 
+test("the old agent's wait for relayed calls is not taken from the new agent's minute", () => {
+  const deadline = new HealthDeadline(0);
+  deadline.observeOldAgent(28 * SECOND);
+  expect(deadline.atMs).toBe(88 * SECOND);
+  deadline.observeOldAgent(80 * SECOND);
+  expect(deadline.atMs).toBe(90 * SECOND);
+});
+
 test("a service fails if it is down or between two crashes, and not if it starts or has crashed long ago", () => {
   const services = [
     { name: "down", state: "down" },

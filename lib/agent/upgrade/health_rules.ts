@@ -1,8 +1,10 @@
 /** Decides which of a node's problems count against a new binary. It has no I/O. */
-import { MINUTE } from "../../base/mod.ts";
+import { MINUTE, SECOND } from "../../base/mod.ts";
 import type { Finding, InstanceStatus, ServiceStatus } from "../../service/agent_api/mod.ts";
 import { ANY_NODE, ruleOf } from "../../service/findings/mod.ts";
 
+/** How long an agent that is asked to restart may go on for the calls that it relays. One open WebSocket uses it up. */
+export const OLD_AGENT_MS_MAX: number = 30 * SECOND;
 /** How long a node may take to become healthy after an upgrade. It allows for a board with a busy SD card. */
 const HEALTHY_MS_MAX = 1 * MINUTE;
 /** The limit for a node whose instances start slowly, one after the other. */
@@ -24,6 +26,11 @@ export class HealthDeadline {
 
   constructor(private readonly beganMs: number) {
     this.atMs = beganMs + HEALTHY_MS_MAX;
+  }
+
+  /** Notes that the agent has not restarted yet. */
+  observeOldAgent(nowMs: number): void {
+    this.atMs = Math.min(nowMs, this.beganMs + OLD_AGENT_MS_MAX) + HEALTHY_MS_MAX;
   }
 
   observe(instances: readonly Pick<InstanceStatus, "state" | "restarts">[], nowMs: number): void {

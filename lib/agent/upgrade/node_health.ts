@@ -102,7 +102,10 @@ async function findProblem(
   replacedStartMs: number | undefined,
 ): Promise<string | undefined> {
   await using agent = await connectToAgent({ timeoutMs: ANSWER_MS_MAX });
-  if ((await agent.status()).startedAt.getTime() === replacedStartMs) return "the agent has not restarted";
+  if ((await agent.status()).startedAt.getTime() === replacedStartMs) {
+    deadline.observeOldAgent(performance.now());
+    return "the agent has not restarted";
+  }
   const instances = await agent.instances();
   deadline.observe(instances, performance.now());
   if (before.hasPeers && !await seesPeers(agent)) return "it sees no other node";
