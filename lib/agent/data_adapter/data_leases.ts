@@ -44,6 +44,7 @@ export class DataLeases extends Ownership {
       isAlone: () => cluster.isAlone,
       placement: () => fleet().placement,
       copies: () => this.node?.copies ?? NO_COPIES,
+      hasTask: (service) => options.local.supervisor.tasks.has(service),
       addCopy: (service) => void this.load().then((node) => node.add(service)),
       requestReconcile: (service) => fleet().requestReconcile(service),
     });

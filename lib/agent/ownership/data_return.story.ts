@@ -104,3 +104,15 @@ test.each([0, 300, 900])(
   },
   LIMIT_MS,
 );
+
+test("the return waits for a command that uses the data", () => {
+  const world = new World({ seed: 1, nodes: [CURRENT, CURRENT, CURRENT], settings: { copies: 3 } });
+  world.until(() => world.store.stored.record!.isComplete, "the copies are not made");
+  const former = world.serving!;
+  failOver(world);
+  world.run(RETURN_AFTER_MS - MARGIN_MS);
+  const hold = world.serving!.agent!.ownership.hold(SERVICE);
+  expectNoMove(world, 2 * MARGIN_MS);
+  hold.end();
+  untilOn(world, former);
+}, LIMIT_MS);

@@ -138,6 +138,10 @@ export class Ownership implements FleetLeases {
       Promise.reject(new CellError("FAILED_PRECONDITION", "this node has no copy of the data"));
   }
 
+  isInUse(service: string): boolean {
+    return this.isHeld(service) || this.ports.hasTask(service);
+  }
+
   /** Begins a hold. It is pinned if the service fails on all nodes. */
   hold(service: string): Hold {
     const reports = [...this.ports.placement()?.plan(service)?.reports.values() ?? []].filter(({ isFresh }) => isFresh);

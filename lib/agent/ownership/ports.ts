@@ -67,6 +67,8 @@ export interface OwnershipPorts {
   placement(): PlacementView | undefined;
   /** The copies by service. Call `Ownership.review` after adding or dropping one. */
   copies(): ReadonlyMap<string, Copy>;
+  /** Whether a `cell exec` or a `before_release` of the service runs on this node. */
+  hasTask(service: string): boolean;
   /** Asks for a copy to be added. That may happen later. */
   addCopy(service: string): void;
   /** See `FleetCore.requestReconcile`. */

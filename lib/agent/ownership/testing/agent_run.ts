@@ -45,6 +45,7 @@ export class AgentRun {
       isAlone: () => !node.isOlder && node.world.nodes.length === 1,
       placement: () => this.core?.placement,
       copies: () => this.#copies,
+      hasTask: () => false,
       addCopy: () => void this.#pause().then(() => this.#addCopy()),
       requestReconcile: (service) => this.core?.requestReconcile(service),
     });

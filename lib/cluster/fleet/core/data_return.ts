@@ -2,8 +2,10 @@
  * Returns a service's data to its preferred owner (preferred_owner.ts) after a failover. The preferred owner decides,
  * because only it knows for how long it has been well. It writes the record that `cell move` writes, so older nodes
  * take part, and the rules of ownership do not change. That record loses to any concurrent command.
+ *
+ * A move would kill a `cell exec`, so the present owner says while a command uses the data, and the return waits.
  */
-import { DAY, MINUTE, tolerating } from "../../../base/mod.ts";
+import { DAY, MINUTE, SECOND, tolerating } from "../../../base/mod.ts";
 import { areMutualManagers, moveTargetOf } from "./copy_placement.ts";
 import {
   mayBePreferred,
@@ -12,12 +14,14 @@ import {
   preferredOwnerOf,
   publishOwnerClaim,
 } from "./preferred_owner.ts";
+import type { ExtensionType } from "./extensions.ts";
 import type { FleetCore } from "./fleet_core.ts";
 import { type MemberNode, obeys, obeysAll } from "./fleet_membership.ts";
 import type { Move, NodeStatus, VersionId } from "./record_types.ts";
 import type { Plan } from "./service_plan.ts";
 import { fitsIntoRecord } from "./signed_record.ts";
 import { derivedLineage } from "./size_trial.ts";
+import type { FleetLeases } from "./supervisor_interface.ts";
 
 /** For how long the preferred owner has to be well before a first return. */
 export const RETURN_AFTER_MS: number = 2 * MINUTE;
@@ -25,9 +29,13 @@ export const RETURN_AFTER_MS: number = 2 * MINUTE;
 const DOUBLINGS_MAX = 7;
 /** After this time without a return, the wait is `RETURN_AFTER_MS` again. */
 const RETURNS_COUNTED_MS = 1 * DAY;
+const IN_USE: ExtensionType = { name: "data-in-use", version: 1, signers: "managers" };
+/** How often both nodes check whether a command uses the data, while a return is ahead. */
+const USE_POLL_MS = 1 * SECOND;
 
 /** The dependencies of a `DataReturn`. */
 export interface DataReturnOptions {
+  readonly leases: FleetLeases;
   wallMs(): number;
   log(line: string): void;
 }
@@ -51,7 +59,10 @@ export class DataReturn {
     }
     const owner = preferred?.node === self.id ? ownerToRelieve(plan, self, status) : undefined;
     this.#wellSinceMs = owner === undefined ? Infinity : Math.min(this.#wellSinceMs, nowMs);
-    this.nextAtMs = Infinity;
+    const isToGiveBack = status?.hasLease === true && preferred !== undefined && preferred.node !== self.id &&
+      plan.reports.get(preferred.node)?.isFresh === true;
+    this.#publishUse(plan, isToGiveBack && this.options.leases.isInUse?.(plan.service) === true);
+    this.nextAtMs = isToGiveBack ? nowMs + USE_POLL_MS : Infinity;
     if (preferred === undefined || owner === undefined || !this.#mayMove(plan)) return;
     const wallMs = Math.floor(this.options.wallMs());
     const returns = wallMs - preferred.returnedAtMs < RETURNS_COUNTED_MS
@@ -59,6 +70,7 @@ export class DataReturn {
       : 0;
     const dueAtMs = this.#wellSinceMs + RETURN_AFTER_MS * 2 ** returns;
     if (nowMs < dueAtMs) return void (this.nextAtMs = dueAtMs);
+    if (this.#isInUseOn(owner, plan)) return void (this.nextAtMs = nowMs + USE_POLL_MS);
     this.#returnId = this.#writeMoves(plan, [{ node: self.id, replicas: 1 }, { node: owner.id, replicas: 0 }]);
     if (this.#returnId === undefined) return;
     this.#publish(plan, { ...preferred, returns: returns + 1, returnedAtMs: wallMs });
@@ -105,6 +117,16 @@ export class DataReturn {
     if (!fitsIntoRecord(next)) return undefined;
     records.publish(records.draft(service, next, 0, true));
     return next.movesId;
+  }
+
+  #isInUseOn({ id }: MemberNode, { service }: Plan): boolean {
+    return this.core.extensions.read(IN_USE).some(({ writer, body }) => writer === id && body.key === service);
+  }
+
+  #publishUse({ service }: Plan, isInUse: boolean): void {
+    // Without a free slot the return does not wait.
+    const payload = Uint8Array.from(isInUse ? [1] : []);
+    tolerating(["RESOURCE_EXHAUSTED"], () => this.core.extensions.write(IN_USE, service, payload));
   }
 
   #publish({ service }: Plan, claim: OwnerClaim | undefined): void {
