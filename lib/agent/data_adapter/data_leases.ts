@@ -42,6 +42,7 @@ export class DataLeases extends Ownership {
       leases,
       loneFences: new LoneFenceFile(log),
       isAlone: () => cluster.isAlone,
+      hasDeparted: () => cluster.network === undefined && ["left", "removed"].includes(cluster.condition.state),
       placement: () => fleet().placement,
       copies: () => this.node?.copies ?? NO_COPIES,
       hasTask: (service) => options.local.supervisor.tasks.has(service),

@@ -224,7 +224,9 @@ export class Ownership implements FleetLeases {
     if (placement === "chosen" && replica === undefined) this.ports.addCopy(service);
     if (placement !== undefined && !this.#isEnding) replica?.place(placement);
     if (wantsLease !== undefined) this.ports.leases.want(service, wantsLease);
-    if (exemption !== undefined) this.#exempt(service, exemption);
+    // A node outside the cluster would never learn of a takeover, so only a lease lets it go on.
+    if (this.ports.hasDeparted()) this.#exempt(service, null);
+    else if (exemption !== undefined) this.#exempt(service, exemption);
   }
 
   #exempt(service: string, decided: Decision["exemption"]): void {

@@ -63,6 +63,8 @@ export interface OwnershipPorts {
   readonly loneFences: LoneFences;
   /** See `Cluster.isAlone`. Call `Ownership.review` when it changes. */
   isAlone(): boolean | undefined;
+  /** Whether this node has left its cluster, or was removed. Call `Ownership.review` when it changes. */
+  hasDeparted(): boolean;
   /** Undefined while the cluster's records are not loaded. Call `Ownership.review` when they change. */
   placement(): PlacementView | undefined;
   /** The copies by service. Call `Ownership.review` after adding or dropping one. */

@@ -176,3 +176,41 @@ test("an interrupted owner of reserved data runs a release without [cell.data] o
   world.until(() => world.isSettled && world.serving === owner, "the service does not return");
   expect(owner.platter.state?.role).toBe("detached");
 });
+
+test("an owner that learns of its removal stops, because it can no longer learn of a takeover", () => {
+  const { world, owner } = started(3, MANUAL);
+  world.isolate(owner);
+  owner.agent!.depart();
+  world.run(LEASE_MS);
+  expect(world.serving?.name).toBeUndefined();
+});
+
+test("data that a node has reserved in another cluster does not replace this cluster's data", () => {
+  const { world, owner, other } = started(2, { copies: 1 });
+  const state = owner.platter.state!;
+  const foreign = { dataId: "foreign", history: 10 * state.epoch, epoch: 10 * state.epoch };
+  const names = { owner: "its copy", inSync: [{ id: "its copy", node: "its former id" }] };
+  const record = { ...state.reservation!.record, ...foreign, ...names, reservedEpoch: foreign.epoch };
+  other.cutPower();
+  other.platter.state = { ...state, ...foreign, id: "its copy", reservation: { record, isAlone: true } };
+  world.store.isDown = true;
+  other.startAgent();
+  world.run(LEASE_MS);
+  world.repair();
+  world.untilWritten();
+  expect(world.serving?.name).toBe(owner.name);
+});
+
+test("an owner whose disk was reset to an earlier epoch does not overwrite its followers", () => {
+  const { world, owner, other } = started(2, MANUAL);
+  const snapshot = structuredClone(owner.platter);
+  owner.startAgent();
+  world.run(LEASE_MS);
+  owner.cutPower();
+  Object.assign(owner.platter, snapshot);
+  owner.startAgent();
+  world.run(2 * LEASE_MS);
+  expect(world.serving?.name).toBeUndefined();
+  other.takeOver();
+  world.untilWritten();
+});

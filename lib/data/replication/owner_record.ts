@@ -171,7 +171,10 @@ export function whyNoOwner(
   if (state === undefined || !record.inSync.some(({ id }) => id === state.id)) return "its copy is not in sync";
   const isLastOwner = record.owner === state.id;
   if (isReserved(record) && state.history === record.history) {
-    return isLastOwner ? undefined : "the data does not fail over by itself, and its owner has not handed it over";
+    if (!isLastOwner) return "the data does not fail over by itself, and its owner has not handed it over";
+    // The record lists a follower only after the owner's disk has stored the epoch.
+    const isReset = state.epoch < record.epoch && record.inSync.length > 1;
+    return isReset ? "its disk has gone back to an earlier state, and other copies may have later writes" : undefined;
   }
   if (state.epoch > record.epoch) return "another node has taken the data over by hand";
   if (!isLastOwner && state.role === "detached") return "its files have diverged from the other copies";

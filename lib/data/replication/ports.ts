@@ -97,6 +97,7 @@ export interface ReplicaPorts {
   readonly clock: Clock;
   readonly store: RecordStore;
   readonly disk: CopyDisk;
+  /** Empty until the cluster's records are loaded. */
   nodeId(): string;
   nodeName(id: string): string;
   peer(node: string): CopyPeer;

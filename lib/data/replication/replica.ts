@@ -14,10 +14,11 @@ import { SYNC_MS_MAX } from "./copy_link.ts";
 import { Follower } from "./follower.ts";
 import { FullDiskWatch } from "./full_disk.ts";
 import { discardIfSurplus, release } from "./give_up.ts";
+import { LaterOwner } from "./later_owner.ts";
 import { notOwner, Owner } from "./owner.ts";
 import { type CopyState, isReserved, type StoredRecord, whyNoOwner } from "./owner_record.ts";
 import type { Placement, ReplicaPorts } from "./ports.ts";
-import { exemptionOf, isStillReserved, reservationOf } from "./reservation.ts";
+import { exemptionOf, isFromEarlierMembership, isStillReserved, reservationOf } from "./reservation.ts";
 
 /**
  * The intervals of the replica's control loop. The first applies on the node chosen to run the service, the second on
@@ -58,8 +59,7 @@ export class Replica {
   #resumedFence: number | undefined;
   #isVerified = false;
   #verifiedAtMs: number;
-  /** The epoch in which this node, as the owner, learned of a later one. The store may not know that one yet. */
-  #supersededEpoch = -1;
+  readonly #laterOwner: LaterOwner;
   /** Pending work on the data folder, such as a restore. It runs once this node has stopped acting as the owner. */
   #task: (() => Promise<void>) | undefined;
   readonly #fullDisk: FullDiskWatch;
@@ -76,6 +76,7 @@ export class Replica {
     this.#judgedId = ports.disk.state?.id;
     this.#hasCrashed = wasOwner && !isResumed;
     this.#verifiedAtMs = ports.clock.steadyMs();
+    this.#laterOwner = new LaterOwner(ports);
     this.#fullDisk = new FullDiskWatch(ports);
     this.follower = new Follower(ports, () => this.owner?.onLaterEpoch(), () => this.wake());
   }
@@ -87,8 +88,7 @@ export class Replica {
 
   /** See `exemptionOf`. It ends when this node learns of a later owner. */
   get exemption(): Exemption | undefined {
-    const isSuperseded = this.owner?.isSuperseded || this.ports.disk.state?.epoch === this.#supersededEpoch;
-    return isSuperseded ? undefined : exemptionOf(this.ports);
+    return this.owner?.isSuperseded || this.#laterOwner.isKnown ? undefined : exemptionOf(this.ports);
   }
 
   /** Whether the data is reserved for this node, which cannot hand it over now. No other node can then run the service. */
@@ -207,7 +207,7 @@ export class Replica {
     this.#fullDisk.check();
     if (!this.#isResuming || !this.ports.isRunning()) this.#resumedFence = undefined;
     if (this.#task !== undefined) await this.#runTask(this.#task);
-    if (disk.state?.epoch === this.#supersededEpoch) await this.#endExemption();
+    if (this.#laterOwner.isKnown || isFromEarlierMembership(this.ports)) await this.#endExemption();
     if (disk.state?.isForced && disk.isIntact()) return await this.#stepForced();
     if (this.#placement !== "chosen") {
       this.wantsLease = false;
@@ -269,8 +269,8 @@ export class Replica {
     const reservation = reservationOf(ports.disk);
     if (reservation === undefined) return;
     const [{ record }, fence] = [reservation, this.#fenceToOwn()];
-    if (ports.hasLaterOwner(record.epoch)) this.#supersededEpoch = record.epoch;
-    else if (stored !== undefined && !isStillReserved(stored, record)) await this.#endExemption();
+    if (this.#laterOwner.checkReports(record.epoch)) return;
+    if (stored !== undefined && !isStillReserved(stored, record)) await this.#endExemption();
     else if (fence !== undefined) await this.#own(reservedClaim(ports, reservation), fence);
   }
 
@@ -289,7 +289,7 @@ export class Replica {
     this.#judgedId = state?.id;
     if (state !== undefined && state.role !== "detached" && !this.ports.disk.isIntact()) {
       this.problem = "its folder or the file .copy.here in it was deleted or replaced, or its disk is away";
-    } else if (state?.epoch === this.#supersededEpoch) this.problem = "another node has taken the data over";
+    } else if (this.#laterOwner.isKnown) this.problem = "another node has taken the data over";
     else if (this.#fullDisk.isHandingOver(stored.record)) this.problem = "its disk is full";
     else if (state === undefined && stored.record === undefined && this.ports.hasCopyElsewhere()) {
       this.problem = "other nodes have copies of its data, of which the store has no record";
@@ -328,7 +328,7 @@ export class Replica {
       ports.log(`this node owns its data${isForced ? ", without the store" : ""}`);
       [this.mayRun, this.#hasCrashed] = [this.#placement === "chosen", false];
       for (;;) {
-        if (this.exemption !== undefined && ports.hasLaterOwner(epoch)) owner.onLaterEpoch();
+        if (this.exemption !== undefined && this.#laterOwner.checkReports(epoch)) owner.onLaterEpoch();
         this.#publish();
         const seen = this.#woken.count;
         if (
@@ -346,7 +346,7 @@ export class Replica {
       await (this.#isClosed ? onEnd() : this.#release(owner, onEnd));
     } finally {
       owner.close();
-      if (owner.isSuperseded) this.#supersededEpoch = epoch;
+      if (owner.isSuperseded) this.#laterOwner.note(epoch);
       [this.owner, this.mayRun] = [undefined, false];
       this.wake();
     }

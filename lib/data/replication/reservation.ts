@@ -24,3 +24,10 @@ export function exemptionOf({ disk, settings }: ReplicaPorts): Exemption | undef
 export function isStillReserved({ record }: StoredRecord, own: OwnerRecord): boolean {
   return record !== undefined && isReserved(record) && record.owner === own.owner && record.epoch <= own.epoch;
 }
+
+/** Whether this node has joined a cluster since it reserved the data. That cluster's store may never have agreed. */
+export function isFromEarlierMembership({ disk, nodeId }: ReplicaPorts): boolean {
+  const record = disk.state?.reservation?.record;
+  if (record === undefined || nodeId() === "") return false;
+  return record.inSync.some(({ id, node }) => id === record.owner && node !== nodeId());
+}

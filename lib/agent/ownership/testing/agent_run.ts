@@ -30,6 +30,7 @@ export class AgentRun {
   readonly #copies = new Map<string, Copy & { readonly replica: Replica }>();
   readonly #loaded = Promise.withResolvers<void>();
   #settings: CopySettings | undefined;
+  #hasDeparted = false;
 
   constructor(readonly node: SimulatedNode) {
     this.process = new SimulatedProcess(node.world.timeline);
@@ -43,6 +44,7 @@ export class AgentRun {
           void (fence === undefined ? node.loneFences.delete(service) : node.loneFences.set(service, fence)),
       },
       isAlone: () => !node.isOlder && node.world.nodes.length === 1,
+      hasDeparted: () => this.#hasDeparted,
       placement: () => this.core?.placement,
       copies: () => this.#copies,
       hasTask: () => false,
@@ -67,6 +69,13 @@ export class AgentRun {
     this.#leases.want(SERVICE, false);
     this.supervisor.end();
     await this.process.sleep(REQUEST_MS_MAX);
+  }
+
+  /** Turns gossip and the fleet off, as on learning that this node was removed. */
+  depart(): void {
+    [this.core, this.#hasDeparted] = [undefined, true];
+    this.node.member.crash();
+    this.ownership.review();
   }
 
   askStore<T>(handle: (store: SimulatedStore) => T): Promise<T> {
