@@ -27,6 +27,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/release/previous",
   "test/setup/upgrading",
   "test/shop/domain",
+  "test/stability",
   "test/store",
   "test/tutorials/domain_and_cluster",
   "test/tutorials/replacing_the_vps",

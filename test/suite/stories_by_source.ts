@@ -73,7 +73,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   "lib/agent/backup": ["test/agent/backup", "test/recipes"],
   "lib/agent/data_adapter": ["test/data"],
   "lib/agent/fleet_adapter": ["test/app", "test/cluster/fleet", "test/stages"],
-  "lib/agent/ownership": ["test/data", "test/cluster/fleet/exactly_one"],
+  "lib/agent/ownership": ["test/data", "test/stability", "test/cluster/fleet/exactly_one"],
   "lib/agent/tasks": ["test/exec"],
   "lib/agent/upgrade": ["test/upgrade", "test/release/newest"],
   "lib/base": ["test/service"],
