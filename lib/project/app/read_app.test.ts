@@ -89,3 +89,9 @@ test("a faulty sibling does not hide a service's application, and a prefix must 
   expect(appAround(join(shop({ ...files, "bad/cell.toml": "=" }), "web"))).toEqual({ name: "shop", prefixed: [] });
   expect(() => appAround(shop({ ...files, "cell.toml": "[app]\nprefix = true" }))).toThrow("shop-web would mean two");
 });
+
+test("a checkout whose folder gives no name is in no application, unless it needs the name as a prefix", () => {
+  const checkout = (text: string): string => join(shop({ "20261231/cell.toml": text }), "20261231");
+  expect(appAround(checkout("[app]"))).toBeUndefined();
+  expect(() => appAround(checkout("[app]\nprefix = true"))).toThrow("is not valid");
+});

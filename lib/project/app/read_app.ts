@@ -1,5 +1,5 @@
 import { join, relative, resolve } from "node:path";
-import { type AppNames, CellError, CLUSTER_SERVICES, prefixedName } from "../../base/mod.ts";
+import { type AppNames, CellError, CLUSTER_SERVICES, prefixedName, tolerating } from "../../base/mod.ts";
 import { inspectPath, usersThatCount } from "../../host/file_trust/mod.ts";
 import { assertUserServiceName, isServiceName, serviceNameOf } from "../../host/home/mod.ts";
 import { KeyReader, rowsOf } from "../../host/toml/mod.ts";
@@ -64,28 +64,28 @@ export function appAround(path: string): AppNames | undefined {
   const folder = appFolderAround(path);
   if (folder === undefined || !inspectPath(configFile(folder), usersThatCount(path))?.isOwn) return undefined;
   const { name, prefix } = parseAppTable(folder, configFile(folder));
-  return { name, prefixed: prefix ? readApp(folder).prefixed : [] };
+  if (prefix) return { name: name ?? nameOfFolder(folder), prefixed: readApp(folder).prefixed };
+  // A checkout in a folder such as 20261231 has no name, and still deploys single services.
+  return tolerating(CellError, () => ({ name: name ?? nameOfFolder(folder), prefixed: [] }));
 }
 
-type AppTable = Pick<App, "name" | "isNamed" | "folder" | "shared"> & { prefix: boolean; reader: KeyReader };
+type AppTable = Pick<App, "shared"> & { name?: string | undefined; prefix: boolean; reader: KeyReader };
 
-function readAppTable(path: string): AppTable {
+function readAppTable(path: string): AppTable & Pick<App, "name" | "isNamed" | "folder"> {
   const folder = resolve(path);
-  return parseAppTable(folder, trustedConfigFile(folder, folder));
+  const { name, ...table } = parseAppTable(folder, trustedConfigFile(folder, folder));
+  return { ...table, name: name ?? nameOfFolder(folder), isNamed: name !== undefined, folder };
+}
+
+function nameOfFolder(folder: string): string {
+  return serviceNameOf(join(folder, "index.ts"));
 }
 
 function parseAppTable(folder: string, file: string): AppTable {
   const reader = new KeyReader({ keys: APP_KEYS, code: "INVALID_ARGUMENT", advice }, file, readConfigText(file) ?? "");
   if (reader.table("app") === undefined) throw refusal(folder, `expected a ${CONFIG_FILE} with [app]`);
   reader.refuseUnknown([], [...rowsOf(APP_KEYS).map((row) => row.path.split(".")), ["stage"]]);
-  const { name, ...keys } = reader.read(APP_KEYS.app);
-  return {
-    ...keys,
-    name: name ?? serviceNameOf(join(folder, "index.ts")),
-    isNamed: name !== undefined,
-    folder,
-    reader,
-  };
+  return { ...reader.read(APP_KEYS.app), reader };
 }
 
 /** Throws unless each short name has exactly one meaning, and a valid full name. */
