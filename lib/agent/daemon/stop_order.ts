@@ -1,4 +1,4 @@
-import { orElse, serviceInStage } from "../../base/mod.ts";
+import { fullName, orElse } from "../../base/mod.ts";
 import { packageManifest, programSettings, roleOf } from "../../project/package/mod.ts";
 import type { StoredService } from "../state/mod.ts";
 
@@ -16,7 +16,7 @@ export function stoppingServices(services: readonly StoredService[]): StoppingSe
     if (roleOf(sha256) === "gateway") return services.map(({ name }) => name);
     const manifest = packageManifest(sha256);
     return [...Object.keys(manifest.remoteImports), ...programSettings(manifest).uses]
-      .map((name) => serviceInStage(name, manifest.stage));
+      .map((name) => fullName(name, manifest));
   };
   return services.map(({ name, releases }) => ({
     name,

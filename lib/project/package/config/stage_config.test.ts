@@ -41,3 +41,8 @@ test("a stage refuses a name that is too long, shared, or Cell's own", () => {
   expect(() => stagedServiceName("mailer", STAGE)).toThrow("[app] shared");
   expect(() => stagedServiceName("gateway", STAGE)).toThrow("Cell's own service");
 });
+
+test("with a prefix, a shared service admits the stages of its own application only", () => {
+  const app = { name: "blog", prefixed: ["web"] };
+  expect(fullAccessList(["web--*", "web--qa", "ops--*"], { app })).toEqual(["blog-web--*", "blog-web--qa", "ops--*"]);
+});

@@ -4,6 +4,7 @@ import {
   COMMAND_SERVICE,
   fullName,
   type NameScope,
+  prefixedName,
   type Stage,
   stagedName,
 } from "../../../base/mod.ts";
@@ -52,7 +53,9 @@ export function applyStage(reader: KeyReader, { name, overrides = {} }: BuildSta
 export function fullAccessList(allow: readonly string[], scope: NameScope): string[] {
   const matchedBy = (pattern: string): string[] =>
     /.\*$/.test(pattern) ? scope.app?.prefixed.filter((name) => name.startsWith(pattern.slice(0, -1))) ?? [] : [];
-  return allow.flatMap((one) => [one, ...matchedBy(one)])
+  // A shared service names the callers of stages as NAME--STAGE or NAME--*.
+  const withPrefix = (one: string): string => one.replace(/^.+(?=--)/, (name) => prefixedName(name, scope.app));
+  return allow.flatMap((one) => [withPrefix(one), ...matchedBy(one)])
     .map((one) => one !== COMMAND_SERVICE && isServiceName(one) ? fullName(one, scope) : one);
 }
 
