@@ -1,4 +1,4 @@
-import { onNode, SPECIES_PATTERN, UsageError } from "../../lib/base/mod.ts";
+import { nameList, onNode, SPECIES_PATTERN, UsageError } from "../../lib/base/mod.ts";
 import { removalWarnings } from "../../lib/deploy/consequences/mod.ts";
 import { decommissionRole, meansCluster, removeKept } from "../../lib/deploy/rollout/mod.ts";
 import { currentStage } from "../../lib/host/home/mod.ts";
@@ -9,6 +9,7 @@ import { assertAppOptions, orApp } from "../options/app_options.ts";
 import { ON_NODE } from "../options/on_node_option.ts";
 import { parseDeployedName, parseServiceName } from "../options/service_name.ts";
 import { appNameOf, isAppOperand } from "../remote/app_operand.ts";
+import { confirm } from "../terminal/confirm.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { confirmKeyRemoval } from "./kept/confirm_key_removal.ts";
@@ -31,7 +32,7 @@ export function command(program: Program): AnyCommand {
     .option("--on <node>", ON_NODE)
     .option("--app <name>", "only this application's (default: this folder's)", parseServiceName)
     .option("--delete-data", "delete the stage's files in data/, on all nodes")
-    .option("--yes", "do not ask before deleting the key of a backup")
+    .option("--yes", "do not ask about an application or a backup's key")
     .action(async (service, { species, on, yes, app, deleteData }, rm) => {
       if (service === undefined) {
         // Require an explicit `--stage` and ignore CELL_STAGE, or `cell rm $NAME` with an unset variable would remove a
@@ -76,10 +77,14 @@ async function removeApp(
   const { changeEachService } = await import("./app/each_service.ts");
   await changeEachService(operand, {
     first: "callers",
-    async approve(agent, service) {
-      await confirmKeyRemoval(agent, service, yes);
-      const secrets = (await agent.secrets(service)).map(({ name }) => name);
-      if (secrets.length > 0) warn([`removing ${service} deletes its secrets: ${secrets.join(", ")}`]);
+    async approve(agent, services) {
+      for (const service of services) {
+        await confirmKeyRemoval(agent, service, yes);
+        const secrets = (await agent.secrets(service)).map(({ name }) => name);
+        if (secrets.length > 0) warn([`removing ${service} deletes its secrets: ${secrets.join(", ")}`]);
+      }
+      // A script is not asked, as for a single service.
+      if (process.stdin.isTTY) await confirm(`This removes ${nameList(services)} from production.`, yes);
     },
     apply: (service, on) => remove(program, service, { on, yes: true }),
   });

@@ -120,11 +120,8 @@ async function listNode(
   const shown = wanted(processes, service);
   if (json) return await printJson(shown);
   if (shown.length > 0) await printLines(processTable(shown, stdoutWidth(), stdoutStyle()));
-  else {say(
-      service === undefined
-        ? `nothing is running on ${node}`
-        : `no instance of ${[service].flat().join(", ")} runs on ${node}`,
-    );}
+  else if (service === undefined) say(`nothing is running on ${node}`);
+  else say(`no instance of ${[service].flat().join(", ")} runs on ${node}`);
   for (const note of gapNotes(shown)) say(note);
 }
 

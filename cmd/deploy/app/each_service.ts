@@ -8,8 +8,8 @@ import { servicesOfApp } from "../../options/app_services.ts";
 /** A change that a command makes to each service of an application. */
 export interface AppChange {
   readonly first: "callers" | "callees";
-  /** Is called for each service before any is changed, and throws to change none. */
-  approve?(agent: AgentClient, service: string): Promise<void>;
+  /** Is called before any service is changed, and throws to change none. */
+  approve?(agent: AgentClient, services: readonly string[]): Promise<void>;
   /** Changes a service. `on` is set for one that was deployed by hand to another node. */
   apply(service: string, on: string | undefined): Promise<void>;
 }
@@ -18,7 +18,7 @@ export interface AppChange {
 export async function changeEachService(operand: string, { first, approve, apply }: AppChange): Promise<void> {
   const services = await servicesOfApp(operand);
   await using agent = await connectToAgent();
-  for (const service of services) await approve?.(agent, service);
+  await approve?.(agent, services);
   const calls = new Map((await agent.serviceImports()).map(({ service, imports }) => [service, Object.keys(imports)]));
   const steps = stepsOf(calls, services);
   const failures: [string, string][] = [];
