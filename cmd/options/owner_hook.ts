@@ -1,7 +1,5 @@
-import { existsSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { orElse } from "../../lib/base/mod.ts";
 import type { AnyCommand } from "../command/command.ts";
+import { configsAbove } from "./configs_above.ts";
 
 /** The commands that change the service in their first operand. A deploy names the owner in its plan. */
 const CHANGING: readonly string[] = ["stop", "restart", "rm", "scale", "move", "rollback", "secret", "data"];
@@ -13,13 +11,8 @@ export function withOwnerNote(name: string, command: AnyCommand): AnyCommand {
   const isChanging = CHANGING.includes(name);
   if (!isChanging && !VISITING.includes(name)) return command;
   return command.hook("preAction", async (_, { args: [operand] }) => {
-    // The working folder may have been deleted.
-    const isInProject = orElse(() => hasConfigAbove(process.cwd()), false);
+    const isInProject = configsAbove(".").length > 0;
     if (operand === undefined || !(isChanging || isInProject)) return;
     await (await import("./owner_note.ts")).sayOwner(operand, { isChanging, isInProject });
   });
-}
-
-function hasConfigAbove(folder: string): boolean {
-  return existsSync(join(folder, "cell.toml")) || (folder !== dirname(folder) && hasConfigAbove(dirname(folder)));
 }

@@ -5,6 +5,7 @@ import { serviceSource, sourceEntry } from "../../lib/project/package/mod.ts";
 import { isAppFolder } from "../../lib/project/app/mod.ts";
 import { type AnyCommand, createCommand } from "../command/command.ts";
 import { EXIT } from "../command/exit_code.ts";
+import { mayHavePrefix } from "../options/configs_above.ts";
 import { stderrStyle, stdoutStyle, type Style } from "../terminal/color.ts";
 import { dependenciesToCheck } from "../registry/install_dependencies.ts";
 import { problemLines } from "../terminal/problem_lines.ts";
@@ -36,6 +37,9 @@ export function command(): AnyCommand {
       files.forEach(assertNoForeignFolder);
       const app = files.find(isAppFolder);
       if (app !== undefined && files.length > 1) throw new UsageError(`${app} is an application: check it alone`);
+      if (app === undefined && !offline && files.every(mayHavePrefix)) {
+        await (await import("../options/source_prefix.ts")).enterPrefixOf(files[0]!);
+      }
       const options = offline
         ? { offline, expand: verifyPins }
         : { dependenciesOf: dependenciesToCheck, expand: expandStale };

@@ -10,6 +10,7 @@ import {
   runFile,
   type RunningService,
 } from "../../lib/service/mod.ts";
+import { mayHavePrefix } from "../options/configs_above.ts";
 import { selfCommand } from "../process/self_exec_argv.ts";
 import { warnUntrustedFiles } from "../project/warn_untrusted_files.ts";
 import type { LocalProgram } from "./local_program.ts";
@@ -72,6 +73,7 @@ async function serveEntry(
   const log = (line: string): void => say(line);
   warnUntrustedFiles([file]);
   if (currentStage() !== undefined) (await import("../../lib/deploy/stage/mod.ts")).shareServicesOf(file);
+  if (mayHavePrefix(file)) await (await import("../options/source_prefix.ts")).enterPrefixOf(file, name);
   const config = await configBeside(resolve(file), given);
   const { allow, isPublic, routing, drainTimeoutMs, env = {}, dependencies } = config;
   if (dependencies !== undefined) {

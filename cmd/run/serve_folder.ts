@@ -11,6 +11,7 @@ import {
 import { drainOnSignals, registerEvents, setCallerRouting, setOwnService } from "../../lib/service/mod.ts";
 import { serveProgram } from "../../lib/service/program/mod.ts";
 import { programEvents, programSchema } from "../../lib/service/proxy_protocol/mod.ts";
+import { mayHavePrefix } from "../options/configs_above.ts";
 import { say } from "../terminal/stderr.ts";
 import { warn } from "../terminal/warn.ts";
 import { announce, endWith } from "./banner_and_exit.ts";
@@ -35,6 +36,7 @@ export async function serveFolder(
   const log = (line: string): void => say(line);
   for (const [name, value] of Object.entries(config.env ?? {})) process.env[name] ??= value;
   warn(commandWarnings(config));
+  if (mayHavePrefix(folder)) await (await import("../options/source_prefix.ts")).enterPrefixOf(folder, name);
   const program = await localProgram(name, config, folder);
   const claim = await claimName(name);
   process.once("exit", () => claim.release());

@@ -1,7 +1,7 @@
 import { dirname, resolve } from "node:path";
 import { prefixedName, UsageError } from "../../base/mod.ts";
-import { appVariables, currentStage, stageVariables } from "../../host/home/mod.ts";
-import { type App, appAround, appFolderAround, overridesOf, readApp } from "../../project/app/mod.ts";
+import { currentStage, stageVariables } from "../../host/home/mod.ts";
+import { type App, appFolderAround, overridesOf, readApp } from "../../project/app/mod.ts";
 import type { BuildStage } from "../../project/package/mod.ts";
 import type { DeploySource } from "../model/mod.ts";
 
@@ -29,10 +29,9 @@ export function stageOfApp(app: App, name: string, service?: string): BuildStage
   return { name, shared, overrides: service === undefined ? undefined : overridesOf(app.stages, name, service) };
 }
 
-/** Lets a script in a stage call its application's services, and those that it shares with production. */
+/** Lets a script in a stage call the services that its application shares with production. */
 export function shareServicesOf(script: string): void {
   const stage = stageOfSource(script);
   // Outside an application, a child process of a staged service inherits its parent's shared services.
   if (stage?.shared.length) Object.assign(process.env, stageVariables(stage));
-  Object.assign(process.env, appVariables(appAround(script)));
 }
