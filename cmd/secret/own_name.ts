@@ -1,8 +1,8 @@
 import { CellError, plainName, prefixedName } from "../../lib/base/mod.ts";
-import { assertOwn } from "../../lib/deploy/app/mod.ts";
+import { askedApp, assertOwn } from "../../lib/deploy/app/mod.ts";
 import { currentStage } from "../../lib/host/home/mod.ts";
 import { appAround } from "../../lib/project/app/mod.ts";
-import { type AgentClient, serviceOwners } from "../../lib/service/agent_client/mod.ts";
+import { type AgentClient, nameOwners, unlessTooOld } from "../../lib/service/agent_client/mod.ts";
 
 /** Throws if the working folder is in an application whose deploy would not create a service of this name. */
 export async function assertOwnName(agent: AgentClient, service: string): Promise<void> {
@@ -14,5 +14,12 @@ export async function assertOwnName(agent: AgentClient, service: string): Promis
     const why = `the application ${app.name} has a prefix. Write ${prefixedName(short, app)} instead of ${short}`;
     throw new CellError("INVALID_ARGUMENT", `${action}: ${why}`);
   }
-  assertOwn(app, await serviceOwners(agent, [service]), action);
+  assertOwn(app, await nameOwners(agent, [service]), action);
+}
+
+/** Keeps a service's waiting secrets from other applications, if the working folder's application has that service. */
+export async function claimWaitingSecrets(agent: AgentClient, service: string): Promise<void> {
+  const app = appAround(".") && askedApp(undefined);
+  if (!app?.services.includes(plainName(service, currentStage()))) return;
+  await unlessTooOld(agent.setWaitingApp(service, app.name));
 }

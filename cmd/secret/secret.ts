@@ -13,7 +13,7 @@ import { say } from "../terminal/stderr.ts";
 import { printJson, printLines } from "../terminal/stdout.ts";
 import { type Column, titledTable } from "../terminal/table.ts";
 import { warn } from "../terminal/warn.ts";
-import { assertOwnName } from "./own_name.ts";
+import { assertOwnName, claimWaitingSecrets } from "./own_name.ts";
 import { readSecret, readSecretsFiles } from "./read_secret_value.ts";
 import { replacedSecretWarnings } from "../../lib/deploy/consequences/mod.ts";
 import type { SettleOptions } from "../../lib/deploy/model/mod.ts";
@@ -95,6 +95,7 @@ function setCommand(): AnyCommand {
         : [{ name, value: await readSecret(name) }];
       warn(replacedSecretWarnings(secrets.map((secret) => secret.name)));
       await change(agent, service, place, secrets, options);
+      if (options.new) await claimWaitingSecrets(agent, service);
     });
 }
 

@@ -20,6 +20,7 @@ const QUERIES: readonly AgentMethod[] = [
   "follow", "followKept", "gap", "endsForPort", "portNews", "logs", "readings", "dataStatus", "schemaChanges",
   "sites", "publicNode", "renewCertificate", "eventParties", "eventsStatus", "delayedStatus", "schedules",
   "nodeExposures", "appMembers", "packagedApps", "serviceImports", "lockApp", "packageFiles", "latestPackage",
+  "waitingApp",
 ];
 
 /**
@@ -29,7 +30,7 @@ const QUERIES: readonly AgentMethod[] = [
 // deno-fmt-ignore
 const CHANGES = [
   "previewDeploy", "previewKeep", "previewRollback", "deploy", "deployCanary", "deployScaled", "keep", "rollback",
-  "remove", "setSecrets",
+  "remove", "setSecrets", "setWaitingApp",
 ] as const satisfies readonly AgentMethod[];
 
 /**

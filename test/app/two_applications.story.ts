@@ -39,6 +39,9 @@ async function failure(app: string, ...args: string[]): Promise<string> {
 }
 
 test("a service belongs to its application, also if it was deployed alone", async () => {
+  await ok("shop", "secret", "set", "orders", "KEY", "--new");
+  expect(await failure("blog", "secret", "set", "orders", "KEY", "--new")).toContain("shop has set secrets");
+  await ok("shop", "secret", "rm", "orders", "KEY");
   await ok("shop", "deploy", "orders/");
   expect(await failure("blog", "deploy", "orders/", "--force")).toContain("[app] prefix = true");
   expect(await failure("blog", "secret", "set", "orders", "KEY", "--new")).toContain("[app] prefix = true");
@@ -55,6 +58,8 @@ test("with a prefix, short names stay within the application and its stage", asy
   expect(await node.call<string>("blog-web", "ask")).toBe("blog for web");
   expect(await node.call<string>("blog-web", "ask", ...STAGE)).toBe("blog for web!");
   expect((await ok("blog", "deploy", "web/")).stderr).toContain("blog-web has this code and these settings already");
+  node.write("blog/seed.ts", 'import { word } from "cell:orders";\nconsole.log(await word());');
+  expect((await ok("blog", "run", "seed.ts")).stdout).toStartWith("blog for");
   const oldClient = ["env", "-u", "CELL_APP", node.binary, "call", "orders", "word"];
   expect(await failure("blog", "exec", "blog-web", "--", ...oldClient)).toContain("whose orders is blog-orders");
 });

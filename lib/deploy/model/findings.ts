@@ -19,6 +19,7 @@ export const FINDING_LEVELS = {
   "capacity-unknown": "warning",
   "deploy-unfinished": "note",
   "event-problems-forced": "warning",
+  "events-shared": "warning",
   "events-waiting": "warning",
   "imports-unknown": "warning",
   "majority-behind-router": "warning",

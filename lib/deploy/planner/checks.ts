@@ -1,6 +1,6 @@
 import { CellError } from "../../base/mod.ts";
 import { assertCapsidPaths, programSettings } from "../../project/package/mod.ts";
-import { findKept, ownerText, serviceOwners } from "../../service/agent_client/mod.ts";
+import { findKept, nameOwners, ownerText } from "../../service/agent_client/mod.ts";
 import { assertOwn, membersOf } from "../app/mod.ts";
 import { type Context, report } from "../model/mod.ts";
 import { isLocalAgent } from "../targets/mod.ts";
@@ -11,6 +11,7 @@ import { checkHomeMajority } from "./home_majority.ts";
 import { checkSecrets } from "./missing_secrets.ts";
 import { checkAppName, checkLeftCallees, checkPrefix } from "./prefix_checks.ts";
 import { checkPruning } from "./prune.ts";
+import { checkSharedEvents } from "./shared_events.ts";
 import { assertOneDatabase } from "./single_database.ts";
 import { checkTypes } from "./type_check.ts";
 import { checkUses } from "./used_services.ts";
@@ -46,6 +47,7 @@ const CHECKS: readonly Check[] = [
   { run: checkSecrets, alone: ["built"], inApp: ["read", "locked"] },
   // Only the preview tells which services of an application change.
   { run: checkEvents, alone: ["built"], inApp: ["previewed"] },
+  { run: checkSharedEvents, alone: ["previewed"], inApp: ["previewed"] },
   { run: checkSandboxPaths, alone: ["built"], inApp: [] },
   { run: checkLeftCallees, alone: [], inApp: ["previewed"] },
   { run: checkPruning, alone: [], inApp: ["previewed"] },
@@ -68,7 +70,7 @@ async function checkOwners(context: Context, { scope, owner, packages }: Draft):
     folder === undefined ? [] : [service]
   );
   if (services.length === 0) return;
-  const owners = await serviceOwners(context.agent, services);
+  const owners = await nameOwners(context.agent, services);
   if (owner !== undefined) return assertOwn(owner, owners, `deploying ${scope?.app ?? services[0]}`);
   for (const one of owners) report(context, "owned-by-app", one.service, ownerText(one));
 }

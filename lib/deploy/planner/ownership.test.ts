@@ -4,6 +4,7 @@ import { FORMAT_8_CONDITION } from "../../base/mod.ts";
 import type { DeployOptions } from "../model/mod.ts";
 import { FakeCluster, SHOP } from "../testing/fake_cluster.ts";
 import { plan, type Subject } from "./mod.ts";
+import { sharedEventWarnings } from "./shared_events.ts";
 
 const PREFIXED = 'name = "shop"\nprefix = true';
 
@@ -66,4 +67,27 @@ test("a plan states its consequences for data and for stopped services", async (
   expect(await said(cluster, cluster.app({ web: "" }))).toContain("web finds the files of the application shop");
   cluster.appTable += "\nprefix = true";
   expect(await said(cluster, cluster.app({ web: "" }))).toContain("blog-web starts empty");
+});
+
+test("secrets that wait for a first deploy go only to their own application, and are not stranded", async () => {
+  await using cluster = new FakeCluster();
+  cluster.secrets.add("web KEY");
+  cluster.waitingApps.set("web", "shop");
+  expect(await said(cluster, cluster.app({ web: "" }))).toContain("web starts empty");
+  cluster.appTable = PREFIXED;
+  await expect(said(cluster, cluster.app({ web: "" }))).rejects.toThrow("cell secret set shop-web KEY --new");
+  cluster.appTable = 'name = "blog"';
+  for (const subject of [cluster.app({ web: "" }), cluster.service("web")]) {
+    await expect(said(cluster, subject, { force: true })).rejects.toThrow("shop has set secrets for its own web");
+  }
+});
+
+test("a prefixed application is warned of events that another application has too", async () => {
+  await using cluster = new FakeCluster();
+  await cluster.deploy(cluster.app({ web: "" }));
+  const parties = [{ service: "web", events: ["sold", "paid"] }, { service: "blog-api", events: ["sold"] }];
+  const own = { service: "blog-web", events: ["sold", "posted"] };
+  expect(await sharedEventWarnings(cluster.context.agent, "blog", own, parties))
+    .toEqual([expect.stringContaining("blog-web shares sold with web of the application shop")]);
+  expect(await sharedEventWarnings(cluster.context.agent, "shop", own, parties)).toEqual([]);
 });

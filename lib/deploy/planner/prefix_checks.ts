@@ -3,7 +3,9 @@ import { type AppNames, CellError, nameList } from "../../base/mod.ts";
 import { isServiceName } from "../../host/home/mod.ts";
 import {
   type AgentClient,
+  nameOwners,
   packagedApps,
+  type ServiceOwner,
   serviceOwners,
   unlessTooOld,
   withoutStage,
@@ -17,7 +19,7 @@ interface Rename {
   readonly from: string;
   readonly to: string;
   /** The state of the old name. An `unknown` one has no owner, but may have run this application's code. */
-  readonly state: "deployed" | "removed" | "unknown";
+  readonly state: "deployed" | "absent" | "unknown";
 }
 
 /** Returns the name that a service would have with the opposite `[app] prefix`. */
@@ -80,15 +82,16 @@ async function findRenames(agent: AgentClient, app: AppNames, services: readonly
   const old = pairs.map(({ from }) => from);
   const isAdded = app.prefixed.length > 0;
   // Only its package tells a prefixed shop-web from the service of a folder shop-web.
-  const owners = isAdded
-    ? await serviceOwners(agent, old)
+  const owners: ServiceOwner[] = isAdded
+    ? await nameOwners(agent, old)
     : (await packagedApps(agent, old)).filter((one) => one.hasPrefix);
   const members = isAdded ? await unlessTooOld(agent.appMembers()) ?? [] : [];
   return pairs.flatMap((pair): Rename[] => {
     const current = owners.find(({ service }) => service === pair.from);
     const last = current ?? members.find(({ service }) => service === pair.from);
     if (last === undefined) return isAdded ? [{ ...pair, state: "unknown" }] : [];
-    return withoutStage(last.app) === app.name ? [{ ...pair, state: current ? "deployed" : "removed" }] : [];
+    const state = current === undefined || current.isWaiting ? "absent" : "deployed";
+    return withoutStage(last.app) === app.name ? [{ ...pair, state }] : [];
   });
 }
 
@@ -104,7 +107,7 @@ async function strandedBy(
   // Files under both names are refused too: those under the new name may be old, or of another application.
   const aside = files.has(to) ? `move data/${to} aside, ` : "";
   return [
-    ...nodes ? [`${folderText(from, nodes)}: ${aside}${moveAdvice(from, to, state !== "removed")}`] : [],
+    ...nodes ? [`${folderText(from, nodes)}: ${aside}${moveAdvice(from, to, state !== "absent")}`] : [],
     ...secrets.map(({ name }) => `the secret ${name} of ${from}: cell secret set ${to} ${name} --new`),
   ];
 }

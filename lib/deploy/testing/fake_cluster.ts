@@ -36,6 +36,8 @@ export class FakeCluster implements AsyncDisposable {
   /** The services that have files in `data/`. */
   readonly files = new Set<string>();
   readonly stopped = new Set<string>();
+  /** The application that has set the waiting secrets of each service. */
+  readonly waitingApps = new Map<string, string>();
   /** The keys of `[app]` that `app` writes. */
   appTable = 'name = "shop"';
   isLocked = false;
@@ -127,6 +129,7 @@ export class FakeCluster implements AsyncDisposable {
       previewRollback: (service: string) => preview({ service }),
       secrets: async (service: string) =>
         [...this.secrets].map((one) => one.split(" ")).flatMap(([owner, name]) => owner === service ? [{ name }] : []),
+      waitingApp: async (service: string) => this.waitingApps.get(service) ?? null,
       setSecrets: async (service: string) => (this.#change(`set secret of ${service}`), null),
       keep: async (request: KeepRequest) => this.#run("keep", request.service, request.package),
       remove: async (service: string) => this.#run("remove", service, undefined),

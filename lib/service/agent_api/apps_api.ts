@@ -50,6 +50,10 @@ export interface AppsApi {
   appMembers(): Promise<AppMember[]>; // @remote @idempotent
   /** The applications that the packages of this node's services name; with `services`, only of those. */
   packagedApps(services?: string[]): Promise<PackagedApp[]>; // @remote @idempotent
+  /** The application whose secrets wait on this node for a service's first release; null if there is none. */
+  waitingApp(service: string): Promise<string | null>; // @remote @idempotent
+  /** Records the application of the secrets that wait for a service, if there are any. */
+  setWaitingApp(service: string, app: string): Promise<void>; // @remote @idempotent
   /**
    * Takes and renews the lock of an application. It answers each heartbeat: with null if the caller has the lock, else with the
    * name of the node through which another command has it. The lock ends with the call, or after 30 s without a heartbeat.

@@ -30,4 +30,11 @@ export { assertNotAway, otherNodesWith, runsOn, sayingWhere, servicesElsewhere }
 export { startDetached, waitForAgent } from "./start_detached.ts";
 export { LOCK_VARIABLE, PROCESS_TITLE, setProcessTitle } from "./process_title.ts";
 export { isTooOld, unlessTooOld } from "./older_agents.ts";
-export { ownerText, packagedApps, type ServiceOwner, serviceOwners, withoutStage } from "./service_owners.ts";
+export {
+  nameOwners,
+  ownerText,
+  packagedApps,
+  type ServiceOwner,
+  serviceOwners,
+  withoutStage,
+} from "./service_owners.ts";

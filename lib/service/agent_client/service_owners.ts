@@ -10,7 +10,10 @@ import { whereaboutsOf } from "./fleet_queries.ts";
 import { isTooOld, unlessTooOld } from "./older_agents.ts";
 
 /** A deployed service, and its application as APP or APP/STAGE. */
-export type ServiceOwner = Pick<PackagedApp, "service" | "app">;
+export interface ServiceOwner extends Pick<PackagedApp, "service" | "app"> {
+  /** Set if the service is not deployed yet, and only its secrets wait. */
+  readonly isWaiting?: true;
+}
 
 /** Returns the owners of the deployed ones among `services`, or of all deployed services. */
 export async function serviceOwners(agent: AgentClient, services?: readonly string[]): Promise<ServiceOwner[]> {
@@ -21,14 +24,21 @@ export async function serviceOwners(agent: AgentClient, services?: readonly stri
   return [...members, ...packaged.filter(({ service }) => isUnrecorded(service))];
 }
 
+/** Like `serviceOwners`, but a name also belongs to the application whose secrets wait for it on the agent's node. */
+export async function nameOwners(agent: AgentClient, services: readonly string[]): Promise<ServiceOwner[]> {
+  const owners = await serviceOwners(agent, services);
+  const free = services.filter((service) => !owners.some((owner) => owner.service === service));
+  const waiting = await Promise.all(free.map(async (service): Promise<ServiceOwner[]> => {
+    const app = await agent.waitingApp(service).catch(ignoreOlderServer);
+    return app ? [{ service, app, isWaiting: true }] : [];
+  }));
+  return [...owners, ...waiting.flat()];
+}
+
 /** Asks the nodes that run `services`, or all nodes, for `AppsApi.packagedApps`. A silent or older node adds none. */
 export async function packagedApps(agent: AgentClient, services: string[] | undefined): Promise<PackagedApp[]> {
   if (services?.length === 0) return [];
-  const here = await agent.packagedApps(services).catch((error: unknown) => {
-    // The deploy-only ssh key of an older server refuses the methods that it does not know.
-    if (isTooOld(error) || toCellError(error).code === "PERMISSION_DENIED") return [];
-    throw error;
-  });
+  const here = await agent.packagedApps(services).catch(ignoreOlderServer) ?? [];
   const missing = services?.filter((service) => !here.some((one) => one.service === service));
   const places = missing && await Promise.all(missing.map((service) => whereaboutsOf(agent, service)));
   const nodes = places?.flatMap(({ deployedOn }) => deployedOn);
@@ -47,6 +57,13 @@ export function withoutStage(app: string): string {
 }
 
 /** The sentence that names a service's owner. */
-export function ownerText({ service, app }: ServiceOwner): string {
-  return `${service} belongs to the application ${app}`;
+export function ownerText({ service, app, isWaiting }: ServiceOwner): string {
+  return isWaiting
+    ? `the application ${app} has set secrets for its own ${service} (see cell secret ls ${service})`
+    : `${service} belongs to the application ${app}`;
+}
+
+function ignoreOlderServer(error: unknown): undefined {
+  // The deploy-only ssh key of an older server refuses the methods that it does not know.
+  if (!isTooOld(error) && toCellError(error).code !== "PERMISSION_DENIED") throw error;
 }

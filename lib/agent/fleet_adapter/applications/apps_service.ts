@@ -47,6 +47,16 @@ export class AppsService implements AppsApi {
     }));
   }
 
+  waitingApp(service: string): Promise<string | null> {
+    assertUserServiceName(service);
+    return Promise.resolve(this.parts.artifacts.manager.settings.waitingApp(service) ?? null);
+  }
+
+  setWaitingApp(service: string, app: string): Promise<void> {
+    assertNames(app, [service]);
+    return Promise.resolve(this.parts.artifacts.manager.settings.setWaitingApp(service, app));
+  }
+
   async *lockApp(app: string, heartbeats: AsyncIterable<boolean>): AsyncGenerator<string | null, void, void> {
     assertNames(app, []);
     await this.parts.fleet.opened(`locking ${app}`);
@@ -80,6 +90,7 @@ export class AppsService implements AppsApi {
     if (!isPending) await editor.resize(service, () => ({ isStopped: true }));
     else if (view.services.current(service) !== undefined) {
       await editor.withdraw(service, () => artifacts.manager.settings.waitAgain(service, fleet.current(service)));
+      await this.setWaitingApp(service, app);
     }
     return null;
   }

@@ -276,6 +276,20 @@ describe("settings", () => {
     expect((await write(ann, undefined)).settings).toBeUndefined();
   });
 
+  test("waiting secrets keep their application as long as they wait", async () => {
+    const { settings } = ann.manager;
+    await settings.setWaiting("hello", [{ name: "A", value: "1" }]);
+    settings.setWaitingApp("hello", "shop");
+    await settings.setWaiting("hello", [{ name: "B", value: "2" }]);
+    utimesSync(join(ann.folder, "hello.app"), 0, 0);
+    new EnvelopeStore(ann.folder).prune(new Set());
+    expect(settings.waitingApp("hello")).toBe("shop");
+    settings.takeWaiting("hello", "first");
+    expect(settings.waitingApp("hello")).toBeUndefined();
+    await settings.setWaiting("hello", [{ name: "C", value: "3" }]);
+    expect(settings.waitingApp("hello")).toBeUndefined();
+  });
+
   test("a waiting secret does not come back after it was changed", async () => {
     await ann.manager.settings.setWaiting("hello", [{ name: "A", value: "old" }]);
     await write(ann, await write(ann, undefined), secret("A", "new"));

@@ -134,6 +134,16 @@ export class SealedSettings {
     this.store.setWaiting(service, settings === undefined ? undefined : { settings });
   }
 
+  /** The application whose secrets wait for a service; undefined if it is not known, or if none wait. */
+  waitingApp(service: string): string | undefined {
+    return this.#waitingSettings(service) === undefined ? undefined : this.store.waitingApp(service);
+  }
+
+  /** Records the application of a service's waiting secrets, if it has any. */
+  setWaitingApp(service: string, app: string): void {
+    if (this.#waitingSettings(service) !== undefined) this.store.setWaitingApp(service, app);
+  }
+
   dropWaiting(service: string): void {
     this.store.setWaiting(service, undefined);
   }

@@ -14,6 +14,8 @@ const FORGOTTEN_AGE_MS_MIN = 60 * MINUTE;
  */
 const WAITING_AGE_MS_MAX = 7 * DAY;
 const WAITING_SUFFIX = ".waiting";
+/** The application of waiting settings has a file of its own, because Cell 0.2.0 would misread another field. */
+const APP_SUFFIX = ".app";
 const FOLDER_MODE = 0o700;
 
 /**
@@ -84,8 +86,19 @@ export class EnvelopeStore {
 
   /** Stores a service's pending settings, or deletes them if `waiting` is undefined. Throws like `replaceFile`. */
   setWaiting(service: string, waiting: Waiting | undefined): void {
-    if (waiting === undefined) rmSync(join(this.folder, service + WAITING_SUFFIX), { force: true });
-    else this.#write(service + WAITING_SUFFIX, `${waiting.settings} ${waiting.takenBy ?? ""}`.trim());
+    if (waiting === undefined) {
+      for (const suffix of [WAITING_SUFFIX, APP_SUFFIX]) rmSync(join(this.folder, service + suffix), { force: true });
+    } else this.#write(service + WAITING_SUFFIX, `${waiting.settings} ${waiting.takenBy ?? ""}`.trim());
+  }
+
+  /** The application that `setWaitingApp` has recorded for a service. */
+  waitingApp(service: string): string | undefined {
+    return tolerating(["ENOENT"], () => readFileSync(join(this.folder, service + APP_SUFFIX), "latin1"));
+  }
+
+  /** Records the application of a service's pending settings, until they are deleted. Throws like `replaceFile`. */
+  setWaitingApp(service: string, app: string): void {
+    this.#write(service + APP_SUFFIX, app);
   }
 
   /** Keeps a file from being pruned for the next hour. */
@@ -102,7 +115,7 @@ export class EnvelopeStore {
     const names = readdirSync(this.folder);
     const waiting = this.waitingServices().flatMap((service) => {
       const settings = this.waiting(service)?.settings;
-      return settings === undefined ? [] : [service + WAITING_SUFFIX, settings];
+      return settings === undefined ? [] : [service + WAITING_SUFFIX, service + APP_SUFFIX, settings];
     });
     const needed = new Set(
       names.filter((name) => lists.has(name) || waiting.includes(name)).flatMap((id) => {
