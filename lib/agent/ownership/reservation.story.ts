@@ -68,6 +68,40 @@ test("with manual failover an owner that is cut off writes, nobody replaces it, 
   world.untilWritten();
 });
 
+test("an owner that is cut off reads after a restart, but only while its copies have the same files", () => {
+  const { world, owner, world: { invariants } } = started(3, { copies: 3, failover: "manual" });
+  const answersAfter = (change: () => void): boolean => {
+    change();
+    const { answers } = invariants;
+    world.run(LEASE_MS);
+    return invariants.answers > answers;
+  };
+  const reboot = (): void => (owner.platter.sync(), owner.cutPower(), owner.startAgent());
+  const reconnect = (): void => {
+    world.repair();
+    world.until(() => !owner.platter.state!.reservation!.copiedChecksums, "the copies get no batch");
+    world.run(5 * SECOND);
+  };
+  world.writeShare = 0;
+  world.run(SECOND);
+  expect([() => world.isolate(owner), () => owner.worker!.end(), reboot].map(answersAfter)).toEqual([true, true, true]);
+
+  owner.platter.rows.add("uncopied");
+  expect(answersAfter(reboot)).toBe(false);
+  reconnect();
+
+  void owner.agent!.end().then(() => (world.isolate(owner), owner.startAgent()));
+  world.until(() => owner.worker === undefined, "the worker does not end");
+  const { answers } = invariants;
+  world.until(() => invariants.answers > answers, "an owner that was shut down in order does not read");
+  reconnect();
+
+  // The files of an earlier time are an uncopied write too.
+  world.isolate(owner);
+  owner.platter.rows.delete("uncopied");
+  expect(answersAfter(reboot)).toBe(false);
+});
+
 test("the store of reserved data may be recovered without a takeover", () => {
   const { world, owner, owner: { worker } } = started(1, MANUAL);
   world.store.stored = { ...world.store.stored, store: "second" };

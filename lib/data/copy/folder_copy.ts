@@ -64,6 +64,10 @@ export class FolderCopy implements CopyDisk {
     return this.#stored !== undefined && idIn(this.options.folder) === this.#stored.id;
   }
 
+  replicatedChecksum(table: FileTable): string {
+    return this.#replicatedPart(table, this.#stored?.exclude ?? []).checksum;
+  }
+
   /** Returns a follower's replication position. Undefined for other roles, and for an incomplete or damaged copy. */
   position(): Promise<Position | undefined> {
     return this.#exclusively(async () => (await this.#load())?.position);
@@ -106,7 +110,7 @@ export class FolderCopy implements CopyDisk {
       // A takeover on an older node leaves no record, so a former owner assumes that it has further writes.
       const isKept = before !== undefined && !isSameHistory && await this.#keepFork(table, follower === undefined);
       const isDiverged = !isKept && !isHandedOver && setAsideUnless !== undefined && table.entries.size > 0 &&
-        setAsideUnless !== (isSameHistory ? this.#replicatedChecksum(table) : table.checksum);
+        setAsideUnless !== (isSameHistory ? this.replicatedChecksum(table) : table.checksum);
       const kind = isSameHistory ? "tail" : "diverged";
       const setAsideIn = before?.setAsideIn ??
         (isDiverged ? newSetAsideName(this.options.metaFolder, kind) : undefined);
@@ -177,7 +181,7 @@ export class FolderCopy implements CopyDisk {
       const { folder, exclude, log } = this.options;
       this.#write({ ...state, exclude: exclude() });
       rmSync(join(this.options.metaFolder, "journal"), { force: true });
-      const checksum = known === undefined ? "" : this.#replicatedChecksum(known);
+      const checksum = known === undefined ? "" : this.replicatedChecksum(known);
       return { checksum, capture: openCapture(folder, { exclude, known, onChange, log }) };
     });
   }
@@ -224,7 +228,7 @@ export class FolderCopy implements CopyDisk {
     const { role, history, epoch } = this.#stored!;
     const position = role === "follower"
       ? this.#loaded?.position
-      : { epoch, counter: Number.MAX_SAFE_INTEGER, checksum: this.#replicatedChecksum(table) };
+      : { epoch, counter: Number.MAX_SAFE_INTEGER, checksum: this.replicatedChecksum(table) };
     if (position === undefined || role === "detached" || table.entries.size === 0) return false;
     if (!(isForked({ ...position, history }, await takeovers()) ?? isAssumed)) return false;
     const target = await setAsideFork(folder, table, metaFolder);
@@ -333,10 +337,6 @@ export class FolderCopy implements CopyDisk {
   /** Returns the part of a table that was replicated when this node became the owner, and still is. */
   #alwaysReplicatedPart(table: FileTable): FileTable {
     return this.#replicatedPart(this.#replicatedPart(table, this.#stored?.exclude ?? []), this.options.exclude());
-  }
-
-  #replicatedChecksum(table: FileTable): string {
-    return this.#replicatedPart(table, this.#stored?.exclude ?? []).checksum;
   }
 
   /** Returns a table without excluded files and caches, which differ from node to node. The entries are not copied. */

@@ -31,6 +31,8 @@ export interface LinkOwner {
   /** Called when the copy `id` has every write from before the sync request with the number `ticket`. */
   onSynced(id: string, ticket: number): void;
   onLaterEpoch(): void;
+  /** Resolves when changes may be sent to a follower. */
+  beforeChanges(): Promise<void>;
 }
 
 /** Keeps one follower equal to the owner's folder, one batch at a time. After any failure it begins a new session. */
@@ -42,6 +44,8 @@ export class CopyLink {
   /** The number of sessions that have failed since the last successful batch. */
   failures = 0;
   answeredAtMs = -Infinity;
+  /** The follower's files after its last batch; undefined if a later batch may have changed them. */
+  copied: FileTable | undefined;
   /**
    * The number of the last sync request (ticket) that the follower has confirmed in this session, or 0 before its first
    * batch.
@@ -127,7 +131,7 @@ export class CopyLink {
     });
     if (this.#isClosed) return;
     // Do not reset the lag when a session opens. A follower with a full disk opens every session but finishes no batch.
-    [this.id, this.#owesSinceMs] = [id, owedSinceMs];
+    [this.id, this.#owesSinceMs, this.copied] = [id, owedSinceMs, undefined];
     const before = this.#reader;
     const reader = this.#reader = owner.capture.reader(table);
     before?.[Symbol.dispose]();
@@ -145,6 +149,7 @@ export class CopyLink {
     const pieces: Uint8Array[] = [];
     let [bytes, reads, removals, hasChanges, isSending] = [0, 0, 0, this.#synced === 0, false];
     const send = async (checksum: string): Promise<void> => {
+      if (hasChanges) await owner.beforeChanges();
       if (this.#isClosed) throw new CellError("CANCELLED", "the link is closed");
       this.#owesSinceMs ??= this.#nowMs();
       [bytes, isSending, this.#toldInSync] = [0, true, owner.isInSync(this.id!)];
@@ -157,6 +162,7 @@ export class CopyLink {
       });
       [isSending, this.answeredAtMs] = [false, this.#nowMs()];
     };
+    this.copied = undefined;
     try {
       do {
         removals = 0;
@@ -172,7 +178,9 @@ export class CopyLink {
         if (removals > 0) await this.#assertFolderStays();
         // If files were deleted, read the folder again to see whether more are being deleted, as by `rm -r`.
       } while (removals >= (++reads === 1 ? 1 : MASS_REMOVALS) && this.#nowMs() - beganAtMs < REMOVAL_MS_MAX);
-      if (hasChanges || isHeartbeatDue) await send(hasChanges ? reader.table.checksum : "");
+      if (hasChanges) await send(reader.table.checksum);
+      this.copied = reader.table;
+      if (!hasChanges && isHeartbeatDue) await send("");
     } finally {
       // Do not count an error in reading the owner's folder as the follower's lag.
       if (!isSending) this.#owesSinceMs = undefined;

@@ -20,6 +20,7 @@ export async function release(owner: Owner, onEnd: () => Promise<void>): Promise
   await onEnd();
   const table = owner.close();
   if (!disk.isIntact()) return false;
+  if (isSynced) await owner.silentCopies.saveChecksums();
   // Sync the files before marking the copy as released. If the sync fails, the copy's stored role stays "owner", so
   // after a power cut the node knows that it may have lost writes.
   await owner.capture.syncToDisk();

@@ -23,6 +23,9 @@
  *     to end it:   the lease is held ▶ the disk loses the reservation ▶ the worker has a deadline ▶ the store allows it
  *     to move:     the worker has ended ▶ the copies have all ▶ the disk loses the reservation ▶ the store says so
  *
+ * An owner that is cut off also confirms a ticket if its folder still equals the copies (`silent_copies.ts`). It can
+ * then read after a restart, even if its writes need a follower.
+ *
  * Only `cell data takeover` overrides a reservation. The old owner stops when a copy, the store or gossip shows it a
  * later epoch.
  *

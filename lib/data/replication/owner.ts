@@ -7,6 +7,7 @@ import { nextInSync } from "./in_sync_set.ts";
 import { isIrreplaceable, isReserved, isSame, minCopiesOf, needsOwnSync, type OwnerRecord } from "./owner_record.ts";
 import type { RecordStore, ReplicaPorts } from "./ports.ts";
 import { ReservationKeeper } from "./reservation_keeper.ts";
+import { SilentCopies } from "./silent_copies.ts";
 
 const REVIEW_MS = 500 * MS;
 /** How long a worker may take to accept a deadline when a reservation ends. One of Cell 0.2.0 never confirms that. */
@@ -35,6 +36,7 @@ export class Owner implements LinkOwner {
   isSuperseded = false;
   readonly links = new Map<string, CopyLink>();
   readonly header: LinkOwner["header"];
+  readonly silentCopies: SilentCopies;
   record: OwnerRecord;
   #revision: number;
   /** Undefined after a `cell data takeover` during which the Raft store was unavailable. */
@@ -72,6 +74,7 @@ export class Owner implements LinkOwner {
     [this.record, this.#revision] = [record, revision ?? 0];
     this.#store = revision === undefined ? undefined : ports.store;
     this.#reservation = new ReservationKeeper(ports, record.store, () => this.onLaterEpoch());
+    this.silentCopies = new SilentCopies(this, this.#reservation);
     this.#possible = [record];
     this.#beganAtMs = ports.clock.steadyMs();
     void this.#run();
@@ -127,6 +130,10 @@ export class Owner implements LinkOwner {
     this.#confirm();
   }
 
+  async beforeChanges(): Promise<void> {
+    if (!this.#isClosed) await this.#reservation.saveCopied(undefined);
+  }
+
   onLaterEpoch(): void {
     this.isSuperseded = true;
     this.onSuperseded();
@@ -139,6 +146,7 @@ export class Owner implements LinkOwner {
     for (const waiter of this.#waiters.splice(0)) waiter.reject(notOwner());
     const table = this.links.values().find((link) => link.table)?.table?.clone();
     for (const link of this.links.values()) link.close();
+    this.silentCopies.close();
     return table;
   }
 
@@ -170,6 +178,7 @@ export class Owner implements LinkOwner {
       // Ignore an unreachable store: the next review retries, and the lease's renewal reports the outage.
       this.#reviewing ??= this.#review().catch(() => {}).finally(() => this.#reviewing = undefined);
       this.#reservation.publishIfDue();
+      void this.silentCopies.review();
       void this.#syncOwn();
       this.#confirm();
       this.#failOverdue();

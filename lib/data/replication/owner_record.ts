@@ -101,6 +101,8 @@ export interface Reservation {
   readonly isAlone: boolean;
   /** Since when no follower is in sync, in milliseconds since 1970. */
   readonly soleSinceMs?: number | undefined;
+  /** The checksums of followers' files, by the copy's id. They are removed before any follower gets a change. */
+  readonly copiedChecksums?: Readonly<Record<string, string>> | undefined;
 }
 
 /** Whether a record reserves the data for its owner. */

@@ -62,6 +62,8 @@ export interface CopyDisk {
    * missing.
    */
   isIntact(): boolean;
+  /** Returns a table's checksum without excluded files and caches. */
+  replicatedChecksum(table: FileTable): string;
   /** Stores the copy's state, without changing any other file. */
   save(state: CopyState): Promise<void>;
   /**

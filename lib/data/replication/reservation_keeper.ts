@@ -1,4 +1,4 @@
-import { alignedDelayMs, CellError, SECOND } from "../../base/mod.ts";
+import { alignedDelayMs, CellError, KeyedMutex, SECOND } from "../../base/mod.ts";
 import { isSame, type OwnerRecord, type Reservation } from "./owner_record.ts";
 import type { ReplicaPorts } from "./ports.ts";
 import { isStillReserved } from "./reservation.ts";
@@ -9,27 +9,47 @@ const PUBLISH_MS = 4 * SECOND;
 /** Keeps an owner's reservation on its disk, and the store's record equal to it whenever the store answers. */
 export class ReservationKeeper {
   #publishAtMs = 0;
+  #copiedChecksums: Reservation["copiedChecksums"];
+  readonly #mutex = new KeyedMutex();
 
   /** `storeId` follows a store that is restored. `onLost` is called when the store no longer reserves the data. */
-  constructor(private readonly ports: ReplicaPorts, public storeId: string, private readonly onLost: () => void) {}
+  constructor(private readonly ports: ReplicaPorts, public storeId: string, private readonly onLost: () => void) {
+    this.#copiedChecksums = this.current?.copiedChecksums;
+  }
 
   get current(): Reservation | undefined {
     return this.ports.disk.state?.reservation;
+  }
+
+  /** See `Reservation.copiedChecksums`. It changes before the disk does. */
+  get copiedChecksums(): Reservation["copiedChecksums"] {
+    return this.#copiedChecksums;
+  }
+
+  /** Stores or removes `copiedChecksums`, unless the data is not reserved. */
+  saveCopied(copiedChecksums: Reservation["copiedChecksums"]): Promise<void> {
+    this.#copiedChecksums = copiedChecksums;
+    return this.#mutex.run("", async () => {
+      const { current } = this;
+      if (current === undefined || isSame(current.copiedChecksums, copiedChecksums)) return;
+      await this.#write({ ...current, copiedChecksums });
+    });
   }
 
   /** Stores a reservation, unless it is unchanged. The store must already reserve the data. */
   async save(record: OwnerRecord, isAlone: boolean): Promise<void> {
     const { ports: { clock, log }, current: before } = this;
     const soleSinceMs = record.inSync.length === 1 ? before?.soleSinceMs ?? clock.wallMs() : undefined;
-    const reservation = { record, isAlone, soleSinceMs };
+    const reservation = { record, isAlone, soleSinceMs, copiedChecksums: this.#copiedChecksums };
     if (isSame(reservation, before)) return;
-    await this.#write(reservation);
+    await this.#mutex.run("", () => this.#write(reservation));
     if (before === undefined) log("no other node takes its data over by itself, so it runs without a lease");
     this.#publishAtMs = 0;
   }
 
   drop(): Promise<void> {
-    return this.#write(undefined);
+    this.#copiedChecksums = undefined;
+    return this.#mutex.run("", () => this.#write(undefined));
   }
 
   publishIfDue(): void {

@@ -9,7 +9,6 @@ import { SimulatedProcess } from "./simulated_process.ts";
 const START_MS_MAX = 1 * SECOND;
 const DRAIN_MS_MAX = 4 * SECOND;
 const CALL_MS = 250 * MS;
-const WRITE_SHARE = 0.15;
 
 /**
  * A worker with its output gate, and callers that always reach it. It is the worst that the real one can be: it takes
@@ -92,7 +91,7 @@ export class SimulatedWorker {
     // Cell promises nothing about the writes of such a release, but it has to find the earlier ones.
     if (isOfKind(this.release, "uncopied")) return invariants.onRead(this, platter.rows);
     if (this.#asked?.process.isAlive) return;
-    if (world.random.withProbability(WRITE_SHARE)) {
+    if (world.random.withProbability(world.writeShare)) {
       platter.rows.add(world.newId());
       this.#isDirty = true;
     }

@@ -49,6 +49,8 @@ export class World {
   readonly invariants = new Invariants();
   /** The share of messages to the store and the copies that are lost, and that of those that are very late. */
   lossRate = 0;
+  /** The share of calls that write. */
+  writeShare = 0.15;
   readonly #fleet: SimulatedFleet;
   readonly #later: SimulatedNode[];
   readonly #cuts: (readonly [SimulatedNode, SimulatedNode])[] = [];

@@ -44,6 +44,10 @@ export class SimulatedDisk implements CopyDisk {
     return this.state !== undefined;
   }
 
+  replicatedChecksum(table: FileTable): string {
+    return table.checksum;
+  }
+
   /** See `FolderCopy.detach`. */
   detach(): void {
     const { state } = this;
