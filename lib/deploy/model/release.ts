@@ -33,6 +33,8 @@ export interface Prepared extends Release {
   readonly built: BuiltPackage;
   /** Only the cluster gets the fields of a kept service. */
   readonly request: KeepRequest;
+  /** Whether the deploy founds a missing store before this release. */
+  readonly foundsStore?: boolean;
 }
 
 /** One agent's preview of a deploy. `node` is set if several nodes are asked. */

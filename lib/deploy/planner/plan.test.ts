@@ -1,4 +1,5 @@
 import { expect, test } from "bun:test";
+import { CellError, withReason } from "../../base/mod.ts";
 import { packageManifest } from "../../project/package/mod.ts";
 import { execute } from "../mod.ts";
 import { FakeCluster, SHOP } from "../testing/fake_cluster.ts";
@@ -24,6 +25,22 @@ test("an application founds the store, releases callees first, and is locked whi
   expect(cluster).toMatchObject({ changes: [], isLocked: true });
   await planned[Symbol.asyncDispose]();
   expect(cluster.isLocked).toBe(false);
+});
+
+test("an exactly-one service counts on the store that its application founds", async () => {
+  await using cluster = new FakeCluster();
+  cluster.context.agent.previewKeep = async ({ service, keep }) => {
+    if (keep === "exactly-one") {
+      throw withReason(new CellError("FAILED_PRECONDITION", "no store"), { kind: "no-store" });
+    }
+    return { service, isNew: true, changes: [{ key: "cluster.keep", before: null, after: String(keep) }] };
+  };
+  const job = '[cell.cluster]\nkeep = "exactly-one"';
+  await expect(plan(cluster.context, cluster.app({ job }), {})).rejects.toThrow("no store");
+  await using planned = await plan(cluster.context, cluster.app({ db: "[cell.data]", job }), {});
+  expect(outline(planned)).toEqual(["found-store", "release db job", "commit"]);
+  expect(planned.services[1]!.request.keep).toBe("exactly-one");
+  expect(planned.services[1]!.previews[0]!.preview!.changes[0]!.after).toBe("exactly-one");
 });
 
 test("a dry run takes no lock, and cannot be executed", async () => {

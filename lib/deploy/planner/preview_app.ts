@@ -1,6 +1,6 @@
 import { CellError, fullName, mapConcurrent, nameList } from "../../base/mod.ts";
 import { planDeploy, type ServiceLinks } from "../../project/app/mod.ts";
-import { type BuiltPackage, packageManifest, programSettings } from "../../project/package/mod.ts";
+import { type BuiltPackage, dataSettings, packageManifest, programSettings } from "../../project/package/mod.ts";
 import { NO_EVENTS } from "../../schema/mod.ts";
 import type { HttpSite, ServiceImports } from "../../service/agent_api/mod.ts";
 import { deployedMembers, findByHand, membersOf } from "../app/mod.ts";
@@ -38,12 +38,15 @@ export async function previewApp(
   // claim the same host.
   const takesHostsFrom = deployed.filter((service) => replaced.includes(service));
   const { services: fleet } = await agent.fleet();
+  const foundsStore = releases.some(({ built }) =>
+    dataSettings(built.config) && !fleet.some(({ name, copies }) => name === built.service && copies !== undefined)
+  );
   const services = await mapConcurrent(releases, PREVIEWS_AT_ONCE, async (prepared): Promise<PlannedService> => {
     const { service, sha256 } = prepared.built;
     const kept = fleet.find(({ name, release }) => name === service && release !== null);
     const byHand = kept === undefined ? await findByHand(agent, service) : undefined;
     const request = { ...prepared.request, takesHostsFrom };
-    const one = await previewService(context, { ...prepared, request }, options, outside);
+    const one = await previewService(context, { ...prepared, request, foundsStore }, options, outside);
     const isSame = kept?.releases[0]?.package === sha256 && mergedChanges(one.previews).length === 0 &&
       !kept.isStopped &&
       !kept.isRollingOut && !members.some((member) => member.service === service && member.isPending);

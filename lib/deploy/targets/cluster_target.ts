@@ -1,4 +1,4 @@
-import { CellError, toCellError, UsageError } from "../../base/mod.ts";
+import { CellError, hasReason, toCellError, UsageError } from "../../base/mod.ts";
 import { BACKUP_KEY_SECRET, beforeReleaseOf, dataSettings, packageManifest } from "../../project/package/mod.ts";
 import type { DeployPreview, KeepAnswer, KeepRequest, KeptService } from "../../service/agent_api/mod.ts";
 import { findKept, unlessTooOld } from "../../service/agent_client/mod.ts";
@@ -61,7 +61,10 @@ export async function previewInCluster(
   await checkStage(context, request.package, before);
   await assertKeyCanBeShown(context, built);
   await ableMembers(context, (await agent.members()).filter(({ state }) => state === "alive"), request);
-  const preview = await sendAndPreview(context, prepared, request, before);
+  const preview = await sendAndPreview(context, prepared, request, before).catch((error: unknown) => {
+    if (!prepared.foundsStore || before !== null || !hasReason(error, "no-store")) throw error;
+    return previewBeforeStore(context, request);
+  });
   // An agent that is too old to preview would ignore the canary's share, and send all calls to the new release.
   if (preview === undefined && request.canary !== undefined) {
     throw new CellError(
@@ -98,6 +101,15 @@ async function sendAndPreview(
   if (context.remote === undefined) return await preview();
   const sendFirst = () => sendPackage(agent, built).then(preview);
   return await (before?.releases[0]?.package === built.sha256 ? preview().catch(sendFirst) : sendFirst());
+}
+
+/** Previews a new exactly-one service as one plain replica, because the agent refuses it until the store is founded. */
+async function previewBeforeStore({ agent }: Context, request: KeepRequest): Promise<DeployPreview> {
+  const preview = await agent.previewKeep({ ...request, keep: 1 });
+  const changes = preview.changes.map((change) =>
+    change.key === "cluster.keep" ? { ...change, after: "exactly-one" } : change
+  );
+  return { ...preview, changes };
 }
 
 /** Records a release in the cluster, which places the replicas and rolls it out. Throws like `settleRelease`. */

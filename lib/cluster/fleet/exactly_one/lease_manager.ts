@@ -1,4 +1,4 @@
-import { CellError, holdsWithin, Notifier, SECOND, toCellError } from "../../../base/mod.ts";
+import { CellError, holdsWithin, Notifier, SECOND, toCellError, withReason } from "../../../base/mod.ts";
 import { PermitFile } from "../../../host/home/mod.ts";
 import { outsideCalls } from "../../../rpc/mod.ts";
 import { AGENT_KEY_PREFIX, connectAsAgent, isSilence, STORE, type StoreClient } from "../../../store/client/mod.ts";
@@ -54,9 +54,9 @@ export class LeaseManager {
     } catch (thrown) {
       const error = toCellError(thrown);
       if (error.code !== "NOT_FOUND" && isSilence(error)) return;
-      throw new CellError(
-        "FAILED_PRECONDITION",
-        `keeping exactly one instance of ${service}: ${this.#reasonOf(error)}`,
+      throw withReason(
+        new CellError("FAILED_PRECONDITION", `keeping exactly one instance of ${service}: ${this.#reasonOf(error)}`),
+        isSilence(error) ? { kind: "no-store" } : undefined,
       );
     }
   }
