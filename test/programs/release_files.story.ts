@@ -8,7 +8,7 @@ import { lacksLevel } from "../agent/sandbox/skip_unsupported_levels.ts";
 import { COMMAND, CommandMachine, until } from "../harness/mod.ts";
 
 /** Prints a changed file by its relative and its absolute path, and the files that only one release has. */
-const LOOK = 'echo $(cat page "$PWD/page" parts/* 2>/dev/null)';
+const LOOK = 'echo $(cat page "$PWD/page" parts/1 parts/2 parts/3 2>/dev/null)';
 const lacksMounts = (): boolean => !canMount() && skipsWithout("root that may mount");
 
 let machine: CommandMachine;
@@ -55,13 +55,30 @@ for (
       }
       expect(["seen-1", "seen-3", "migrated"].map((file) => linesOf(machine, `${name}/${file}`)))
         .toEqual([["1 1 1"], ["3 3 3"], ["1 1 1", "2 2 2", "3 3 3"]]);
-      if (name === "default" || name === "off") expect(linesOf(machine, `${name}/listed-3`)).toEqual(["3"]);
+      expect(linesOf(machine, `${name}/listed-3`)).toEqual(["3"]);
       await until(() => readdirSync(join(machine.home, "data", name, "parts")).join() === "3", "only the new links");
       expect((await machine.cell(["exec", name, "--", "sh", "-c", LOOK])).stdout).toBe("3 3 3\n");
       await machine.cell(["stop", name]);
     },
   );
 }
+
+test.skipIf(lacksLevel("bubblewrap")).each([
+  ["written", "plugins/*"],
+  ["computed", "$(echo plugins)/*"],
+])("a program that opens every file of a %s folder gets its own files and the data", async (name, pattern) => {
+  for (const release of [1, 2]) {
+    rmSync(join(machine.folder, name), { recursive: true, force: true });
+    machine.write(`${name}/cell.toml`, '[cell]\ncommand = ["sh", "-e", "run.sh"]');
+    machine.write(`${name}/plugins/v${release}`, `${release}\n`);
+    const look = `all=$(cat ${pattern}); echo $all >>seen`;
+    machine.write(`${name}/run.sh`, `${look}; echo data >plugins/state; exec sleep 1000`);
+    expect(await machine.cell(["deploy", `./${name}`, "--observe", "1s"])).toMatchObject({ exit: 0 });
+  }
+  expect(linesOf(machine, `${name}/seen`)).toEqual(["1", "data 2"]);
+  expect(await machine.cell(["deploy", `./${name}`, "-e", "A=1", "--observe", "0"]))
+    .toMatchObject({ exit: 0, stdout: expect.not.stringContaining("had to end first") });
+});
 
 test.skipIf(canMount() && lacksTools("setpriv"))(
   "without mounts, the files change after before_release has passed",

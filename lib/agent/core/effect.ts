@@ -78,4 +78,6 @@ export interface ResourceConflict {
   readonly owner: number;
   /** The description, such as "hello@1 has port 8080". */
   readonly reason: string;
+  /** Set if the resource is a folder that has the names of both releases. */
+  readonly isOfFiles?: true;
 }

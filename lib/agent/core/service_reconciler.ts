@@ -202,7 +202,7 @@ export class ServiceReconciler {
     slot.ending = endingOf(slot, status);
     const hasConflict = status.conflict !== undefined;
     if (hasConflict) this.#replicaLimit.disprove(slot, this.slots.get(status.conflict.owner));
-    if (hasConflict && (this.#canWait(slot, context) || this.#isTooMany(slot, reason, context))) {
+    if (hasConflict && (this.#canWait(slot, status, context) || this.#isTooMany(slot, reason, context))) {
       this.slots.remove(slot);
     } else if (!this.#isGivenUp(slot, reason, context)) {
       if (hasConflict) slot.giveUp(reason, context.now);
@@ -361,15 +361,12 @@ export class ServiceReconciler {
    * Returns whether a resource conflict will end when the slot's predecessor exits. If so, switches the service to
    * stop-first swaps.
    */
-  #canWait(slot: Slot, context: StepContext): boolean {
+  #canWait(slot: Slot, { conflict }: ExitStatus, context: StepContext): boolean {
     const { spec } = this.desired;
     if (spec === undefined || spec.swap === "beside" || slot.isLeaving || slot.wasHeld) return false;
     if (!hasPredecessor(slot, this.slots, this.trial)) return false;
-    context.tell(
-      "info",
-      slot.id,
-      "needs a port or lock of the old instance: it is started again, after the old instance has ended",
-    );
+    const why = conflict?.isOfFiles ? conflict.reason : "needs a port or lock of the old instance";
+    context.tell("info", slot.id, `${why}: it is started again, after the old instance has ended`);
     if (spec.swap !== "after") this.#replaceAfter(context);
     return true;
   }

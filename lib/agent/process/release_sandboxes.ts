@@ -8,7 +8,6 @@ import {
   type ChosenSandbox,
   type Confiner,
   deviceGap,
-  isUntrusted,
   landlockConfiner,
   landlockGaps,
   type Launch,
@@ -46,7 +45,7 @@ import {
 } from "../../project/package/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
 import type { WorkerCode } from "./process_manager.ts";
-import { addViewsToLegacySandboxes, exactFolders, SHARED_FILES_WARNING } from "./release_mounts.ts";
+import { addViewsToLegacySandboxes, SHARED_FILES_WARNING } from "./release_mounts.ts";
 import { collectorAuthorityFiles } from "./worker_environment.ts";
 
 /**
@@ -57,9 +56,6 @@ const RESOLVER_RENEWAL_MS = 1 * SECOND;
 
 /** The part of a release that decides its sandbox. */
 export type SandboxedCode = Pick<WorkerCode, "package" | "marks">;
-
-/** The kind of process that a sandbox is for. */
-type SandboxUse = "instance" | "before_release" | "exec";
 
 /** Gives the releases of this node their sandboxes. */
 export class ReleaseSandboxes {
@@ -105,17 +101,20 @@ export class ReleaseSandboxes {
     return { ...chosen, warnings: [chosen.warnings, open, unkept, files, devices].flat() };
   }
 
+  /** Whether the processes of a release have the view of their own files mounted. Throws like `choose`. */
+  givesOwnView(code: SandboxedCode): boolean {
+    const chosen = showsFiles(packageManifest(code.package)) ? this.choose(code) : undefined;
+    return chosen !== undefined && this.#canMount(chosen);
+  }
+
   #canMount({ level }: ChosenSandbox): boolean {
     return level === "bubblewrap" || (this.#canLauncherMount ??= canLauncherMount(this.launcher));
   }
 
-  #mounts(service: string, sha256: string, chosen: ChosenSandbox, use: SandboxUse): FolderMount[] {
+  #mounts(service: string, sha256: string, chosen: ChosenSandbox): FolderMount[] {
     if (!showsFiles(packageManifest(sha256))) return [];
     addViewsToLegacySandboxes(service);
-    if (!this.#canMount(chosen)) return [];
-    // An untrusted service could replace a mount point in its data folder with a link while the sandbox starts.
-    const folders = use === "before_release" && !isUntrusted(chosen) ? exactFolders(service, sha256) : [];
-    return [prepareView(service, sha256), ...folders];
+    return this.#canMount(chosen) ? [prepareView(service, sha256)] : [];
   }
 
   /**
@@ -134,7 +133,7 @@ export class ReleaseSandboxes {
    * Creates the files that a worker cannot create in its sandbox, and returns the sandbox's plan. The caller removes
    * the plan's own folder.
    */
-  prepare(id: InstanceId, code: SandboxedCode, chosen: ChosenSandbox, use: SandboxUse = "instance"): SandboxPlan {
+  prepare(id: InstanceId, code: SandboxedCode, chosen: ChosenSandbox, log: "log" | "no log" = "log"): SandboxPlan {
     const instance = formatInstanceId(id);
     const [executable, script] = this.launcher.filter((word) => isAbsolute(word));
     const isConfined = chosen.level !== "none";
@@ -151,8 +150,8 @@ export class ReleaseSandboxes {
       instance,
       program: [executable!, ...script === undefined ? [] : [dirname(script)], ...collectorAuthorityFiles()],
       package: packagePath(code.package),
-      mounts: this.#mounts(id.service, code.package, chosen, use),
-      logs: isConfined && use === "instance" ? makeLogFiles(instance) : [],
+      mounts: this.#mounts(id.service, code.package, chosen),
+      logs: isConfined && log === "log" ? makeLogFiles(instance) : [],
       copies: chosen.level === "bubblewrap" && chosen.view === "own" ? this.#resolverCopies() : undefined,
       ownFolder: makeOwnFolder(),
     });

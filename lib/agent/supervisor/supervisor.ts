@@ -16,6 +16,7 @@ import {
   type Failure,
   type InstanceId,
   type InstanceView,
+  type ResourceConflict,
   type ServiceSpec,
   SupervisorCore,
 } from "../core/mod.ts";
@@ -23,6 +24,7 @@ import { portConflictOf } from "./port_conflict.ts";
 import { failureError } from "./instance_failure_error.ts";
 import { ProgressFollowers } from "./progress_followers.ts";
 import { HeartbeatPages } from "./heartbeat_pages.ts";
+import { ListingConflicts } from "./listing_conflicts.ts";
 import { LostPortDetector } from "./lost_port_detector.ts";
 import { OomGuard } from "./oom_guard.ts";
 import { ping, type Pong, ProcessManager, type ReleaseSandboxes, timeoutsOf } from "../process/mod.ts";
@@ -88,6 +90,7 @@ export class Supervisor {
   #beforeRelease: BeforeReleaseRuns | undefined;
   readonly #restarts: RestartCounts;
   readonly #starts: StartMonitor;
+  readonly #listings: ListingConflicts;
   readonly #queue: Effect[] = [];
   #isApplying = false;
   #isEnding = false;
@@ -98,6 +101,7 @@ export class Supervisor {
   constructor(private readonly options: SupervisorOptions) {
     const { store, inProcessRoles, isOff, workerCommand, heartbeatMs, log } = options;
     this.sandboxes = options.sandboxes;
+    this.#listings = new ListingConflicts((release) => this.sandboxes?.givesOwnView(release) === true, log);
     this.deployed = new DeployedServices(store, isOff, options.onReloaded);
     this.#restarts = new RestartCounts(store, log);
     const timing = {
@@ -411,12 +415,19 @@ export class Supervisor {
     this.pages.close(id);
     this.scaled.onExit(id.service, pid);
     this.#attempt("the end of a worker", () => {
-      const conflict = portConflictOf(id, status, upMs, this.core.instances());
+      const conflict = portConflictOf(id, status, upMs, this.core.instances()) ?? this.#listingConflictOf(id);
       const isOutOfMemory = this.#memory.hasEnded(status);
       this.apply(this.core.onExit(id, pid, { ...status, conflict, isOutOfMemory }, this.now()));
     });
     this.#forget(id.service);
     if (this.processes.size === 0) this.#onAllEnded?.();
+  }
+
+  #listingConflictOf(id: InstanceId): ResourceConflict | undefined {
+    const [service, failed] = [this.deployed.get(id.service), this.#viewOf(id)];
+    const conflict = service && failed && this.#listings.conflictOf(service, failed, this.core.instances());
+    if (conflict !== undefined) this.apply(this.core.setSpec(this.#specOf(service!), this.now()));
+    return conflict;
   }
 
   /** Returns an instance's uptime; null if it is not up. */
@@ -450,6 +461,7 @@ export class Supervisor {
       (isScaled || beforeTrial.replicas !== service.replicas);
     return {
       ...service,
+      swap: this.#listings.swapOf(service),
       releases,
       minReplicas,
       isScaled,

@@ -1,9 +1,10 @@
-import { retryWithin, SECOND, toCellError } from "../../base/mod.ts";
+import { orElse, retryWithin, SECOND, toCellError } from "../../base/mod.ts";
 import { formatInstanceId } from "../../host/home/mod.ts";
 import { LogFile } from "../../host/logs/mod.ts";
 import { beforeReleaseOf, packageManifest, packagePath } from "../../project/package/mod.ts";
 import { outsideCalls } from "../../rpc/mod.ts";
 import { LINES_SHOWN_MAX } from "../crash_log/mod.ts";
+import { needsOwnFolder } from "../process/mod.ts";
 import type { DeployedServices } from "../deployed/mod.ts";
 import type { StoredRelease } from "../state/mod.ts";
 import type { Task } from "./task.ts";
@@ -72,7 +73,11 @@ export class BeforeReleaseRuns {
     const failure = await Promise.try(async () => {
       const manifest = packageManifest(release.package);
       const { command, timeoutMs } = beforeReleaseOf(manifest)!;
-      started = this.tasks.start(service, release, { command, isBeforeRelease: true });
+      // A damaged package of an old release must not keep its successor from starting.
+      const hasOwnFolder = this.deployed.get(service)!.releases.some((other) =>
+        orElse(() => needsOwnFolder(other.package, release.package), false)
+      );
+      started = this.tasks.start(service, release, { command, isBeforeRelease: true, hasOwnFolder });
       this.#runs.set(service, { release, task: started.task });
       host.tell(service, "info", "before_release runs");
       const exitCode = await follow(started.task, timeoutMs, output);

@@ -17,6 +17,8 @@ export interface TaskOrder extends Pick<ExecRequest, "service"> {
   readonly terminal?: ExecRequest["terminal"] | undefined;
   readonly package: string;
   readonly isBeforeRelease: boolean;
+  /** Whether the command runs in a `TemporaryWorkingFolder` although it sees its own files. */
+  readonly hasOwnFolder?: boolean;
   readonly controlFile: string;
 }
 

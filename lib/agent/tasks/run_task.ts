@@ -50,10 +50,10 @@ export async function runTask(runtime: Runtime, scriptCommand: readonly string[]
   await openTunnels(service, programSettings(opened.manifest).uses, tree, warn);
   const hasLease = followLease(service);
   if (!hasLease()) throw new CellError("FAILED_PRECONDITION", `this node has lost the lease of ${service}`);
-  const temporary = order.isBeforeRelease && !seesOwnFiles(opened)
+  const temporary = order.hasOwnFolder || (order.isBeforeRelease && !seesOwnFiles(opened))
     ? new TemporaryWorkingFolder(opened, warn)
     : undefined;
-  await linkFilesOfTask(opened);
+  if (temporary === undefined) await linkFilesOfTask(opened);
   let started: ReturnType<typeof spawn>;
   try {
     started = spawn(order, opened, scriptCommand, temporary?.path ?? dataDirectory(service));

@@ -28,7 +28,7 @@ const STOP_MS_MAX = 5 * SECOND;
 const KILLED = 137;
 
 /** The command of a task. */
-export type TaskCommand = Pick<TaskOrder, "command" | "terminal" | "isBeforeRelease">;
+export type TaskCommand = Pick<TaskOrder, "command" | "terminal" | "isBeforeRelease" | "hasOwnFolder">;
 
 /** The command and sandboxes with which the process of a task is started. */
 export interface TaskLauncher {
@@ -63,7 +63,7 @@ export class Task implements AsyncDisposable {
     using undo = new DisposableStack();
     using childFds = new DisposableStack();
     const chosen = sandboxes?.choose(code);
-    const plan = chosen && sandboxes!.prepare(id, code, chosen, asked.isBeforeRelease ? "before_release" : "exec");
+    const plan = chosen && sandboxes!.prepare(id, code, chosen, "no log");
     const folder = undo.adopt(plan?.ownFolder ?? makeOwnFolder(), removeSandbox);
     const controlFile = join(folder, "control");
     this.#control = undo.use(createControlFile(controlFile));

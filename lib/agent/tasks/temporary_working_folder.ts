@@ -10,9 +10,9 @@ const FOLDER = `.before_release${HERE_SUFFIX}`;
 const REPLACED_FOLDER = `.replaced${HERE_SUFFIX}`;
 
 /**
- * The working directory of a `before_release` that cannot mount its own view, while the data folder shows the running
- * release. It has links to the new release's files and to the data. Files that the command creates beside those links
- * move to the data folder when it ends.
+ * The working directory of a `before_release` that cannot share the links of the running release: it has no view of its
+ * own, or one of the two lists a folder in which they differ. It has links to the new release's files and to the data.
+ * Files that the command creates beside those links move to the data folder when it ends.
  */
 export class TemporaryWorkingFolder {
   readonly path: string;

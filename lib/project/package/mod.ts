@@ -132,6 +132,7 @@ export {
   sourceEntry,
 } from "./find_source_entry.ts";
 export { assertStaysWritable } from "./store/writable_paths.ts";
+export { CODE_NAME } from "./server_files.ts";
 export { fillWritable } from "./working_directory/fill_writable.ts";
 export { linkFiles, linkFilesOfTask, seesOwnFiles } from "./working_directory/link_files.ts";
 export { foldersOf, isLinkIntoPackage, LinkedFolder, targetOf } from "./working_directory/linked_folder.ts";

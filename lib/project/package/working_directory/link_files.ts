@@ -57,17 +57,14 @@ export async function linkFiles(
   return { review, [Symbol.dispose]: () => (clearInterval(timer), registration?.[Symbol.dispose]()) };
 }
 
-/**
- * Like `linkFiles`, for a command of `cell exec` or `before_release`. It adds no link of another release and keeps all
- * records, because a mount may hide some of their folders from this process.
- */
+/** Like `linkFiles`, for a command of `cell exec` or `before_release`. */
 export async function linkFilesOfTask(opened: Package): Promise<void> {
   if (!hasFiles(opened) || !seesOwnFiles(opened)) return;
   const { service } = opened.manifest;
   const records = new LinkRecords(dataDirectory(service), opened, () => ownersOf(service).length > 0);
   using _ = await records.lock();
   records.register();
-  updateLinks(opened, records.others(), "task");
+  updateLinks(opened, records.others());
 }
 
 /** False if this process follows the shared view, and that view has the files of another release. */
@@ -80,7 +77,7 @@ function hasFiles({ manifest }: Package): boolean {
 }
 
 /** Leaves exactly the links that the running releases need. Returns the package's names that the service's files occupy. */
-function updateLinks(opened: Package, others: readonly OtherRecord[], by: "instance" | "task" = "instance"): string[] {
+function updateLinks(opened: Package, others: readonly OtherRecord[]): string[] {
   const { service, tree } = opened.manifest;
   const { shown = {}, writable = {} } = tree ?? {};
   const folder = new LinkedFolder(dataDirectory(service));
@@ -88,8 +85,7 @@ function updateLinks(opened: Package, others: readonly OtherRecord[], by: "insta
   const [ofRunning, ofEnded] = [running.map(readRecord), ended.map(readRecord)];
   // The shared view has the files of one release only, so the names of other releases would lead nowhere.
   const kept = hasOwnView(service) || !showsFiles(opened.manifest) ? ofRunning : [];
-  const keptNames = kept.flatMap(({ names }) => names).filter((name) => by === "instance" || folder.isLink(name));
-  const wanted = new Set([...Object.keys(shown), ...keptNames]);
+  const wanted = new Set([...Object.keys(shown), ...kept.flatMap(({ names }) => names)]);
 
   for (const name of untouchedSeeds(folder, shown, ofEnded, ofRunning)) rmSync(join(folder.path, name));
   for (const name of [...ofRunning, ...ofEnded].flatMap(({ names }) => names)) {
@@ -98,7 +94,7 @@ function updateLinks(opened: Package, others: readonly OtherRecord[], by: "insta
   const names = [...wanted].filter((name) => !Object.hasOwn(writable, name));
   const hidden = showsFiles(opened.manifest) ? linkNames(folder, opened, names, others.length === 0) : [];
   fillWritable(folder, opened, "replace links");
-  for (const { path } of by === "instance" ? ended : []) rmSync(path, { force: true });
+  for (const { path } of ended) rmSync(path, { force: true });
   return hidden.filter((name) => Object.hasOwn(shown, name));
 }
 

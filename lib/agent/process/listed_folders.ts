@@ -1,0 +1,107 @@
+/**
+ * Finds the folders of the working directory that two releases cannot share.
+ *
+ * A folder there has the names of all running releases, and another release's name is a link that leads nowhere. Code
+ * that opens files by name never notices, but code that lists the folder does. No mount can give each process its own
+ * listing of a folder that all of them write to, so such releases take turns.
+ */
+import { readFileSync, statSync } from "node:fs";
+import { dirname, join, normalize, parse } from "node:path";
+import { KIB, MIB } from "../../base/mod.ts";
+import {
+  beforeReleaseOf,
+  CODE_NAME,
+  foldersOf,
+  packageManifest,
+  packagePath,
+  programSettings,
+} from "../../project/package/mod.ts";
+import { listingsIn } from "./listings_in_source.ts";
+
+/** The bounds of the sources that are searched, since the agent answers nobody meanwhile. */
+const SOURCES_MAX = 500;
+const SOURCE_BYTES_MAX = 256 * KIB;
+const SEARCHED_BYTES_MAX = 4 * MIB;
+const NOT_OWN_CODE = /(?:^|\/)(?:node_modules|vendor|site-packages|tests?)\/|\.(?:test|spec|config|min)\./;
+/** Matches the files of migration tools, which list their folder once, before the service answers. */
+const MIGRATION = /(?:^|\/)(?:migrat\w*|alembic|seed\w*)\//i;
+const MISSING = /ENOENT|no such file|not ?found|not exist|no module named|cannot (?:find|load|open)|failed opening/i;
+
+/** Returns a name that only one of two packages has, in a folder that the instances of the other list. */
+export function listedDifference(running: string, next: string): string | undefined {
+  return listedAddition(running, next) ?? firstListed(next, "instance", namesOnlyIn(running, next));
+}
+
+/** Whether the `before_release` of `next` would list names of `running`, or add names that `running` lists. */
+export function needsOwnFolder(running: string, next: string): boolean {
+  const removed = namesOnlyIn(running, next);
+  const words = beforeReleaseOf(packageManifest(next))?.command ?? [];
+  const named = words.map((word) => join(word.replace(/^-[\w-]+=/, ""), "/"));
+  return removed.some((name) =>
+    MIGRATION.test(name) || name.endsWith(".sql") || named.some((folder) => name.startsWith(folder))
+  ) || (firstListed(next, "before_release", removed) ?? listedAddition(running, next)) !== undefined;
+}
+
+/**
+ * Returns a file of `running` that the `lines` of an instance of `next` report as missing. It counts only if no source
+ * of `next` names it, because the instance must then have found it in a listing.
+ */
+export function missedListedFile(running: string, next: string, lines: readonly string[]): string | undefined {
+  const complaints = lines.filter((line) => MISSING.test(line)).join("\n");
+  if (complaints === "") return undefined;
+  const missed = namesOnlyIn(running, next).find((name) =>
+    complaints.includes(name) || complaints.includes(`'${name.replace(/\.py$/, "").replaceAll("/", ".")}'`)
+  );
+  if (missed === undefined) return undefined;
+  return sourcesOf(next, "instance").some(({ text }) => text.includes(parse(missed).name)) ? undefined : missed;
+}
+
+function listedAddition(running: string, next: string): string | undefined {
+  return firstListed(running, "instance", namesOnlyIn(next, running).filter((name) => !MIGRATION.test(name)));
+}
+
+/** The names that the package `one` links into the working directory, and `other` lacks. */
+function namesOnlyIn(one: string, other: string): string[] {
+  const { shown = {}, writable = {} } = packageManifest(other).tree ?? {};
+  return Object.keys(packageManifest(one).tree?.shown ?? {}).filter((name) =>
+    !Object.hasOwn(shown, name) && !Object.hasOwn(writable, name) && !name.startsWith("node_modules/")
+  );
+}
+
+function firstListed(sha256: string, user: "instance" | "before_release", names: string[]): string | undefined {
+  if (names.length === 0) return undefined;
+  const folders = foldersOf(names);
+  for (const { name: source, text } of sourcesOf(sha256, user)) {
+    for (const { folder, suffix } of listingsIn(source, text).filter(({ folder }) => folders.has(folder))) {
+      const isInside = (name: string): boolean =>
+        folder === "." ? dirname(name) === "." : name.startsWith(`${folder}/`);
+      const listed = names.find((name) => isInside(name) && name.endsWith(suffix));
+      if (listed !== undefined) return listed;
+    }
+  }
+  return undefined;
+}
+
+/** The command and the sources that `user` may run, beginning with those nearest to the service's folder. */
+function* sourcesOf(sha256: string, user: "instance" | "before_release"): Generator<{ name: string; text: string }> {
+  const manifest = packageManifest(sha256);
+  const { entry, folder } = manifest.tree ?? {};
+  const [ofInstance, ofTask] = [programSettings(manifest).command ?? [], beforeReleaseOf(manifest)?.command ?? []];
+  const [command, otherCommand] = user === "instance" ? [ofInstance, ofTask] : [ofTask, ofInstance];
+  yield { name: "command.sh", text: command.join(" ") };
+  const [started, startedByOther] = [command.map(normalize), otherCommand.map(normalize)];
+  const nameOf = (packed: string): string =>
+    packed.startsWith(`${folder}/`) ? packed.slice(folder!.length + 1) : packed;
+  const files = Object.keys(manifest.files).filter((packed) =>
+    packed === entry || started.includes(nameOf(packed)) ||
+    (CODE_NAME.test(packed) && !NOT_OWN_CODE.test(nameOf(packed)) && !startedByOther.includes(nameOf(packed)))
+  );
+  let roomBytes = SEARCHED_BYTES_MAX;
+  for (const packed of files.sort((a, b) => a.length - b.length).slice(0, SOURCES_MAX)) {
+    const path = join(packagePath(sha256), packed);
+    const { size } = statSync(path);
+    if (size > Math.min(SOURCE_BYTES_MAX, roomBytes)) continue;
+    roomBytes -= size;
+    yield { name: nameOf(packed), text: readFileSync(path, "utf8") };
+  }
+}
