@@ -29,7 +29,7 @@
  * programs and sites are packed as trees too.
  *
  * **All releases of a service share one working directory**, the data folder (`working_directory/`). It has a link for
- * each packed file of each running release. The links name no release: they lead through a view, and each process has
+ * each packed file of each running release. While releases overlap, the links lead through a view, and each process has
  * the view of its own release mounted there. Workers change the links, since the agent must not write where a sandboxed
  * service can plant symlinks.
  *

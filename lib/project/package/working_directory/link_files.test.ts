@@ -1,5 +1,5 @@
 import { expect, test } from "bun:test";
-import { appendFileSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { appendFileSync, readdirSync, readFileSync, readlinkSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { dataDirectory } from "../../../host/home/mod.ts";
 import { textIfReadable } from "../../../host/sys/mod.ts";
@@ -59,6 +59,8 @@ test("two releases read their own files, wherever those lie in their packages", 
   await old.review();
   expect(read(...names)).toEqual(ofOld);
   expect(readdirSync(at("."))).not.toContain("added");
+  // Cell 0.2.0 takes any other link for data.
+  expect(readlinkSync(at("gone"))).toStartWith(`../../packages/${old.opened.sha256}/`);
 });
 
 test("writable paths are filled once, and then belong to the service", async () => {

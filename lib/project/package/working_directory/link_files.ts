@@ -12,6 +12,8 @@ import { hasOwnView, showsFiles, viewedFiles, viewedPackage } from "./release_vi
 
 /** How often a process checks whether another release has ended, so that its links can be removed. */
 const POLL_MS = 1 * SECOND;
+/** The maximum number of links that a serving worker rewrites when its release is left alone. */
+const DIRECT_LINKS_MAX = 2000;
 
 /** The links that a process keeps in the working directory. Disposing of them has the effect of the process's end. */
 export interface LinkedFiles extends Disposable {
@@ -92,7 +94,7 @@ function updateLinks(opened: Package, others: readonly OtherRecord[]): string[] 
     if (!wanted.has(name) && !Object.hasOwn(writable, name)) folder.unlink(name);
   }
   const names = [...wanted].filter((name) => !Object.hasOwn(writable, name));
-  const hidden = showsFiles(opened.manifest) ? linkNames(folder, opened, names, others.length === 0) : [];
+  const hidden = showsFiles(opened.manifest) ? linkNames(folder, opened, names, running.length === 0) : [];
   fillWritable(folder, opened, "replace links");
   for (const { path } of ended) rmSync(path, { force: true });
   return hidden.filter((name) => Object.hasOwn(shown, name));
@@ -101,13 +103,14 @@ function updateLinks(opened: Package, others: readonly OtherRecord[]): string[] 
 /**
  * Links `names` into the service's view, and returns the names that are occupied.
  *
- * Cell 0.2.0 knows only links that lead directly into a package. They stay while their release `isAlone`, so that an
- * upgrade can be undone. A worker also makes such links if its agent has created no view.
+ * Cell 0.2.0 knows only links that lead directly into a package, and takes others for data. A release that `isAlone`
+ * gets such links, so that an upgrade can be undone. So does one whose agent has created no view.
  */
 function linkNames(folder: LinkedFolder, opened: Package, names: readonly string[], isAlone: boolean): string[] {
   const { service, tree } = opened.manifest;
   const shown = tree?.shown ?? {};
-  const view = viewedPackage(service) === undefined ? undefined : viewedFiles(service);
+  const isDirect = viewedPackage(service) === undefined || (isAlone && names.length <= DIRECT_LINKS_MAX);
+  const view = isDirect ? undefined : viewedFiles(service);
   const linked: Record<string, true> = Object.create(null);
   const hidden: string[] = [];
   for (const name of names.toSorted()) {
