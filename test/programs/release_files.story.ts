@@ -1,6 +1,6 @@
 /** Each process sees the files of its own release, while all of them share the data folder. */
 import { afterAll, beforeAll, expect, test } from "bun:test";
-import { readdirSync, readFileSync, rmSync } from "node:fs";
+import { chownSync, copyFileSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { lacksTools, skipsWithout } from "../../lib/base/testing/mod.ts";
 import { canMount, textIfReadable } from "../../lib/host/sys/mod.ts";
@@ -9,6 +9,7 @@ import { COMMAND, CommandMachine, until } from "../harness/mod.ts";
 
 /** Prints a changed file by its relative and its absolute path, and the files that only one release has. */
 const LOOK = 'echo $(cat page "$PWD/page" parts/1 parts/2 parts/3 2>/dev/null)';
+const USER = 54321;
 const lacksMounts = (): boolean => !canMount() && skipsWithout("root that may mount");
 
 let machine: CommandMachine;
@@ -20,7 +21,13 @@ beforeAll(async () => {
 afterAll(() => machine?.[Symbol.asyncDispose]());
 
 /** Deploys a program that records what it sees. Its migration lasts until release 1 has looked again, and fails in release 2. */
-function deploy(on: CommandMachine, name: string, release: number, table: string): ReturnType<CommandMachine["cell"]> {
+function deploy(
+  on: CommandMachine,
+  name: string,
+  release: number,
+  table: string,
+  command = COMMAND,
+): ReturnType<CommandMachine["cell"]> {
   rmSync(join(on.folder, name), { recursive: true, force: true });
   const wait = "n=$(wc -l <seen-1); until [ $(wc -l <seen-1) -gt $((n + 1)) ]; do sleep 0.1; done";
   const files = {
@@ -31,7 +38,7 @@ function deploy(on: CommandMachine, name: string, release: number, table: string
     [`parts/${release}`]: `${release}\n`,
   };
   for (const [file, text] of Object.entries(files)) on.write(`${name}/${file}`, text);
-  return on.cell(["deploy", `./${name}`, "--observe", "0"]);
+  return on.cell(["deploy", `./${name}`, "--observe", "0"], { command });
 }
 
 function linesOf(on: CommandMachine, path: string): string[] {
@@ -79,6 +86,26 @@ test.skipIf(lacksLevel("bubblewrap")).each([
   expect(await machine.cell(["deploy", `./${name}`, "-e", "A=1", "--observe", "0"]))
     .toMatchObject({ exit: 0, stdout: expect.not.stringContaining("had to end first") });
 });
+
+test.skipIf(lacksLevel("landlock") || lacksLevel("bubblewrap") || lacksTools("setpriv", "unshare") || lacksMounts())(
+  "Landlock keeps the releases of a normal user apart, and leaves them no capability",
+  async () => {
+    await using own = new CommandMachine();
+    const binary = join(own.folder, "cell");
+    copyFileSync(COMMAND[0]!, binary);
+    chownSync(own.folder, USER, USER);
+    const command = ["setpriv", `--reuid=${USER}`, `--regid=${USER}`, "--clear-groups", binary];
+    expect(await own.cell(["up"], { command })).toMatchObject({ exit: 0 });
+    for (const release of [1, 3]) {
+      expect(await deploy(own, "web", release, '[cell.capsid]\nsandbox = "landlock"', command))
+        .toMatchObject({ exit: 0, stderr: expect.not.stringContaining("releases overlap") });
+    }
+    expect([linesOf(own, "web/seen-1"), linesOf(own, "web/seen-3")]).toEqual([["1 1 1"], ["3 3 3"]]);
+    const { stdout } = await own.cell(["exec", "web", "--", "grep", "CapPrm", "/proc/self/status"], { command });
+    expect(stdout).toMatch(/\s0+\n$/);
+    await own.cell(["down"], { command });
+  },
+);
 
 test.skipIf(canMount() && lacksTools("setpriv"))(
   "without mounts, the files change after before_release has passed",

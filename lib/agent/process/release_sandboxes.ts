@@ -14,6 +14,7 @@ import {
   Limiter,
   localPathProblem,
   makeOwnFolder,
+  mayLauncherMount,
   planSandbox,
   renewResolverCopies,
   replacedFiles,
@@ -107,8 +108,9 @@ export class ReleaseSandboxes {
     return chosen !== undefined && this.#canMount(chosen);
   }
 
-  #canMount({ level }: ChosenSandbox): boolean {
-    return level === "bubblewrap" || (this.#canLauncherMount ??= canLauncherMount(this.launcher));
+  #canMount(chosen: ChosenSandbox): boolean {
+    if (chosen.level === "bubblewrap") return true;
+    return mayLauncherMount(chosen) && (this.#canLauncherMount ??= canLauncherMount(this.launcher));
   }
 
   #mounts(service: string, sha256: string, chosen: ChosenSandbox): FolderMount[] {

@@ -1,8 +1,9 @@
 import { mkdirSync } from "node:fs";
-import { anonymousFile, type Capability, LANDLOCK_ALL_THREADS_ABI, landlockAbi } from "../sys/mod.ts";
+import { anonymousFile, canMount, type Capability, LANDLOCK_ALL_THREADS_ABI, landlockAbi } from "../sys/mod.ts";
 import { guardsDevices } from "./device_guard.ts";
 import { landlockGrants, type PathRule, withoutLinks } from "./landlock_grants.ts";
 import { type LaunchOrder, SIGNALS_ONLY } from "./landlock_launcher.ts";
+import { mountingLauncher } from "./launcher_mounts.ts";
 import type { Confiner, Launch, SandboxPlan } from "./sandbox_plan.ts";
 import { temporaryFolderOf } from "./running_sandbox_records.ts";
 
@@ -79,6 +80,8 @@ export function landlockGaps(abi: number = landlockAbi()): string[] {
 function wrap(launcher: readonly string[], plan: SandboxPlan, worker: Launch): Launch {
   const seesMachine = plan.view === "machine";
   const temporary = temporaryFolder(plan, worker);
+  // The capabilities of a user namespace serve only the mounts.
+  const hasUserNamespace = plan.mounts !== undefined && !canMount();
   const order: LaunchOrder = {
     grants: landlockGrants([
       ...seesMachine ? MACHINE_VIEW : OWN_VIEW,
@@ -88,13 +91,14 @@ function wrap(launcher: readonly string[], plan: SandboxPlan, worker: Launch): L
       ...[...plan.write, ...Object.values(temporary)].map((path): PathRule => [path, "write"]),
     ]),
     allowsTcp: plan.network === "all",
-    capabilities: seesMachine ? ROOT_KEEPS : [],
+    capabilities: seesMachine && !hasUserNamespace ? ROOT_KEEPS : [],
     mounts: plan.mounts ?? [],
     guardsDevices: guardsDevices(plan.view),
     env: { ...worker.env, ...temporary },
   };
   const files = [...worker.files, anonymousFile(JSON.stringify(order))];
-  return { command: [...launcher, String(2 + files.length), ...worker.command], env: {}, files };
+  const start = hasUserNamespace ? mountingLauncher(launcher) : launcher;
+  return { command: [...start, String(2 + files.length), ...worker.command], env: {}, files };
 }
 
 /**

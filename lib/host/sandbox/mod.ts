@@ -44,7 +44,7 @@ export { deviceGap } from "./device_guard.ts";
 export { TrialSandbox } from "./trial_sandbox.ts";
 export { chooseSandbox, type ChosenSandbox, isUntrusted, SANDBOX_OPT_IN, viewOf } from "./choose_sandbox.ts";
 export { localPathProblem, writtenPathProblem } from "./allowed_path_checks.ts";
-export { canLauncherMount, withMounts } from "./launcher_mounts.ts";
+export { canLauncherMount, mayLauncherMount, withMounts } from "./launcher_mounts.ts";
 export { planSandbox } from "./plan_sandbox.ts";
 export { renewResolverCopies, replacedFiles } from "./dns_resolver_files.ts";
 export {

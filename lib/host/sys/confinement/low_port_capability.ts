@@ -18,10 +18,15 @@ let isWithheld = false;
  */
 export function withholdLowPorts(isPublic: boolean): void {
   if ((process.env["CELL_LOW_PORTS"] ?? (isPublic ? "gateway" : "all")) === "all") return;
-  const [, ambient = "0"] = /^CapAmb:\s+\w*(\w{4})$/m.exec(textIfReadable("/proc/self/status") ?? "") ?? [];
-  if ((parseInt(ambient, 16) & BIT) === 0) return;
+  if (!passesOnLowPorts()) return;
   setInherited(false);
   isWithheld = true;
+}
+
+/** Whether the programs that this process starts inherit the right to bind ports below 1024. */
+export function passesOnLowPorts(): boolean {
+  const [, ambient = "0"] = /^CapAmb:\s+\w*(\w{4})$/m.exec(textIfReadable("/proc/self/status") ?? "") ?? [];
+  return (parseInt(ambient, 16) & BIT) !== 0;
 }
 
 /** Passes the withheld capability on to the programs that `start` starts or executes before it returns. */
