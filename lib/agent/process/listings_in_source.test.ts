@@ -9,7 +9,7 @@ test.each([
   ["app/a.py", 'BASE = os.path.dirname(__file__)\nD = os.path.join(BASE, "x")\nos.listdir(D)', "app/x/*"],
   ["a.php", "$dir = 'plugins';\nforeach (glob($dir . '/*.php') as $f) require $f;", "plugins/*.php"],
   ["a.go", 'template.Must(template.ParseGlob("views/**/*.html"))', "views/*.html"],
-  ["a.sh", "for f in sql/*.sql; do ls -l parts; done", "sql/*.sql parts/*"],
+  ["a.sh", "for f in sql/v*.sql; do ls -l parts; done", "sql/*.sql parts/*"],
   ["a.js", 'const dir = join(__dirname, "posts");\nreaddirSync(dir)', ""],
   ["a.js", 'serve("public"); readdirSync(asked)\n// readdirSync("public")', ""],
   ["a.py", 'asked.glob("*.py")', ""],

@@ -9,7 +9,7 @@ const COMMENT = /^\s*(?:#|\/\/|\/?\*)/;
 const LISTING_CALL =
   /(?:(\b\w{0,50}\([^()]*\)|\b\w{1,50}|\([^()]*\))\.)?\b(?:(?:read_?dir|opendir|[ir]?glob)(?:Sync)?|listdir|scandir|iterdir|iter_modules|ParseGlob|(?:Recursive)?DirectoryIterator|listFiles|(?:os|filepath|Files)\.walk(?:Dir)?|Dir\.(?:entries|children|each_child))\(((?:[^()]|\([^()]*\))*)/gi;
 /** Matches the argument of a shell's `ls` or `find`, or a word with a wildcard. */
-const SHELL_LISTING = /\b(?:ls|find) (?:-\w+ )*([\w./-]+)|(?<=\s)((?:[\w.-]+\/)+\*[\w.]*|\*\.\w+)/g;
+const SHELL_LISTING = /\b(?:ls|find) (?:-\w+ )*([\w./-]+)|(?<=\s)((?:[\w.-]+\/)+[\w-]*\*[\w.]*|\*\.\w+)/g;
 const ASSIGNMENT = /^\s*(?:\w+ ){0,3}\$?(\w+)(?:: \w+)? ?:?=(.*)/;
 /** Matches the expressions for a folder of the package, which has the files of one release. */
 const IN_PACKAGE = /__dirname|import\.meta|__DIR__|__FILE__|__dir__|\.resolve\(\)|realpath/;
