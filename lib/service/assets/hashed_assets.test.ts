@@ -61,3 +61,9 @@ test("the folders of Next and of Create React App are hashed", () => {
     "_next/static/chunks/main-3f2a9c1b.js.map": "",
   });
 });
+
+test.each([".manifest.json", ".sprockets-manifest-0a1b.json"])("%s shows that Rails has hashed the images", (name) => {
+  const image = "assets/icons/logo-d0e099e0.png";
+  expectHashed([], { [image]: "" });
+  expectHashed([image], { [`assets/${name}`]: "{}", "photos/me-d0e099e0.png": "" });
+});
