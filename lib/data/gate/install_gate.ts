@@ -2,13 +2,14 @@ import { join } from "node:path";
 import { answerWithin, MS } from "../../base/mod.ts";
 import { dataDirectory, PermitFile } from "../../host/home/mod.ts";
 import { setOutputHold } from "../../rpc/mod.ts";
-import type { PublishOutcome } from "../../service/agent_api/mod.ts";
+import type { EventParty, PublishOutcome } from "../../service/agent_api/mod.ts";
 import { type DataOwner, setDataOwner } from "../../service/process/mod.ts";
 import { sendEventsThrough } from "../../service/publishing/mod.ts";
 import { WriteWatch } from "../watch/mod.ts";
 import { AgentConnection } from "./agent_connection.ts";
 import { DelayedJournal, type DelayedPorts } from "./delayed_journal.ts";
 import { EventJournal, type JournalPorts } from "./event_journal.ts";
+import { withLastParties } from "./late_outcomes.ts";
 import { OutputGate } from "./output_gate.ts";
 import { WorkerDiskSync } from "./worker_disk_sync.ts";
 import { WriteConfirmer } from "./write_confirmer.ts";
@@ -100,6 +101,9 @@ async function install(
   sendEventsThrough({
     publishEvents: (events) => journal.publish(events),
     delayEvents: (events) => delayed.publish(events),
+    eventParties: withLastParties((event) =>
+      confirmer.unlessLate(() => agent.call("eventParties", [event]) as Promise<EventParty[]>)
+    ),
   });
   await confirmer.unlessLate(() => agent.connect());
   return { gate, journals: [journal, delayed] };

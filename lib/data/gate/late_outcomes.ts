@@ -1,6 +1,6 @@
 import { setBounded, toCellError } from "../../base/mod.ts";
 import { assertPublishable } from "../../schema/mod.ts";
-import type { OutgoingEvent, PublishOutcome } from "../../service/agent_api/mod.ts";
+import type { EventParty, OutgoingEvent, PublishOutcome } from "../../service/agent_api/mod.ts";
 
 const EVENT_NAMES_MAX = 1024;
 /** The publisher sees only the number of handlers, and takes 0 to mean that the event was not stored. */
@@ -29,4 +29,16 @@ export class LateOutcomes {
       }
     });
   }
+}
+
+/** Wraps the request for an event's publishers and handlers. While the agent is late, its last answer stands, if any. */
+export function withLastParties(
+  ask: (event: string) => Promise<EventParty[] | "late">,
+): (event: string) => Promise<EventParty[]> {
+  const byEvent = new Map<string, EventParty[]>();
+  return async (event) => {
+    const parties = await ask(event);
+    if (parties !== "late") setBounded(byEvent, event, parties, EVENT_NAMES_MAX);
+    return byEvent.get(event) ?? [];
+  };
 }

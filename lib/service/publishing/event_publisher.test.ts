@@ -71,3 +71,15 @@ test("without an agent the error says what to do, and may be retried", async () 
     message: expect.stringContaining("cell up"),
   });
 });
+
+test("a sender replaces the agent for an untyped event too", async () => {
+  const call = () => Promise.reject(new CellError("NOT_FOUND", "there is no service nucleus"));
+  const store = () => Promise.resolve([{ handlers: ["a.aave"], error: null }]);
+  const publisher = new EventPublisher({ call }, {}, {
+    publishEvents: store,
+    delayEvents: store,
+    eventParties: () => Promise.resolve([{ service: "a", node: "n", events: JSON.stringify(HANDLER) }]),
+  });
+  expect((await publisher.publish("found", { protocol: "aave", amount: 1 })).handlers).toEqual(["a.aave"]);
+  expect((await rejection(publisher.publish("found", "text"))).code).toBe("INVALID_ARGUMENT");
+});

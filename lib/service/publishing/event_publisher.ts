@@ -57,7 +57,9 @@ export function withoutEvents(attempted: string, error: unknown): CellError | un
 }
 
 /** The destination of a process's events, normally the agent. */
-export type EventSender = Pick<EventsApi, "publishEvents" | "delayEvents">;
+export interface EventSender extends Pick<EventsApi, "publishEvents" | "delayEvents"> {
+  eventParties(event: string): Promise<EventParty[]>;
+}
 
 /** Checks events and hands them to the agent. */
 export class EventPublisher {
@@ -116,7 +118,7 @@ export class EventPublisher {
     const last = this.#known.get(name);
     if (last !== undefined && now - last.askedAt < KNOWN_MS) return last.event;
     for (const [other, { askedAt }] of this.#known) if (now - askedAt >= KNOWN_MS) this.#known.delete(other);
-    const event = outsideCalls(() => this.#ask(name, "eventParties", [name]))
+    const event = outsideCalls(() => this.sender?.eventParties(name) ?? this.#ask(name, "eventParties", [name]))
       .then((parties) => knownEvent(name, readParties(parties as EventParty[])));
     // The entry does not expire while the request is pending. Later events then wait for the same reply, and so stay in
     // order.
@@ -126,7 +128,7 @@ export class EventPublisher {
     return event;
   }
 
-  #send(method: keyof EventSender, events: readonly OutgoingEvent[]): Promise<PublishOutcome[]> {
+  #send(method: "publishEvents" | "delayEvents", events: readonly OutgoingEvent[]): Promise<PublishOutcome[]> {
     const names = new Set(events.map(({ event }) => event));
     return this.#ask([...names].join(", "), method, [events]) as Promise<PublishOutcome[]>;
   }
