@@ -1,5 +1,5 @@
 import { zstdDecompressSync } from "node:zlib";
-import { KIB, MIB } from "../../base/mod.ts";
+import { KIB, MIB, toCellError } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
 import { countGarbage, FileTable } from "../../data/changes/mod.ts";
 import type { CopyMessage, CopyPeer, SessionHeader } from "../../data/replication/mod.ts";
@@ -10,9 +10,9 @@ const CHANGES_BYTES_MAX = 2 * MIB;
 /** How many copies of a data chunk become garbage when it is sent: one each from reading, encoding and compressing. */
 const PIECE_COPIES = 3;
 
-/** Both ends of the methods `openCopy` and `sendChanges` between agents. */
+/** Both ends of the methods with which agents copy data. */
 export class CopyPeers {
-  constructor(private readonly cluster: Cluster, private readonly followerOf: (service: string) => CopyPeer) {}
+  constructor(private readonly cluster: Cluster, readonly followerOf: (service: string) => CopyPeer) {}
 
   /** Returns a client for the follower that stores a copy of the service's data on `node`. */
   of(service: string, node: string): CopyPeer {
@@ -22,6 +22,16 @@ export class CopyPeers {
         const [id, ...pieces] = await Array.fromAsync(agent().openCopy(service, header));
         return { id: Buffer.from(id!).toString(), table: FileTable.decode(pieces) };
       },
+      async point() {
+        try {
+          return (await agent().copyPoint(service))[0];
+        } catch (error) {
+          // Cell 0.2.0 lacks the method.
+          if (["NOT_FOUND", "UNIMPLEMENTED"].includes(toCellError(error).code)) return undefined;
+          throw error;
+        }
+      },
+      keepHistory: (checksum) => agent().keepCopyHistory(service, checksum),
       send(message) {
         countPiece(message);
         const isCompressed = message.changes.length >= COMPRESSED_BYTES_MIN;

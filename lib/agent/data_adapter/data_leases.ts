@@ -56,6 +56,12 @@ export class DataLeases extends Ownership {
       async *openCopy(_caller, service, header) {
         yield* (await load()).peers.open(service, header);
       },
+      async copyPoint(_caller, service) {
+        const point = await (await load()).peers.followerOf(service).point();
+        return point === undefined ? [] : [point];
+      },
+      keepCopyHistory: async (_caller, service, checksum) =>
+        await (await load()).peers.followerOf(service).keepHistory(checksum),
       sendChanges: async (_caller, service, message) => await (await load()).peers.receive(service, message),
     });
   }

@@ -84,7 +84,9 @@ export function dataFindings(copy: LocalCopy): KnownFinding[] {
     const [code, text] = isFork(folder)
       ? [
         "data-forked",
-        `its data has two histories since a takeover. On ${copy.ownName()}: ${where}. ${forkAdvice(service, folder)}`,
+        `its data has two histories since a takeover or a restored disk. On ${copy.ownName()}: ${where}. ${
+          forkAdvice(service, folder)
+        }`,
       ] as const
       : ["files-set-aside", `${where}. Delete that folder when you need nothing from it`] as const;
     add(code, text, { subject: folder });

@@ -65,6 +65,10 @@ const sessionHeader = {
     startChecksum: { type: name },
   },
 } as const;
+const historyPoint = {
+  kind: "object",
+  properties: { history: { type: count }, epoch: { type: count }, counter: { type: count }, checksum: { type: name } },
+} as const;
 const speciesCalls = {
   kind: "object",
   properties: {
@@ -304,6 +308,20 @@ export const PEER_METHODS = {
     params: [{ name: "service", type: name }, { name: "header", type: sessionHeader }],
     result: piece,
     resultStream: true,
+  },
+  /** Returns how far this node's copy of a service's data has come, if it is complete. It may first read all files. */
+  copyPoint: {
+    from: "manager",
+    params: [{ name: "service", type: name }],
+    result: { kind: "array", items: historyPoint, maxItems: 1 },
+    timeoutMs: 10 * MINUTE,
+  },
+  /** Sets all files of this node's copy aside, if they have this checksum. */
+  keepCopyHistory: {
+    from: "manager",
+    params: [{ name: "service", type: name }, { name: "checksum", type: name }],
+    result: { kind: "undefined" },
+    timeoutMs: 10 * MINUTE,
   },
   /**
    * Applies one piece of a batch of changes to this node's copy of a service's data. The last piece is answered when

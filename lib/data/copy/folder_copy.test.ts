@@ -14,7 +14,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Random } from "../../base/sim/mod.ts";
 import { type Change, encodeChanges, FileTable, PLAIN_BLOCK_BYTES, scanFolder } from "../changes/mod.ts";
-import type { CopyState } from "../replication/mod.ts";
+import { type CopyState, SPANS_MAX } from "../replication/mod.ts";
 import { FolderCopy } from "./folder_copy.ts";
 import type { Takeover } from "./forks.ts";
 import { isFork } from "./set_aside.ts";
@@ -253,4 +253,21 @@ test.each(
   await (then === "follows" ? copy.follow({ ...FOLLOWER, history: 1001, epoch: 1001 }, "") : copy.discard(true));
   const kept = await Promise.all(copy.setAside.filter(isFork).map((path) => scanFolder(path)));
   expect(kept.map(({ checksum }) => checksum)).toEqual(isKept ? [table.checksum] : []);
+});
+
+test("a follower keeps its whole history on request", async () => {
+  const copy = await following();
+  await commit(copy, file("a", "answered"));
+  await copy.keepHistory();
+  await commit(copy, file("a", "older"));
+  expect(copy.setAside.filter(isFork).map((path) => read(path, "a"))).toEqual(["answered"]);
+});
+
+test("the longest log of sent positions survives a restart, and a damaged one is empty", async () => {
+  const { sent } = await following();
+  const spans = Array(SPANS_MAX).fill({ epoch: 2 ** 52, first: 2 ** 52, last: Number.MAX_SAFE_INTEGER });
+  await sent.update(() => spans);
+  expect(opened().sent.spans).toEqual(spans);
+  writeFileSync(sent.path, readFileSync(sent.path).fill(1, 100, 101));
+  expect(opened().sent.spans).toEqual([]);
 });

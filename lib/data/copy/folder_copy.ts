@@ -5,10 +5,11 @@ import { CellError, KeyedMutex, SECOND } from "../../base/mod.ts";
 import { type Capture, foldLogs, openCapture } from "../capture/mod.ts";
 import { decodeChanges, FileTable, findDamage, FolderWriter, scanFolder } from "../changes/mod.ts";
 import { type CopyDisk, type CopyState, counterOfOwner, type Position, reservationOf } from "../replication/mod.ts";
-import { CACHE_TAG, PathFilter } from "../watch/mod.ts";
 import { isForked, type Takeover } from "./forks.ts";
 import { Journal } from "./journal.ts";
 import { replayJournal } from "./replay_journal.ts";
+import { replicatedPart } from "./replicated_part.ts";
+import { SentFile } from "./sent_file.ts";
 import { isTail, newSetAsideName, setAside, setAsideFolders, setAsideFork } from "./set_aside.ts";
 import { ID_FILE, idIn, readCopyState, type StoredCopy, writeCopyState } from "./state_file.ts";
 
@@ -42,6 +43,7 @@ interface Loaded {
 
 /** This node's copy of a service's data, stored in a local folder. */
 export class FolderCopy implements CopyDisk {
+  readonly sent: SentFile;
   #stored: StoredCopy | undefined;
   #loaded: Loaded | undefined;
   #released: { readonly table: FileTable; readonly untilMs: number } | undefined;
@@ -49,6 +51,7 @@ export class FolderCopy implements CopyDisk {
 
   constructor(private readonly options: FolderCopyOptions) {
     this.#stored = readCopyState(options.metaFolder);
+    this.sent = new SentFile(join(options.metaFolder, "sent"));
   }
 
   get state(): CopyState | undefined {
@@ -65,10 +68,9 @@ export class FolderCopy implements CopyDisk {
   }
 
   replicatedChecksum(table: FileTable): string {
-    return this.#replicatedPart(table, this.#stored?.exclude ?? []).checksum;
+    return replicatedPart(this.options.folder, table, this.#stored?.exclude ?? []).checksum;
   }
 
-  /** Returns a follower's replication position. Undefined for other roles, and for an incomplete or damaged copy. */
   position(): Promise<Position | undefined> {
     return this.#exclusively(async () => (await this.#load())?.position);
   }
@@ -222,6 +224,16 @@ export class FolderCopy implements CopyDisk {
     });
   }
 
+  keepHistory(): Promise<void> {
+    return this.#exclusively(async () => {
+      const { folder, metaFolder, log } = this.options;
+      const loaded = await this.#load();
+      if (loaded === undefined) return;
+      const target = await setAsideFork(folder, loaded.table, metaFolder);
+      log(`warn: its files on this node have writes that the owner's disk has lost, and were set aside in ${target}`);
+    });
+  }
+
   /** Sets all files aside if a takeover lacks some of their writes. `isAssumed` decides if no takeover is known. */
   async #keepFork(table: FileTable, isAssumed: boolean): Promise<boolean> {
     const { folder, metaFolder, takeovers, log } = this.options;
@@ -239,7 +251,9 @@ export class FolderCopy implements CopyDisk {
   #forget(): void {
     const { folder, metaFolder } = this.options;
     this.#unload();
-    for (const path of [join(metaFolder, "state.json"), join(metaFolder, "journal"), join(folder, ID_FILE)]) {
+    for (
+      const path of [join(metaFolder, "state.json"), join(metaFolder, "journal"), this.sent.path, join(folder, ID_FILE)]
+    ) {
       rmSync(path, { recursive: true, force: true });
     }
     this.#stored = undefined;
@@ -336,20 +350,8 @@ export class FolderCopy implements CopyDisk {
 
   /** Returns the part of a table that was replicated when this node became the owner, and still is. */
   #alwaysReplicatedPart(table: FileTable): FileTable {
-    return this.#replicatedPart(this.#replicatedPart(table, this.#stored?.exclude ?? []), this.options.exclude());
-  }
-
-  /** Returns a table without excluded files and caches, which differ from node to node. The entries are not copied. */
-  #replicatedPart(table: FileTable, exclude: readonly string[]): FileTable {
-    const [part, filter] = [new FileTable(), new PathFilter(exclude)];
-    for (const entry of table.entries.values()) {
-      const { kind, path } = entry;
-      if (filter.ignores(path, kind === "folder")) continue;
-      const location = join(this.options.folder, path);
-      if (kind === "folder" && existsSync(join(location, CACHE_TAG))) filter.readTag(path, location);
-      part.set(entry);
-    }
-    return part;
+    const { folder, exclude } = this.options;
+    return replicatedPart(folder, replicatedPart(folder, table, this.#stored?.exclude ?? []), exclude());
   }
 
   async #setAsideFor(changes: Uint8Array, table: FileTable): Promise<void> {

@@ -1,10 +1,5 @@
 /** Decides whether a copy may have answered writes that a manual takeover has left out. It has no I/O. */
-import type { Position } from "../replication/mod.ts";
-
-/** How far a copy has come in a history of the data. */
-export interface HistoryPoint extends Position {
-  readonly history: number;
-}
+import type { HistoryPoint } from "../replication/mod.ts";
 
 /** A `cell data takeover`. */
 export interface Takeover {

@@ -26,7 +26,7 @@ export function isTail(folder: string): boolean {
   return basename(folder).startsWith("tail-");
 }
 
-/** Whether a folder of set-aside files has a whole history, which a manual takeover has left out. */
+/** Whether a folder of set-aside files has a whole history, which the owner lacks. */
 export function isFork(folder: string): boolean {
   return folder.endsWith(FORK_SUFFIX);
 }

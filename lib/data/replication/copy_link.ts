@@ -1,7 +1,9 @@
 import { backoffMs, CellError, KIB, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import type { Capture, ChangeReader } from "../capture/mod.ts";
 import { encodeChanges, type FileTable } from "../changes/mod.ts";
+import { isReserved, type OwnerRecord } from "./owner_record.ts";
 import type { CopyPeer, ReplicaPorts, SessionHeader } from "./ports.ts";
+import { type BatchCounters, isUnsent } from "./sent_log.ts";
 
 /** A follower that needs longer than this for a batch, or is silent this long, is removed from the in-sync set. */
 export const SLOW_MS = 2 * SECOND;
@@ -25,6 +27,8 @@ export interface LinkOwner {
   readonly ports: ReplicaPorts;
   readonly capture: Capture;
   readonly header: Omit<SessionHeader, "session">;
+  readonly record: OwnerRecord;
+  readonly counters: BatchCounters;
   /** The most recently issued ticket, which numbers a request to sync. */
   readonly ticket: number;
   isInSync(id: string): boolean;
@@ -125,6 +129,8 @@ export class CopyLink {
     const owedSinceMs = this.#owesSinceMs;
     this.#owesSinceMs ??= this.#nowMs();
     const peer = owner.ports.peer(this.node);
+    if (isReserved(owner.record)) await this.#keepUnsentWrites(peer);
+    if (this.#isClosed) return;
     const { id, table } = await peer.open({ ...owner.header, session }).catch((error: unknown) => {
       if (toCellError(error).code === "ABORTED") owner.onLaterEpoch();
       throw error;
@@ -143,13 +149,25 @@ export class CopyLink {
     }
   }
 
+  /** Keeps this owner from overwriting writes that its disk has lost. Throws if they come from a later owner. */
+  async #keepUnsentWrites(peer: CopyPeer): Promise<void> {
+    const { header, ports: { disk } } = this.owner;
+    const point = await peer.point();
+    if (this.#isClosed || point?.history !== header.history || !isUnsent(disk.sent, point)) return;
+    if (point.epoch <= header.epoch && point.checksum !== "") return await peer.keepHistory(point.checksum);
+    this.owner.onLaterEpoch();
+    throw new CellError("ABORTED", "its copy has a later owner");
+  }
+
   async #sendBatch(peer: CopyPeer, session: string, reader: ChangeReader, isHeartbeatDue: boolean): Promise<void> {
     const { owner } = this;
-    const [counter, beganAtMs] = [owner.ticket, this.#nowMs()];
+    const [ticket, beganAtMs] = [owner.ticket, this.#nowMs()];
+    const { counter, log } = owner.counters.next(owner.record, ticket);
     const pieces: Uint8Array[] = [];
     let [bytes, reads, removals, hasChanges, isSending] = [0, 0, 0, this.#synced === 0, false];
     const send = async (checksum: string): Promise<void> => {
       if (hasChanges) await owner.beforeChanges();
+      if (checksum !== "" && !this.#isClosed) await log();
       if (this.#isClosed) throw new CellError("CANCELLED", "the link is closed");
       this.#owesSinceMs ??= this.#nowMs();
       [bytes, isSending, this.#toldInSync] = [0, true, owner.isInSync(this.id!)];
@@ -185,9 +203,9 @@ export class CopyLink {
       // Do not count an error in reading the owner's folder as the follower's lag.
       if (!isSending) this.#owesSinceMs = undefined;
     }
-    [this.#synced, this.#lastBatchMs, this.failures, this.error] = [counter, this.#nowMs() - beganAtMs, 0, undefined];
+    [this.#synced, this.#lastBatchMs, this.failures, this.error] = [ticket, this.#nowMs() - beganAtMs, 0, undefined];
     this.#progressUntilMs = Math.min(this.#progressUntilMs, this.#nowMs() + SYNC_MS_MAX);
-    owner.onSynced(this.id!, counter);
+    owner.onSynced(this.id!, ticket);
   }
 
   /**

@@ -1,6 +1,7 @@
 import { CellError, KeyedMutex } from "../../base/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 import { HEARTBEAT_MS, SLOW_MS } from "./copy_link.ts";
+import type { HistoryPoint } from "./owner_record.ts";
 import type { CopyMessage, CopyPeer, ReplicaPorts, SessionHeader } from "./ports.ts";
 
 /** The follower's side of replication: it accepts sessions and batches from the owner. */
@@ -10,6 +11,8 @@ export class Follower implements CopyPeer {
   #header: SessionHeader | undefined;
   #heardAtMs = -Infinity;
   #isPaused = false;
+  /** The checksum of the history that was set aside last. The owner asks again until a batch has arrived. */
+  #keptChecksum: string | undefined;
   readonly #mutex = new KeyedMutex();
 
   /**
@@ -68,9 +71,30 @@ export class Follower implements CopyPeer {
       if (header?.session !== session) throw new CellError("FAILED_PRECONDITION", "the session is over");
       this.#heardAtMs = this.ports.clock.steadyMs();
       await this.ports.disk.receive(changes, checksum === "" ? undefined : { epoch: header.epoch, counter, checksum });
+      if (checksum !== "") this.#keptChecksum = undefined;
       if (isInSync === this.#isInSync) return;
       this.#isInSync = isInSync;
       this.onStatus();
+    });
+  }
+
+  point(): Promise<HistoryPoint | undefined> {
+    return this.#mutex.run("", async () => {
+      const { disk } = this.ports;
+      if (!disk.isIntact()) return undefined;
+      const { role, history, epoch } = disk.state!;
+      if (role !== "follower") return { history, epoch, counter: Number.MAX_SAFE_INTEGER, checksum: "" };
+      const position = await disk.position();
+      return position && { ...position, history };
+    });
+  }
+
+  keepHistory(checksum: string): Promise<void> {
+    return this.#mutex.run("", async () => {
+      const { disk } = this.ports;
+      if (checksum === this.#keptChecksum || checksum !== (await disk.position())?.checksum) return;
+      await disk.keepHistory();
+      this.#keptChecksum = checksum;
     });
   }
 

@@ -29,6 +29,10 @@
  * Only `cell data takeover` overrides a reservation. The old owner stops when a copy, the store or gossip shows it a
  * later epoch.
  *
+ * **A disk image looks like a crash to its owner**, so the owner logs the positions that it sends (`sent_log.ts`). If a
+ * follower is beyond that log, the owner does not start (`disk_reset.ts`). If it has already started, the follower sets
+ * its history aside before it follows.
+ *
  * **Invariants.**
  * - Each copy in the record's set has every confirmed write on its disk. The exception is an owner with two other
  *   copies, which skips its own disk sync. So after a crash it does not resume as the owner, and catches up as a
@@ -39,6 +43,7 @@
 export {
   type CopyState,
   counterOfOwner,
+  type HistoryPoint,
   isReserved,
   minCopiesOf,
   type OwnerRecord,
@@ -57,3 +62,4 @@ export type {
 } from "./ports.ts";
 export { Replica } from "./replica.ts";
 export { reservationOf } from "./reservation.ts";
+export { type SentLog, type Span, SPANS_MAX } from "./sent_log.ts";

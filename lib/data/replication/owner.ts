@@ -7,6 +7,7 @@ import { nextInSync } from "./in_sync_set.ts";
 import { isIrreplaceable, isReserved, isSame, minCopiesOf, needsOwnSync, type OwnerRecord } from "./owner_record.ts";
 import type { RecordStore, ReplicaPorts } from "./ports.ts";
 import { ReservationKeeper } from "./reservation_keeper.ts";
+import { BatchCounters } from "./sent_log.ts";
 import { SilentCopies } from "./silent_copies.ts";
 
 const REVIEW_MS = 500 * MS;
@@ -37,6 +38,7 @@ export class Owner implements LinkOwner {
   readonly links = new Map<string, CopyLink>();
   readonly header: LinkOwner["header"];
   readonly silentCopies: SilentCopies;
+  readonly counters: BatchCounters;
   record: OwnerRecord;
   #revision: number;
   /** Undefined after a `cell data takeover` during which the Raft store was unavailable. */
@@ -75,6 +77,7 @@ export class Owner implements LinkOwner {
     this.#store = revision === undefined ? undefined : ports.store;
     this.#reservation = new ReservationKeeper(ports, record.store, () => this.onLaterEpoch());
     this.silentCopies = new SilentCopies(this, this.#reservation);
+    this.counters = new BatchCounters(ports, capture, record);
     this.#possible = [record];
     this.#beganAtMs = ports.clock.steadyMs();
     void this.#run();

@@ -3,6 +3,8 @@ import type { DataSettings } from "../../project/package/mod.ts";
 
 /** The `OwnerRecord.store` of a takeover that the store has not recorded yet. */
 export const NO_STORE = "";
+/** Why a copy from an older image of the disk may not own the data. */
+export const RESET_PROBLEM = "its disk has gone back to an earlier state, and other copies may have later writes";
 
 /**
  * Identifies a copy by a random id and its node. A restored or damaged copy gets a new id, and so leaves the in-sync
@@ -63,13 +65,18 @@ export interface StoredRecord {
 }
 
 /**
- * A follower's replication position. `counter` is the number of the owner's last sync request before the follower's
- * latest batch, and `checksum` covers the whole folder.
+ * A follower's replication position. `counter` grows with the owner's sync requests (`sent_log.ts`),
+ * and `checksum` covers the whole folder.
  */
 export interface Position {
   readonly epoch: number;
   readonly counter: number;
   readonly checksum: string;
+}
+
+/** How far a copy has come in a history of the data. */
+export interface HistoryPoint extends Position {
+  readonly history: number;
 }
 
 /** The stored state of a node's own copy. */
@@ -89,6 +96,8 @@ export interface CopyState extends Pick<OwnerRecord, "dataId" | "history" | "epo
    * a crash.
    */
   readonly isIrreplaceable?: boolean;
+  /** Whether the copy was found to come from an older image of the disk. */
+  readonly isReset?: boolean;
   /** Read it with `reservationOf`. Cell 0.2.0 drops it when it owns or follows. */
   readonly reservation?: Reservation | undefined;
 }
@@ -164,6 +173,7 @@ export function whyNoOwner(
   state: CopyState | undefined,
   hasCrashed: boolean,
 ): string | undefined {
+  if (state?.isReset) return RESET_PROBLEM;
   if (record === undefined || record.phase === "detached") {
     return state === undefined || state.role === "detached"
       ? undefined
@@ -176,7 +186,7 @@ export function whyNoOwner(
     if (!isLastOwner) return "the data does not fail over by itself, and its owner has not handed it over";
     // The record lists a follower only after the owner's disk has stored the epoch.
     const isReset = state.epoch < record.epoch && record.inSync.length > 1;
-    return isReset ? "its disk has gone back to an earlier state, and other copies may have later writes" : undefined;
+    return isReset ? RESET_PROBLEM : undefined;
   }
   if (state.epoch > record.epoch) return "another node has taken the data over by hand";
   if (!isLastOwner && state.role === "detached") return "its files have diverged from the other copies";

@@ -3,7 +3,8 @@ import type { LeaseState } from "../../cluster/fleet/exactly_one/mod.ts";
 import type { DataSettings } from "../../project/package/mod.ts";
 import type { Capture } from "../capture/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
-import type { CopyState, OwnerRecord, Position, StoredRecord } from "./owner_record.ts";
+import type { CopyState, HistoryPoint, OwnerRecord, Position, StoredRecord } from "./owner_record.ts";
+import type { SentLog } from "./sent_log.ts";
 
 /** The clocks and the timer that a replica uses. */
 export interface Clock {
@@ -49,6 +50,10 @@ export interface CopyPeer {
   open(header: SessionHeader): Promise<{ id: string; table: FileTable }>;
   /** Sends a piece of a batch. For the last piece, it resolves when the batch is durable. */
   send(message: CopyMessage): Promise<void>;
+  /** Returns how far the copy has come, with an empty checksum for an owner. Undefined if it cannot tell. */
+  point(): Promise<HistoryPoint | undefined>;
+  /** Makes the follower set all its files aside, if they still have this checksum. */
+  keepHistory(checksum: string): Promise<void>;
 }
 
 /**
@@ -57,6 +62,11 @@ export interface CopyPeer {
  */
 export interface CopyDisk {
   readonly state: CopyState | undefined;
+  readonly sent: SentLog;
+  /** Returns a follower's replication position. Undefined for other roles, and for an incomplete or damaged copy. */
+  position(): Promise<Position | undefined>;
+  /** Sets all files of a follower aside, as one of two histories. */
+  keepHistory(): Promise<void>;
   /**
    * Whether the folder is still the one that `state` describes. False if it was deleted or replaced, or its disk is
    * missing.

@@ -10,15 +10,18 @@ import {
   recordTakeover,
   reservedClaim,
 } from "./claim.ts";
+import { type Hint, hintOf } from "./copy_hint.ts";
 import { SYNC_MS_MAX } from "./copy_link.ts";
+import { dropExemption, retireIfReset } from "./disk_reset.ts";
 import { Follower } from "./follower.ts";
 import { FullDiskWatch } from "./full_disk.ts";
 import { discardIfSurplus, release } from "./give_up.ts";
 import { LaterOwner } from "./later_owner.ts";
 import { notOwner, Owner } from "./owner.ts";
-import { type CopyState, isReserved, type StoredRecord, whyNoOwner } from "./owner_record.ts";
+import { type CopyState, isReserved, RESET_PROBLEM, type StoredRecord, whyNoOwner } from "./owner_record.ts";
 import type { Placement, ReplicaPorts } from "./ports.ts";
 import { exemptionOf, isFromEarlierMembership, isStillReserved, reservationOf } from "./reservation.ts";
+import { beginLog } from "./sent_log.ts";
 
 /**
  * The intervals of the replica's control loop. The first applies on the node chosen to run the service, the second on
@@ -97,16 +100,9 @@ export class Replica {
     return isReserved(this.owner.record) && !this.owner.mayHandOver;
   }
 
-  /** The copy's state as gossiped for placement. It may be outdated, so it never decides ownership. */
-  get hint(): { epoch: number; state: "owner" | "ready" | "behind" | "detached" } | undefined {
-    const { id, role, epoch = 0 } = this.ports.disk.state ?? {};
-    if (role === undefined) return undefined;
-    if (role === "detached") return { epoch, state: role };
-    // A full disk must not attract the service from a live owner. Without an owner, even such a copy may take over.
-    if (this.#fullDisk.isFull && this.follower.hasOwner) return { epoch, state: "behind" };
-    if (role === "follower" && this.follower.isInSync) return { epoch, state: "ready" };
-    if (this.problem !== undefined || (role === "follower" && id !== this.#judgedId)) return { epoch, state: "behind" };
-    return { epoch, state: role === "follower" ? "ready" : "owner" };
+  get hint(): Hint | undefined {
+    const { follower, problem, ports: { disk: { state } } } = this;
+    return state && hintOf(state, { follower, problem, isFull: this.#fullDisk.isFull, judgedId: this.#judgedId });
   }
 
   /** Runs until `close`. Never throws. */
@@ -209,6 +205,7 @@ export class Replica {
     if (this.#task !== undefined) await this.#runTask(this.#task);
     if (this.#laterOwner.isKnown || isFromEarlierMembership(this.ports)) await this.#endExemption();
     if (disk.state?.isForced && disk.isIntact()) return await this.#stepForced();
+    if (disk.state?.isReset) this.problem = RESET_PROBLEM;
     if (this.#placement !== "chosen") {
       this.wantsLease = false;
       if (clock.steadyMs() - this.#verifiedAtMs > VERIFY_MS) await this.#verify();
@@ -223,7 +220,8 @@ export class Replica {
     // Read the ownership record from the store again, because this node's copy of the data could still change until the
     // follower was paused.
     const stored = await this.ports.store.read();
-    if (this.#mayOwn(stored)) await this.#own(await claim(this.ports, stored), fence);
+    if (!this.#mayOwn(stored) || await retireIfReset(this.ports, stored)) return;
+    await this.#own(await claim(this.ports, stored), fence);
   }
 
   async #stepUnchosen(): Promise<void> {
@@ -270,17 +268,17 @@ export class Replica {
     if (reservation === undefined) return;
     const [{ record }, fence] = [reservation, this.#fenceToOwn()];
     if (this.#laterOwner.checkReports(record.epoch)) return;
-    if (stored !== undefined && !isStillReserved(stored, record)) await this.#endExemption();
-    else if (fence !== undefined) await this.#own(reservedClaim(ports, reservation), fence);
+    if (stored !== undefined && !isStillReserved(stored, record)) return await this.#endExemption();
+    if (fence === undefined || (!this.mayRun && await retireIfReset(ports, stored))) return;
+    await this.#own(reservedClaim(ports, reservation), fence);
   }
 
-  /** Makes this copy ask the store again before it owns the data, also after a reboot. */
   async #endExemption(): Promise<void> {
     const { disk } = this.ports;
     using _paused = await this.follower.pause();
     if (!(disk.state?.isForced || disk.state?.reservation) || !disk.isIntact()) return;
     this.wantsLease = this.mayRun = false;
-    await disk.save({ ...disk.state, isForced: false, reservation: undefined });
+    await dropExemption(this.ports);
     await this.#giveLeaseBack();
   }
 
@@ -318,6 +316,7 @@ export class Replica {
   async #own(claimed: Claim, fence: number): Promise<void> {
     const { ports, ports: { disk, clock } } = this;
     const [{ epoch }, isForced] = [claimed.record, claimed.revision === undefined];
+    await beginLog(disk.sent, claimed.record);
     const opened = await disk.own(ownerState(ports, claimed, fence), () => this.owner?.nextTicket());
     using capture = opened.capture;
     const owner = this.owner = new Owner(ports, capture, claimed, opened.checksum, () => this.wake());

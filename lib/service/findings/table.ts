@@ -260,7 +260,7 @@ export const FINDING_RULES = {
     fails: "cluster",
     isPerNode: true,
     meaning:
-      "After `cell data takeover`, a node has returned with writes that the service lacks. Both histories are kept.",
+      "A node has writes that the service lacks, after `cell data takeover` or because the owner has booted from an older disk image. Both histories are kept.",
     advice:
       "On that node, move the named folder away to keep the present data. To go on with the folder, run `cell data push SERVICE FOLDER` first.",
   },

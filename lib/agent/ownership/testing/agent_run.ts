@@ -137,6 +137,8 @@ export class AgentRun {
       peer: (id) => ({
         open: (header) => this.#askFollower(id, (follower) => follower.open(header)),
         send: (message) => this.#askFollower(id, (follower) => follower.send(message)),
+        point: () => this.#askFollower(id, (follower) => follower.point()),
+        keepHistory: (checksum) => this.#askFollower(id, (follower) => follower.keepHistory(checksum)),
       }),
       settings: () => {
         const release = this.supervisor.isHeldBack ? undefined : node.deployed?.candidate ?? node.deployed?.active;

@@ -89,6 +89,8 @@ export function storm(seed: number): void {
     node.note(`* ${name}`);
     tolerating(["FAILED_PRECONDITION", "INVALID_ARGUMENT", "NOT_FOUND"], () => event(node, world));
     world.run(random.integer(0, random.pick([500 * MS, 4 * SECOND, FAULT_MS_MAX])));
+    const hasFalseAlarm = world.nodes.some(({ platter }) => platter.forks > 0 || platter.state?.isReset);
+    world.invariants.check(!hasFalseAlarm, "a fault is taken for an old disk image");
     if (random.withProbability(0.4)) repair(world);
   }
   repair(world);

@@ -55,6 +55,13 @@ export class Invariants {
     this.checkCandidates(world);
   }
 
+  /** An owner starts on an old disk image and can ask nobody. The writes so far only have to be kept somewhere. */
+  onUnnoticedImage(id: number): void {
+    const history = this.#history(id);
+    this.#histories.set(-id, { ...history });
+    history.written = new Set();
+  }
+
   /** Checks the followers that Cell 0.2.0 would let take over, without waiting for the fault that would make one do so. */
   checkCandidates({ nodes, store: { stored: { record } } }: World): void {
     if (record === undefined || (record.hasUnprotected && record.phase === "owned")) return;

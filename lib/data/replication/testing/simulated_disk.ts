@@ -3,6 +3,7 @@ import { type Change, decodeChanges, FileTable } from "../../changes/mod.ts";
 import type { CopyState, Position } from "../owner_record.ts";
 import type { CopyDisk } from "../ports.ts";
 import { reservationOf } from "../reservation.ts";
+import type { SentLog, Span } from "../sent_log.ts";
 import type { World } from "./world.ts";
 
 /** A row whose batch has many pieces. */
@@ -18,6 +19,10 @@ export class Platter {
   synced = new Set<string>();
   /** The rows that were saved before replication could remove them. */
   setAside = new Set<string>();
+  /** How often a whole history was set aside. */
+  forks = 0;
+  position: Position | undefined;
+  sent: readonly Span[] = [];
   isDamaged = false;
   isFull = false;
 
@@ -38,6 +43,22 @@ export class SimulatedDisk implements CopyDisk {
 
   get state(): CopyState | undefined {
     return this.platter.state;
+  }
+
+  get sent(): SentLog {
+    const { platter } = this;
+    return { spans: platter.sent, update: (change) => this.#write(() => void (platter.sent = change(platter.sent))) };
+  }
+
+  position(): Promise<Position | undefined> {
+    return Promise.resolve(this.state?.role === "follower" ? this.platter.position : undefined);
+  }
+
+  keepHistory(): Promise<void> {
+    return this.#write(() => {
+      this.platter.setAside = this.platter.setAside.union(this.platter.rows);
+      this.platter.forks++;
+    });
   }
 
   isIntact(): boolean {
@@ -77,6 +98,7 @@ export class SimulatedDisk implements CopyDisk {
       if (this.#batch === undefined) throw new Error("no session");
       this.#batch.push(...decodeChanges(changes));
       if (position === undefined) return;
+      platter.position = position;
       for (const { kind, path } of this.#batch.splice(0)) platter.rows[kind === "remove" ? "delete" : "add"](path);
       if (world.mistake !== "a follower answers before its sync") platter.sync();
       world.check(

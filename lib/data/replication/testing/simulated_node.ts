@@ -132,6 +132,8 @@ export class SimulatedNode {
               ),
           ),
         send: (message) => request(id, () => followerOn(id).send(message)),
+        point: () => request(id, () => followerOn(id).point()),
+        keepHistory: (checksum) => request(id, () => followerOn(id).keepHistory(checksum)),
       }),
       nodeId: () => this.id,
       nodeName: (id) => id,

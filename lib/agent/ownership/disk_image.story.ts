@@ -1,0 +1,113 @@
+import { expect, test } from "bun:test";
+import { MS, SECOND } from "../../base/mod.ts";
+import { CURRENT } from "../../cluster/fleet/core/testing/hello_service_fixture.ts";
+import { LEASE_MS } from "../../cluster/fleet/exactly_one/lease_renewer.ts";
+import { type CopySettings, counterOfOwner } from "../../data/replication/mod.ts";
+import type { SimulatedNode } from "./testing/simulated_node.ts";
+import { World } from "./testing/world.ts";
+
+const MANUAL: CopySettings = { copies: 2, minCopies: 1, failover: "manual" };
+
+interface Scene {
+  readonly world: World;
+  readonly owner: SimulatedNode;
+  readonly follower: SimulatedNode;
+  /** Waits for a further write, and boots the owner from the image. Returns the rows that its disk had. */
+  bootImage(): ReadonlySet<string>;
+}
+
+/** Starts the service, and takes an image of its owner's disk. */
+function withImage(settings: CopySettings = MANUAL): Scene {
+  const world = new World({ seed: 1, nodes: [CURRENT, CURRENT, CURRENT], settings });
+  world.until(() => world.store.stored.record!.isComplete, "the copies are not made");
+  const owner = world.serving!;
+  const image = structuredClone(owner.platter);
+  const bootImage = (): ReadonlySet<string> => {
+    world.untilWritten();
+    world.run(5 * SECOND);
+    owner.cutPower();
+    const { rows } = owner.platter;
+    Object.assign(owner.platter, image);
+    reboot(owner);
+    return rows;
+  };
+  return { world, owner, follower: world.nodes.find(({ platter }) => platter.state?.role === "follower")!, bootImage };
+}
+
+function reboot(node: SimulatedNode): void {
+  node.cutPower();
+  node.startAgent();
+}
+
+function expectWait({ world, owner }: Scene): void {
+  world.run(2 * LEASE_MS);
+  expect(world.serving?.name).toBeUndefined();
+  expect(owner.agent!.replica().problem).toContain("its disk has gone back");
+}
+
+test.each([false, true])("an owner does not start on an image of its epoch (store down: %j)", (isDown) => {
+  const scene = withImage();
+  const { world, owner, follower } = scene;
+  const rows = scene.bootImage();
+  world.store.isDown = isDown;
+  expectWait(scene);
+  expect(counterOfOwner(owner.platter.state!)).toBe(0);
+  world.isolate(owner);
+  reboot(owner);
+  expectWait(scene);
+  world.repair();
+  follower.takeOver();
+  world.untilWritten();
+  expect(rows.isSubsetOf(world.serving!.platter.rows)).toBe(true);
+});
+
+test("an owner does not start on an image from before the reservation", () => {
+  const scene = withImage({ copies: 2 });
+  const { world, owner } = scene;
+  world.deploy(owner, "good", MANUAL);
+  world.until(() => world.isSettled && owner.platter.state!.reservation !== undefined, "the data is not reserved");
+  scene.bootImage();
+  expectWait(scene);
+});
+
+test("the store shows an image of an earlier epoch while the follower is away", () => {
+  const scene = withImage();
+  reboot(scene.owner);
+  scene.world.untilWritten();
+  scene.follower.cutPower();
+  scene.bootImage();
+  expectWait(scene);
+});
+
+test.each([[0, 0], [1, 0], [1, 2], [2, 0]])(
+  "an owner that starts on an image while it is cut off destroys no write (%d reboots before, %d after)",
+  (before, after) => {
+    const scene = withImage();
+    const { world, owner, follower } = scene;
+    for (let count = 0; count < before; count++) (reboot(owner), world.untilWritten());
+    const lost = scene.bootImage();
+    world.isolate(owner);
+    world.invariants.onUnnoticedImage(owner.platter.state!.history);
+    for (let count = 0; count <= after; count++) (reboot(owner), world.untilWritten());
+    world.repair();
+    if (follower.platter.state!.epoch > owner.platter.state!.epoch) expectWait(scene);
+    else {
+      world.until(() => !lost.isSubsetOf(follower.platter.rows), "the follower does not follow");
+      expect(follower.platter.forks).toBe(1);
+      world.untilWritten();
+    }
+    expect(world.invariants.areAllKept(world)).toBe(true);
+  },
+);
+
+test("a power cut at any moment of a write is not taken for an image", () => {
+  const { world, owner, owner: { platter }, follower } = withImage();
+  for (let delayMs = 0; delayMs < 150 * MS; delayMs += 15 * MS) {
+    world.until(() => platter.rows.size > platter.synced.size, "no write begins", undefined, 1 * MS);
+    world.run(delayMs);
+    reboot(owner);
+    world.until(() => world.serving === owner, "the owner waits", 5 * SECOND);
+    world.untilWritten();
+  }
+  expect(follower.platter.forks).toBe(0);
+});

@@ -1,0 +1,80 @@
+/**
+ * An owner's log of the positions that it has sent to its followers. The owner of reserved data syncs its files and
+ * then the log before it completes a batch. After any crash the log therefore covers each follower's position, and the
+ * files have that follower's writes. A position outside the log proves that the owner's disk has gone back.
+ *
+ * An owner that boots from an image uses epochs for a second time. The counters of a reserved epoch begin at a random
+ * number, so that the positions still differ.
+ */
+import type { Capture } from "../capture/mod.ts";
+import { isReserved, type OwnerRecord, type Position } from "./owner_record.ts";
+import type { ReplicaPorts } from "./ports.ts";
+
+/** The log keeps this many spans, which fit into one disk sector. */
+export const SPANS_MAX = 20;
+/** More tickets than an owner issues in one epoch. */
+const SPAN_COUNTERS = 2 ** 36;
+
+/** The counters from `first` to `last` of one epoch. */
+export interface Span {
+  readonly epoch: number;
+  readonly first: number;
+  readonly last: number;
+}
+
+/** The log on the disk. */
+export interface SentLog {
+  /** The durable spans, oldest first. */
+  readonly spans: readonly Span[];
+  /** Changes the spans durably. Calls run one after the other. */
+  update(change: (spans: readonly Span[]) => readonly Span[]): Promise<void>;
+}
+
+/** Whether a position is missing in the log. False for one from before the log began. */
+export function isUnsent({ spans }: Pick<SentLog, "spans">, { epoch, counter }: Position): boolean {
+  const [oldest] = spans;
+  return oldest !== undefined && (epoch - oldest.epoch || counter - oldest.first) >= 0 &&
+    !covers(spans, epoch, counter);
+}
+
+/** Begins a new log for a claim, unless the data is reserved and so has had no other owner. */
+export async function beginLog(log: SentLog, record: OwnerRecord): Promise<void> {
+  if (!isReserved(record)) await log.update(() => [{ epoch: record.epoch, first: 0, last: SPAN_COUNTERS - 1 }]);
+}
+
+/** Gives the batches of one epoch their counters. Data that is not reserved logs a whole span in advance. */
+export class BatchCounters {
+  #first: number;
+  #isReserved: boolean;
+
+  constructor(private readonly ports: ReplicaPorts, private readonly capture: Capture, claimed: OwnerRecord) {
+    this.#isReserved = isReserved(claimed);
+    this.#first = this.#isReserved ? SPAN_COUNTERS + parseInt(ports.randomId().slice(0, 8), 16) * 2 ** 16 : 0;
+  }
+
+  /** Returns a batch's counter. Await `log` after reading the batch, and before sending its last piece. */
+  next(record: OwnerRecord, ticket: number): { counter: number; log(): Promise<void> } {
+    if (isReserved(record) !== this.#isReserved) this.#first += SPAN_COUNTERS;
+    this.#isReserved = isReserved(record);
+    const [first, counter] = [this.#first, this.#first + ticket];
+    const last = this.#isReserved ? counter : first + SPAN_COUNTERS - 1;
+    return { counter, log: () => this.#log({ epoch: record.epoch, first, last }) };
+  }
+
+  async #log(span: Span): Promise<void> {
+    const { sent } = this.ports.disk;
+    if (covers(sent.spans, span.epoch, span.last)) return;
+    await this.capture.syncToDisk();
+    await sent.update((spans) => withSpan(spans, span));
+  }
+}
+
+function covers(spans: readonly Span[], epoch: number, counter: number): boolean {
+  return spans.some((span) => span.epoch === epoch && span.first <= counter && counter <= span.last);
+}
+
+function withSpan(spans: readonly Span[], span: Span): readonly Span[] {
+  if (covers(spans, span.epoch, span.last)) return spans;
+  const index = spans.findIndex(({ epoch, first }) => epoch === span.epoch && first === span.first);
+  return index < 0 ? [...spans, span].slice(-SPANS_MAX) : spans.with(index, span);
+}
