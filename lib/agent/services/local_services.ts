@@ -91,7 +91,9 @@ export class LocalServices {
   /** Begins to remove packages that no release needs. A failure is logged: it must not fail the change that called this. */
   prune(): void {
     this.#beginPruning();
-    // The change may push a release out of the history when its trial ends.
+    // The change may push a release out of the history when its trial ends. A running timer may be due before that.
+    clearTimeout(this.#laterPruning);
+    this.#laterPruning = undefined;
     this.#pruneLater();
   }
 
@@ -104,6 +106,11 @@ export class LocalServices {
     this.#pruneLater();
     if (!isShortOfRoom()) return;
     this.#beginPruning({ isUrgent: true, base });
+    await this.pruningDone();
+  }
+
+  /** Resolves when the removals of packages that have begun are done. */
+  async pruningDone(): Promise<void> {
     await Promise.all(this.#prunings);
   }
 
@@ -137,6 +144,7 @@ export class LocalServices {
   }
 
   #pruneLater(): void {
+    if (this.#isEnding) return;
     this.#laterPruning ??= setTimeout(() => {
       this.#laterPruning = undefined;
       this.#beginPruning();
@@ -144,12 +152,12 @@ export class LocalServices {
   }
 
   async #prune({ isUrgent = false, base }: PruneOptions): Promise<void> {
-    if (this.ports.sparedPackages() === undefined) return;
+    if (this.ports.sparedPackages() === undefined) return this.#pruneLater();
     const neededBefore = this.#neededPackages();
     const offered = await trimOffered(new Set(neededBefore));
     // Look up the packages to keep again, because releases may have been added or removed during the `await`.
     const spared = this.#isEnding ? undefined : this.ports.sparedPackages();
-    if (spared === undefined) return;
+    if (spared === undefined) return this.#pruneLater();
     this.sealed.prune();
     const kept = new Set([...neededBefore, ...this.#neededPackages(), ...spared, ...offered]);
     if (hasPackagesBesides(kept)) this.#pruneLater();
