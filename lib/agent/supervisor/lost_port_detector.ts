@@ -115,7 +115,7 @@ export class LostPortDetector {
         return this.#restartStopFirst(service, lost, change.processesMax, now);
       }
     }
-    const isChildGone = Math.max(...instances.map(countProcesses)) < change.processesMax;
+    const isChildGone = lost.length > 0 && Math.max(...instances.map(countProcesses)) < change.processesMax;
     change.lost = change.hasComplained || isChildGone ? lost : [];
   }
 
@@ -164,6 +164,7 @@ function lostPorts(before: ReadonlySet<number>, instances: readonly InstanceView
  * for a moment.
  */
 function isClosing(before: ReadonlySet<number>, instances: readonly InstanceView[]): boolean {
+  if (before.size === 0) return false;
   const shut = closed([...before]);
   const own = new Set(heldPorts(instances).map(({ port }) => port));
   return [...before].some((port) => !own.has(port) && !shut.includes(port));

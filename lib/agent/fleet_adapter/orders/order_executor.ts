@@ -11,7 +11,7 @@ import {
   type SupervisorPort,
 } from "../../../cluster/fleet/mod.ts";
 import { home } from "../../../host/home/mod.ts";
-import { beforeReleaseOf, packageManifest, roleOf } from "../../../project/package/mod.ts";
+import { beforeReleaseOf, isStoredWhole, packageManifest, roleOf } from "../../../project/package/mod.ts";
 import type { FleetArtifacts } from "./fleet_artifacts.ts";
 import { areOldSpeciesInPlace, missingOldSpecies, obtainOldSpecies, storeOldSpecies } from "./old_species_installer.ts";
 import { FirstFileWatcher } from "./first_file_watcher.ts";
@@ -67,7 +67,7 @@ export class OrderExecutor implements SupervisorPort {
   readonly #logged = new Map<string, string>();
   /** The services that are removed only in memory, because the disk was full. */
   readonly #unremoved = new Set<string>();
-  /** The packages that a failover has started without verifying them, by service. */
+  /** The package to verify if a service fails. A failover and the deploy of a large package leave that to the worker. */
   readonly #unverified = new Map<string, ReleaseArtifacts>();
   #pruning: Timer | undefined;
   readonly #firstFiles = new FirstFileWatcher((service) => this.options.onFiles(service));
@@ -239,19 +239,21 @@ export class OrderExecutor implements SupervisorPort {
     const artifacts = { service: request.service, package: request.package, settings, where };
     const obtain = async (trustsStored: boolean): Promise<Code> => {
       await this.options.artifacts.obtain(artifacts, { trustsStored });
-      if (trustsStored) this.#unverified.set(request.service, artifacts);
-      else this.#unverified.delete(request.service);
+      this.#unverified.set(request.service, artifacts);
       return await codeOf(request, isLeased && hasCopies ? "copied" : "here", { isVerified: true });
     };
     return await (isFailover ? obtain(true).catch(() => obtain(false)) : obtain(false));
   }
 
-  /** Verifies and repairs a failing service's package if a failover skipped its verification. */
+  /** Verifies and repairs a failing service's package, once for each order. */
   #repairUnverified(service: string): void {
     const artifacts = this.#unverified.get(service);
     if (artifacts === undefined) return;
     this.#unverified.delete(service);
-    this.#report(`${service}: the repair of its package`, this.options.artifacts.obtain(artifacts), () => {});
+    const repair = async (): Promise<void> => {
+      if (!await isStoredWhole(artifacts.package)) await this.options.artifacts.obtain(artifacts);
+    };
+    this.#report(`${service}: the repair of its package`, repair(), () => {});
   }
 
   /**

@@ -15,6 +15,7 @@ export function homePackageStore(makeRoom: (base?: string) => Promise<void>): Pa
     has: (sha256) => existsSync(packagePath(sha256)),
     isWhole: async (sha256) => isLargeAndFresh(sha256) || await isStoredWhole(sha256),
     read: (sha256, base) => readArchive(sha256, base === undefined ? {} : packageManifest(base).files),
-    store: (sha256, archive, base) => makeRoom(base).then(() => storeArchive(sha256, archive, base)),
+    store: (sha256, archive, base) =>
+      makeRoom(base).then(() => storeArchive(sha256, archive, base, { trustsBase: true })),
   };
 }

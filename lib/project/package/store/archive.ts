@@ -44,11 +44,15 @@ export async function* readArchive(sha256: string, baseFiles: FileHashes = {}): 
  * `base` is the package whose files `readArchive` was given. The new package takes the unchanged files from it. Throws
  * NOT_FOUND or DATA_LOSS if `base` is missing or damaged. Files that were sent although an earlier package has them are
  * shared too.
+ *
+ * With `trustsBase`, the files of a large `base` are hashed only if their times show a write. The caller must verify the
+ * package and fetch it again if a worker fails, because a failing disk changes no times.
  */
 export async function storeArchive(
   sha256: string,
   archive: AsyncIterable<Uint8Array>,
   base?: string,
+  { trustsBase = false } = {},
 ): Promise<StoredPackage> {
   if (await isStoredWhole(sha256)) return { sha256, path: packagePath(sha256), isNew: false };
   await using reader = new ArchiveReader(archive);
@@ -56,7 +60,7 @@ export async function storeArchive(
   const manifestBytes = await reader.whole(MANIFEST_FILE, MANIFEST_BYTES_MAX);
   if (sha256Of(manifestBytes) !== sha256) throw different(MANIFEST_FILE, `its name, ${sha256.slice(0, 16)}...`);
   const manifest = receivedManifest(manifestBytes);
-  const omitted = base === undefined ? undefined : new BasePackage(base, manifest);
+  const omitted = base === undefined ? undefined : new BasePackage(base, manifest, { trustsBase });
   const earlier = new EarlierPackages(manifest);
   const names = Object.keys(manifest.files);
   const step = periodicYield();

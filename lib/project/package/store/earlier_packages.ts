@@ -6,7 +6,7 @@ import { packagesDirectory } from "../../../host/home/mod.ts";
 import { MANIFEST_FILE, type PackageManifest } from "../format/manifest.ts";
 import { type DiskSteps, inTurns } from "./disk_steps.ts";
 import { headOf } from "./file_content.ts";
-import { packageManifest, packagePath } from "./open_package.ts";
+import { mayLeaveToWorkers, packageManifest, packagePath } from "./open_package.ts";
 import type { PackageDraft } from "./package_draft.ts";
 
 /** The maximum number of packages that are searched. The newest may be a failed release that lacks many files. */
@@ -27,12 +27,15 @@ export class BasePackage {
   readonly #files: PackageManifest["files"];
   /** The files that are executable in only one of the two packages. Links cannot differ in that. */
   readonly #ofOtherMode: ReadonlySet<string>;
+  readonly #trustedBeforeMs: number;
 
-  /** `next` is the draft's manifest. Throws like `packageManifest`. */
-  constructor(sha256: string, private readonly next: PackageManifest) {
+  /** `next` is the draft's manifest. `storeArchive` explains `trustsBase`. Throws like `packageManifest`. */
+  constructor(sha256: string, private readonly next: PackageManifest, { trustsBase = false } = {}) {
     const { files, tree } = packageManifest(sha256);
     [this.#folder, this.#files] = [packagePath(sha256), files];
     this.#ofOtherMode = new Set(tree?.executables).symmetricDifference(new Set(next.tree?.executables));
+    // The manifest is written last, so a younger file was changed.
+    this.#trustedBeforeMs = trustsBase && mayLeaveToWorkers(sha256) ? manifestHead(sha256).storedAtMs : -Infinity;
   }
 
   /** Whether both manifests list the same content under this name. */
@@ -42,7 +45,8 @@ export class BasePackage {
 
   /** Gives a file to the draft. Returns its size in bytes, or undefined if it is damaged. */
   give(name: string, draft: PackageDraft): DiskSteps<number | undefined> {
-    return draft.take(name, this.#files[name]!, this.#folder, { mayLink: !this.#ofOtherMode.has(name) });
+    const options = { mayLink: !this.#ofOtherMode.has(name), trustedBeforeMs: this.#trustedBeforeMs };
+    return draft.take(name, this.#files[name]!, this.#folder, options);
   }
 }
 

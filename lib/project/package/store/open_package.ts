@@ -35,6 +35,8 @@ const ADVICE = "Deploy the service again: cell deploy FILE";
 const parsed = new RecentChecks<{ readonly atMs: number; readonly manifest: WeakRef<PackageManifest> }>();
 /** The packages of which all files were hashed. */
 const verified = new RecentChecks();
+/** The `packages/` folders in which this process has found damage. Any package there may share the damaged file. */
+const withDamage = new Set<string>();
 
 /**
  * Opens a package and verifies all its files. Throws NOT_FOUND if it is missing, and DATA_LOSS with the name of a
@@ -113,14 +115,22 @@ export function* verification(path: string, sha256: string, names?: readonly str
 }
 
 /**
- * Whether a package has many files and was stored minutes ago. Its writer has hashed them, and each worker will, so the
- * steps of a deploy in between need not.
+ * Whether a package was stored minutes ago, and `mayLeaveToWorkers` holds. Its writer has checked the files, so the
+ * further steps of a deploy need not.
  */
 export function isLargeAndFresh(sha256: string): boolean {
   return orElse(() => {
     const ageMs = Date.now() - lstatSync(join(packagePath(sha256), MANIFEST_FILE)).mtimeMs;
-    return Math.abs(ageMs) < ROLL_OUT_MS && hasManyFiles(packageManifest(sha256));
+    return Math.abs(ageMs) < ROLL_OUT_MS && mayLeaveToWorkers(sha256);
   }, false);
+}
+
+/**
+ * Whether the agent may leave the hashing of a package to the workers: it has many files, and no damage was found in
+ * this home. Throws like `packageManifest`.
+ */
+export function mayLeaveToWorkers(sha256: string): boolean {
+  return !withDamage.has(dirname(packagePath(sha256))) && hasManyFiles(packageManifest(sha256));
 }
 
 /** Whether work for each file of a package takes noticeable time and memory. */
@@ -223,7 +233,9 @@ function changed(folder: string, name: string): CellError {
   return damaged(folder, name, "it was changed");
 }
 
+/** Records damage to the package in `folder`, and returns the error for it. */
 function damaged(folder: string, name: string, why: string, cause?: unknown): CellError {
+  withDamage.add(dirname(folder));
   return new CellError(
     "DATA_LOSS",
     `opening the package ${folder}: ${name} is not what was built: ${why}. ${ADVICE}`,

@@ -68,6 +68,7 @@ export class PackageDraft implements Disposable, AsyncDisposable {
   readonly #folders = new Set([this.#folder]);
   /** The packages with which the draft shares files. */
   readonly #linkedPackages = new Set<string>();
+  #isAllHashed = true;
 
   constructor() {
     this.#attempt(() => mkdirSync(this.#folder, { mode: FOLDER_MODE }));
@@ -96,13 +97,14 @@ export class PackageDraft implements Disposable, AsyncDisposable {
 
   /**
    * Takes over the file of this name from another package, as a hard link where that is safe. Returns its size in
-   * bytes, or undefined if the other package has no readable file with this hash.
+   * bytes, or undefined if the other package has no readable file with this hash. A linked file that was last
+   * written before `trustedBeforeMs` is not read.
    */
   *take(
     name: string,
     hash: string,
     packageFolder: string,
-    { mayLink }: { readonly mayLink: boolean },
+    { mayLink, trustedBeforeMs }: { readonly mayLink: boolean; readonly trustedBeforeMs: number },
   ): DiskSteps<number | undefined> {
     const [from, path] = [`${packageFolder}/${name}`, `${this.#folder}/${name}`];
     const found = orElse(() => lstatSync(from), undefined);
@@ -113,6 +115,9 @@ export class PackageDraft implements Disposable, AsyncDisposable {
       if (!(mayLink && name !== SCHEMA_FILE && this.#link(from, path, packageFolder))) {
         this.#copy(from, path);
         chmodSync(path, FILE_MODE);
+      } else if (found.mtimeMs < trustedBeforeMs) {
+        this.#isAllHashed = false;
+        return found.size;
       }
       if ((yield* hashing({ path, length: found.size })) === hash) return found.size;
     } catch (error) {
@@ -223,7 +228,7 @@ export class PackageDraft implements Disposable, AsyncDisposable {
       if ((yield* storedState(sha256)) !== "whole") throw error;
       return false;
     }
-    noteVerified(path, Date.now());
+    if (this.#isAllHashed) noteVerified(path, Date.now());
     yield flush(this.#packages, { isLast: true });
     return true;
   }

@@ -7,7 +7,7 @@ import { SCHEMA_FILE, TREE_FORMAT } from "../format/manifest.ts";
 import { readArchive, storeArchive } from "./archive.ts";
 import { latestPackage } from "./earlier_packages.ts";
 import { type FileContent, sourceFile } from "./file_content.ts";
-import { noteVerified, packageManifest } from "./open_package.ts";
+import { isLargeAndFresh, MANY_FILES, noteVerified, packageManifest } from "./open_package.ts";
 import { forbidLinks, isStoredWhole, type StoredPackage } from "./package_draft.ts";
 import { prunePackages, usePackage } from "./prune_packages.ts";
 import { unshareFiles } from "./unshare_files.ts";
@@ -19,12 +19,17 @@ const onLinux = test.skipIf(process.platform !== "linux");
 /** Stores a package with a photo and a page. */
 function release(
   page: string | FileContent,
-  { service = "web", executables = [] }: { service?: string; executables?: string[] } = {},
+  { service = "web", executables = [], moreFiles = 0 }: {
+    service?: string;
+    executables?: string[];
+    moreFiles?: number;
+  } = {},
 ): StoredPackage {
   const tree = { entry: "app/page", options: {}, links: {}, executables, native: {}, shown: {} };
   const empty = { entry: "", species: "", defaultClass: false, origins: {}, remoteImports: {}, imports: {} };
   const files = new Map<string, FileContent>([[SCHEMA_FILE, Buffer.from("{}")], [PHOTO, Buffer.from("photo")]]);
   files.set("app/page", typeof page === "string" ? Buffer.from(page) : page);
+  for (let index = 0; index < moreFiles; index++) files.set(`app/${index}`, Buffer.alloc(0));
   return writePackage({ format: TREE_FORMAT, service, tree, ...empty }, files);
 }
 
@@ -58,6 +63,24 @@ test("a new package inherits no damage", async () => {
   await using _home = new TestHome();
   overwritePhoto(release("1"));
   expect(readFileSync(join(release("2").path, PHOTO), "utf8")).toBe("photo");
+});
+
+onLinux("a trusted base is hashed where it was written to, and everywhere after damage was found", async () => {
+  await using _home = new TestHome();
+  const [base, next] = [release("1", { moreFiles: MANY_FILES }), release("2", { moreFiles: MANY_FILES })];
+  const changes = Buffer.concat(await Array.fromAsync(readArchive(next.sha256, packageManifest(base.sha256).files)));
+  const store = (): Promise<StoredPackage> =>
+    storeArchive(next.sha256, new Blob([changes]).stream(), base.sha256, { trustsBase: true });
+  rmSync(next.path, { recursive: true });
+  overwritePhoto(base);
+  await expect(store()).rejects.toMatchObject({ code: "DATA_LOSS" });
+
+  // A failing disk leaves no such trace.
+  utimesSync(join(base.path, PHOTO), 0, 0);
+  await store();
+  expect([isLargeAndFresh(next.sha256), await isStoredWhole(next.sha256), isLargeAndFresh(next.sha256)])
+    .toEqual([true, false, false]);
+  await expect(store()).rejects.toMatchObject({ code: "DATA_LOSS" });
 });
 
 test("a write to an unshared package changes neither an earlier nor a later one", async () => {
