@@ -1,8 +1,8 @@
 import { expect, test } from "bun:test";
-import { existsSync, mkdirSync, readdirSync, renameSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { assetFolder } from "../../host/home/mod.ts";
-import { buildPackage, packagePath } from "../../project/package/mod.ts";
+import { buildPackage, openPackage, packagePath, unshareFiles } from "../../project/package/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
 import { KeptAssets, PAST_PACKAGES_MAX } from "./kept_assets.ts";
 
@@ -33,4 +33,22 @@ test("the hashed assets of a release stay until its package or its service is re
 
   await update();
   expect([existsSync(folder), lines]).toEqual([false, []]);
+});
+
+test("a release without a sandbox changes no kept asset", async () => {
+  await using home = new TestHome();
+  const [early, late] = ["early.3f2a9c1b.js", "late.4e3b8d2c.js"];
+  for (const name of [early, late, "index.html"]) home.write(`web/dist/${name}`, "built");
+  const { sha256 } = await buildPackage(dirname(home.write("web/cell.toml", '[cell.http]\nstatic = "dist"\n')));
+  await unshareFiles(await openPackage(sha256));
+  const overwrite = (name: string): void => {
+    const path = join(packagePath(sha256), "app/dist", name);
+    chmodSync(path, 0o600);
+    writeFileSync(path, "changed");
+  };
+  overwrite(early);
+  await new KeptAssets(() => [sha256], () => {}).update("web");
+  overwrite(late);
+  const kept = [...new Bun.Glob("**").scanSync({ cwd: assetFolder("web"), absolute: true })];
+  expect(kept.map((path) => [basename(path), readFileSync(path, "utf8")])).toEqual([[late, "built"]]);
 });

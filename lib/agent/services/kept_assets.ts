@@ -1,9 +1,9 @@
 import { existsSync, readdirSync, realpathSync, rmdirSync, statSync } from "node:fs";
-import { copyFile, link, mkdir, rename, rm, utimes } from "node:fs/promises";
+import { link, mkdir, readFile, rename, rm, utimes, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { KeyedMutex, toCellError, tolerating } from "../../base/mod.ts";
 import { assetFolder, assetFolders } from "../../host/home/mod.ts";
-import { packageManifest, packagePath, programSettings } from "../../project/package/mod.ts";
+import { allowsLinks, packageManifest, packagePath, programSettings } from "../../project/package/mod.ts";
 import { HashedAssets, keptPackagesIn } from "../../service/assets/mod.ts";
 
 /**
@@ -74,15 +74,25 @@ async function linkAssets(sha256: string, folder: string): Promise<void> {
   const hashed = new HashedAssets(root, prefix);
   const draft = join(folder, DRAFT);
   await mkdir(draft, { recursive: true, mode: 0o700 });
-  for (const file of Object.keys(manifest.files).map((name) => join(path, name))) {
+  for (const [packed, hash] of Object.entries(manifest.files)) {
+    const file = join(path, packed);
     const name = file.slice(root.length);
     if (!file.startsWith(`${root}/`) || !hashed.has(name)) continue;
     const target = join(draft, join("/", prefix, name));
     await mkdir(dirname(target), { recursive: true, mode: 0o700 });
     // The cache may lie on another file system, or on one without hard links.
-    await link(file, target).catch(() => copyFile(file, target));
+    const isLinked = await link(file, target).then(() => true, () => false);
+    // Ask after linking: a worker that forbids links later finds this one, and takes a copy for itself.
+    if (!isLinked || !allowsLinks(path)) await copyIfIntact(file, hash, target);
   }
   await rename(draft, join(folder, sha256));
+}
+
+/** Replaces `target` with a copy of a packed file, or removes it if the release has changed the file. */
+async function copyIfIntact(file: string, hash: string, target: string): Promise<void> {
+  await rm(target, { force: true });
+  const bytes = await readFile(file);
+  if (Bun.CryptoHasher.hash("sha256", bytes, "hex") === hash) await writeFile(target, bytes, { mode: 0o400 });
 }
 
 function namesIn(folder: string): string[] {

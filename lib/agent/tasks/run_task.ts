@@ -43,7 +43,7 @@ export async function runTask(runtime: Runtime, scriptCommand: readonly string[]
   else markSandboxed(service);
   const controls = followControlFile(order.controlFile);
   const opened = await openRelease(service, order.package);
-  await protectOtherReleases(opened, warn);
+  await protectOtherReleases(opened);
   enterPackage(opened, process.env["CELL_INSTANCE"]!, runtime.sdk);
   const watcher = new TreeWatcher();
   const tree = watcher.addTree();

@@ -172,7 +172,7 @@ async function start(
     return { service: await runRole(worker, role, { roles, env: process.env, isHeld, onEarlyStart, log: note }) };
   }
   // A site runs no code of its own.
-  if (manifest.entry !== "") await protectOtherReleases(opened, note);
+  if (manifest.entry !== "") await protectOtherReleases(opened);
   const origin = { species: schema.species, release };
   const folder = ownFolder();
   const claim = folder === undefined
@@ -249,16 +249,22 @@ export async function openRelease(service: string, sha256: string): Promise<Pack
 }
 
 /**
- * Gives a package files of its own, unless the sandbox keeps its code from writing to them. A full disk is no reason to
- * keep a service down, so it only causes a warning.
+ * Gives a package files of its own, unless the sandbox keeps its code from writing to them. Throws RESOURCE_EXHAUSTED
+ * if they do not fit, because a running instance of another release would serve a changed file unchecked. Only the first
+ * start of a package needs room.
  */
-export async function protectOtherReleases(opened: Package, warn: (line: string) => void): Promise<void> {
+export async function protectOtherReleases(opened: Package): Promise<void> {
   if (protectsPackages(process.env[SANDBOX_VARIABLE])) return;
   try {
     await unshareFiles(opened);
   } catch (error) {
     if (!(error instanceof CellError) || error.code !== "RESOURCE_EXHAUSTED") throw error;
-    warn("the disk is too full for a copy of this release's files: a write to them would change other releases too");
+    throw new CellError(
+      "RESOURCE_EXHAUSTED",
+      `starting ${opened.manifest.service}: the disk is full. No sandbox protects the files that this release shares with ` +
+        "others, so it needs its own copy. Make room and try again.",
+      { cause: error },
+    );
   }
 }
 

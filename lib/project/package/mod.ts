@@ -48,6 +48,9 @@
  *
  * **An agent hashes a package at most once in a deploy.** Later steps only look for touched files
  * (`store/recent_checks.ts`), or for nothing if it `isLargeAndFresh`. Each worker hashes all files before it starts.
+ * One exception to hashing a shared file follows from that: a node that fetches a large package of a kept service hashes
+ * only the linked files that were written to. If a worker then fails, the agent verifies and repairs the package, and
+ * after finding damage it skips no hash until it restarts.
  *
  * **No package blocks the agent.** On a slow machine, checking, sending, storing or removing thousands of files takes
  * longer than peers wait for a heartbeat. So this work is done in steps, and the agent answers between them
@@ -99,7 +102,7 @@ export {
   trimOffered,
 } from "./store/packages_offered_to_peers.ts";
 export { MANIFEST_BYTES_MAX } from "./format/package_limits.ts";
-export { isStoredWhole } from "./store/package_draft.ts";
+export { allowsLinks, isStoredWhole } from "./store/package_draft.ts";
 export { packageFiles, storeFiles } from "./store/package_file_contents.ts";
 export { latestPackage } from "./store/earlier_packages.ts";
 export { protectsPackages, unshareFiles } from "./store/unshare_files.ts";

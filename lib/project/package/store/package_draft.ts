@@ -252,7 +252,8 @@ export function forbidLinks(packageFolder: string): void {
   if (allowsLinks(packageFolder)) chmodSync(join(packageFolder, MANIFEST_FILE), UNLINKABLE_MODE);
 }
 
-function allowsLinks(packageFolder: string): boolean {
+/** False after `forbidLinks`, which precedes any code that could write to the package. */
+export function allowsLinks(packageFolder: string): boolean {
   return (statSync(`${packageFolder}/${MANIFEST_FILE}`).mode & UNLINKABLE_MODE) !== UNLINKABLE_MODE;
 }
 
