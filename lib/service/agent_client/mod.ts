@@ -29,7 +29,7 @@ export {
 export { assertNotAway, otherNodesWith, runsOn, sayingWhere, servicesElsewhere } from "./service_elsewhere_hints.ts";
 export { startDetached, waitForAgent } from "./start_detached.ts";
 export { LOCK_VARIABLE, PROCESS_TITLE, setProcessTitle } from "./process_title.ts";
-export { isTooOld, unlessTooOld } from "./older_agents.ts";
+export { ignoreOlderServer, isTooOld, unlessTooOld } from "./older_agents.ts";
 export {
   nameOwners,
   ownerText,

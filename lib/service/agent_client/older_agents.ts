@@ -1,4 +1,4 @@
-import { CellError, hasReason, isUnknownProperty } from "../../base/mod.ts";
+import { CellError, hasReason, isUnknownProperty, toCellError } from "../../base/mod.ts";
 import type { Change } from "../../schema/mod.ts";
 
 /** Whether an error says that the agent is of an earlier version, which lacks the method that was called. */
@@ -15,6 +15,11 @@ export async function unlessTooOld<Answer>(call: Promise<Answer>): Promise<Answe
     if (isTooOld(error)) return undefined;
     throw error;
   }
+}
+
+/** Rethrows an error unless the server may lack the method. Its deploy-only ssh key refuses every unknown method. */
+export function ignoreOlderServer(error: unknown): undefined {
+  if (!isTooOld(error) && toCellError(error).code !== "PERMISSION_DENIED") throw error;
 }
 
 /**

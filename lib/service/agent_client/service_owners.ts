@@ -2,12 +2,11 @@
  * A deploy of a whole application records its services in the cluster. A service without such a record belongs to the
  * application that its package names, because it may have been deployed alone, and to a single node.
  */
-import { toCellError } from "../../base/mod.ts";
 import type { PackagedApp } from "../agent_api/mod.ts";
 import { answeringMembers, askNodes } from "./ask_nodes.ts";
 import type { AgentClient } from "./connect_to_agent.ts";
 import { whereaboutsOf } from "./fleet_queries.ts";
-import { isTooOld, unlessTooOld } from "./older_agents.ts";
+import { ignoreOlderServer, unlessTooOld } from "./older_agents.ts";
 
 /** A deployed service, and its application as APP or APP/STAGE. */
 export interface ServiceOwner extends Pick<PackagedApp, "service" | "app"> {
@@ -61,9 +60,4 @@ export function ownerText({ service, app, isWaiting }: ServiceOwner): string {
   return isWaiting
     ? `the application ${app} has set secrets for its own ${service} (see cell secret ls ${service})`
     : `${service} belongs to the application ${app}`;
-}
-
-function ignoreOlderServer(error: unknown): undefined {
-  // The deploy-only ssh key of an older server refuses the methods that it does not know.
-  if (!isTooOld(error) && toCellError(error).code !== "PERMISSION_DENIED") throw error;
 }
