@@ -1,6 +1,6 @@
 import { closeSync, constants, openSync, writeSync } from "node:fs";
 import { KIB, MIB, SECOND, tolerating } from "../../base/mod.ts";
-import { type ByteRange, lockOn, tryLeaseShared, tryLockShared } from "../../host/sys/file_events/mod.ts";
+import { type ByteRange, ExpiringLease, lockOn, tryLockShared } from "../../host/sys/file_events/mod.ts";
 import { readAt } from "./confined_folder.ts";
 import { DATABASE_LOCK, HEADER, isDatabase, RESERVED_LOCK, usesWal, WAL_VERSION } from "./database_file.ts";
 import type { FileAccess } from "./file_access.ts";
@@ -9,7 +9,6 @@ import type { Steps } from "./steps.ts";
 
 /** The byte range of the lock that holds off checkpoints; see https://sqlite.org/walformat.html#wal_locks */
 const BACKFILL_LOCK: ByteRange = [123, 1];
-const LEASE = "lease";
 /**
  * The minimum size of a database for which rehashing it after a missed write (a gap) can count as costly. Hashing a
  * smaller database is faster than a commit.
@@ -57,7 +56,8 @@ export class GapControl {
    * the program's switch back fails while another connection is open.
    */
   #hasLeftWal = false;
-  readonly #locks = new Map<ByteRange | typeof LEASE, number>();
+  readonly #locks = new Map<ByteRange, number>();
+  #lease: ExpiringLease | undefined;
   #walRemovals = 0;
   #walRemovedAtMs = -Infinity;
   #hashedAtMs = 0;
@@ -108,16 +108,18 @@ export class GapControl {
     if (walRemovals !== this.#walRemovals) [this.#walRemovals, this.#walRemovedAtMs] = [walRemovals, nowMs];
     const isHashed = nowMs - this.#hashedAtMs > HOLD_AFTER_HASH_MS;
     if (isHashed) this.#unlock(BACKFILL_LOCK);
-    const isExpired = this.#locks.has(LEASE) && nowMs - this.#leasedAtMs > LEASE_MS_MAX;
+    const isExpired = this.#lease !== undefined && nowMs - this.#leasedAtMs > LEASE_MS_MAX;
     if (isExpired && this.#hashedAtMs === Infinity) this.#leaseExpiredAtMs = nowMs;
-    if (isHashed || isExpired) this.#unlock(LEASE);
+    if (isHashed || isExpired) this.#endLease();
     this.#guardSwitch();
     this.orphanedLog?.observe();
-    return this.#locks.size > 0 || (createsWal && nowMs - this.#walRemovedAtMs < RECONNECT_MS);
+    return this.#locks.size > 0 || this.#lease !== undefined ||
+      (createsWal && nowMs - this.#walRemovedAtMs < RECONNECT_MS);
   }
 
   release(): void {
     this.#guard = undefined;
+    this.#endLease();
     for (const lock of this.#locks.keys()) this.#unlock(lock);
   }
 
@@ -126,9 +128,21 @@ export class GapControl {
    * connections. The program's next connection then blocks in `open` instead of failing with SQLITE_BUSY.
    */
   *#delayConnections(): Steps {
-    if (this.#locks.has(LEASE) || performance.now() - this.#leaseExpiredAtMs < LEASE_PAUSE_MS) return;
+    if (this.#lease !== undefined || performance.now() - this.#leaseExpiredAtMs < LEASE_PAUSE_MS) return;
+    const fd = this.#open("");
+    if (fd === undefined) return;
+    const lease = this.#lease = new ExpiringLease(fd, LEASE_MS_MAX);
     this.#leasedAtMs = performance.now();
-    while (!this.#lock("", LEASE) && performance.now() - this.#leasedAtMs < LEASE_TRY_MS) yield;
+    this.file.context.announce(this.file.path);
+    while (!lease.tryTake()) {
+      if (performance.now() - this.#leasedAtMs >= LEASE_TRY_MS) return this.#endLease();
+      yield;
+    }
+  }
+
+  #endLease(): void {
+    this.#lease?.[Symbol.dispose]();
+    this.#lease = undefined;
   }
 
   /**
@@ -138,8 +152,9 @@ export class GapControl {
   *#switchToWal(isStarved: boolean): Steps {
     const { file } = this;
     if (file.locksByFolder) return;
+    // EAGAIN means that a lease has not ended yet. The next gap tries again.
     const fd = tolerating(
-      ["EACCES", "EROFS"],
+      ["EACCES", "EROFS", "EAGAIN"],
       () => openSync(`/proc/self/fd/${file.fd()}`, constants.O_RDWR | constants.O_NONBLOCK),
     );
     if (fd === undefined) return;
@@ -183,17 +198,21 @@ export class GapControl {
     else this.#lock("", DATABASE_LOCK);
   }
 
-  #lock(suffix: string, lock: ByteRange | typeof LEASE): boolean {
+  #open(suffix: string): number | undefined {
+    return this.file.isReplaced ? undefined : this.file.context.folder.openFile(this.file.path + suffix);
+  }
+
+  #lock(suffix: string, lock: ByteRange): boolean {
     if (this.#locks.has(lock)) return true;
-    const fd = this.file.isReplaced ? undefined : this.file.context.folder.openFile(this.file.path + suffix);
+    const fd = this.#open(suffix);
     if (fd === undefined) return false;
-    if (lock === LEASE ? tryLeaseShared(fd) : tryLockShared(fd, lock)) this.#locks.set(lock, fd);
+    if (tryLockShared(fd, lock)) this.#locks.set(lock, fd);
     else closeSync(fd);
     this.file.context.announce(this.file.path);
     return this.#locks.has(lock);
   }
 
-  #unlock(lock: ByteRange | typeof LEASE): void {
+  #unlock(lock: ByteRange): void {
     const fd = this.#locks.get(lock);
     if (this.#locks.delete(lock)) closeSync(fd!);
   }

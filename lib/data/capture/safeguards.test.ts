@@ -1,9 +1,10 @@
 import { Database } from "bun:sqlite";
 import { describe, expect, test } from "bun:test";
 import * as fs from "node:fs";
-import { GIB } from "../../base/mod.ts";
+import { GIB, SECOND } from "../../base/mod.ts";
 import { PathFilter } from "../watch/mod.ts";
 import { ConfinedFolder } from "./confined_folder.ts";
+import { HEADER, WAL_VERSION } from "./database_file.ts";
 import { FileImage, FileTooLarge } from "./file_image.ts";
 import { GapControl } from "./gap_control.ts";
 import { runSteps } from "./steps.ts";
@@ -48,6 +49,20 @@ describe.skipIf(process.platform !== "linux")("the capture's safeguards", () => 
     await using reader = new SqlProcess(folder.at("b.db"));
     await reader.run("SELECT * FROM t");
   });
+
+  test("the delay of new connections ends while the agent is frozen", async () => {
+    using folder = new CapturedFolder();
+    folder.write("a.db", serialized().fill(WAL_VERSION, HEADER.versions, HEADER.versions + 2));
+    using tracked = track(folder);
+    const file = tracked.track("a.db");
+    const control = file.gapControl = new GapControl(file);
+    await costlyGaps(control);
+    file.walRemovals += 4;
+    await runSteps(control.onGap(GIB, 100));
+    expect(() => fs.openSync(folder.at("a.db"), fs.constants.O_RDWR | fs.constants.O_NONBLOCK)).toThrow("EAGAIN");
+    // This process runs no timer meanwhile, and Linux itself breaks the lease only after 45 s.
+    expect(Bun.spawnSync(["sh", "-c", ": >>a.db"], { cwd: folder.path, timeout: 20 * SECOND }).success).toBe(true);
+  }, 30 * SECOND);
 
   test.each(["replaced", "deleted", "renamed", "swapped"])(
     "the log of a switched database that was never closed is %s with it",

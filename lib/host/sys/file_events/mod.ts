@@ -2,6 +2,7 @@
  * Observes how other processes use files on Linux: their changes, their locks, and whether they have a file open for
  * writing.
  */
+export { ExpiringLease } from "./expiring_lease.ts";
 export { folderEntries } from "./folder_entries.ts";
 export { IN, Inotify } from "./inotify.ts";
 export {
