@@ -6,7 +6,7 @@ import { CopyLink, type LinkOwner, SLOW_MS, SYNC_MS_MAX } from "./copy_link.ts";
 import { nextInSync } from "./in_sync_set.ts";
 import { isIrreplaceable, isReserved, isSame, minCopiesOf, needsOwnSync, type OwnerRecord } from "./owner_record.ts";
 import type { RecordStore, ReplicaPorts } from "./ports.ts";
-import { ReservationKeeper } from "./reservation_keeper.ts";
+import { ReservationWriter } from "./reservation_writer.ts";
 import { BatchCounters } from "./sent_log.ts";
 import { SilentCopies } from "./silent_copies.ts";
 
@@ -56,7 +56,7 @@ export class Owner implements LinkOwner {
   #ownError: string | undefined;
   #isClosed = false;
   #reviewing: Promise<void> | undefined;
-  readonly #reservation: ReservationKeeper;
+  readonly #reservation: ReservationWriter;
   /** When the disk lost its reservation, until the worker has a deadline. */
   #droppedAtMs = Infinity;
   readonly #progressed = new Notifier();
@@ -75,7 +75,7 @@ export class Owner implements LinkOwner {
     this.header = { dataId, history, epoch, fence, startChecksum };
     [this.record, this.#revision] = [record, revision ?? 0];
     this.#store = revision === undefined ? undefined : ports.store;
-    this.#reservation = new ReservationKeeper(ports, record.store, () => this.onLaterEpoch());
+    this.#reservation = new ReservationWriter(ports, record.store, () => this.onLaterEpoch());
     this.silentCopies = new SilentCopies(this, this.#reservation);
     this.counters = new BatchCounters(ports, capture, record);
     this.#possible = [record];

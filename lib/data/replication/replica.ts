@@ -262,6 +262,7 @@ export class Replica {
     [this.problem, this.wantsLease] = [undefined, this.#placement === "chosen"];
     this.#publish();
     // Look for a takeover even if this node cannot own yet, because it would keep the lease from the new owner.
+    // Reserved data starts without the store, so an error counts as no answer.
     const stored = this.mayRun ? undefined : await ports.store.read().catch(() => undefined);
     using _paused = await this.follower.pause();
     const reservation = reservationOf(ports.disk);

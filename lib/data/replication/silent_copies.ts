@@ -2,11 +2,10 @@ import { toCellError } from "../../base/mod.ts";
 import type { ChangeReader } from "../capture/mod.ts";
 import { FileTable } from "../changes/mod.ts";
 import type { CopyLink, LinkOwner } from "./copy_link.ts";
-import type { CopyName, OwnerRecord } from "./owner_record.ts";
-import type { ReservationKeeper } from "./reservation_keeper.ts";
+import type { CopyName } from "./owner_record.ts";
+import type { ReservationWriter } from "./reservation_writer.ts";
 
 interface SilentOwner extends LinkOwner {
-  readonly record: OwnerRecord;
   readonly links: ReadonlyMap<string, CopyLink>;
 }
 
@@ -21,7 +20,7 @@ export class SilentCopies {
   #isClosed = false;
   #lastError: string | undefined;
 
-  constructor(private readonly owner: SilentOwner, private readonly reservation: ReservationKeeper) {}
+  constructor(private readonly owner: SilentOwner, private readonly reservation: ReservationWriter) {}
 
   /** Stores the checksums of the in-sync followers, as far as they are known. Throws the disk's errors. */
   async saveChecksums(): Promise<void> {

@@ -7,7 +7,7 @@ import { isStillReserved } from "./reservation.ts";
 const PUBLISH_MS = 4 * SECOND;
 
 /** Keeps an owner's reservation on its disk, and the store's record equal to it whenever the store answers. */
-export class ReservationKeeper {
+export class ReservationWriter {
   #publishAtMs = 0;
   #copiedChecksums: Reservation["copiedChecksums"];
   readonly #mutex = new KeyedMutex();
