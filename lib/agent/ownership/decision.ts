@@ -1,5 +1,4 @@
-import type { DesiredState } from "../../cluster/fleet/core/mod.ts";
-import type { Exemption } from "../../cluster/fleet/exactly_one/mod.ts";
+import type { DesiredState, Exemption } from "../../cluster/fleet/core/mod.ts";
 import type { Copy, Placement } from "./ports.ts";
 
 /**

@@ -1,5 +1,4 @@
-import type { CopyHint, PlacementView } from "../../cluster/fleet/core/mod.ts";
-import type { LeaseState } from "../../cluster/fleet/exactly_one/mod.ts";
+import type { CopyHint, LeaseState, PlacementView } from "../../cluster/fleet/core/mod.ts";
 import { wantsReservation } from "./decision.ts";
 import type { OwnershipPorts } from "./ports.ts";
 

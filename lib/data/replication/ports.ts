@@ -1,5 +1,5 @@
 import type { Notifier } from "../../base/mod.ts";
-import type { LeaseState } from "../../cluster/fleet/exactly_one/mod.ts";
+import type { LeaseState } from "../../cluster/fleet/core/mod.ts";
 import type { DataSettings } from "../../project/package/mod.ts";
 import type { Capture } from "../capture/mod.ts";
 import type { FileTable } from "../changes/mod.ts";

@@ -1,5 +1,5 @@
 import { CellError, DAY, HOUR, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
-import type { Exemption } from "../../cluster/fleet/exactly_one/mod.ts";
+import type { Exemption } from "../../cluster/fleet/core/mod.ts";
 import {
   type Claim,
   claim,

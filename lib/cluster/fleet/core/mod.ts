@@ -37,3 +37,4 @@ export type { FleetKeys, RecordWriter } from "./writer_certificates.ts";
 export type { ServiceStatusReport } from "./service_status_report.ts";
 export type { Extensions, ExtensionType } from "./extensions.ts";
 export { isPublicNode } from "./first_data_node.ts";
+export type { Exemption, LeaseState } from "./lease_terms.ts";

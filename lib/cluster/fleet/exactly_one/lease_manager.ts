@@ -3,9 +3,10 @@ import { PermitFile } from "../../../host/home/mod.ts";
 import { outsideCalls } from "../../../rpc/mod.ts";
 import { AGENT_KEY_PREFIX, connectAsAgent, isSilence, STORE, type StoreClient } from "../../../store/client/mod.ts";
 import { bootMs } from "../../../host/sys/mod.ts";
+import type { Exemption, LeaseState } from "../core/mod.ts";
 import { WorkerPermitFile } from "./worker_permit_file.ts";
 import { askStore } from "./lease_store_requests.ts";
-import { type Exemption, LeaseRenewer, type LeaseState, type StoreReply, type StoreRequest } from "./lease_renewer.ts";
+import { LeaseRenewer, type StoreReply, type StoreRequest } from "./lease_renewer.ts";
 
 /** How long an exiting agent waits for the store to revoke its leases. The next agent releases any that remain. */
 const RELEASE_MS_MAX = 2 * SECOND;

@@ -1,6 +1,7 @@
 import { alignedDelayMs, MS, SECOND, toCellError } from "../../../base/mod.ts";
 import { ENDLESS_MS, type Permit } from "../../../host/home/mod.ts";
 import { OWNER_SHARE } from "../../../store/kv/mod.ts";
+import type { Exemption, LeaseState } from "../core/mod.ts";
 
 /** The lease's time to live after its last renewal. */
 export const LEASE_MS = 15 * SECOND;
@@ -24,16 +25,6 @@ const RETRY_MS = 250 * MS;
 const VACATE_MS = 50 * MS;
 /** The `Permit.lease` of an exempt worker whose node has no lease. No real lease has this id. */
 const NO_LEASE = 0;
-
-/** The terms on which a worker runs without a lease, because no other node may take over. */
-export interface Exemption {
-  readonly fence: number;
-  /** Whether the worker may confirm its writes by itself. */
-  readonly isAlone: boolean;
-}
-
-/** "held": the store has recently renewed this node's lease. "enforced": no worker can outlive that lease, either. */
-export type LeaseState = "none" | "held" | "enforced";
 
 /** The key in the Raft store that records which node may run an `exactly-one` service. */
 export interface OwnerKey {

@@ -28,4 +28,3 @@
  * the worker; a queue of waiting nodes.
  */
 export { LeaseManager } from "./lease_manager.ts";
-export type { Exemption, LeaseState } from "./lease_renewer.ts";
