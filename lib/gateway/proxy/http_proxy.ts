@@ -8,7 +8,7 @@ import {
   toCellError,
 } from "../../base/mod.ts";
 import { notStarted, type Tracer } from "../../rpc/mod.ts";
-import type { ReleaseAffinity, RemoteCallOptions, RunningRelease } from "../../rpc/routing/mod.ts";
+import type { ReleaseAffinity, RemoteCallOptions } from "../../rpc/routing/mod.ts";
 import { openService } from "../../service/mod.ts";
 import {
   INLINE_BODY_BYTES_MAX,
@@ -20,6 +20,7 @@ import {
 import type { BusyClient } from "../context/mod.ts";
 import { type RequestRecorder, traceOf } from "../http_mapping/mod.ts";
 import type { ClientSocket } from "../websocket/mod.ts";
+import { findAsset, type SearchedSite } from "./asset_search.ts";
 import { ClientResponses, headersOf, type ResponseSource, statusResponse } from "./client_response.ts";
 import { ClientWaits } from "./client_waits.ts";
 import { afterUpload } from "./early_response.ts";
@@ -31,7 +32,7 @@ import { RequestUpload } from "./request_upload.ts";
 import { withProgramTags } from "./response_compression.ts";
 import { TrustedProxies } from "./trusted_proxies.ts";
 import { type Visit, visitOf } from "./visit.ts";
-import { lacksAsset, mayReplace, otherReleases, VisitorRouter } from "./visitor_router.ts";
+import { lacksAsset, VisitorRouter } from "./visitor_router.ts";
 
 /**
  * The idle timeout of a client. It exceeds the 60 s of proxies in front, so that the proxy closes first and loses no
@@ -141,11 +142,16 @@ export class HttpProxy {
     const response = await this.#request({ ...asked, affinity });
     const { picked } = affinity;
     // The release that has answered may have started after the listing.
-    const isListed = before.some(({ key }) => key === picked?.key);
+    const isListed = before.some(({ key, state }) => key === picked?.key && state !== "unknown");
     const releases = isListed ? before : await this.#lanes.runningReleases(asked.service, kind);
     this.#visitors.mark(visit, releases, affinity, response);
-    const others = picked !== undefined && lacksAsset(visit, response) ? otherReleases(visit, releases, picked) : [];
-    const found = await this.#findAsset(asked, visit, others);
+    if (picked === undefined || !lacksAsset(visit, response)) return response;
+    const site: SearchedSite = {
+      releases: () => this.#lanes.runningReleases(asked.service, kind),
+      request: (affinity) => this.#requestAsset({ ...asked, affinity }),
+      signal: asked.signal,
+    };
+    const found = await findAsset(site, visit, picked);
     if (found !== undefined) await response.body?.cancel();
     return found ?? response;
   }
@@ -166,22 +172,15 @@ export class HttpProxy {
     return await this.#respond(asked, first, call);
   }
 
-  /**
-   * Asks releases for an asset, one after the other. Failures are only logged, so that a failing canary does not turn a
-   * 404 into another error.
-   */
-  async #findAsset(asked: SiteRequest, visit: Visit, releases: RunningRelease[]): Promise<Response | undefined> {
-    for (const release of releases) {
-      const late = new AbortController();
-      const signal = AbortSignal.any([asked.signal, late.signal]);
-      const asking = this.#request({ ...asked, signal, affinity: { keys: [release.key] } })
-        .catch((error: unknown) => void (signal.aborted || this.#logFailure(asked, error)));
-      const response = await answerWithin(asking, OTHER_RELEASE_MS_MAX, () => void late.abort());
-      asked.server.timeout(asked.request, IDLE_SECONDS);
-      if (response !== undefined && mayReplace(visit, release, response)) return response;
-      await response?.body?.cancel();
-    }
-    return undefined;
+  /** Asks another release for an asset. Failures are only logged, so that a failing canary does not replace a 404. */
+  async #requestAsset(asked: SiteRequest): Promise<Response | undefined> {
+    const late = new AbortController();
+    const signal = AbortSignal.any([asked.signal, late.signal]);
+    const asking = this.#request({ ...asked, signal })
+      .catch((error: unknown) => void (signal.aborted || this.#logFailure(asked, error)));
+    const response = await answerWithin(asking, OTHER_RELEASE_MS_MAX, () => void late.abort());
+    asked.server.timeout(asked.request, IDLE_SECONDS);
+    return response;
   }
 
   async #upload(asked: SiteRequest, head: RequestHead): Promise<Response> {

@@ -11,8 +11,11 @@ export interface NodeRelease {
 
 /** A release that a client can call. */
 export interface RunningRelease extends NodeRelease {
-  /** A "superseded" release has an older schema version, and gets only the calls that ask for it. */
-  readonly state: "settled" | "on trial" | "superseded";
+  /**
+   * A "superseded" release has an older schema version, and gets only the calls that ask for it. An "unknown" one is
+   * listed and has not answered yet.
+   */
+  readonly state: "settled" | "on trial" | "superseded" | "unknown";
 }
 
 /** Steers a call while several releases run. */

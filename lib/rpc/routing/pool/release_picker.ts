@@ -40,11 +40,13 @@ export class ReleasePicker {
     }
     await this.#survey;
     this.#learn();
-    const running = [...Map.groupBy(endpoints.listed, releaseKeyOf)].filter(([key]) => this.#sites.has(key))
+    const listed = [...Map.groupBy(endpoints.listed, releaseKeyOf)];
+    const running = listed.filter(([key]) => this.#sites.has(key))
       .map(([key, [first]]) => ({ key, site: this.#sites.get(key), state: this.#stateOf(first!) }));
     const byTag = Map.groupBy(running.filter(({ state }) => state !== "superseded"), ({ site }) => site?.tag);
     endpoints.wantedReleases = byTag.size < 2 ? [] : [...byTag.values()].map((same) => same.map(({ key }) => key));
-    return running;
+    const unknown = listed.filter(([key]) => !this.#sites.has(key));
+    return [...running, ...unknown.map(([key]): RunningRelease => ({ key, site: undefined, state: "unknown" }))];
   }
 
   /**

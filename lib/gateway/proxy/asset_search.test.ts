@@ -1,0 +1,36 @@
+import { expect, test } from "bun:test";
+import type { RunningRelease } from "../../rpc/routing/mod.ts";
+import { findAsset, type SearchedSite } from "./asset_search.ts";
+import { visitOf } from "./visit.ts";
+
+const PATH = "/assets/index-Bx3dEf9h.js";
+const VISIT = visitOf("web", "/", new Request(`http://shop.test${PATH}`), PATH)!;
+const HERE: RunningRelease = { key: "1", site: { tag: "old", hasStaticFiles: true }, state: "settled" };
+const CANARY: RunningRelease = { key: "bob/2", site: { tag: "new", hasStaticFiles: true }, state: "on trial" };
+const SUCCESSOR: RunningRelease = { key: "bob/3", site: undefined, state: "unknown" };
+
+test("a canary that ends during the search gives its asset through the release that follows it on its node", async () => {
+  let other = CANARY;
+  const site: SearchedSite = {
+    releases: async () => [HERE, other],
+    async request(affinity) {
+      other = SUCCESSOR;
+      affinity.picked = affinity.keys!.includes(other.key) ? other : HERE;
+      return new Response(affinity.picked.key, { status: affinity.picked === HERE ? 404 : 200 });
+    },
+  };
+  expect(await (await findAsset(site, VISIT, HERE))?.text()).toBe(SUCCESSOR.key);
+});
+
+test("a release that lacks the asset is asked once", async () => {
+  let count = 0;
+  const site: SearchedSite = {
+    releases: async () => [HERE, CANARY],
+    async request(affinity) {
+      count++;
+      affinity.picked = CANARY;
+      return new Response(null, { status: 404 });
+    },
+  };
+  expect([await findAsset(site, VISIT, HERE), count]).toEqual([undefined, 1]);
+});

@@ -1,0 +1,46 @@
+import { holdsWithin, MS, SECOND } from "../../base/mod.ts";
+import type { NodeRelease, ReleaseAffinity, RunningRelease } from "../../rpc/routing/mod.ts";
+import { looksHashed } from "../../service/assets/mod.ts";
+import type { Visit } from "./visit.ts";
+import { mayReplace, otherReleases } from "./visitor_router.ts";
+
+/** How long the search for a hashed asset goes on while a listed release cannot be reached. */
+const SEARCH_MS_MAX = 3 * SECOND;
+const RETRY_MS = 300 * MS;
+
+/** The site in which an asset is searched. */
+export interface SearchedSite {
+  releases(): Promise<RunningRelease[]>;
+  /** Repeats the visitor's request. Undefined if it has failed. */
+  request(affinity: ReleaseAffinity): Promise<Response | undefined>;
+  readonly signal?: AbortSignal;
+}
+
+/**
+ * Asks other releases for an asset that `lacking` does not have. A request for a release that is ending or not yet
+ * connected goes to another one, whose 404 proves nothing. The search then lists the releases again.
+ */
+export async function findAsset(site: SearchedSite, visit: Visit, lacking: NodeRelease): Promise<Response | undefined> {
+  const asked = new Set<string>();
+  const unasked = async (): Promise<RunningRelease[]> =>
+    otherReleases(visit, await site.releases(), lacking).filter(({ key }) => !asked.has(key));
+  let found: Response | undefined;
+
+  async function isOver(): Promise<boolean> {
+    for (const release of await unasked()) {
+      const affinity: ReleaseAffinity = { keys: [release.key] };
+      const response = await site.request(affinity);
+      const isReached = affinity.picked?.key === release.key;
+      if (isReached) asked.add(release.key);
+      if (isReached && response !== undefined && mayReplace(visit, release, response)) {
+        found = response;
+        return true;
+      }
+      await response?.body?.cancel();
+    }
+    return (await unasked()).length === 0;
+  }
+
+  await holdsWithin(looksHashed(visit.path) ? SEARCH_MS_MAX : 0, isOver, { intervalMs: RETRY_MS, signal: site.signal });
+  return found;
+}
