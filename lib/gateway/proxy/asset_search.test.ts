@@ -22,6 +22,18 @@ test("a canary that ends during the search gives its asset through the release t
   expect(await (await findAsset(site, VISIT, HERE))?.text()).toBe(SUCCESSOR.key);
 });
 
+test("a release whose connection breaks is asked again", async () => {
+  const answers = [undefined, new Response("chunk")];
+  const site: SearchedSite = {
+    releases: async () => [HERE, CANARY],
+    async request(affinity) {
+      affinity.picked = CANARY;
+      return answers.shift();
+    },
+  };
+  expect(await (await findAsset(site, VISIT, HERE))?.text()).toBe("chunk");
+});
+
 test("a release that lacks the asset is asked once", async () => {
   let count = 0;
   const site: SearchedSite = {

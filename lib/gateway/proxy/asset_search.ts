@@ -2,11 +2,11 @@ import { holdsWithin, MS, SECOND } from "../../base/mod.ts";
 import type { NodeRelease, ReleaseAffinity, RunningRelease } from "../../rpc/routing/mod.ts";
 import { looksHashed } from "../../service/assets/mod.ts";
 import type { Visit } from "./visit.ts";
-import { mayReplace, otherReleases } from "./visitor_router.ts";
+import { mayReplace, OTHER_RELEASES_MAX, otherReleases } from "./visitor_router.ts";
 
 /** How long the search for a hashed asset goes on while a listed release cannot be reached. */
 const SEARCH_MS_MAX = 3 * SECOND;
-const RETRY_MS = 300 * MS;
+const RETRY_MS = 500 * MS;
 
 /** The site in which an asset is searched. */
 export interface SearchedSite {
@@ -22,17 +22,21 @@ export interface SearchedSite {
  */
 export async function findAsset(site: SearchedSite, visit: Visit, lacking: NodeRelease): Promise<Response | undefined> {
   const asked = new Set<string>();
-  const unasked = async (): Promise<RunningRelease[]> =>
-    otherReleases(visit, await site.releases(), lacking).filter(({ key }) => !asked.has(key));
+  const unasked = async (): Promise<RunningRelease[]> => {
+    const releases = await site.releases();
+    const unknown = looksHashed(visit.path) ? releases.filter(({ state }) => state === "unknown") : [];
+    const candidates = new Set([...otherReleases(visit, releases, lacking), ...unknown]);
+    return [...candidates].filter(({ key }) => !asked.has(key)).slice(0, OTHER_RELEASES_MAX - asked.size);
+  };
   let found: Response | undefined;
 
   async function isOver(): Promise<boolean> {
     for (const release of await unasked()) {
       const affinity: ReleaseAffinity = { keys: [release.key] };
       const response = await site.request(affinity);
-      const isReached = affinity.picked?.key === release.key;
+      const isReached = affinity.picked?.key === release.key && response !== undefined && response.status !== 503;
       if (isReached) asked.add(release.key);
-      if (isReached && response !== undefined && mayReplace(visit, release, response)) {
+      if (isReached && mayReplace(visit, release, response)) {
         found = response;
         return true;
       }

@@ -100,7 +100,8 @@ function overlapOf(releases: readonly RunningRelease[]): number | undefined {
 }
 
 function keysOf(tag: string | undefined, releases: readonly RunningRelease[]): string[] | undefined {
-  const keys = releases.filter((one) => one.state !== "superseded" && tagOf(one) === tag).map(({ key }) => key);
+  const current = releases.filter(({ state }) => state === "settled" || state === "on trial");
+  const keys = current.filter((one) => tagOf(one) === tag).map(({ key }) => key);
   return keys.length > 0 ? keys : undefined;
 }
 

@@ -45,7 +45,7 @@ export class ReleasePicker {
       .map(([key, [first]]) => ({ key, site: this.#sites.get(key), state: this.#stateOf(first!) }));
     const byTag = Map.groupBy(running.filter(({ state }) => state !== "superseded"), ({ site }) => site?.tag);
     endpoints.wantedReleases = byTag.size < 2 ? [] : [...byTag.values()].map((same) => same.map(({ key }) => key));
-    const unknown = listed.filter(([key]) => !this.#sites.has(key));
+    const unknown = listed.filter(([key]) => !this.#sites.has(key) && this.missing([key]) !== undefined);
     return [...running, ...unknown.map(([key]): RunningRelease => ({ key, site: undefined, state: "unknown" }))];
   }
 
