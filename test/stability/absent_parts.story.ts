@@ -72,6 +72,6 @@ for (const { name, needs, ...options } of IS_SOAK ? SETUPS : SETUPS.slice(0, 1))
       }
     }
     await site.read();
-    expect(unexpected).toEqual([]);
+    expect({ unexpected, lost: [...site.lost] }).toEqual({ unexpected: [], lost: [] });
   }, 30 * MINUTE);
 }

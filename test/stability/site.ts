@@ -23,6 +23,8 @@ export function list(): number[] { return db.query("SELECT id FROM notes").value
 /** The service `notes` with a database, which the VPS of the home stage owns and publishes. */
 export class Site implements AsyncDisposable {
   readonly vps: ClusterNode;
+  /** The answered writes that a later read did not find. */
+  readonly lost: Set<number> = new Set();
   readonly #answered: number[] = [];
   readonly #socket: string;
   #nextId = 0;
@@ -60,6 +62,7 @@ export class Site implements AsyncDisposable {
   async read(): Promise<void> {
     const answered = new Set(this.#answered);
     const lost = answered.difference(new Set(JSON.parse(await this.#post("list", []))));
+    for (const id of lost) this.lost.add(id);
     if (lost.size > 0) throw new Error(`answered writes are lost: ${[...lost]}`);
   }
 
