@@ -49,7 +49,7 @@ export class AppsService implements AppsApi {
 
   waitingApp(service: string): Promise<string | null> {
     assertUserServiceName(service);
-    return Promise.resolve(this.parts.artifacts.manager.settings.waitingApp(service) ?? null);
+    return Promise.resolve(this.parts.artifacts.waitingApp(service) ?? null);
   }
 
   setWaitingApp(service: string, app: string): Promise<void> {

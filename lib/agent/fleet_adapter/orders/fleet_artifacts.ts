@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import {
   abridged,
   COPIES_CONDITION,
@@ -73,6 +74,11 @@ export class FleetArtifacts implements ArtifactsPort {
   /** The store of packages and encrypted settings. */
   get manager(): ArtifactManager {
     return this.#manager ??= this.#createManager();
+  }
+
+  /** The application whose secrets wait for a service. Every deploy asks, so this creates no key. */
+  waitingApp(service: string): string | undefined {
+    return existsSync(sealedFolder()) ? this.manager.settings.waitingApp(service) : undefined;
   }
 
   /** Stops the transfers in the background. */
