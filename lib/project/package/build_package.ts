@@ -6,6 +6,8 @@ import type { Schema } from "../../schema/mod.ts";
 import { problemLines, type ReadResult } from "../../schema/typescript/mod.ts";
 import { assertRunnable, keyWarnings, readSourceSchema } from "../../service/mod.ts";
 import { PACKAGE_FORMAT, type PackageManifest, PROGRAM_FORMAT, SCHEMA_FILE, TREE_FORMAT } from "./format/manifest.ts";
+import type { PinnedImage } from "./format/pinned_image.ts";
+import { type ImageDefaults, withImageDefaults } from "./config/image_defaults.ts";
 import type { StoredPackage } from "./store/package_draft.ts";
 import { packCode, type PackedCode } from "./pack_bundle_or_tree.ts";
 import { checkoutWarnings } from "./checkout_warnings.ts";
@@ -56,6 +58,16 @@ export interface BuildOptions {
   deployedPackageOf?: (service: string) => Promise<string | undefined>;
   /** Changes the configuration that the package gets. */
   configure?: (config: ServiceConfig) => ServiceConfig;
+  /** Finds the image that `[cell] image` names now. Without this option, a source with an image is refused. */
+  findImage?: (reference: string, source: ServiceIdentity) => Promise<FoundImage>;
+}
+
+/** The image that a reference leads to. */
+export interface FoundImage {
+  readonly pinned: PinnedImage;
+  readonly defaults: ImageDefaults;
+  /** The real path of a local image's folder or archive. */
+  readonly path?: string;
 }
 
 /** A package that has been built and stored. */
@@ -147,13 +159,15 @@ function programNotes(file: string, config: ServiceConfig): string[] {
 }
 
 /** Builds the package of a foreign program or a site. Its only methods come from `[cell.http]` or `[cell.tcp]`. */
-async function buildFolder({ name, config, folder }: ServiceIdentity, options: BuildOptions): Promise<BuiltPackage> {
+async function buildFolder(source: ServiceIdentity, options: BuildOptions): Promise<BuiltPackage> {
+  const { name, folder } = source;
+  const { code, config, image } = await packProgram(source, options);
   const settings = programSettings(config);
-  const code = await (await import("./unbundled/mod.ts")).packFolder(realpathSync(folder), config);
   const schema = programSchema(name, settings);
   const events = programEvents(settings);
   const stored = await store(name, options, config, schema, code, {
-    entry: settings.command?.[0] ?? "",
+    entry: settings.image?.reference ?? settings.command?.[0] ?? "",
+    ...image && { image },
     defaultClass: false,
     origins: {},
     remoteImports: {},
@@ -175,13 +189,34 @@ async function buildFolder({ name, config, folder }: ServiceIdentity, options: B
   };
 }
 
+/** Packs a folder. With an image, the returned configuration includes the image's defaults. */
+async function packProgram(
+  source: ServiceIdentity,
+  { findImage }: BuildOptions,
+): Promise<{ code: PackedCode; config: ServiceConfig; image?: PinnedImage }> {
+  const { packFolder, packMounts } = await import("./unbundled/mod.ts");
+  const folder = realpathSync(source.folder);
+  const reference = programSettings(source.config).image?.reference;
+  if (reference === undefined) return { code: await packFolder(folder, source.config), config: source.config };
+  if (findImage === undefined) {
+    throw new CellError("INVALID_ARGUMENT", `${source.name} has an image. Only cell deploy and cell dev take one`);
+  }
+  const { pinned, defaults, path } = await findImage(reference, source);
+  const { config, warnings } = withImageDefaults(source.config, defaults);
+  const code = packMounts(folder, config, path);
+  return { code: { ...code, warnings: [...warnings, ...code.warnings] }, config, image: pinned };
+}
+
 async function store(
   service: string,
   { stage, app, deployedPackageOf }: BuildOptions,
   config: ServiceConfig,
   schema: Schema,
   code: PackedCode,
-  ofEntry: Pick<PackageManifest, "entry" | "defaultClass" | "origins" | "remoteImports" | "imports" | "events">,
+  ofEntry: Pick<
+    PackageManifest,
+    "entry" | "defaultClass" | "origins" | "remoteImports" | "imports" | "events" | "image"
+  >,
 ): Promise<StoredPackage> {
   const files = new Map(code.files);
   files.set(SCHEMA_FILE, new TextEncoder().encode(`${JSON.stringify(schema)}\n`));

@@ -113,7 +113,8 @@ export function sourceEntry(fileOrFolder: string, name: string | undefined): Sou
   const source = serviceSource(fileOrFolder, name);
   const { folder, config } = source;
   if (source.kind === "typescript") return { file: source.file, name: source.name, config, folder };
-  const what = source.kind === "site" ? "is a site of static files" : `has a command in its ${CONFIG_FILE}`;
+  const key = programSettings(config).image === undefined ? "a command" : "an image";
+  const what = source.kind === "site" ? "is a site of static files" : `has ${key} in its ${CONFIG_FILE}`;
   throw new CellError(
     "INVALID_ARGUMENT",
     `reading the folder ${folder}: this needs a TypeScript entry, and the folder ${what}. cell run and cell deploy take it`,

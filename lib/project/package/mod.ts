@@ -71,14 +71,20 @@ export { isAppFolder } from "./config/app_folder.ts";
 export { SERVICE_NAME } from "./config/cell_value_types.ts";
 export { readArchive, storeArchive } from "./store/archive.ts";
 export { ArchiveReader, PREFIX_BYTES } from "./store/archive_reader.ts";
-export { type BuildOptions, buildPackage, type BuiltPackage } from "./build_package.ts";
+export { type BuildOptions, buildPackage, type BuiltPackage, type FoundImage } from "./build_package.ts";
 export { commandWarnings, needsProgramFormat, ownsDataFolder, programSettings } from "./config/program_settings.ts";
 export { parseHosts } from "./config/program_value_types.ts";
 export { beforeReleaseOf, scriptOf } from "./config/before_release.ts";
 export { releaseSettings } from "./config/release_settings.ts";
-export { BACKUP_KEY_SECRET, checkEnvironment, parseEnvironment } from "./environment/parse_environment.ts";
+export {
+  BACKUP_KEY_SECRET,
+  checkEnvironment,
+  parseEnvironment,
+  REGISTRY_LOGIN_SECRET,
+} from "./environment/parse_environment.ts";
 export { macroFailuresOfTests, throwMacroFailure } from "./bun_macros/explain_failure.ts";
 export { serveMacroRun } from "./bun_macros/bundler_child.ts";
+export type { PinnedImage } from "./format/pinned_image.ts";
 export { MANIFEST_FILE } from "./format/manifest.ts";
 export { assertHasProgram, conditionsOfPackage, hasProgram } from "./format/machine_needs.ts";
 export { assertRunsHere, ownPlatform, platformsOf } from "./format/native_platform.ts";

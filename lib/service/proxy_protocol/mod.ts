@@ -13,6 +13,7 @@
  */
 export type {
   HttpSettings,
+  ImageSettings,
   ProgramSettings,
   RequestHead,
   ResponseHead,

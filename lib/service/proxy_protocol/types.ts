@@ -13,9 +13,28 @@ export interface HttpSettings {
   readonly methods?: string;
 }
 
+/** The keys of a `cell.toml` that concern an image. In a manifest, `volumes` and `port` include the image's defaults. */
+export interface ImageSettings {
+  /** The value of `image`, as it was written. */
+  readonly reference: string;
+  /** Replaces the image's Entrypoint and drops its Cmd. An empty list leaves only `command`. */
+  readonly entrypoint?: readonly string[];
+  /** "USER" or "USER:GROUP", as names or numbers. */
+  readonly user?: string;
+  readonly workdir?: string;
+  /** The absolute paths in the image that lie in the data folder, sorted. */
+  readonly volumes: readonly string[];
+  /** The packed files and folders, relative to the service's folder, by their absolute path in the image. */
+  readonly mounts: { readonly [target: string]: string };
+  /** The port of `[cell.http]` or `[cell.tcp]`. Without it the program listens at `$PORT`. */
+  readonly port?: number;
+}
+
 /** The keys of a `cell.toml` that concern a foreign program, HTTP and TCP. */
 export interface ProgramSettings {
+  /** Every foreign program has one. It is empty if an image runs its own Cmd. */
   readonly command?: readonly string[];
+  readonly image?: ImageSettings;
   readonly stopSignal: NodeJS.Signals;
   /** A cron expression. If set, the command runs to completion at these times. */
   readonly cron?: string;

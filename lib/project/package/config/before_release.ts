@@ -1,3 +1,4 @@
+import { imageSettings } from "./image_settings.ts";
 import { releaseSettings, type WrittenSettings } from "./release_settings.ts";
 
 /** The command of `[cell] before_release`, which runs before a release starts. */
@@ -12,7 +13,8 @@ export interface BeforeRelease {
 /** The `before_release` of a manifest or a configuration; undefined without one. */
 export function beforeReleaseOf(written: { readonly settings?: WrittenSettings }): BeforeRelease | undefined {
   const { beforeRelease: command, beforeReleaseTimeoutMs: timeoutMs } = releaseSettings(written);
-  return command && { command, script: scriptOf(command), timeoutMs };
+  const hasImage = imageSettings(written.settings) !== undefined;
+  return command && { command, script: hasImage ? undefined : scriptOf(command), timeoutMs };
 }
 
 /** A command's first word, if it is a relative path of a TypeScript or JavaScript file. */

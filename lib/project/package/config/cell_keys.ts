@@ -41,14 +41,15 @@ import {
   SECRET_NAME,
   SERVICE_NAME,
 } from "./cell_value_types.ts";
+import { IMAGE_KEYS } from "./image_keys.ts";
 import {
   COMMAND,
-  EMPTY_TABLE,
   HOSTS,
-  INNER_FOLDER,
+  INNER_PATH,
   PATH_PREFIX,
   REQUEST_TARGET,
   STOP_SIGNAL,
+  TCP_TABLE,
   WRITABLE_PATH,
 } from "./program_value_types.ts";
 
@@ -201,10 +202,10 @@ export const CELL_KEYS = {
       doc: "How long `before_release` may take.",
     }),
   },
-  // The package's manifest also stores the groups `program` and `http`: see `programSettings`.
+  // The package's manifest also stores the groups `program`, `http` and `image`: see `programSettings`.
   program: {
     command: key("cell.command", COMMAND, {
-      unset: "the TypeScript entry",
+      unset: "the TypeScript entry, or the image's Cmd",
       doc:
         "The [program](../services/programs.md) and its arguments. `{host}`, `{port}` and `{data}` are replaced. No shell reads it.",
     }),
@@ -230,15 +231,15 @@ export const CELL_KEYS = {
     }),
     stopSignal: key("cell.stop_signal", STOP_SIGNAL, {
       default: "SIGTERM",
-      doc: "The signal that asks the program to end.",
+      doc: "The signal that asks the program to end. An image may name another default.",
     }),
     uses: key("cell.uses", listOf({ ...SERVICE_NAME, expected: 'a list of at most 32 services such as ["pg"]' }, 32), {
       default: [],
       doc:
         "The `[cell.tcp]` services that this service connects to. Each gets a loopback port, named in `NAME_HOST` and `NAME_PORT`.",
     }),
-    tcp: key("cell.tcp", EMPTY_TABLE, {
-      doc: "The empty table `[cell.tcp]` says that the service speaks another protocol than HTTP at `$PORT`.",
+    tcp: key("cell.tcp", TCP_TABLE, {
+      doc: "The table `[cell.tcp]` says that the service speaks another protocol than HTTP at `$PORT`.",
     }),
   },
   http: {
@@ -254,7 +255,7 @@ export const CELL_KEYS = {
       unset: "any answer below 500 at `path`",
       doc: "The path of the health check. It has to answer with a status below 400.",
     }),
-    static: key("cell.http.static", INNER_FOLDER, {
+    static: key("cell.http.static", INNER_PATH, {
       doc: "A folder of static files. A request that matches a file does not reach the program.",
     }),
     spa: key("cell.http.spa", BOOLEAN, {
@@ -263,6 +264,7 @@ export const CELL_KEYS = {
     }),
     methods: key("cell.http.methods", PATH_PREFIX, { doc: "The path below which browsers call the typed methods." }),
   },
+  image: IMAGE_KEYS,
   // The package's manifest also stores the keys of `[cell.data]`: see `dataSettings`.
   data: {
     copies: key("cell.data.copies", wholeNumber(1, 7), {

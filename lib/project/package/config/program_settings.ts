@@ -2,6 +2,7 @@ import { type KeyReader, valuesOrDefaults } from "../../../host/toml/mod.ts";
 import type { ProgramSettings } from "../../../service/proxy_protocol/mod.ts";
 import { cronProblem } from "../../../schema/mod.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
+import { imageSettings, writtenImageSettings } from "./image_settings.ts";
 import type { WrittenSettings } from "./release_settings.ts";
 
 /** The key among the written settings which records that `[cell.http]` is present, even if it is empty. */
@@ -13,7 +14,13 @@ const SHELL = /(?:^|\/)(?:a|ba|da|fi|k|z)?sh$/;
 export function programSettings({ settings }: { readonly settings?: WrittenSettings }): ProgramSettings {
   const { tcp, ...program } = valuesOrDefaults(CELL_KEYS.program, settings);
   const hasHttp = settings?.[HTTP_TABLE] !== undefined;
-  return { ...program, isTcp: tcp === true, ...hasHttp && { http: valuesOrDefaults(CELL_KEYS.http, settings) } };
+  const image = imageSettings(settings);
+  return {
+    ...image && { image, command: [] },
+    ...program,
+    isTcp: tcp === true,
+    ...hasHttp && { http: valuesOrDefaults(CELL_KEYS.http, settings) },
+  };
 }
 
 /** Whether the service uses program, HTTP or TCP settings, which a node must understand in order to run it. */
@@ -24,8 +31,8 @@ export function needsProgramFormat(written: { readonly settings?: WrittenSetting
 
 /** Whether a service is treated as a database, so that only one process at a time may use its data folder. */
 export function ownsDataFolder(written: { readonly settings?: WrittenSettings }): boolean {
-  const { command = [], isTcp } = programSettings(written);
-  return isTcp || command.some((word) => word.includes("{data}"));
+  const { command = [], isTcp, image } = programSettings(written);
+  return isTcp || Boolean(image?.volumes.length) || command.some((word) => word.includes("{data}"));
 }
 
 /** Returns warnings if the program of `command` would get no requests or no port. */
@@ -56,6 +63,7 @@ export function withStaticRoot(settings: WrittenSettings | undefined): WrittenSe
 export function writtenProgramSettings(reader: KeyReader): WrittenSettings {
   const settings = {
     ...reader.written(CELL_KEYS.program),
+    ...writtenImageSettings(reader),
     ...reader.table("cell", "http") && { [HTTP_TABLE]: {}, ...reader.written(CELL_KEYS.http) },
   };
   const { command, http, isTcp } = programSettings({ settings });

@@ -82,19 +82,19 @@ export const REQUEST_TARGET: ValueType<string> = refined(
   targetOf,
 );
 
-/** A folder within the service's folder. */
-export const INNER_FOLDER: ValueType<string> = refined(
-  text('a folder within the service\'s folder, such as "dist"', (path) => path !== "" && !path.startsWith("/")),
+/** A file or folder within the service's folder. */
+export const INNER_PATH: ValueType<string> = refined(
+  text('a path within the service\'s folder, such as "dist"', (path) => path !== "" && !path.startsWith("/")),
   (path) => {
     const names = path.split(/[/\\]/).filter((name) => name !== "" && name !== ".");
     return names.includes("..") ? undefined : names.join("/") || ".";
   },
 );
 
-/** A table that has no keys. Its value is true. */
-export const EMPTY_TABLE: ValueType<true> = {
-  expected: "a table without keys",
-  read: (value) => isTable(value) && Object.keys(value).length === 0 ? true : undefined,
+/** The table `[cell.tcp]`. Its value is true, and its one key has a row of its own. */
+export const TCP_TABLE: ValueType<true> = {
+  expected: "a table without keys, or with an image's port",
+  read: (value) => isTable(value) && Object.keys(value).every((name) => name === "port") ? true : undefined,
 };
 
 /** Normalizes a host name. Also accepts a URL without a path, as copied from a browser. */

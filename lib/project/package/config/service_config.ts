@@ -7,6 +7,7 @@ import { findTomlFile, isTable, KeyReader, rowsOf, showValue, type Values } from
 import type { ServiceRouting } from "../../../service/mod.ts";
 import { CONFIG_BYTES_MAX } from "../format/package_limits.ts";
 import { writtenDataSettings } from "./data_settings.ts";
+import { NO_HOST_NETWORK } from "./image_settings.ts";
 import { writtenProgramSettings } from "./program_settings.ts";
 import { CELL_KEYS } from "./cell_keys.ts";
 import type { WrittenSettings } from "./release_settings.ts";
@@ -55,6 +56,12 @@ const ADVICE: readonly (readonly [path: RegExp, advice: string])[] = [
     "It belongs to a machine: write it below [node] in its node.toml.",
   ],
   [/^cell\.routing\..+\.shed$/, "It belongs to the service that is called."],
+  [
+    /^cell\.(?:capsid\.)?(?:privileged|privileges|cap_add|capabilities|devices|security_opt|sysctls)$/,
+    "Privileges are not supported: an image runs as one user, without capabilities and devices.",
+  ],
+  [/^cell\.(?:capsid\.)?(?:network_mode|host_network)$/, NO_HOST_NETWORK],
+  [/^cell\.working_dir$/, "Write workdir."],
   // The `autoscaler` role's name for cpu_target is target_cpu.
   [/^cell\.biology\.target_(cpu|in_flight|rps|p99|memory|metric).*/, "Write $1_target."],
   [/^cell\.(?!(?:biology|access|routing|capsid|cluster)\.).+\.version$/, "cell.lock holds the release."],
@@ -124,6 +131,7 @@ function advice(path: string, value: unknown): string | undefined {
   const isAuthor = typeof value === "string" && (/^ed25519:/i.test(value) || publicKeyIn(value) !== undefined);
   const [, name] = /^cell\.([^.]+)$/.exec(path) ?? [];
   if (isAuthor && name) return `A dependency is a table: ${name} = { authority = "ed25519:..." }`;
+  if (name === "network" && value === "host") return NO_HOST_NETWORK;
   const found = ADVICE.find(([pattern]) => pattern.test(path));
   return found && path.replace(...found);
 }

@@ -67,7 +67,7 @@ export function assertHasProgram(manifest: PackageManifest, env: Variables): voi
  */
 function machineProgramOf(manifest: PackageManifest): string | undefined {
   const word = programSettings(manifest).command?.[0];
-  if (word === undefined || word.includes("{")) return undefined;
+  if (word === undefined || manifest.image !== undefined || word.includes("{")) return undefined;
   if (word.includes("/")) return isAbsolute(word) ? word : undefined;
   const { folder = "", links = {}, executables = [] } = manifest.tree ?? {};
   const isPacked = (name: string): boolean => executables.includes(name) || Object.hasOwn(links, name);

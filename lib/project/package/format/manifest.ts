@@ -5,6 +5,7 @@ import { parseSchema, parseServiceEvents, type Schema, type ServiceEvents } from
 import type { MethodOrigin, RemoteImports } from "../../../schema/typescript/mod.ts";
 import { type ServiceRouting, usableServiceRouting } from "../../../service/mod.ts";
 import { PACKAGE_FILES_MAX } from "./package_limits.ts";
+import { parsePinnedImage, type PinnedImage } from "./pinned_image.ts";
 import { isTreeName, parseTree, type TreeManifest } from "./tree_manifest.ts";
 
 /** The format number of a package with a bundle. */
@@ -64,7 +65,8 @@ export interface PackageManifest {
   /** The application whose folder had the source. Absent outside of one, and in packages of Cell 0.2.0. */
   app?: AppNames;
   /**
-   * The base name of the source file. For a foreign program it is the command's first word, and for a site it is empty.
+   * The base name of the source file. For a foreign program it is the command's first word, for an image its reference, and for a
+   * site it is empty.
    */
   entry: string;
   /** The fingerprint of the schema. */
@@ -98,6 +100,8 @@ export interface PackageManifest {
   secrets?: string[];
   /** The remaining keys of the `cell.toml`, which `releaseSettings` reads. Absent if there are none. */
   settings?: { readonly [path: string]: unknown };
+  /** The image that `[cell] image` named when the package was built. */
+  image?: PinnedImage;
   /** The layout of an unbundled package, which holds the original files. */
   tree?: TreeManifest;
   /** The SHA-256 of every other file of the package, by name. */
@@ -127,6 +131,7 @@ export function manifestText(manifest: PackageManifest): string {
     ...(manifest.capsid === undefined ? {} : { capsid: manifest.capsid }),
     ...(manifest.secrets === undefined ? {} : { secrets: manifest.secrets }),
     ...(manifest.settings === undefined ? {} : { settings: sorted(manifest.settings) }),
+    ...manifest.image && { image: manifest.image },
     ...(tree === undefined
       ? {}
       : { tree: { ...tree, links: sorted(tree.links), native: sorted(tree.native), shown: sorted(tree.shown) } }),
@@ -163,8 +168,8 @@ export function hasSchedule({ events }: PackageManifest): boolean {
 }
 
 /** Whether a package has a setting that Cell 0.2.0 does not know. */
-export function needsFormat8({ settings, app, tree }: PackageManifest): boolean {
-  if (app?.prefixed.length || tree?.declared !== undefined) return true;
+export function needsFormat8({ settings, app, tree, image }: PackageManifest): boolean {
+  if (app?.prefixed.length || tree?.declared !== undefined || image !== undefined) return true;
   return /manual/i.test(String(settings?.["cell.data.failover"]));
 }
 
@@ -227,6 +232,7 @@ function checked(value: unknown, path: string): PackageManifest {
     ...(fields["isSingle"] === true && { isSingle: true }),
     ...(fields["secrets"] === undefined ? {} : { secrets: nameList(fields["secrets"], "secrets") }),
     ...(fields["settings"] === undefined ? {} : { settings: record(fields["settings"], "settings") }),
+    ...(fields["image"] === undefined ? {} : { image: parsePinnedImage(fields["image"]) }),
     ...(isTree ? { tree: parseTree(fields["tree"], Object.keys(files)) } : {}),
     files,
   };

@@ -21,11 +21,13 @@
  * deploy.
  *
  * **A foreign program or a site** has no imports to follow, so its whole folder is the package (`pack_folder.ts`).
+ * The package of an image has only the files that are mounted into it (`pack_mounts.ts`).
  *
  * **Turned down** (decision 0045): a bundle beside copied packages, which would load a shared dependency twice; copying
  * all of `node_modules`; and running the user's own code in a trial, which would migrate databases and send mail.
  */
 export { packFolder } from "./pack_folder.ts";
+export { packMounts } from "./pack_mounts.ts";
 export { listTreeInputs, packTree } from "./pack_tree.ts";
 export { filesMatching } from "./file_patterns.ts";
 export { gitignoreFilter } from "./folder_files.ts";

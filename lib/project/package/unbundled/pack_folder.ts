@@ -53,14 +53,9 @@ export async function packFolder(folder: string, config: ServiceConfig): Promise
     warnings.push(`${name} is a database, and is not served${how}`);
   }
   if (http?.static !== undefined) content.follow(join(folder, http.static));
-  const missing = command === undefined ? [] : addProductionPackages(content, folder);
-  if (missing.length > 0) warnings.push(`package.json needs ${missing.join(", ")}. Run npm install, and deploy again`);
+  if (command !== undefined) warnings.push(...addNpmPackages(content, folder));
   const program = command && addProgram(content, folder, command[0]!);
-  for (const link of new Set([...own.links, ...served.links])) {
-    if (!isExcluded(link) && !content.addLinkToContent(link)) {
-      warnings.push(`${link} is left out: the link leads to nothing that is packed. ${advice(folder, link)}`);
-    }
-  }
+  warnings.push(...addLinks(content, folder, [...own.links, ...served.links].filter((link) => !isExcluded(link))));
   warnings.push(...unpackedArguments(content, folder, command?.slice(1) ?? []));
   declared.assertNotDeclared(program);
   warnings.push(...declared.staticWarnings(http?.static));
@@ -108,6 +103,18 @@ export async function packFolder(folder: string, config: ServiceConfig): Promise
   };
 }
 
+/** Adds the npm packages that a folder's package.json needs. Returns a warning if some are not installed. */
+export function addNpmPackages(content: TreeContent, folder: string): string[] {
+  const missing = addProductionPackages(content, folder);
+  return missing.length === 0 ? [] : [`package.json needs ${missing.join(", ")}. Run npm install, and deploy again`];
+}
+
+/** Adds the links that lead to packed files. Returns a warning for each other link. */
+export function addLinks(content: TreeContent, folder: string, links: readonly string[]): string[] {
+  return [...new Set(links)].filter((link) => !content.addLinkToContent(link))
+    .map((link) => `${link} is left out: the link leads to nothing that is packed. ${advice(folder, link)}`);
+}
+
 /** The files that `before_release` names, with the imports of its script. */
 async function beforeReleaseContent(folder: string, config: ServiceConfig): Promise<TreeContent> {
   const { script, others } = beforeReleaseFiles(folder, config);
@@ -124,7 +131,7 @@ async function beforeReleaseContent(folder: string, config: ServiceConfig): Prom
  * Lists the program's own files, and appends the paths that `.gitignore` excludes to `ignored`. If there is a
  * package.json, it determines what is packed of `node_modules`.
  */
-function listOwnFiles(folder: string, isExcluded: (path: string) => boolean, ignored: string[]): FolderListing {
+export function listOwnFiles(folder: string, isExcluded: (path: string) => boolean, ignored: string[]): FolderListing {
   const isIgnored = gitignoreFilter(folder);
   const modules = existsSync(join(folder, "package.json")) ? join(folder, "node_modules") : undefined;
   return listFolder(folder, (path, isFolder) => {
@@ -136,7 +143,7 @@ function listOwnFiles(folder: string, isExcluded: (path: string) => boolean, ign
 }
 
 /** Returns the files that the patterns match. A cell.toml is included only if a pattern names it exactly. */
-function configuredFiles(folder: string, patterns: readonly string[]): string[] {
+export function configuredFiles(folder: string, patterns: readonly string[]): string[] {
   return patterns.filter((pattern) => !pattern.startsWith("!")).flatMap((pattern) => {
     const found = filesMatching(resolve(folder, pattern));
     const isWanted = (file: string) => basename(file) !== CONFIG_FILE || file === resolve(folder, pattern);

@@ -1,0 +1,90 @@
+import { posix } from "node:path";
+import { CellError, toCellError } from "../../../base/mod.ts";
+import { parseValue } from "../../../host/toml/mod.ts";
+import { CELL_KEYS } from "./cell_keys.ts";
+import { IMAGE_KEYS } from "./image_keys.ts";
+import { programSettings } from "./program_settings.ts";
+import type { ServiceConfig } from "./service_config.ts";
+
+/** The parts of an image's configuration that a deploy needs. */
+export interface ImageDefaults {
+  readonly volumes: readonly string[];
+  /** The exposed TCP ports. */
+  readonly ports: readonly number[];
+  /** A signal's name, or its number on Linux. */
+  readonly stopSignal?: string | undefined;
+}
+
+/** The numbers of the stop signals on Linux. A deploy from macOS would find others in `node:os`. */
+const LINUX_SIGNALS: { readonly [number: string]: NodeJS.Signals } = {
+  1: "SIGHUP",
+  2: "SIGINT",
+  3: "SIGQUIT",
+  10: "SIGUSR1",
+  12: "SIGUSR2",
+  15: "SIGTERM",
+  28: "SIGWINCH",
+};
+
+/**
+ * Fills in `volumes`, `port` and `stop_signal` from the image, so that a node that has only the package knows them.
+ * Throws INVALID_ARGUMENT if the volumes contradict another setting.
+ */
+export function withImageDefaults(
+  written: ServiceConfig,
+  defaults: ImageDefaults,
+): { config: ServiceConfig; warnings: string[] } {
+  const { image, http, isTcp } = programSettings(written);
+  const { reference, mounts, port } = image!;
+  const settings = { ...written.settings };
+  const warnings: string[] = [];
+
+  settings[IMAGE_KEYS.volumes.path] ??= ownVolumes(reference, defaults).filter((path) => !(path in mounts));
+
+  const { ports, stopSignal } = defaults;
+  if (port === undefined && (http !== undefined || isTcp)) {
+    if (ports.length === 1) settings[(isTcp ? IMAGE_KEYS.tcpPort : IMAGE_KEYS.httpPort).path] = ports[0];
+    if (ports.length > 1) {
+      warnings.push(
+        `${reference} exposes the ports ${ports.join(", ")}, so Cell expects it at $PORT. ` +
+          `To choose one, write port = ${ports[0]} below [cell.${isTcp ? "tcp" : "http"}]`,
+      );
+    }
+  }
+
+  const { path, type } = CELL_KEYS.program.stopSignal;
+  if (stopSignal && settings[path] === undefined) {
+    const signal = LINUX_SIGNALS[stopSignal] ?? type.read(stopSignal);
+    if (signal !== undefined) settings[path] = signal;
+    else warnings.push(`${reference} asks for the stop signal ${JSON.stringify(stopSignal)}, and gets SIGTERM`);
+  }
+
+  const config = { ...written, settings };
+  assertOneInstance(config);
+  return { config, warnings };
+}
+
+function ownVolumes(reference: string, { volumes }: ImageDefaults): string[] {
+  try {
+    return parseValue(IMAGE_KEYS.volumes.type, volumes.map((path) => posix.resolve("/", path)));
+  } catch (error) {
+    const why = `${toCellError(error).message}. Write volumes below [cell] to replace them`;
+    throw new CellError("INVALID_ARGUMENT", `the volumes of ${reference}: ${why}`, { cause: error });
+  }
+}
+
+function assertOneInstance(config: ServiceConfig): void {
+  const { volumes } = programSettings(config).image!;
+  const { swap, minReplicas = 1, maxReplicas = 1 } = config;
+  const [setting] = [
+    ...swap === "beside" ? ['swap = "beside"'] : [],
+    ...minReplicas > 1 ? [`min_replicas = ${minReplicas}`] : [],
+    ...maxReplicas > 1 ? [`max_replicas = ${maxReplicas}`] : [],
+  ];
+  if (volumes.length === 0 || setting === undefined) return;
+  throw new CellError(
+    "INVALID_ARGUMENT",
+    `${setting}: an image with volumes has one instance at a time, because two would share ${volumes.join(", ")}. ` +
+      "If it keeps nothing there, write volumes = [] below [cell]",
+  );
+}

@@ -1,0 +1,73 @@
+import { expect, test } from "bun:test";
+import { type ImageDefaults, withImageDefaults } from "./image_defaults.ts";
+import { ownsDataFolder, programSettings } from "./program_settings.ts";
+import { parseServiceConfig } from "./service_config.ts";
+
+const POSTGRES: ImageDefaults = { volumes: ["/var/lib/pg/"], ports: [5432], stopSignal: "2" };
+
+function resolved(text: string, defaults: Partial<ImageDefaults> = {}): ReturnType<typeof withImageDefaults> {
+  const config = parseServiceConfig("cell.toml", `[cell]\nimage = "pg:17"\n${text}`);
+  return withImageDefaults(config, { ...POSTGRES, ...defaults });
+}
+
+test("the volumes, the only port and the stop signal come from the image", () => {
+  expect(programSettings(resolved("[cell.tcp]").config)).toMatchObject({
+    command: [],
+    stopSignal: "SIGINT",
+    image: { reference: "pg:17", volumes: ["/var/lib/pg"], mounts: {}, port: 5432 },
+  });
+  expect(ownsDataFolder(resolved("").config)).toBe(true);
+});
+
+test("written keys replace those of the image", () => {
+  const { config } = resolved(
+    'volumes = []\nstop_signal = "term"\nuser = 0\nentrypoint = []\nmounts = { "/app/" = "./" }\n[cell.http]\nport = 80',
+  );
+  expect(programSettings(config)).toMatchObject({
+    stopSignal: "SIGTERM",
+    image: { volumes: [], user: "0", entrypoint: [], mounts: { "/app": "." }, port: 80 },
+  });
+  expect(ownsDataFolder(config)).toBe(false);
+});
+
+test("a mount replaces the image's volume at its path", () => {
+  expect(programSettings(resolved('mounts = { "/var/lib/pg" = "pg" }').config).image?.volumes).toEqual([]);
+});
+
+test("several ports and an unknown signal give warnings instead of defaults", () => {
+  const { config, warnings } = resolved("[cell.http]", { ports: [80, 443], stopSignal: "SIGRTMIN+3" });
+  expect(programSettings(config).image?.port).toBeUndefined();
+  expect(warnings).toEqual([
+    expect.stringContaining("port = 80 below [cell.http]"),
+    expect.stringContaining("SIGTERM"),
+  ]);
+});
+
+test.each([
+  ["privileged = true", "Privileges are not supported"],
+  ['cap_add = ["NET_ADMIN"]', "Privileges are not supported"],
+  ['network_mode = "host"', "host's network is not supported"],
+  ['[cell.capsid]\nnetwork = "host"', "host's network is not supported"],
+  ['volumes = ["/var/run/docker.sock:/var/run/docker.sock"]', "Docker socket is not supported"],
+  ['mounts = { "/sock" = "/run/docker.sock" }', "Docker socket is not supported"],
+  ['[cell.capsid]\nwrite = ["/run/docker.sock"]', "Docker socket is not supported"],
+  ['[cell.capsid]\nsandbox = "off"', "always runs under bubblewrap"],
+  ['volumes = ["./data:/data"]', "only the path in the image"],
+  ['volumes = ["/data/../.."]', "an absolute path"],
+  ['volumes = ["//"]', "nothing can be mounted at /"],
+  ['mounts = { "/proc/sys" = "a" }', "nothing can be mounted at /proc/sys"],
+  ['mounts = { "/a" = "../a" }', "within the service's folder"],
+  ['mounts = { "/a" = "a", "/a/" = "b" }', "named twice"],
+  ['volumes = ["/a"]\nmounts = { "/a" = "a" }', "in mounts too"],
+  ['entry = "a.ts"', "an image or an entry"],
+  ['swap = "beside"', "two would share /var/lib/pg"],
+  ["[cell.biology]\nmax_replicas = 2", "two would share /var/lib/pg"],
+  ["[cell.tcp]\nport = 0", "from 1 to 65535"],
+])("an image with %j is refused", (text, message) => {
+  expect(() => resolved(text)).toThrow(message);
+});
+
+test.each([['[cell]\nvolumes = ["/a"]', "without image"], ["[cell.http]\nport = 80", "$PORT"]])(
+  "%j needs an image",
+  (text, message) => expect(() => parseServiceConfig("cell.toml", text)).toThrow(message),
+);

@@ -1,0 +1,73 @@
+import { realpathSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { CellError, counted, formatSize } from "../../../base/mod.ts";
+import { programSettings } from "../config/program_settings.ts";
+import { CONFIG_FILE, type ServiceConfig } from "../config/service_config.ts";
+import type { PackedCode } from "../pack_bundle_or_tree.ts";
+import { sourceFile } from "../store/file_content.ts";
+import { exclusionsOf, isInside, kindOf, matcherOf } from "./file_patterns.ts";
+import { listStaticFolder } from "./folder_files.ts";
+import { addLinks, addNpmPackages, configuredFiles, listOwnFiles } from "./pack_folder.ts";
+import { TreeContent, TreeLayout } from "./tree_layout.ts";
+import { assertSize } from "./tree_size.ts";
+
+/**
+ * Packs the `mounts` and the static files of a service with an image. `folder` must be a real path. The local image at
+ * `imagePath` stays out. Throws like `packFolder`.
+ */
+export function packMounts(folder: string, config: ServiceConfig, imagePath: string | undefined): PackedCode {
+  const { image, http } = programSettings(config);
+  const { files: patterns = [] } = config;
+  const isUnwanted = matcherOf(folder, exclusionsOf(patterns));
+  const isExcluded = (path: string): boolean => path === imagePath || isUnwanted(path);
+  const content = new TreeContent();
+  const sources = Object.values(image!.mounts).map((name) => sourceOf(content, folder, name));
+  const { file: files = [], folder: folders = [] } = Object.groupBy(sources, (path) => kindOf(path)!);
+  const listings = folders.map((path) => listOwnFiles(path, isExcluded, []));
+  if (http?.static !== undefined) {
+    listings.push(listStaticFolder(folder, http.static));
+    content.follow(join(folder, http.static));
+  }
+  for (const file of [...files, ...listings.flatMap(({ files }) => files), ...configuredFiles(folder, patterns)]) {
+    if (!isExcluded(file)) content.add(file);
+  }
+  const warnings = [
+    ...folders.flatMap((path) => addNpmPackages(content, path)),
+    ...addLinks(content, folder, listings.flatMap(({ links }) => links).filter((link) => !isExcluded(link))),
+  ];
+  const empty = sources.find((path) => !content.holds(path));
+  if (empty !== undefined) throw refused(`${empty} has no files to pack. A folder for data belongs in volumes`);
+  assertSize(content, folder);
+
+  const layout = new TreeLayout(content, join(folder, CONFIG_FILE));
+  const nameOf = (path: string): string => layout.nameOf(path)!;
+  const paths = [...content.files].sort();
+  const packed = new Map(paths.map((path) => [nameOf(path), sourceFile(path)]));
+  const bytes = packed.values().reduce((sum, { length }) => sum + length, 0);
+  return {
+    files: packed,
+    services: [],
+    warnings,
+    notes: packed.size === 0 ? [] : [`packed ${counted(packed.size, "file")} beside the image, ${formatSize(bytes)}`],
+    tree: {
+      folder: nameOf(folder),
+      options: {},
+      links: Object.fromEntries([...content.links].map((ends) => ends.map(nameOf))),
+      executables: paths.filter((path) => statSync(path).mode & 0o100).map(nameOf),
+      native: {},
+      shown: {},
+    },
+  };
+}
+
+/** Returns the real path of a mount's source, and adds the links on the way to it. */
+function sourceOf(content: TreeContent, folder: string, name: string): string {
+  const path = join(folder, name);
+  if (kindOf(path) === undefined) throw refused(`there is no file or folder ${path}`);
+  if (!isInside(realpathSync(path), folder)) throw refused(`the link ${path} leads out of ${folder}`);
+  return content.follow(path);
+}
+
+function refused(why: string): CellError {
+  return new CellError("INVALID_ARGUMENT", `[cell] mounts: ${why}`);
+}
