@@ -24,6 +24,39 @@ test.each(["whole", "alone"])("no other application replaces a service that was 
   expect(await said(cluster, outside)).toContain("web belongs to the application shop");
 });
 
+const at = (host: string): string => `[cell.http]\nhosts = ["${host}.example.com"]`;
+
+test.each<Record<string, string>[]>([
+  [{ web: at("shop"), api: "" }, { web: at("blog"), api: "" }],
+  [{ web: "", api: "" }, { web: "" }],
+])(
+  "another checkout of an unnamed application deploys a service, and another application does not",
+  async (own, other) => {
+    await using cluster = new FakeCluster();
+    cluster.appTable = "";
+    await cluster.deploy(cluster.app(own));
+    cluster.checkout = "build-17";
+    cluster.app(own, 2);
+    await cluster.deploy(cluster.service("web", own["web"]));
+    expect(packageManifest(cluster.running.get("web")!).app?.name).toBe("shop");
+    cluster.app(other);
+    await expect(said(cluster, cluster.service("web", other["web"]))).rejects.toThrow(
+      "belongs to the application shop",
+    );
+  },
+);
+
+test("a clone of an unnamed application's repository deploys its service", async () => {
+  await using cluster = new FakeCluster();
+  cluster.appTable = "";
+  await cluster.deploy(cluster.app({ web: "" }));
+  cluster.checkout = "workspace";
+  cluster.app({ web: "" }, 2);
+  await Bun.$`git init -q && git remote add origin git@example.com:Shop.git`.cwd(cluster.appFolder);
+  await cluster.deploy(cluster.service("web"));
+  expect(cluster.changes).toContain("keep web");
+});
+
 test("a prefix applies to names, the order and access lists, and keeps the services off older nodes", async () => {
   await using cluster = new FakeCluster();
   cluster.appTable = PREFIXED;

@@ -1,5 +1,5 @@
 import { mapConcurrent, prefixedName } from "../../base/mod.ts";
-import { type AppLock, type AppScope, lockApp, readAppTypes, shownPath } from "../app/mod.ts";
+import { type AppLock, type AppScope, lockApp, readAppTypes, shownPath, withRecognizedApp } from "../app/mod.ts";
 import { reportChanges } from "../consequences/mod.ts";
 import type {
   Context,
@@ -46,7 +46,7 @@ export async function plan(caller: DeployContext, subject: Subject, options: Dep
       return caller.emit(event);
     },
   };
-  const { scope, releases, target } = partsOf(subject);
+  const { scope, releases, target } = await partsOf(context, subject);
   const guards = new InheritedGuards(context, target.kind !== "node");
   const read: Draft = {
     options,
@@ -78,8 +78,13 @@ export async function plan(caller: DeployContext, subject: Subject, options: Dep
   return { steps, findings, services, options, app, lock, [Symbol.asyncDispose]: () => owned.disposeAsync() };
 }
 
-function partsOf(subject: Subject): { scope?: AppScope; releases: Release[]; target: Target } {
-  if ("release" in subject) return { releases: [subject.release], target: subject.target };
+async function partsOf(
+  { agent }: Context,
+  subject: Subject,
+): Promise<{ scope?: AppScope; releases: Release[]; target: Target }> {
+  if ("release" in subject) {
+    return { releases: [await withRecognizedApp(agent, subject.release)], target: subject.target };
+  }
   const { scope } = subject;
   const releases = scope.services.map(({ folder, name, stage }): Release => ({
     mode: "deploy",

@@ -2,7 +2,7 @@ import { rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { CellError } from "../../base/mod.ts";
 import { PREFIXED_VARIABLE } from "../../host/home/mod.ts";
-import { packageManifest } from "../../project/package/mod.ts";
+import { packageManifest, programSettings } from "../../project/package/mod.ts";
 import type {
   AppMember,
   DeployPreview,
@@ -40,6 +40,8 @@ export class FakeCluster implements AsyncDisposable {
   readonly waitingApps = new Map<string, string>();
   /** The keys of `[app]` that `app` writes. */
   appTable = 'name = "shop"';
+  /** The name of the application's folder. */
+  checkout = "shop";
   isLocked = false;
   readonly #before = new Map<string, string | undefined>();
   readonly #place = new TestHome();
@@ -55,20 +57,24 @@ export class FakeCluster implements AsyncDisposable {
     provideDependencies: () => Promise.resolve(),
   };
 
+  get appFolder(): string {
+    return join(this.#place.folder, this.checkout);
+  }
+
   /** Writes a program whose cell.toml continues with `settings`, and returns it as a subject of its own. */
   service(name: string, settings = "", target: Target = { kind: "cluster" }): Subject {
-    const path = this.#place.write(`shop/${name}/cell.toml`, `[cell]\ncommand = ["true"]\n${settings}`);
+    const path = this.#place.write(`${this.checkout}/${name}/cell.toml`, `[cell]\ncommand = ["true"]\n${settings}`);
     return { release: scopedRelease({ mode: "deploy", source: dirname(path) }), target };
   }
 
   /** Writes the application `shop` with exactly these services. Another `version` changes all their packages. */
   app(services: Record<string, string>, version = 1): Subject {
-    rmSync(join(this.#place.folder, "shop"), { recursive: true, force: true });
+    rmSync(this.appFolder, { recursive: true, force: true });
     for (const [name, settings] of Object.entries(services)) {
       this.service(name, settings);
-      this.#place.write(`shop/${name}/version.txt`, String(version));
+      this.#place.write(`${this.checkout}/${name}/version.txt`, String(version));
     }
-    return { scope: enterApp(dirname(this.#place.write("shop/cell.toml", `[app]\n${this.appTable}`))) };
+    return { scope: enterApp(dirname(this.#place.write(`${this.checkout}/cell.toml`, `[app]\n${this.appTable}`))) };
   }
 
   /** Plans and executes a deploy. `changes` and `events` then have only its own entries. */
@@ -93,7 +99,11 @@ export class FakeCluster implements AsyncDisposable {
     const methods: Partial<Record<keyof AgentClient, unknown>> = {
       members: none,
       services: none,
-      sites: none,
+      sites: async () =>
+        [...this.running].flatMap(([service, id]) => {
+          const { http } = programSettings(packageManifest(id));
+          return http ? [{ ...http, service }] : [];
+        }),
       nodeExposures: none,
       releases: none,
       discover: none,
@@ -109,10 +119,10 @@ export class FakeCluster implements AsyncDisposable {
         filesOn: [],
         hasFilesHere: this.files.has(name),
       }),
-      packagedApps: async (services: string[]) =>
+      packagedApps: async (services?: string[]) =>
         [...this.running].flatMap(([service, id]) => {
           const { app } = packageManifest(id);
-          return app && services.includes(service)
+          return app && (services?.includes(service) ?? true)
             ? [{ service, app: app.name, hasPrefix: app.prefixed.length > 0 }]
             : [];
         }),

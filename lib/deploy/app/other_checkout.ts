@@ -1,0 +1,44 @@
+/** Recognizes an application without `[app] name` in a checkout whose folder has another name, as on a build server. */
+import { existsSync } from "node:fs";
+import { basename, join } from "node:path";
+import { CellError, SECOND, tolerating } from "../../base/mod.ts";
+import { runChild } from "../../host/sys/mod.ts";
+import { type App, appFolderAround, readApp } from "../../project/app/mod.ts";
+import { programSettings, serviceIdentity } from "../../project/package/mod.ts";
+import { type AgentClient, nameOwners, serviceOwners, withoutStage } from "../../service/agent_client/mod.ts";
+import type { Release } from "../model/mod.ts";
+
+const GIT_MS_MAX = 5 * SECOND;
+
+/** Gives the release of a single source to the service's owner, if the source lies in another checkout of that owner. */
+export async function withRecognizedApp(agent: AgentClient, release: Release): Promise<Release> {
+  const { source, name, stage, app } = release;
+  if (typeof source !== "string" || app === undefined || app.prefixed.length > 0) return release;
+  const checkout = tolerating(CellError, () => readApp(appFolderAround(source)!));
+  if (checkout === undefined || checkout.isNamed) return release;
+  const [deployed] = await nameOwners(agent, [serviceIdentity(source, name, stage).name]);
+  const owner = withoutStage(deployed?.app ?? app.name);
+  if (owner === app.name) return release;
+  const isSame = await repositoryName(checkout.folder) === owner || await resembles(agent, checkout, owner);
+  return isSame ? { ...release, app: { ...app, name: owner } } : release;
+}
+
+/** Whether a checkout shares a host with the deployed application `app`. If neither has hosts, their services decide. */
+async function resembles(agent: AgentClient, { services }: App, app: string): Promise<boolean> {
+  const members = (await serviceOwners(agent)).flatMap((one) => one.app === app ? [one.service] : []);
+  const deployedHosts = (await agent.sites()).flatMap(({ service, hosts, path }) =>
+    members.includes(service) ? hosts.map((host) => host + path) : []
+  );
+  const ownHosts = services.flatMap(({ config }) => programSettings(config).http ?? [])
+    .flatMap(({ hosts, path }) => hosts.map((host) => host + path));
+  if (deployedHosts.length + ownHosts.length > 0) return ownHosts.some((host) => deployedHosts.includes(host));
+  // Unrelated applications often share one name, such as `web`.
+  return members.length > 1 && Bun.deepEquals(members.sort(), services.map(({ name }) => name).sort());
+}
+
+/** The name of the repository that `folder` is a clone of. */
+async function repositoryName(folder: string): Promise<string | undefined> {
+  if (!existsSync(join(folder, ".git")) || Bun.which("git") === null) return undefined;
+  const { stdout } = await runChild(["git", "config", "remote.origin.url"], { cwd: folder, timeout: GIT_MS_MAX });
+  return basename(stdout.trim().replaceAll(":", "/").replace(/\/?\.git\/?$/, "")).toLowerCase();
+}
