@@ -3,7 +3,24 @@ import { rmSync } from "node:fs";
 import { dirname } from "node:path";
 import { buildPackage } from "../../project/package/mod.ts";
 import { TestHome } from "../../service/testing/mod.ts";
-import { listedDifference, missedListedFile, needsOwnFolder } from "./listed_folders.ts";
+import { listedDifference, missedListedFile, needsOwnFolder, overlapWarnings } from "./listed_folders.ts";
+
+test("a library is taken to list a folder that it gets, for the files that no source names", async () => {
+  await using place = new TestHome();
+  const add = async (name: string): Promise<string> => {
+    place.write(`web/${name}`, "");
+    place.write("web/main.js", 'loadAll({ from: "./posts/" })\nexpress.static("files")\nviews("views").render("home")');
+    return (await buildPackage(dirname(place.write("web/cell.toml", '[cell]\ncommand = ["true"]')))).sha256;
+  };
+  const plain = await add("posts/first.md");
+  for (const name of ["files/manual.txt", "views/home.html"]) {
+    expect(listedDifference(plain, await add(name))).toBeUndefined();
+  }
+  const withPost = await add("posts/second.md");
+  expect(listedDifference(withPost, plain)).toBe("posts/second.md");
+  expect(overlapWarnings(plain, withPost)).toEqual([expect.stringContaining("only one release has posts/second.md")]);
+  expect(overlapWarnings(plain, plain)).toEqual([]);
+});
 
 test("releases take turns only for a name that one of them would find in a listing", async () => {
   await using place = new TestHome();

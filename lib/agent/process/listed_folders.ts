@@ -16,7 +16,7 @@ import {
   packagePath,
   programSettings,
 } from "../../project/package/mod.ts";
-import { listingsIn } from "./listings_in_source.ts";
+import { type Listing, listingsIn, passedFoldersIn } from "./listings_in_source.ts";
 
 /** The bounds of the sources that are searched, since the agent answers nobody meanwhile. */
 const SOURCES_MAX = 500;
@@ -29,7 +29,17 @@ const MISSING = /ENOENT|no such file|not ?found|not exist|no module named|cannot
 
 /** Returns a name that only one of two packages has, in a folder that the instances of the other list. */
 export function listedDifference(running: string, next: string): string | undefined {
-  return listedAddition(running, next) ?? firstListed(next, "instance", namesOnlyIn(running, next));
+  return listedAddition(running, next) ?? firstListed(next, "instance", namesOnlyIn(running, next)) ??
+    firstPassed(running, next) ?? firstPassed(next, running);
+}
+
+/** The warning for releases that should take turns, but overlap because the user has asked for it. */
+export function overlapWarnings(running: string, next: string): string[] {
+  const name = listedDifference(running, next);
+  return name === undefined ? [] : [
+    `only one release has ${name}, and the code lists its folder. While both run, the other release finds a link ` +
+    'there that leads nowhere. A deploy without a canary, --parallel and swap = "beside" avoids that',
+  ];
 }
 
 /** Whether the `before_release` of `next` would list names of `running`, or add names that `running` lists. */
@@ -72,14 +82,32 @@ function firstListed(sha256: string, user: "instance" | "before_release", names:
   if (names.length === 0) return undefined;
   const folders = foldersOf(names);
   for (const { name: source, text } of sourcesOf(sha256, user)) {
-    for (const { folder, suffix } of listingsIn(source, text).filter(({ folder }) => folders.has(folder))) {
-      const isInside = (name: string): boolean =>
-        folder === "." ? dirname(name) === "." : name.startsWith(`${folder}/`);
-      const listed = names.find((name) => isInside(name) && name.endsWith(suffix));
+    for (const listing of listingsIn(source, text).filter(({ folder }) => folders.has(folder))) {
+      const listed = names.find((name) => isListed(name, listing));
       if (listed !== undefined) return listed;
     }
   }
   return undefined;
+}
+
+/**
+ * Returns a file that only `other` has, in a folder that `lacking` passes to a library. It counts only if no source of
+ * `other` names it, because the library must then find it by itself.
+ */
+function firstPassed(lacking: string, other: string): string | undefined {
+  const names = namesOnlyIn(other, lacking).filter((name) => !MIGRATION.test(name) && !CODE_NAME.test(name));
+  if (names.length === 0) return undefined;
+  const folders = foldersOf(names);
+  const passed = sourcesOf(lacking, "instance").flatMap(({ text }) => passedFoldersIn(text))
+    .filter(({ folder }) => folders.has(folder)).take(SOURCES_MAX).toArray();
+  if (passed.length === 0) return undefined;
+  const sources = sourcesOf(other, "instance").toArray();
+  return names.values().filter((name) => passed.some((listing) => isListed(name, listing))).take(SOURCES_MAX)
+    .find((name) => !sources.some(({ text }) => text.includes(parse(name).name)));
+}
+
+function isListed(name: string, { folder, suffix }: Listing): boolean {
+  return (folder === "." ? dirname(name) === "." : name.startsWith(`${folder}/`)) && name.endsWith(suffix);
 }
 
 /** The command and the sources that `user` may run, beginning with those nearest to the service's folder. */

@@ -14,6 +14,11 @@ const ASSIGNMENT = /^\s*(?:\w+ ){0,3}\$?(\w+)(?:: \w+)? ?:?=(.*)/;
 /** Matches the expressions for a folder of the package, which has the files of one release. */
 const IN_PACKAGE = /__dirname|import\.meta|__DIR__|__FILE__|__dir__|\.resolve\(\)|realpath/;
 const QUOTED = /(["'`])(.*?)\1/g;
+/** Matches a relative path that is the first or a named argument of a call. */
+const PATH_ARGUMENT = /(?:\(|[({,]\s*\w{1,50}\s?[:=])\s?["'`]([\w.][\w./*-]*)["'`]\s?[,)}]/g;
+/** Matches a line that opens single files of a folder, or only builds a path. */
+const OPENS_BY_NAME =
+  /static|public|assets|dist\b|build\b|serve|send|join|resolve|path\(|require|import|mk_?dir|makedirs/i;
 
 /** A listing of the names in a folder that end with `suffix`. */
 export interface Listing {
@@ -25,7 +30,7 @@ export interface Listing {
 export function listingsIn(name: string, text: string): Listing[] {
   const isShell = name.endsWith(".sh") || /^#!.*sh\b/.test(text);
   if (!isShell && !/dir|glob|walk|iter_modules|listFiles/i.test(text)) return [];
-  const lines = text.split("\n").filter((line) => line.length <= LINE_LENGTH_MAX && !COMMENT.test(line));
+  const lines = codeLines(text);
   const found = lines.values().flatMap((line) => line.matchAll(isShell ? SHELL_LISTING : LISTING_CALL))
     .take(LISTINGS_MAX).map(([, first = "", second = ""]) => `${first} ${second}`.trim()).toArray();
   if (isShell || found.length === 0) return found.map(listingOf);
@@ -41,6 +46,17 @@ export function listingsIn(name: string, text: string): Listing[] {
     if (base === "" && parts[0]!.startsWith("*") && !/^(?:glob )?["'`]/.test(call)) return [];
     return listingOf(join(base, ...parts));
   });
+}
+
+/** Returns the folders that a source passes to other code, which may list them. */
+export function passedFoldersIn(text: string): Listing[] {
+  return codeLines(text).filter((line) => !OPENS_BY_NAME.test(line) && !IN_PACKAGE.test(line))
+    .flatMap((line) => [...line.matchAll(PATH_ARGUMENT)].map(([, path]) => listingOf(path!)))
+    .filter(({ folder }) => folder !== ".");
+}
+
+function codeLines(text: string): string[] {
+  return text.split("\n").filter((line) => line.length <= LINE_LENGTH_MAX && !COMMENT.test(line));
 }
 
 function listingOf(pattern: string): Listing {

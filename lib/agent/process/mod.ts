@@ -25,7 +25,7 @@
  * standard file descriptors and the listed environment variables.
  */
 export { evictStaleAgents } from "./evict_stale_agents.ts";
-export { listedDifference, missedListedFile, needsOwnFolder } from "./listed_folders.ts";
+export { listedDifference, missedListedFile, needsOwnFolder, overlapWarnings } from "./listed_folders.ts";
 export { countProcesses, type HeldPort, heldPorts } from "./instance_listening_ports.ts";
 export { awaitDrain, findOrphans, killOrphans } from "./orphans.ts";
 export { reapInheritedChildren } from "./inherited_children.ts";

@@ -26,6 +26,7 @@ import { whyUnloadable } from "../../host/sys/mod.ts";
 import { isStopped } from "../supervisor/mod.ts";
 import { type Code, type DeployPlan, planDeploy, type ReleaseRequest } from "./deploy_plan.ts";
 import { previewOf } from "./deploy_changes.ts";
+import { forcedOverlapWarnings } from "./forced_overlap.ts";
 import type { LocalServices } from "./local_services.ts";
 import { waitForSecretsTrial } from "./trial_wait.ts";
 import { assertNotNear, assertRulesFit } from "../autoscaler/mod.ts";
@@ -136,7 +137,8 @@ async function checkedPlan(
   const idleMemoryBytes = plan.release === undefined ? undefined : supervisor.scaled.idleMemoryBytes(service);
   assertNotNear(service, rules);
   assertRulesFit(rules, { schema: code.schema, maxReplicas, idleMemoryBytes });
-  return { before, plan, sandboxWarnings };
+  const overlap = forcedOverlapWarnings(plan.previous?.package, request);
+  return { before, plan, sandboxWarnings: [...sandboxWarnings, ...overlap] };
 }
 
 /** Stores a plan, and returns the number of its release. */

@@ -20,3 +20,4 @@ export { waitForSecretsTrial } from "./trial_wait.ts";
 export { withError } from "./service_status.ts";
 export { missingSecrets } from "./missing_secrets.ts";
 export { hasPublicGateway } from "./public_gateway.ts";
+export { forcedOverlapWarnings } from "./forced_overlap.ts";

@@ -13,6 +13,7 @@ import { packageManifest } from "../../../project/package/mod.ts";
 import type { AgentService } from "../../api/mod.ts";
 import {
   earlierRelease,
+  forcedOverlapWarnings,
   type LocalServices,
   previewOf,
   previousOf,
@@ -75,7 +76,8 @@ export class PreviewService implements Omit<PreviewApi, "previewInstall"> {
     });
     // Check the sandbox only if the service runs here. Other nodes lack the package, and this node may get no replica.
     const sandbox = here && orElse(() => this.local.supervisor.sandboxes?.choose(after), undefined);
-    return { ...preview, sandboxWarnings: [...sandbox?.warnings ?? []] };
+    const warnings = [...preview.warnings ?? [], ...forcedOverlapWarnings(before?.package, request)];
+    return { ...preview, ...warnings.length > 0 && { warnings }, sandboxWarnings: [...sandbox?.warnings ?? []] };
   }
 
   async previewRollback(service: string, to?: number): Promise<DeployPreview> {
