@@ -17,7 +17,8 @@ export class AgentHome {
   readonly home: string;
   private readonly sources: string;
 
-  protected constructor(private readonly context: CaseContext) {
+  /** `launcher` precedes each command, to run it in a network namespace. */
+  protected constructor(private readonly context: CaseContext, private readonly launcher: readonly string[] = []) {
     this.home = context.resources.agentHome();
     this.sources = context.resources.temporaryDirectory();
   }
@@ -45,7 +46,7 @@ export class AgentHome {
 
   /** Runs `cell ...args` to its end, which has to be a success; gives what it printed. */
   async cell(...args: string[]): Promise<string> {
-    const child = Bun.spawn([this.context.binary, ...args], {
+    const child = Bun.spawn([...this.launcher, this.context.binary, ...args], {
       env: { ...process.env, CELL_HOME: this.home },
       stdin: "ignore",
       stdout: "pipe",
@@ -60,7 +61,9 @@ export class AgentHome {
   /** Starts a program of `load/` that calls services of this home. */
   startClient(file: string, ...args: string[]): Program {
     const script = join(import.meta.dir, "..", "load", file);
-    return this.context.resources.start([process.execPath, script, ...args], { env: { CELL_HOME: this.home } });
+    return this.context.resources.start([...this.launcher, process.execPath, script, ...args], {
+      env: { CELL_HOME: this.home },
+    });
   }
 
   /** What the agent says of its instances. */

@@ -1,6 +1,7 @@
 import { writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { NodeStatus, OwnedDataStatus } from "../../../lib/service/agent_api/mod.ts";
+import { Wan, whyNoWan } from "../../../test/harness/mod.ts";
 import { type CaseContext, ClusterHome, LoadClient } from "../../harness/mod.ts";
 import { until } from "../consensus/mod.ts";
 
@@ -23,7 +24,18 @@ export function fill(megabytes: number): void {
 `;
 }
 
-/** A cluster on the loopback interface. */
+/** The rate of the line of `startLine`. */
+export const LINE_BITS_PER_SECOND = 100e6;
+const LINE_RTT_MS = 30;
+
+/** Starts two hosts with a line of 30 ms and 100 Mbit/s. If this machine cannot, says why and returns undefined. */
+export async function startLine({ progress }: CaseContext): Promise<Wan | undefined> {
+  const reason = whyNoWan();
+  if (reason !== undefined) return void progress(`skipped: ${reason}`);
+  return await Wan.start([[0, LINE_RTT_MS], [LINE_RTT_MS, 0]], { bitsPerSecond: LINE_BITS_PER_SECOND });
+}
+
+/** A cluster on the loopback interface, or on a shaped line. */
 export class DataCluster {
   readonly homes: ClusterHome[] = [];
   readonly names = new Map<ClusterHome, string>();
@@ -36,8 +48,16 @@ export class DataCluster {
     return cluster;
   }
 
-  async addNode(): Promise<void> {
-    const home = await ClusterHome.up(this.context);
+  /** Starts a node on each host. */
+  static async onLine(context: CaseContext, wan: Wan): Promise<DataCluster> {
+    const cluster = new DataCluster(context);
+    for (const [site, { address }] of wan.hosts.entries()) await cluster.addNode(address, wan.on(site, []));
+    return cluster;
+  }
+
+  /** For the parameters, see `ClusterHome.up`. */
+  async addNode(address?: string, launcher?: readonly string[]): Promise<void> {
+    const home = await ClusterHome.up(this.context, address, launcher);
     if (this.homes.length > 0) await home.cell("join", await this.homes[0]!.token());
     this.homes.push(home);
     this.names.set(home, (await home.askInstance<NodeStatus>("nucleus", "status")).node);
