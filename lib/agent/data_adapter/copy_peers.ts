@@ -17,26 +17,26 @@ export class CopyPeers {
   /** Returns a client for the follower that stores a copy of the service's data on `node`. */
   of(service: string, node: string): CopyPeer {
     const agent = () => this.cluster.networkFor("copying data").remoteNodes.agentOf(node);
+    let keepsOrder = false;
     return {
       async open(header) {
         const [id, ...pieces] = await Array.fromAsync(agent().openCopy(service, header));
         return { id: Buffer.from(id!).toString(), table: FileTable.decode(pieces) };
       },
-      async point() {
-        try {
-          return (await agent().copyPoint(service))[0];
-        } catch (error) {
-          // Cell 0.2.0 lacks the method.
-          if (["NOT_FOUND", "UNIMPLEMENTED"].includes(toCellError(error).code)) return undefined;
-          throw error;
-        }
-      },
+      point: async () => (await agent().copyPoint(service).catch(ignoreMissingMethod))?.[0],
       keepHistory: (checksum) => agent().keepCopyHistory(service, checksum),
-      send(message) {
+      get keepsOrder() {
+        return keepsOrder;
+      },
+      async send(message, number = 0) {
         countPiece(message);
         const isCompressed = message.changes.length >= COMPRESSED_BYTES_MIN;
         const changes = isCompressed ? Bun.zstdCompressSync(message.changes, { level: 1 }) : message.changes;
-        return agent().sendChanges(service, { ...message, changes, isCompressed });
+        const piece = { ...message, changes, isCompressed };
+        if (keepsOrder) return await agent().sendPiece(service, piece, number);
+        // A session's first message shows whether the follower has the method.
+        if (number === 0) await agent().sendPiece(service, piece, 0).then(() => keepsOrder = true, ignoreMissingMethod);
+        if (!keepsOrder) await agent().sendChanges(service, piece);
       },
     };
   }
@@ -47,13 +47,18 @@ export class CopyPeers {
     yield* table.encode();
   }
 
-  receive(service: string, message: CopyMessage & { isCompressed: boolean }): Promise<void> {
+  receive(service: string, message: CopyMessage & { isCompressed: boolean }, number?: number): Promise<void> {
     const changes = message.isCompressed
       ? zstdDecompressSync(message.changes, { maxOutputLength: CHANGES_BYTES_MAX })
       : message.changes;
     countPiece({ ...message, changes });
-    return this.followerOf(service).send({ ...message, changes });
+    return this.followerOf(service).send({ ...message, changes }, number);
   }
+}
+
+/** Rethrows an error unless it means that the other agent lacks the method, as one of Cell 0.2.0 does. */
+function ignoreMissingMethod(error: unknown): undefined {
+  if (!["NOT_FOUND", "UNIMPLEMENTED"].includes(toCellError(error).code)) throw error;
 }
 
 /**

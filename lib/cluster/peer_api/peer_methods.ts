@@ -333,6 +333,13 @@ export const PEER_METHODS = {
     result: { kind: "undefined" },
     timeoutMs: 10 * MINUTE,
   },
+  /** Like `sendChanges`, with several calls in flight. This node applies a session's pieces by their numbers, from 0. */
+  sendPiece: {
+    from: "manager",
+    params: [{ name: "service", type: name }, { name: "message", type: copyMessage }, { name: "number", type: count }],
+    result: { kind: "undefined" },
+    timeoutMs: 10 * MINUTE,
+  },
 
   /** A query about events. `lib/events` defines the encoding, and answers queries about dead letters to managers only. */
   askEvents: {

@@ -1,7 +1,8 @@
-import { backoffMs, CellError, KIB, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import { backoffMs, CellError, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import type { Capture, ChangeReader } from "../capture/mod.ts";
 import { encodeChanges, type FileTable } from "../changes/mod.ts";
 import { isReserved, type OwnerRecord } from "./owner_record.ts";
+import { PIECE_BYTES, Pipeline } from "./pipeline.ts";
 import type { CopyPeer, ReplicaPorts, SessionHeader } from "./ports.ts";
 import { type BatchCounters, isUnsent } from "./sent_log.ts";
 
@@ -11,7 +12,6 @@ export const SLOW_MS = 2 * SECOND;
 export const HEARTBEAT_MS = 4 * SECOND;
 /** The maximum time that a write waits for a copy that makes no progress. */
 export const SYNC_MS_MAX = 10 * SECOND;
-const PIECE_BYTES = 256 * KIB;
 /**
  * How long a batch that deletes files is held back, to detect an `rm -r` of the whole data folder before it reaches the
  * copies. The delay repeats, up to a limit, while each one brings many more deletions.
@@ -39,7 +39,15 @@ export interface LinkOwner {
   beforeChanges(): Promise<void>;
 }
 
-/** Keeps one follower equal to the owner's folder, one batch at a time. After any failure it begins a new session. */
+interface Session {
+  readonly id: string;
+  readonly reader: ChangeReader;
+  readonly pipeline: Pipeline;
+  /** The number of batches that were begun. */
+  batches: number;
+}
+
+/** Keeps one follower equal to the owner's folder. After any failure it begins a new session. */
 export class CopyLink {
   /** The id of the follower's copy, once it has answered. */
   id: string | undefined;
@@ -55,7 +63,7 @@ export class CopyLink {
    * batch.
    */
   #synced = 0;
-  /** When the owner began to wait for the follower's answer to the current batch. */
+  /** When the owner began to wait for the follower's answer to the oldest batch in flight. */
   #owesSinceMs: number | undefined;
   #lastBatchMs = Infinity;
   #progressUntilMs = -Infinity;
@@ -141,11 +149,28 @@ export class CopyLink {
     const before = this.#reader;
     const reader = this.#reader = owner.capture.reader(table);
     before?.[Symbol.dispose]();
-    while (!this.#isClosed) {
-      const isHeartbeatDue = this.#toldInSync !== owner.isInSync(id) ||
-        this.#nowMs() - this.answeredAtMs >= HEARTBEAT_MS;
-      if (this.#synced < owner.ticket || isHeartbeatDue) await this.#sendBatch(peer, session, reader, isHeartbeatDue);
-      else await this.#woken.after(this.#woken.count);
+    const pipeline = new Pipeline(peer, owner.ports.clock, this.#woken);
+    try {
+      await this.#sendBatches({ id: session, reader, pipeline, batches: 0 });
+    } finally {
+      await pipeline.drain();
+      // The follower has answered all. Do not count an error in reading the owner's folder as its lag.
+      this.#owesSinceMs = undefined;
+    }
+  }
+
+  async #sendBatches(session: Session): Promise<void> {
+    const [{ owner }, { pipeline }] = [this, session];
+    for (let readTicket = 0;;) {
+      const seen = this.#woken.count;
+      await pipeline.room();
+      if (this.#isClosed) return;
+      const isHeartbeatDue = pipeline.isEmpty &&
+        (this.#toldInSync !== owner.isInSync(this.id!) || this.#nowMs() - this.answeredAtMs >= HEARTBEAT_MS);
+      if (readTicket < owner.ticket || isHeartbeatDue) {
+        readTicket = owner.ticket;
+        await this.#sendBatch(session, isHeartbeatDue);
+      } else await this.#woken.after(seen);
     }
   }
 
@@ -159,53 +184,57 @@ export class CopyLink {
     throw new CellError("ABORTED", "its copy has a later owner");
   }
 
-  async #sendBatch(peer: CopyPeer, session: string, reader: ChangeReader, isHeartbeatDue: boolean): Promise<void> {
-    const { owner } = this;
-    const [ticket, beganAtMs] = [owner.ticket, this.#nowMs()];
+  /** Reads a batch and sends it. Waits for the follower's answer only to a heartbeat. */
+  async #sendBatch(session: Session, isHeartbeatDue: boolean): Promise<void> {
+    const [{ owner }, { reader, pipeline }] = [this, session];
+    const [ticket, beganAtMs, batch] = [owner.ticket, this.#nowMs(), ++session.batches];
     const { counter, log } = owner.counters.next(owner.record, ticket);
     const pieces: Uint8Array[] = [];
-    let [bytes, reads, removals, hasChanges, isSending] = [0, 0, 0, this.#synced === 0, false];
+    let [bytes, reads, removals, hasChanges] = [0, 0, 0, batch === 1];
     const send = async (checksum: string): Promise<void> => {
       if (hasChanges) await owner.beforeChanges();
       if (checksum !== "" && !this.#isClosed) await log();
+      await pipeline.room();
       if (this.#isClosed) throw new CellError("CANCELLED", "the link is closed");
       this.#owesSinceMs ??= this.#nowMs();
-      [bytes, isSending, this.#toldInSync] = [0, true, owner.isInSync(this.id!)];
-      await peer.send({
-        session,
-        changes: Buffer.concat(pieces.splice(0)),
-        counter,
-        checksum,
-        isInSync: this.#toldInSync,
+      [bytes, this.#toldInSync] = [0, owner.isInSync(this.id!)];
+      const changes = Buffer.concat(pieces.splice(0));
+      pipeline.send({ session: session.id, changes, counter, checksum, isInSync: this.#toldInSync }, () => {
+        const nowMs = this.answeredAtMs = this.#nowMs();
+        // After the last piece the follower syncs and applies the whole batch, so a long batch gets more time.
+        if (hasChanges && checksum === "") this.#progressUntilMs = nowMs + SYNC_MS_MAX + (nowMs - beganAtMs);
       });
-      [isSending, this.answeredAtMs] = [false, this.#nowMs()];
     };
     this.copied = undefined;
-    try {
-      do {
-        removals = 0;
-        for await (const changes of reader.read()) {
-          pieces.push(encodeChanges(changes));
-          hasChanges = true;
-          removals += changes.filter(({ kind }) => kind === "remove").length;
-          if ((bytes += pieces.at(-1)!.length) < PIECE_BYTES) continue;
-          await send("");
-          // After the last piece the follower syncs and applies the whole batch, so a long batch gets more time.
-          this.#progressUntilMs = this.answeredAtMs + SYNC_MS_MAX + (this.answeredAtMs - beganAtMs);
-        }
-        if (removals > 0) await this.#assertFolderStays();
-        // If files were deleted, read the folder again to see whether more are being deleted, as by `rm -r`.
-      } while (removals >= (++reads === 1 ? 1 : MASS_REMOVALS) && this.#nowMs() - beganAtMs < REMOVAL_MS_MAX);
-      if (hasChanges) await send(reader.table.checksum);
+    do {
+      removals = 0;
+      for await (const changes of reader.read()) {
+        pieces.push(encodeChanges(changes));
+        hasChanges = true;
+        removals += changes.filter(({ kind }) => kind === "remove").length;
+        if ((bytes += pieces.at(-1)!.length) >= PIECE_BYTES) await send("");
+      }
+      if (removals > 0) await this.#assertFolderStays();
+      // If files were deleted, read the folder again to see whether more are being deleted, as by `rm -r`.
+    } while (removals >= (++reads === 1 ? 1 : MASS_REMOVALS) && this.#nowMs() - beganAtMs < REMOVAL_MS_MAX);
+    if (hasChanges) await send(reader.table.checksum);
+    else if (isHeartbeatDue) {
       this.copied = reader.table;
-      if (!hasChanges && isHeartbeatDue) await send("");
-    } finally {
-      // Do not count an error in reading the owner's folder as the follower's lag.
-      if (!isSending) this.#owesSinceMs = undefined;
+      await send("");
+      await pipeline.drain();
     }
+    const { sent } = pipeline;
+    pipeline.endBatch(() => {
+      if (batch === session.batches) this.copied = reader.table;
+      this.#owesSinceMs = pipeline.sent > sent ? this.#nowMs() : undefined;
+      this.#onDurable(ticket, beganAtMs);
+    });
+  }
+
+  #onDurable(ticket: number, beganAtMs: number): void {
     [this.#synced, this.#lastBatchMs, this.failures, this.error] = [ticket, this.#nowMs() - beganAtMs, 0, undefined];
     this.#progressUntilMs = Math.min(this.#progressUntilMs, this.#nowMs() + SYNC_MS_MAX);
-    owner.onSynced(this.id!, ticket);
+    this.owner.onSynced(this.id!, ticket);
   }
 
   /**

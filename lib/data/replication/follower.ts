@@ -1,11 +1,12 @@
-import { CellError, KeyedMutex } from "../../base/mod.ts";
+import { CellError, KeyedMutex, Notifier } from "../../base/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
-import { HEARTBEAT_MS, SLOW_MS } from "./copy_link.ts";
+import { HEARTBEAT_MS, SLOW_MS, SYNC_MS_MAX } from "./copy_link.ts";
 import type { HistoryPoint } from "./owner_record.ts";
 import type { CopyMessage, CopyPeer, ReplicaPorts, SessionHeader } from "./ports.ts";
 
 /** The follower's side of replication: it accepts sessions and batches from the owner. */
 export class Follower implements CopyPeer {
+  readonly keepsOrder = true;
   /** Whether the owner has said in this session that the copy is in sync. */
   #isInSync = false;
   #header: SessionHeader | undefined;
@@ -13,6 +14,9 @@ export class Follower implements CopyPeer {
   #isPaused = false;
   /** The checksum of the history that was set aside last. The owner asks again until a batch has arrived. */
   #keptChecksum: string | undefined;
+  /** The number of the session's next message. */
+  #nextNumber = 0;
+  readonly #arrived = new Notifier();
   readonly #mutex = new KeyedMutex();
 
   /**
@@ -59,23 +63,25 @@ export class Follower implements CopyPeer {
         { id, dataId, history, epoch, fence, role: "follower", isForced: false },
         mayDiverge ? startChecksum : undefined,
       );
-      [this.#header, this.#heardAtMs] = [header, clock.steadyMs()];
+      [this.#header, this.#heardAtMs, this.#nextNumber] = [header, clock.steadyMs(), 0];
       this.onStatus();
       return { id: disk.state!.id, table };
     });
   }
 
-  send({ session, changes, counter, checksum, isInSync }: CopyMessage): Promise<void> {
-    return this.#mutex.run("", async () => {
-      const header = this.#header;
-      if (header?.session !== session) throw new CellError("FAILED_PRECONDITION", "the session is over");
-      this.#heardAtMs = this.ports.clock.steadyMs();
-      await this.ports.disk.receive(changes, checksum === "" ? undefined : { epoch: header.epoch, counter, checksum });
-      if (checksum !== "") this.#keptChecksum = undefined;
-      if (isInSync === this.#isInSync) return;
-      this.#isInSync = isInSync;
-      this.onStatus();
-    });
+  async send(message: CopyMessage, number: number = this.#nextNumber): Promise<void> {
+    const { clock } = this.ports;
+    const untilMs = clock.steadyMs() + SYNC_MS_MAX;
+    // A message can overtake an earlier one when the agents change their connection.
+    while (this.#headerOf(message) && number > this.#nextNumber && clock.steadyMs() < untilMs) {
+      await clock.wait(untilMs - clock.steadyMs(), this.#arrived, this.#arrived.count);
+    }
+    if (number !== this.#nextNumber) {
+      throw new CellError("FAILED_PRECONDITION", `expected message ${this.#nextNumber}, found ${number}`);
+    }
+    this.#nextNumber++;
+    this.#arrived.notify();
+    await this.#mutex.run("", () => this.#store(message));
   }
 
   point(): Promise<HistoryPoint | undefined> {
@@ -107,5 +113,27 @@ export class Follower implements CopyPeer {
       [this.#header, this.#heardAtMs, this.#isPaused, this.#isInSync] = [undefined, -Infinity, true, false];
       return Promise.resolve({ [Symbol.dispose]: () => void (this.#isPaused = false) });
     });
+  }
+
+  async #store(message: CopyMessage): Promise<void> {
+    const [{ epoch }, { changes, counter, checksum, isInSync }] = [this.#headerOf(message), message];
+    this.#heardAtMs = this.ports.clock.steadyMs();
+    try {
+      await this.ports.disk.receive(changes, checksum === "" ? undefined : { epoch, counter, checksum });
+    } catch (error) {
+      // The messages in flight build on this one.
+      this.#header = undefined;
+      throw error;
+    }
+    if (checksum !== "") this.#keptChecksum = undefined;
+    if (isInSync === this.#isInSync) return;
+    this.#isInSync = isInSync;
+    this.onStatus();
+  }
+
+  /** Returns the header of a message's session. Throws if that session is over. */
+  #headerOf({ session }: CopyMessage): SessionHeader {
+    if (this.#header?.session !== session) throw new CellError("FAILED_PRECONDITION", "the session is over");
+    return this.#header;
   }
 }

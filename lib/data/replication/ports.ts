@@ -48,8 +48,13 @@ export interface CopyMessage {
 /** The interface through which an owner calls a follower. `open` throws ABORTED if the follower knows a later epoch. */
 export interface CopyPeer {
   open(header: SessionHeader): Promise<{ id: string; table: FileTable }>;
-  /** Sends a piece of a batch. For the last piece, it resolves when the batch is durable. */
-  send(message: CopyMessage): Promise<void>;
+  /** Whether the follower is known to store messages in the order of their numbers, so that several may be in flight. */
+  readonly keepsOrder: boolean;
+  /**
+   * Sends a piece of a batch. For the last piece, it resolves when the batch is durable. `number` counts a session's
+   * messages from 0. An owner of Cell 0.2.0 gives none, and awaits each answer.
+   */
+  send(message: CopyMessage, number?: number): Promise<void>;
   /** Returns how far the copy has come, with an empty checksum for an owner. Undefined if it cannot tell. */
   point(): Promise<HistoryPoint | undefined>;
   /** Makes the follower set all its files aside, if they still have this checksum. */

@@ -168,6 +168,22 @@ test.each([["stays", "answered"], ["dies", "it has not reached bob"]])(
   },
 );
 
+test.each([[true, 1], [false, 0]])("a write need not wait for the batch before it (%p)", async (keepsOrder, count) => {
+  const world = new World(1, 2);
+  world.node("bob").keepsOrder = keepsOrder;
+  await world.run(5 * SECOND);
+  world.delayMs = SECOND;
+  const { platter, replica } = world.node("ann");
+  platter.rows.add("first");
+  replica!.owner!.nextTicket();
+  await world.run(SECOND / 5);
+  platter.rows.add("second");
+  let answers = 0;
+  void replica!.owner!.sync().then(() => answers++);
+  await world.run(1.5 * SECOND);
+  expect(answers).toBe(count);
+});
+
 test("a follower that has missed a heartbeat asks the store whether it is still in sync", async () => {
   const { world, ann, bob } = await started(3);
   ann.cutFrom.add("bob");

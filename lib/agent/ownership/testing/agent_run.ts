@@ -136,7 +136,8 @@ export class AgentRun {
       },
       peer: (id) => ({
         open: (header) => this.#askFollower(id, (follower) => follower.open(header)),
-        send: (message) => this.#askFollower(id, (follower) => follower.send(message)),
+        keepsOrder: true,
+        send: (message, number) => this.#askFollower(id, (follower) => follower.send(message, number)),
         point: () => this.#askFollower(id, (follower) => follower.point()),
         keepHistory: (checksum) => this.#askFollower(id, (follower) => follower.keepHistory(checksum)),
       }),

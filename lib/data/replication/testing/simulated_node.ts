@@ -13,6 +13,8 @@ const TIMEOUT_MS = 2 * SECOND;
 export class SimulatedNode {
   platter = new Platter();
   isFit = true;
+  /** False for a node of Cell 0.2.0. */
+  keepsOrder = true;
   /** Undefined while the agent is dead. */
   replica: Replica | undefined;
   /** The nodes that its messages do not reach, and "store". */
@@ -131,7 +133,11 @@ export class SimulatedNode {
                   : header,
               ),
           ),
-        send: (message) => request(id, () => followerOn(id).send(message)),
+        keepsOrder: world.node(id).keepsOrder,
+        send: (message, number) => {
+          const isChecked = world.node(id).keepsOrder && world.mistake !== "a follower ignores the order";
+          return request(id, () => followerOn(id).send(message, isChecked ? number : undefined));
+        },
         point: () => request(id, () => followerOn(id).point()),
         keepHistory: (checksum) => request(id, () => followerOn(id).keepHistory(checksum)),
       }),

@@ -15,6 +15,7 @@ export const MISTAKES = [
   "a damaged copy keeps its id",
   "a copy accepts an old epoch",
   "a swap does not compare",
+  "a follower ignores the order",
 ] as const;
 
 /** Nodes that run the real `Replica`, with a store, a lease and a placement that are simulated. */
