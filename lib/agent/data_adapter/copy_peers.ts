@@ -1,7 +1,7 @@
 import { zstdDecompressSync } from "node:zlib";
 import { KIB, MIB, toCellError } from "../../base/mod.ts";
 import type { Cluster } from "../../cluster/mod.ts";
-import { countGarbage, FileTable } from "../../data/changes/mod.ts";
+import { countGarbage, FileTable, FIRST_FORMAT } from "../../data/changes/mod.ts";
 import type { CopyMessage, CopyPeer, SessionHeader } from "../../data/replication/mod.ts";
 
 /** The minimum size of a message that is compressed. Compressing a few pages would take longer than sending them. */
@@ -21,7 +21,7 @@ export class CopyPeers {
     return {
       async open(header) {
         const [id, ...pieces] = await Array.fromAsync(agent().openCopy(service, header));
-        return { id: Buffer.from(id!).toString(), table: FileTable.decode(pieces) };
+        return { id: Buffer.from(id!).toString(), table: FileTable.decode(pieces, FIRST_FORMAT) };
       },
       point: async () => (await agent().copyPoint(service).catch(ignoreMissingMethod))?.[0],
       keepHistory: (checksum) => agent().keepCopyHistory(service, checksum),
@@ -44,7 +44,7 @@ export class CopyPeers {
   async *open(service: string, header: SessionHeader): AsyncGenerator<Uint8Array, void, void> {
     const { id, table } = await this.followerOf(service).open(header);
     yield Buffer.from(id);
-    yield* table.encode();
+    yield* table.encode(FIRST_FORMAT);
   }
 
   receive(service: string, message: CopyMessage & { isCompressed: boolean }, number?: number): Promise<void> {

@@ -1,5 +1,16 @@
-import { closeSync, constants, fstatSync, lstatSync, openSync, readSync, type Stats, statSync } from "node:fs";
+import {
+  type BigIntStats,
+  closeSync,
+  constants,
+  fstatSync,
+  lstatSync,
+  openSync,
+  readSync,
+  type Stats,
+  statSync,
+} from "node:fs";
 import { CellError, errorCode } from "../../base/mod.ts";
+import { systemPath } from "../../host/sys/file_events/mod.ts";
 import { isGone, type OpenFolder } from "../watch/mod.ts";
 
 const { O_DIRECTORY, O_NOFOLLOW, O_NONBLOCK, O_RDONLY } = constants;
@@ -35,7 +46,7 @@ export class ConfinedFolder implements Disposable {
    * Calls `use` with a path to the same file in which only the last component can be a link. Returns undefined if the
    * path no longer exists.
    */
-  at<T>(path: string, use: (location: string) => T): T | undefined {
+  at<T>(path: string, use: (location: string | Buffer) => T): T | undefined {
     try {
       return this.#resolve(path, use);
     } catch (error) {
@@ -46,6 +57,11 @@ export class ConfinedFolder implements Disposable {
 
   stat(path: string): Stats | undefined {
     return this.at(path, (location) => lstatSync(location, { throwIfNoEntry: false }));
+  }
+
+  /** Like `stat`, with exact times and inode numbers. */
+  exactStat(path: string): BigIntStats | undefined {
+    return this.at(path, (location) => lstatSync(location, { bigint: true, throwIfNoEntry: false }));
   }
 
   /** Opens a regular file and returns its descriptor. Returns undefined for any other path. */
@@ -66,7 +82,7 @@ export class ConfinedFolder implements Disposable {
     if (this.#fd < 0) throw new CellError("UNAVAILABLE", `reading ${this.path}: its capture has ended`);
   }
 
-  #resolve<T>(path: string, use: (location: string) => T): T {
+  #resolve<T>(path: string, use: (location: string | Buffer) => T): T {
     this.#assertOpen();
     const names = path.split("/");
     const last = names.pop();
@@ -74,10 +90,10 @@ export class ConfinedFolder implements Disposable {
     try {
       for (const name of names) {
         const parent = fd;
-        fd = openSync(`/proc/self/fd/${parent}/${name}`, O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
+        fd = openSync(systemPath(`/proc/self/fd/${parent}/${name}`), O_RDONLY | O_DIRECTORY | O_NOFOLLOW);
         if (parent !== this.#fd) closeSync(parent);
       }
-      return use(`/proc/self/fd/${fd}/${last}`);
+      return use(systemPath(`/proc/self/fd/${fd}/${last}`));
     } finally {
       if (fd !== this.#fd) closeSync(fd);
     }

@@ -147,7 +147,7 @@ export class FileAccess {
   #createWal(): void {
     const { uid, mode } = fstatSync(this.fd());
     if (uid !== process.getuid!() || !usesWal(this.fd())) return;
-    const create = (location: string): void =>
+    const create = (location: string | Buffer): void =>
       closeSync(openSync(location, constants.O_CREAT | constants.O_EXCL, mode & 0o666));
     tolerating(
       ["EEXIST", "EACCES", "ENOSPC", "EDQUOT", "EROFS"],

@@ -71,7 +71,7 @@ describe.skipIf(process.platform !== "linux")("capturing plain files", () => {
     expect(texts.includes(fs.readFileSync(folder.at(`${name}/file`), "utf8"))).toBe(true);
   });
 
-  test("links are not followed, pipes are left out, and a name that is not UTF-8 is unprotected", async () => {
+  test("links are not followed, pipes are left out, and a name that is not UTF-8 is copied", async () => {
     using folder = new CapturedFolder();
     folder.write("../outside/file");
     folder.write("inner/file");
@@ -81,10 +81,7 @@ describe.skipIf(process.platform !== "linux")("capturing plain files", () => {
     Bun.spawnSync(["mkfifo", folder.at("pipe")]);
     fs.writeFileSync(Buffer.concat([Buffer.from(folder.at("x")), Buffer.of(0xff)]), "");
     await copy.pull();
-    expect([copy.paths, folder.capture.unprotected]).toEqual([["inner"], [{
-      path: "x\ufffd",
-      reason: "its name is not UTF-8",
-    }]]);
+    expect([copy.paths, folder.capture.unprotected]).toEqual([["inner", "x\udcff"], []]);
   });
 
   test("excluded paths stay as the copy has them, until the pattern is dropped", async () => {

@@ -1,18 +1,32 @@
 import { ByteReader, ByteWriter, KIB, MalformedError } from "../../base/mod.ts";
+import { decodeName, nameBytes } from "../../host/sys/file_events/mod.ts";
 
+/** The format of Cell 0.2.0. It lacks "attributes", "rename" and "hardlink", and its names must be UTF-8. */
+export const FIRST_FORMAT = 1;
+/** The newest format of changes. Each format includes the earlier ones, so a decoder needs no number. */
+export const CHANGE_FORMAT = 2;
 /** The maximum length of `bytes` in one change. */
 export const WRITE_BYTES_MAX = 256 * KIB;
 const PATH_BYTES_MAX = 3 * KIB;
 const BLOCK_BYTES_MIN = 512;
-const KINDS = ["file", "write", "folder", "link", "remove"] as const;
+const KINDS = ["file", "write", "folder", "link", "remove", "attributes", "rename", "hardlink"] as const;
+
+/** The permissions and the modification time of a file, folder or symbolic link. */
+export interface Attributes {
+  readonly mode: number;
+  readonly modifiedNs: bigint;
+}
 
 /**
  * One change in a folder. A "folder" change for a path's parent always comes first. An existing entry of another kind
  * at the path is replaced.
  * - "file" creates or resizes a file, and precedes its writes in each batch. Writes follow for all blocks whose bytes
- *   or length change, and for all blocks if `blockBytes` changes.
+ *   or length change, and for all blocks if `blockBytes` changes. Other hard links keep the former file.
  * - "write" has whole blocks. Only the file's last block may be shorter.
  * - "remove" also removes everything below the path.
+ * - "rename" moves the file `from` to the path, and "hardlink" gives it the path as a further name.
+ * - "attributes" applies to an existing entry, under all its names. It follows the other changes of that entry, and
+ *   for a folder those of the entries in it, since they disturb the mode and the time.
  */
 export type Change =
   | {
@@ -25,7 +39,19 @@ export type Change =
   }
   | { readonly kind: "write"; readonly path: string; readonly offset: number; readonly bytes: Uint8Array }
   | { readonly kind: "link"; readonly path: string; readonly target: string }
+  | { readonly kind: "rename" | "hardlink"; readonly path: string; readonly from: string }
+  | { readonly kind: "attributes"; readonly path: string; readonly attributes: Attributes }
   | { readonly kind: "folder" | "remove"; readonly path: string };
+
+/** Returns the folder that has a path, or "" for the root. */
+export function parentOf(path: string): string {
+  return path.slice(0, Math.max(0, path.lastIndexOf("/")));
+}
+
+/** Whether a change's path, and its target if it is a symbolic link, are UTF-8. */
+export function hasUtf8Names(change: Change): boolean {
+  return change.path.isWellFormed() && (change.kind !== "link" || change.target.isWellFormed());
+}
 
 /** Whether a change may have this path: it is relative, and stays within its folder. */
 export function isInnerPath(path: string): boolean {
@@ -36,9 +62,11 @@ export function isInnerPath(path: string): boolean {
 export function encodeChanges(changes: readonly Change[]): Uint8Array {
   const writer = new ByteWriter();
   for (const change of changes) {
-    writer.uint8(KINDS.indexOf(change.kind)).block(Buffer.from(change.path));
+    writer.uint8(KINDS.indexOf(change.kind)).block(nameBytes(change.path));
     if (change.kind === "write") writer.uint48(change.offset).block(change.bytes);
-    else if (change.kind === "link") writer.block(Buffer.from(change.target));
+    else if (change.kind === "link") writer.block(nameBytes(change.target));
+    else if ("from" in change) writer.block(nameBytes(change.from));
+    else if (change.kind === "attributes") writeAttributes(writer, change.attributes);
     else if (change.kind === "file") {
       writer.uint48(change.size).uint16(change.mode & 0o777).uint32(change.blockBytes).uint53(
         Math.max(0, Math.floor(change.modifiedMs)),
@@ -58,16 +86,41 @@ export function decodeChanges(bytes: Uint8Array): Change[] {
   return changes;
 }
 
+/** Encodes attributes. The time is a signed number of 96 bits. */
+export function writeAttributes(writer: ByteWriter, { mode, modifiedNs }: Attributes): void {
+  writer.uint16(mode).uint48(Number(BigInt.asUintN(48, modifiedNs))).uint48(
+    Number(BigInt.asUintN(48, modifiedNs >> 48n)),
+  );
+}
+
+/** Decodes attributes. Throws MalformedError. */
+export function readAttributes(reader: ByteReader): Attributes {
+  const [mode, low, high] = [reader.uint16("a mode") & 0o7777, reader.uint48("a time"), reader.uint48("a time")];
+  return { mode, modifiedNs: BigInt.asIntN(96, BigInt(high) << 48n | BigInt(low)) };
+}
+
+function readName(reader: ByteReader, bytesMax: number, what: string): string {
+  return decodeName(Buffer.from(reader.block(bytesMax, what)));
+}
+
 function readChange(reader: ByteReader): Change {
   const kind = KINDS[reader.uint8("the kind of a change")];
-  const path = Buffer.from(reader.block(PATH_BYTES_MAX, "a path")).toString();
+  const path = readName(reader, PATH_BYTES_MAX, "a path");
   if (kind === undefined || !isInnerPath(path)) {
     throw new MalformedError(`a change of ${JSON.stringify(path)} has a wrong kind or path`);
   }
   if (kind === "write") {
     return { kind, path, offset: reader.uint48("an offset"), bytes: reader.block(WRITE_BYTES_MAX, "blocks") };
   }
-  if (kind === "link") return { kind, path, target: Buffer.from(reader.block(4 * KIB, "a link")).toString() };
+  if (kind === "link") return { kind, path, target: readName(reader, 4 * KIB, "a link") };
+  if (kind === "attributes") return { kind, path, attributes: readAttributes(reader) };
+  if (kind === "rename" || kind === "hardlink") {
+    const from = readName(reader, PATH_BYTES_MAX, "a path");
+    if (isInnerPath(from) && !`${from}/`.startsWith(`${path}/`) && !path.startsWith(`${from}/`)) {
+      return { kind, path, from };
+    }
+    throw new MalformedError(`${JSON.stringify(path)} cannot come from ${JSON.stringify(from)}`);
+  }
   if (kind !== "file") return { kind, path };
   const [size, mode, blockBytes] = [
     reader.uint48("a size"),

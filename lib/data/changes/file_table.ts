@@ -1,5 +1,18 @@
 import { ByteReader, ByteWriter, KIB, MalformedError } from "../../base/mod.ts";
-import { type Change, decodeChanges, encodeChanges } from "./change.ts";
+import { systemPath } from "../../host/sys/file_events/mod.ts";
+import {
+  type Attributes,
+  type Change,
+  CHANGE_FORMAT,
+  decodeChanges,
+  encodeChanges,
+  FIRST_FORMAT,
+  hasUtf8Names,
+  parentOf,
+  readAttributes,
+  writeAttributes,
+} from "./change.ts";
+import { HardLinks } from "./hard_links.ts";
 
 /**
  * The block size of files that are not databases. It exceeds every page size, so the block size shows whether a file is
@@ -14,8 +27,14 @@ export const BLOCKS_MAX = 2 ** 25;
 const PIECE_BYTES = 256 * KIB;
 const SQLITE_MAGIC = "SQLite format 3\0";
 
+interface WithAttributes {
+  /** Undefined from any other change of the entry, or of an entry in it, until the next "attributes" change. */
+  attributes?: Attributes | undefined;
+}
+
 /** A file, and a hash of each of its blocks. */
-export interface FileEntry extends Extract<Change, { kind: "file" }> {
+export interface FileEntry extends Extract<Change, { kind: "file" }>, WithAttributes {
+  mode: number;
   /** The hash of each block, or 0 for a block that was not written. The array may be longer than the file needs. */
   readonly hashes: BigUint64Array;
   /** The XOR of all `hashes`. */
@@ -23,10 +42,9 @@ export interface FileEntry extends Extract<Change, { kind: "file" }> {
 }
 
 /** A table's entry for one path. */
-export type TableEntry = FileEntry | Extract<Change, { kind: "link" }> | {
-  readonly kind: "folder";
-  readonly path: string;
-};
+export type TableEntry =
+  | FileEntry
+  | (Extract<Change, { kind: "link" }> | { readonly kind: "folder"; readonly path: string }) & WithAttributes;
 
 /**
  * Returns a file's block size from its first 18 bytes: the page size for a SQLite database, and otherwise
@@ -48,19 +66,34 @@ export function hashBlock(bytes: Uint8Array, index: number): bigint {
  * checksums, whatever their history.
  */
 export class FileTable {
+  readonly hardLinks: HardLinks = new HardLinks();
   readonly #entries = new Map<string, TableEntry>();
+  /** The paths in each folder. The index is built at its first use. */
+  #children: Map<string, Set<string>> | undefined;
   #checksum = 0n;
+  /** The part of the checksum that comes from entries with names that are not UTF-8. */
+  #nonUtf8Checksum = 0n;
   #blocks = 0;
 
+  /** `format` is the newest format of changes that the described copy understands. */
+  constructor(readonly format: number = CHANGE_FORMAT) {}
+
   /** Decodes the output of `encode`. Throws MalformedError. */
-  static decode(pieces: readonly Uint8Array[]): FileTable {
-    const [table, reader] = [new FileTable(), new ByteReader(Buffer.concat(pieces))];
+  static decode(pieces: readonly Uint8Array[], format: number = CHANGE_FORMAT): FileTable {
+    const [table, reader] = [new FileTable(format), new ByteReader(Buffer.concat(pieces))];
     while (reader.left > 0) {
       const [change] = decodeChanges(reader.block(8 * KIB, "an entry"));
+      if (change?.kind === "hardlink") {
+        table.hardLinks.add(table.#file(change.path).path, table.#file(change.from).path);
+        continue;
+      }
+      const attributes = format > FIRST_FORMAT && reader.uint8("a flag") ? readAttributes(reader) : undefined;
       if (change?.kind === "file") {
         const hashes = new BigUint64Array(new Uint8Array(reader.view(8 * blockCount(change), "hashes")).buffer);
-        table.set({ ...change, hashes, sum: hashes.reduce((sum, hash) => sum ^ hash, 0n) });
-      } else if (change !== undefined) table.apply(change);
+        table.set({ ...change, hashes, sum: hashes.reduce((sum, hash) => sum ^ hash, 0n), attributes });
+      } else if (change?.kind === "link") table.set({ ...change, attributes });
+      else if (change?.kind === "folder") table.set({ kind: "folder", path: change.path, attributes });
+      else throw new MalformedError("a table has an entry of a wrong kind");
     }
     return table;
   }
@@ -70,9 +103,23 @@ export class FileTable {
     return this.#entries;
   }
 
-  /** The folder's checksum. It covers paths, kinds and contents, but not modes or times. */
+  /** The folder's checksum. It covers paths, kinds and contents, but not attributes or hard links. */
   get checksum(): string {
     return this.#checksum.toString(16);
+  }
+
+  /** Whether the folder has this checksum. A checksum by Cell 0.2.0 leaves out the names that are not UTF-8. */
+  matches(checksum: string | undefined): boolean {
+    return checksum === this.checksum || checksum === (this.#checksum ^ this.#nonUtf8Checksum).toString(16);
+  }
+
+  /** Lists the paths directly in a folder. */
+  childrenOf(folder: string): string[] {
+    if (this.#children === undefined) {
+      this.#children = new Map();
+      for (const path of this.#entries.keys()) this.#index(path);
+    }
+    return [...this.#children.get(folder) ?? []];
   }
 
   /** Applies a change. Throws MalformedError if it does not fit the table. */
@@ -80,37 +127,50 @@ export class FileTable {
     const { path } = change;
     const before = this.#entries.get(path);
     if (change.kind === "write") return this.#write(before, change);
+    if (change.kind === "attributes") return this.#setAttributes(path, change.attributes);
     if (before !== undefined && before.kind !== change.kind) this.#remove(before);
-    if (this.#blocks - blockCount(this.#entries.get(path)) + blockCount(change) > BLOCKS_MAX) {
-      throw new MalformedError(`with ${JSON.stringify(path)} the folder has more than ${BLOCKS_MAX} pages and blocks`);
-    }
+    this.hardLinks.delete(path);
+    this.#forgetAttributes(parentOf(path));
+    if ("from" in change) return this.#addName(change);
+    this.#assertRoom(path, blockCount(change) - blockCount(this.#entries.get(path)));
     if (change.kind === "file") this.set(resized(before, change));
-    else if (change.kind === "link") this.set(change);
+    else if (change.kind === "link") this.set({ ...change });
     else if (change.kind === "folder") this.set({ kind: "folder", path });
   }
 
-  /** Adds or replaces an entry without copying it. If two tables share an entry, a write to one corrupts the other. */
+  /** Adds or replaces an entry without copying it. If two tables share an entry, a change of one corrupts the other. */
   set(entry: TableEntry): void {
     const before = this.#entries.get(entry.path);
-    this.#checksum ^= (before === undefined ? 0n : hashEntry(before)) ^ hashEntry(entry);
+    if (before === undefined) this.#index(entry.path);
+    else this.#toggleInChecksum(before);
+    this.#toggleInChecksum(entry);
     this.#blocks += blockCount(entry) - blockCount(before);
     this.#entries.set(entry.path, entry);
   }
 
   clone(): FileTable {
-    const table = new FileTable();
+    const table = new FileTable(this.format);
     for (const entry of this.#entries.values()) {
-      table.set(entry.kind === "file" ? { ...entry, hashes: entry.hashes.slice() } : entry);
+      table.set(entry.kind === "file" ? { ...entry, hashes: entry.hashes.slice() } : { ...entry });
     }
+    for (const [path, from] of this.hardLinks.pairs()) table.hardLinks.add(path, from);
     return table;
   }
 
-  /** Encodes the table in pieces of at most 256 KiB. */
-  encode(): Uint8Array[] {
+  /** Encodes as much of the table as `format` can describe, in pieces of at most 256 KiB. */
+  encode(format: number = CHANGE_FORMAT): Uint8Array[] {
     const writer = new ByteWriter();
     for (const entry of this.#entries.values()) {
+      if (format === FIRST_FORMAT && !hasUtf8Names(entry)) continue;
       writer.block(encodeChanges([entry]));
+      if (format > FIRST_FORMAT) {
+        writer.uint8(entry.attributes ? 1 : 0);
+        if (entry.attributes) writeAttributes(writer, entry.attributes);
+      }
       if (entry.kind === "file") writer.raw(new Uint8Array(entry.hashes.buffer, 0, 8 * blockCount(entry)));
+    }
+    for (const [path, from] of format > FIRST_FORMAT ? this.hardLinks.pairs() : []) {
+      writer.block(encodeChanges([{ kind: "hardlink", path, from }]));
     }
     const bytes = writer.finish();
     return Array.from(
@@ -128,23 +188,67 @@ export class FileTable {
       throw new MalformedError(`a write to ${JSON.stringify(path)} has no whole blocks of a file`);
     }
     const { hashes, blockBytes } = entry;
-    this.#checksum ^= hashEntry(entry);
+    this.#toggleInChecksum(entry);
     for (let at = 0, index = offset / blockBytes; at < bytes.length; at += blockBytes, index++) {
       const hash = hashBlock(bytes.subarray(at, at + blockBytes), index);
       entry.sum ^= hashes[index]! ^ hash;
       hashes[index] = hash;
     }
-    this.#checksum ^= hashEntry(entry);
+    this.#toggleInChecksum(entry);
   }
 
-  #remove(top: TableEntry): void {
-    const prefix = `${top.path}/`;
-    const below = top.kind === "folder" ? this.#entries.values().filter(({ path }) => path.startsWith(prefix)) : [];
-    for (const entry of [top, ...below]) {
-      this.#checksum ^= hashEntry(entry);
-      this.#blocks -= blockCount(entry);
-      this.#entries.delete(entry.path);
+  #addName({ kind, path, from }: Extract<Change, { from: string }>): void {
+    const source = this.#file(from);
+    if (kind === "hardlink") this.#assertRoom(path, blockCount(source));
+    this.set({ ...source, path, hashes: source.hashes.slice() });
+    this.hardLinks.add(path, from);
+    if (kind === "rename") this.apply({ kind: "remove", path: from });
+  }
+
+  #setAttributes(path: string, attributes: Attributes): void {
+    for (const name of [path, ...this.hardLinks.namesOf(path)]) {
+      const entry = this.#entries.get(name);
+      if (entry === undefined) throw new MalformedError(`${JSON.stringify(name)} has attributes, but does not exist`);
+      entry.attributes = attributes;
+      if (entry.kind === "file") entry.mode = attributes.mode & 0o777;
     }
+  }
+
+  #forgetAttributes(path: string): void {
+    const entry = this.#entries.get(path);
+    if (entry !== undefined) entry.attributes = undefined;
+  }
+
+  #remove(entry: TableEntry): void {
+    const { kind, path } = entry;
+    for (const child of kind === "folder" ? this.childrenOf(path) : []) this.#remove(this.#entries.get(child)!);
+    this.#toggleInChecksum(entry);
+    this.#blocks -= blockCount(entry);
+    this.#entries.delete(path);
+    this.hardLinks.delete(path);
+    this.#children?.delete(path);
+    this.#children?.get(parentOf(path))?.delete(path);
+  }
+
+  #index(path: string): void {
+    this.#children?.set(parentOf(path), (this.#children.get(parentOf(path)) ?? new Set<string>()).add(path));
+  }
+
+  #toggleInChecksum(entry: TableEntry): void {
+    const hash = hashEntry(entry);
+    this.#checksum ^= hash;
+    if (!hasUtf8Names(entry)) this.#nonUtf8Checksum ^= hash;
+  }
+
+  #file(path: string): FileEntry {
+    const entry = this.#entries.get(path);
+    if (entry?.kind === "file") return entry;
+    throw new MalformedError(`${JSON.stringify(path)} gets another name, but is no file`);
+  }
+
+  #assertRoom(path: string, addedBlocks: number): void {
+    if (this.#blocks + addedBlocks <= BLOCKS_MAX) return;
+    throw new MalformedError(`with ${JSON.stringify(path)} the folder has more than ${BLOCKS_MAX} pages and blocks`);
   }
 }
 
@@ -154,7 +258,7 @@ function blockCount(entry: Change | undefined): number {
 
 function hashEntry(entry: TableEntry): bigint {
   const content = entry.kind === "file" ? `${entry.size} ${entry.sum}` : entry.kind === "link" ? entry.target : "";
-  return Bun.hash.xxHash3(`${entry.path}\0${entry.kind}\0${content}`);
+  return Bun.hash.xxHash3(systemPath(`${entry.path}\0${entry.kind}\0${content}`));
 }
 
 function resized(before: TableEntry | undefined, change: Extract<Change, { kind: "file" }>): FileEntry {

@@ -1,18 +1,12 @@
 import {
-  chmodSync,
   closeSync,
   constants,
-  copyFileSync,
   fchmodSync,
   ftruncateSync,
   futimesSync,
-  lstatSync,
   mkdirSync,
   openSync,
-  readdirSync,
   renameSync,
-  rmSync,
-  type Stats,
   symlinkSync,
   writeSync,
 } from "node:fs";
@@ -20,23 +14,28 @@ import { open } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { errorCode, MalformedError, SECOND } from "../../base/mod.ts";
 import { HERE_SUFFIX } from "../../host/home/mod.ts";
+import { systemPath } from "../../host/sys/file_events/mod.ts";
 import { syncPath } from "../../host/sys/mod.ts";
 import type { Change } from "./change.ts";
+import {
+  copyWithAttributes,
+  linkOrCopy,
+  makeWritable,
+  readableMode,
+  removeTreeSync,
+  setAttributes,
+  statusOf,
+} from "./disk_entries.ts";
 
 const { O_CREAT, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_WRONLY } = constants;
-/** The permissions that every file gets, so that a later change can open it. */
-const OWNER_READS_AND_WRITES = 0o600;
 /** The number of files that are synced concurrently, so that they share a flush of the drive. */
 const SYNCS_AT_ONCE = 16;
 
 /** Applies changes to a folder that no program is using. It follows no link, so no change reaches a file outside of the folder. */
 export class FolderWriter implements Disposable {
   readonly #unsynced = new Set<string>();
-  /**
-   * The modification time of each file in this batch. It is applied when the file is closed, because each write changes
-   * it.
-   */
-  readonly #modifiedMs = new Map<string, number>();
+  /** The files of this batch. Each gets its mode and its time when it is closed, because writing changes both. */
+  readonly #files = new Map<string, Extract<Change, { kind: "file" }>>();
   #open: { readonly path: string; readonly fd: number } | undefined;
 
   constructor(private readonly folder: string) {}
@@ -45,29 +44,29 @@ export class FolderWriter implements Disposable {
   apply(change: Change): void {
     const { path } = change;
     if (change.kind === "write") {
-      if (!this.#modifiedMs.has(path)) {
+      if (!this.#files.has(path)) {
         throw new MalformedError(`a write to ${JSON.stringify(path)} comes before its file`);
       }
       const [fd, { bytes, offset }] = [this.#file(path), change];
       for (let at = 0; at < bytes.length;) at += writeSync(fd, bytes, at, bytes.length - at, offset + at);
     } else if (change.kind === "file") {
-      const fd = this.#file(path);
-      ftruncateSync(fd, change.size);
-      fchmodSync(fd, change.mode | OWNER_READS_AND_WRITES);
-      this.#modifiedMs.set(path, change.modifiedMs);
+      this.#files.set(path, change);
+      ftruncateSync(this.#file(path), change.size);
     } else {
       this.#close();
+      if ("from" in change) return this.#addName(change);
+      if (change.kind === "attributes") return this.#setAttributes(change);
       if (change.kind === "folder") return this.#makeFolder(path);
       if (change.kind === "link") this.#makeFolder(dirname(path));
       if (this.#isFolder(dirname(path))) this.#remove(path);
-      if (change.kind === "link") symlinkSync(change.target, join(this.folder, path));
+      if (change.kind === "link") symlinkSync(systemPath(change.target), systemPath(this.#at(path)));
     }
   }
 
   /** Closes the open file and resets the batch's state. Call it after each batch. */
   endBatch(): void {
     this.#close();
-    this.#modifiedMs.clear();
+    this.#files.clear();
   }
 
   /** Makes the next `sync` cover files, folders and links that this writer has not written. */
@@ -92,7 +91,7 @@ export class FolderWriter implements Disposable {
 
   async #sync(path: string): Promise<void> {
     // The data folder may be a link, which `join` with "." would name instead of its target.
-    await using file = await open(`${this.folder}/${path}`, O_RDONLY | O_NOFOLLOW | O_NONBLOCK).catch(
+    await using file = await open(systemPath(`${this.folder}/${path}`), O_RDONLY | O_NOFOLLOW | O_NONBLOCK).catch(
       (error: unknown) => {
         // Skip a path that a later change has removed or replaced.
         if (["ENOENT", "ENOTDIR", "ELOOP"].includes(String(errorCode(error)))) return undefined;
@@ -107,73 +106,99 @@ export class FolderWriter implements Disposable {
     if (this.#open?.path === path) return this.#open.fd;
     this.#close();
     this.#makeFolder(dirname(path));
-    const found = this.#writable(path);
-    if (!found?.isFile()) this.#remove(path);
-    else if (found.nlink > 1) this.#separate(path);
-    this.#open = {
-      path,
-      fd: openSync(join(this.folder, path), O_WRONLY | O_CREAT | O_NOFOLLOW, OWNER_READS_AND_WRITES),
-    };
+    const found = statusOf(this.#at(path));
+    if (found?.isFile()) {
+      if (found.nlink > 1) this.#separate(path);
+      makeWritable(this.#at(path), found);
+    } else this.#remove(path);
+    this.#open = { path, fd: openSync(systemPath(this.#at(path)), O_WRONLY | O_CREAT | O_NOFOLLOW, 0o600) };
     this.#unsynced.add(path);
     return this.#open.fd;
   }
 
-  /**
-   * Replaces a hard link with a copy. The service may have made links on this node, and a change must affect only one
-   * name.
-   */
+  /** Replaces a hard link with a copy, because a change of contents affects only one name. */
   #separate(path: string): void {
-    const draft = join(this.folder, `.draft${HERE_SUFFIX}`);
-    rmSync(draft, { recursive: true, force: true });
-    copyFileSync(join(this.folder, path), draft, constants.COPYFILE_FICLONE);
-    syncPath(draft);
-    renameSync(draft, join(this.folder, path));
-    this.#unsynced.add(dirname(path));
+    const draft = join(dirname(path), `.draft${HERE_SUFFIX}`);
+    this.#remove(draft);
+    copyWithAttributes(this.#at(path), this.#at(draft));
+    syncPath(systemPath(this.#at(draft)));
+    renameSync(systemPath(this.#at(draft)), systemPath(this.#at(path)));
   }
 
   #close(): void {
     if (this.#open === undefined) return;
     const { fd, path } = this.#open;
     this.#open = undefined;
-    const seconds = (this.#modifiedMs.get(path) ?? Date.now()) / SECOND;
+    const { mode, modifiedMs } = this.#files.get(path)!;
     try {
-      futimesSync(fd, seconds, seconds);
+      fchmodSync(fd, readableMode(mode, false));
+      futimesSync(fd, modifiedMs / SECOND, modifiedMs / SECOND);
     } finally {
       closeSync(fd);
     }
   }
 
-  #isFolder(path: string): boolean {
-    if (path === ".") return true;
-    return this.#isFolder(dirname(path)) &&
-      this.#writable(path)?.isDirectory() === true;
+  #addName({ kind, path, from }: Extract<Change, { from: string }>): void {
+    this.#unsynced.add(dirname(from)).add(dirname(path));
+    // The source is missing in the replay of a rename that was done before the crash.
+    if (!this.#isFolder(dirname(from)) || !statusOf(this.#at(from))?.isFile()) return;
+    this.#makeFolder(dirname(path));
+    this.#remove(path);
+    if (kind === "hardlink" || this.#unsynced.has(from)) this.#unsynced.add(path);
+    if (kind === "hardlink") linkOrCopy(this.#at(from), this.#at(path));
+    else this.#rename(from, path);
   }
 
-  /**
-   * Returns a path's status, and makes the path writable. The service may have made it read-only while it ran on this
-   * node.
-   */
-  #writable(path: string): Stats | undefined {
-    const found = lstatSync(join(this.folder, path), { throwIfNoEntry: false });
-    const needed = found?.isDirectory() ? 0o700 : found?.isFile() ? OWNER_READS_AND_WRITES : 0;
-    if (found !== undefined && (found.mode & needed) !== needed) {
-      chmodSync(join(this.folder, path), found.mode | needed);
+  #rename(from: string, to: string): void {
+    this.#prepareParent(from);
+    try {
+      renameSync(systemPath(this.#at(from)), systemPath(this.#at(to)));
+    } catch (error) {
+      // This node may have a further disk mounted within the folder.
+      if (errorCode(error) !== "EXDEV") throw error;
+      copyWithAttributes(this.#at(from), this.#at(to));
+      for (let path = to; path !== "."; path = dirname(path)) syncPath(systemPath(this.#at(path)));
+      syncPath(this.folder);
+      this.#remove(from);
     }
-    return found;
+  }
+
+  #setAttributes({ path, attributes }: Extract<Change, { kind: "attributes" }>): void {
+    // The entry is missing in a replay if a later change has removed it.
+    const found = this.#isFolder(dirname(path)) ? statusOf(this.#at(path)) : undefined;
+    if (found === undefined || !setAttributes(this.#at(path), found, attributes)) return;
+    this.#unsynced.add(found.isSymbolicLink() ? dirname(path) : path);
+  }
+
+  #isFolder(path: string): boolean {
+    if (path === ".") return true;
+    const found = this.#isFolder(dirname(path)) ? statusOf(this.#at(path)) : undefined;
+    if (!found?.isDirectory()) return false;
+    // The service may have made the folder unreadable while it ran on this node.
+    if (readableMode(Number(found.mode), true) !== Number(found.mode)) makeWritable(this.#at(path), found);
+    return true;
   }
 
   #makeFolder(path: string): void {
     if (this.#isFolder(path)) return;
     this.#makeFolder(dirname(path));
     this.#remove(path);
-    mkdirSync(join(this.folder, path), 0o700);
+    mkdirSync(systemPath(this.#at(path)), 0o700);
   }
 
   #remove(path: string): void {
-    for (const name of this.#writable(path)?.isDirectory() ? readdirSync(join(this.folder, path)) : []) {
-      this.#remove(join(path, name));
-    }
-    rmSync(join(this.folder, path), { recursive: true, force: true });
-    this.#unsynced.add(dirname(path));
+    this.#prepareParent(path);
+    removeTreeSync(this.#at(path));
+  }
+
+  /** Prepares for a name to be added or removed. The folder's own "attributes" change restores its mode. */
+  #prepareParent(path: string): void {
+    const parent = dirname(path);
+    if (parent !== ".") makeWritable(this.#at(parent), statusOf(this.#at(parent))!);
+    this.#unsynced.add(parent);
+  }
+
+  #at(path: string): string {
+    return join(this.folder, path);
   }
 }

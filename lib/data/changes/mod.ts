@@ -1,11 +1,39 @@
 /**
  * Changes of files as values. A *batch* is a sequence of changes that takes a folder from one consistent state to the
  * next. The states within a batch are not consistent. Replaying the batches from any earlier batch onwards gives the
- * same folder, so a journal needs no undo.
+ * same folder, unless they have renames or hard links; `copy/replay_window.ts` has the rule for those.
+ *
+ * Only files are renamed. A renamed folder is a new folder, a rename of each file, and a removal.
+ *
+ * A copy's table names the *format* of changes that the copy understands, and a reader keeps to it. The checksum is the
+ * same in all formats, so nodes of different versions can compare their copies.
+ *
+ * A path may have bytes that are not UTF-8, so it must pass through `systemPath` on its way to `node:fs`.
  *
  * A database appears as one file with its committed pages, without `-wal`, `-shm` and `-journal`.
  */
-export { type Change, decodeChanges, encodeChanges, isInnerPath, WRITE_BYTES_MAX } from "./change.ts";
+export {
+  type Change,
+  CHANGE_FORMAT,
+  decodeChanges,
+  encodeChanges,
+  FIRST_FORMAT,
+  isInnerPath,
+  parentOf,
+  WRITE_BYTES_MAX,
+} from "./change.ts";
+export {
+  attributesOf,
+  identityOf,
+  linkTarget,
+  makeWritable,
+  moveEntry,
+  namesIn,
+  removeTree,
+  removeTreeSync,
+  setAttributes,
+  statusOf,
+} from "./disk_entries.ts";
 export {
   blockBytesOf,
   BLOCKS_MAX,

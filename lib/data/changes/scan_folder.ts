@@ -1,14 +1,16 @@
-import { accessSync, closeSync, constants, lstatSync, openSync, readdirSync, readlinkSync, readSync } from "node:fs";
+import { accessSync, closeSync, constants, openSync, readSync } from "node:fs";
 import { basename, join } from "node:path";
 import { orElse, periodicYield, succeeds } from "../../base/mod.ts";
 import { HERE_SUFFIX } from "../../host/home/mod.ts";
+import { systemPath } from "../../host/sys/file_events/mod.ts";
 import { isLinkIntoPackage } from "../../project/package/mod.ts";
-import { isInnerPath, WRITE_BYTES_MAX } from "./change.ts";
+import { type Attributes, isInnerPath, WRITE_BYTES_MAX } from "./change.ts";
+import { attributesOf, identityOf, linkTarget, namesIn, statusOf } from "./disk_entries.ts";
 import { blockBytesOf, type FileEntry, FileTable, hashBlock } from "./file_table.ts";
 
 /** Whether Cell itself created this file in a data folder. Each node creates its own. */
-export function isCellFile(absolutePath: string, isLink: boolean): boolean {
-  const name = basename(absolutePath);
+export function isCellFile(absolutePath: string | Buffer, isLink: boolean): boolean {
+  const name = basename(absolutePath.toString());
   return (name.startsWith(".") && name.endsWith(HERE_SUFFIX)) || /^\.draft-\d+$/.test(name) ||
     (isLink && isLinkIntoPackage(absolutePath));
 }
@@ -21,30 +23,42 @@ export async function scanFolder(folder: string, known?: FileTable): Promise<Fil
   const table = new FileTable();
   const buffer = new Uint8Array(WRITE_BYTES_MAX);
   const step = periodicYield();
-  for (const paths = readdirSync(folder); paths.length > 0;) {
+  const folders = new Map<string, Attributes>();
+  /** The first name of each file that has several, by the file's identity. */
+  const firstNames = new Map<string, string>();
+  for (const paths = namesIn(folder); paths.length > 0;) {
     const path = paths.pop()!;
     const absolute = join(folder, path);
-    // A name that is not valid UTF-8 cannot be found under its decoded form.
-    const found = isInnerPath(path) ? lstatSync(absolute, { throwIfNoEntry: false }) : undefined;
-    if (found === undefined || isCellFile(absolute, found.isSymbolicLink())) continue;
+    const found = isInnerPath(path) ? statusOf(absolute) : undefined;
+    if (found === undefined || isCellFile(systemPath(absolute), found.isSymbolicLink())) continue;
     // Skip unreadable entries, such as the lost+found of a disk that is mounted here.
-    if (!found.isSymbolicLink() && !succeeds(() => accessSync(absolute, constants.R_OK))) continue;
-    const entry = known?.entries.get(path);
-    if (found.isSymbolicLink()) table.apply({ kind: "link", path, target: readlinkSync(absolute) });
+    if (!found.isSymbolicLink() && !succeeds(() => accessSync(systemPath(absolute), constants.R_OK))) continue;
+    const [entry, attributes] = [known?.entries.get(path), attributesOf(found)];
+    if (found.isSymbolicLink()) table.set({ kind: "link", path, target: linkTarget(absolute), attributes });
     else if (found.isDirectory()) {
-      table.apply({ kind: "folder", path });
-      for (const name of readdirSync(absolute)) paths.push(`${path}/${name}`);
-    } else if (entry?.kind === "file" && entry.size === found.size) table.set(entry);
-    else if (found.isFile()) {
-      const { size, mode, mtimeMs } = found;
+      table.set({ kind: "folder", path });
+      folders.set(path, attributes);
+      for (const name of namesIn(absolute)) paths.push(`${path}/${name}`);
+    }
+    if (!found.isFile()) continue;
+    const [size, from] = [Number(found.size), found.nlink > 1 ? firstNames.get(identityOf(found)) : undefined];
+    if (from !== undefined) {
+      table.apply({ kind: "hardlink", path, from });
+      continue;
+    }
+    if (found.nlink > 1) firstNames.set(identityOf(found), path);
+    if (entry?.kind === "file" && entry.size === size) table.set(entry);
+    else {
       const blockBytes = blockBytesOf(readAt(absolute, 0, buffer.subarray(0, 32)));
-      table.apply({ kind: "file", path, size, mode: mode & 0o777, blockBytes, modifiedMs: mtimeMs });
+      table.apply({ kind: "file", path, size, mode: attributes.mode, blockBytes, modifiedMs: Number(found.mtimeMs) });
       for (let offset = 0; offset < size; offset += buffer.length) {
         table.apply({ kind: "write", path, offset, bytes: readAt(absolute, offset, buffer) });
         await step();
       }
     }
+    table.apply({ kind: "attributes", path, attributes });
   }
+  for (const [path, attributes] of folders) table.apply({ kind: "attributes", path, attributes });
   return table;
 }
 
@@ -82,7 +96,7 @@ function matches({ size, blockBytes, hashes }: FileEntry, offset: number, bytes:
 }
 
 function readAt(path: string, offset: number, buffer: Uint8Array): Uint8Array {
-  const fd = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+  const fd = openSync(systemPath(path), constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
   try {
     return buffer.subarray(0, readSync(fd, buffer, 0, buffer.length, offset));
   } finally {

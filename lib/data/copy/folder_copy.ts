@@ -1,16 +1,16 @@
-import { existsSync, readdirSync, rmSync, statSync } from "node:fs";
-import { rm } from "node:fs/promises";
+import { existsSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, KeyedMutex, SECOND } from "../../base/mod.ts";
 import { type Capture, foldLogs, openCapture } from "../capture/mod.ts";
-import { decodeChanges, FileTable, findDamage, FolderWriter, scanFolder } from "../changes/mod.ts";
+import { decodeChanges, FileTable, findDamage, FolderWriter, namesIn, removeTree, scanFolder } from "../changes/mod.ts";
 import { type CopyDisk, type CopyState, counterOfOwner, type Position, reservationOf } from "../replication/mod.ts";
 import { isForked, type Takeover } from "./forks.ts";
 import { Journal } from "./journal.ts";
-import { replayJournal } from "./replay_journal.ts";
+import { APPLIED_FILE, JournalApplier } from "./journal_applier.ts";
+import { type JournaledFiles, replayJournal } from "./replay_journal.ts";
 import { replicatedPart } from "./replicated_part.ts";
 import { SentFile } from "./sent_file.ts";
-import { isTail, newSetAsideName, setAside, setAsideFolders, setAsideFork } from "./set_aside.ts";
+import { isTail, newSetAsideName, overwrittenPaths, setAside, setAsideFolders, setAsideFork } from "./set_aside.ts";
 import { ID_FILE, idIn, readCopyState, type StoredCopy, writeCopyState } from "./state_file.ts";
 
 /**
@@ -32,9 +32,7 @@ export interface FolderCopyOptions {
 }
 
 /** The open files and in-memory state of a copy that receives changes from the data's owner (a follower). */
-interface Loaded {
-  readonly journal: Journal;
-  readonly writer: FolderWriter;
+interface Loaded extends JournaledFiles {
   readonly table: FileTable;
   position: Position | undefined;
   /** Whether the follower accepts batches, which it does once `follow` has given the owner its id and table. */
@@ -145,15 +143,15 @@ export class FolderCopy implements CopyDisk {
       if (this.#stored!.setAsideIn !== undefined) await this.#setAsideFor(changes, loaded.table);
       if (!isFirst) await loaded.journal.append({ changes, position });
       for (const frame of isFirst ? [{ changes, position }] : loaded.journal.take()) {
-        for (const change of decodeChanges(frame.changes)) {
-          loaded.table.apply(change);
-          loaded.writer.apply(change);
-        }
+        const decoded = decodeChanges(frame.changes);
+        for (const change of decoded) loaded.table.apply(change);
+        if (isFirst) { for (const change of decoded) loaded.writer.apply(change); }
+        else await loaded.applier.apply(decoded);
         if (frame.position === undefined) await new Promise(setImmediate);
       }
       if (position === undefined) return;
       loaded.writer.endBatch();
-      if (loaded.table.checksum !== position.checksum) {
+      if (!loaded.table.matches(position.checksum)) {
         throw new CellError("DATA_LOSS", "its copy differs from the owner's");
       }
       loaded.position = position;
@@ -215,9 +213,7 @@ export class FolderCopy implements CopyDisk {
           setAsideIn: undefined,
           journalSalt: newSalt(),
         });
-        for (const name of readdirSync(folder)) {
-          if (name !== ID_FILE) await rm(join(folder, name), { recursive: true, force: true });
-        }
+        for (const name of namesIn(folder)) if (name !== ID_FILE) await removeTree(join(folder, name));
         log("other nodes have all its copies, so this node has given up its own");
       }
       this.#forget();
@@ -251,9 +247,8 @@ export class FolderCopy implements CopyDisk {
   #forget(): void {
     const { folder, metaFolder } = this.options;
     this.#unload();
-    for (
-      const path of [join(metaFolder, "state.json"), join(metaFolder, "journal"), this.sent.path, join(folder, ID_FILE)]
-    ) {
+    const paths = ["state.json", "journal", APPLIED_FILE].map((name) => join(metaFolder, name));
+    for (const path of [...paths, this.sent.path, join(folder, ID_FILE)]) {
       rmSync(path, { recursive: true, force: true });
     }
     this.#stored = undefined;
@@ -282,33 +277,33 @@ export class FolderCopy implements CopyDisk {
     if (this.#stored?.role !== "follower" || !this.isIntact()) return void this.#unload();
     if (this.#loaded !== undefined) return this.#loaded;
     using files = new DisposableStack();
-    const { journal, writer } = this.#openFiles();
+    const opened = this.#openFiles();
+    const { journal, writer } = opened;
     for (const one of [journal, writer]) files.use(one);
-    const position = await replayJournal(journal, writer, this.#stored.position);
+    const position = await replayJournal(opened, this.#stored.position);
     // Merge any SQLite logs first. A user may have opened a database in this copy, and its WAL would be replayed onto
     // newer pages.
     await foldLogs(this.options.folder);
     const table = await scanFolder(this.options.folder);
-    const isDamaged = this.#stored.position !== undefined && position?.checksum !== table.checksum;
+    const isDamaged = this.#stored.position !== undefined && !table.matches(position?.checksum);
     if (isDamaged) {
       this.options.log(
         "warn: its copy on this node is damaged or was changed, and is out of sync until the owner has repaired it",
       );
       this.#write({ ...this.#stored, id: crypto.randomUUID(), position: undefined, journalSalt: newSalt() });
-      journal.restart(this.#stored.journalSalt!);
+      for (const one of [journal, opened.applier]) one.restart(this.#stored.journalSalt!);
     }
     // A copy without a position was filled without the journal, so its next checkpoint has to sync all files.
     if (isDamaged || position === undefined) writer.markUnsynced(table.entries.values());
     files.move();
-    return this.#loaded = { journal, writer, table, position: isDamaged ? undefined : position, hasSession: false };
+    return this.#loaded = { ...opened, table, position: isDamaged ? undefined : position, hasSession: false };
   }
 
-  #openFiles(): Pick<Loaded, "journal" | "writer"> {
+  #openFiles(): JournaledFiles {
     const { folder, metaFolder } = this.options;
-    return {
-      journal: new Journal(join(metaFolder, "journal"), this.#stored!.journalSalt!),
-      writer: new FolderWriter(folder),
-    };
+    const [writer, salt] = [new FolderWriter(folder), this.#stored!.journalSalt!];
+    const applier = new JournalApplier(metaFolder, writer, salt);
+    return { journal: new Journal(join(metaFolder, "journal"), salt), applier, writer };
   }
 
   #unload(): void {
@@ -356,18 +351,17 @@ export class FolderCopy implements CopyDisk {
 
   async #setAsideFor(changes: Uint8Array, table: FileTable): Promise<void> {
     const { folder, metaFolder } = this.options;
-    for (const { kind, path } of decodeChanges(changes)) {
-      const isHarmless = kind === "write" || (kind === "folder" && table.entries.get(path)?.kind === kind);
-      if (!isHarmless) await setAside(folder, table, path, join(metaFolder, this.#stored!.setAsideIn!));
+    for (const path of decodeChanges(changes).flatMap((change) => overwrittenPaths(change, table))) {
+      await setAside(folder, table, path, join(metaFolder, this.#stored!.setAsideIn!));
     }
   }
 
-  async #checkpoint({ writer, journal, position }: Loaded, isFirst: boolean): Promise<void> {
+  async #checkpoint({ writer, journal, applier, position }: Loaded, isFirst: boolean): Promise<void> {
     const { metaFolder, log } = this.options;
     const { setAsideIn } = this.#stored!;
     await writer.sync();
     this.#write({ ...this.#stored!, position, journalSalt: newSalt(), setAsideIn: undefined });
-    journal.restart(this.#stored!.journalSalt!);
+    for (const one of [journal, applier]) one.restart(this.#stored!.journalSalt!);
     if (isFirst) log("this node has a copy of its data");
     if (setAsideIn !== undefined && existsSync(join(metaFolder, setAsideIn))) {
       const line = `its files on this node differed from the owner's, and were set aside in ${

@@ -3,7 +3,7 @@ import { copyFile, open, rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { orElse } from "../../base/mod.ts";
 import { syncPath } from "../../host/sys/mod.ts";
-import type { FileTable } from "../changes/mod.ts";
+import type { Change, FileTable } from "../changes/mod.ts";
 
 /**
  * Why a node saved its files before replication overwrote them. "tail": a former owner's files, whose extra writes were
@@ -61,6 +61,15 @@ export function newSetAsideName(metaFolder: string, kind: SetAsideKind): string 
     if (isTail(folder)) rmSync(folder, { recursive: true, force: true });
   }
   return `${kind}-${new Date().toISOString().replace(/[-:]/g, "")}`;
+}
+
+/** Returns the paths whose contents a change replaces or removes. `table` describes the folder before the change. */
+export function overwrittenPaths(change: Change, table: FileTable): string[] {
+  const { kind, path } = change;
+  if (kind === "rename") return [path, change.from];
+  const isHarmless = kind === "write" || kind === "attributes" ||
+    (kind === "folder" && table.entries.get(path)?.kind === kind);
+  return isHarmless ? [] : [path];
 }
 
 /**

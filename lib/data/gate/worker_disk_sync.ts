@@ -1,7 +1,7 @@
 import { closeSync, constants, fstatSync, fsync, fsyncSync, lstatSync, openSync, readSync } from "node:fs";
 import { promisify } from "node:util";
 import { CellError, tolerating } from "../../base/mod.ts";
-import { type ByteRange, lockOn } from "../../host/sys/file_events/mod.ts";
+import { type ByteRange, lockOn, systemPath } from "../../host/sys/file_events/mod.ts";
 import { syncFileSystem } from "../../host/sys/mod.ts";
 import { databaseOf, type WriteWatch } from "../watch/mod.ts";
 
@@ -69,11 +69,11 @@ export class WorkerDiskSync {
   }
 
   #open(path: string): number | undefined {
-    const stats = lstatSync(path, { bigint: true });
+    const stats = lstatSync(systemPath(path), { bigint: true });
     if (!stats.isFile() && !stats.isDirectory()) return undefined;
     const known = this.#opened.get(`${stats.dev} ${stats.ino}`);
     if (known !== undefined) return known;
-    const fd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);
+    const fd = openSync(systemPath(path), constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);
     // Another file may have taken the name meanwhile.
     const { dev, ino } = fstatSync(fd, { bigint: true });
     this.#opened.set(`${dev} ${ino}`, fd);

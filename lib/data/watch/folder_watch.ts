@@ -1,6 +1,6 @@
 import { closeSync, lstatSync } from "node:fs";
 import { CellError, errorCode, orElse, toCellError } from "../../base/mod.ts";
-import { folderEntries, IN, Inotify } from "../../host/sys/file_events/mod.ts";
+import { folderEntries, IN, Inotify, systemPath } from "../../host/sys/file_events/mod.ts";
 import { CACHE_TAG, databaseOf, type PathFilter } from "./path_filter.ts";
 
 /** A synthetic event mask for a path that was found by listing a folder. */
@@ -91,7 +91,7 @@ export class FolderWatch implements Disposable {
     const database = databaseOf(path);
     if (!this.filter.ignores(database ?? path, false)) return false;
     return database === undefined || this.filter.ignores(path, false) ||
-      orElse(() => lstatSync(`${this.root}/${database}`).isFile(), false);
+      orElse(() => lstatSync(systemPath(`${this.root}/${database}`)).isFile(), false);
   }
 
   #forget(top: string): void {
@@ -126,7 +126,8 @@ export class FolderWatch implements Disposable {
       }
       this.filter.readTag(path, location);
       for (const entry of folderEntries(fd)) {
-        const isFolder = entry.isFolder ?? orElse(() => lstatSync(`${location}/${entry.name}`).isDirectory(), false);
+        const isFolder = entry.isFolder ??
+          orElse(() => lstatSync(systemPath(`${location}/${entry.name}`)).isDirectory(), false);
         this.#report(path, entry.name, isFolder ? FOUND | IN.ISDIR : FOUND, 0);
         yield;
       }

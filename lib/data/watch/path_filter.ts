@@ -1,6 +1,7 @@
 import type { Ignore, Options } from "ignore";
 import { closeSync, constants, openSync, readSync } from "node:fs";
 import { orElse } from "../../base/mod.ts";
+import { systemPath } from "../../host/sys/file_events/mod.ts";
 
 /** SQLite keeps these files beside a database. */
 export const SIDE_SUFFIXES = ["-wal", "-journal", "-shm"] as const;
@@ -55,7 +56,7 @@ export class PathFilter {
 export function isCacheTag(path: string): boolean {
   const head = Buffer.alloc(CACHE_SIGNATURE.length);
   // The service may have put a pipe or a link in the place of the file.
-  const fd = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);
+  const fd = openSync(systemPath(path), constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW);
   try {
     readSync(fd, head, 0, head.length, 0);
   } finally {

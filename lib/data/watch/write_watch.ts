@@ -1,7 +1,7 @@
 import { constants, lstatSync, openSync, type Stats } from "node:fs";
 import { dirname } from "node:path";
 import { orElse, SECOND, setBounded } from "../../base/mod.ts";
-import { IN } from "../../host/sys/file_events/mod.ts";
+import { IN, systemPath } from "../../host/sys/file_events/mod.ts";
 import { FolderWatch, FOUND, type OpenFolder } from "./folder_watch.ts";
 import { databaseOf, PathFilter } from "./path_filter.ts";
 import { UnsyncedPaths } from "./unsynced_paths.ts";
@@ -98,11 +98,14 @@ export class WriteWatch implements Disposable {
   }
 
   #stat(path: string): Stats | undefined {
-    return orElse(() => lstatSync(`${this.folder}/${path}`), undefined);
+    return orElse(() => lstatSync(systemPath(`${this.folder}/${path}`)), undefined);
   }
 
   #open(path: string): OpenFolder {
     const location = `${this.folder}/${path || "."}`;
-    return { location, fd: openSync(location, constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW) };
+    return {
+      location,
+      fd: openSync(systemPath(location), constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW),
+    };
   }
 }

@@ -1,5 +1,6 @@
 import { KIB } from "../../../base/mod.ts";
 import { lastError } from "../ffi/errno.ts";
+import { decodeName } from "./file_names.ts";
 import { fileFunctions } from "./libc_bindings.ts";
 
 const GETDENTS64 = process.arch === "arm64" ? 61 : 217;
@@ -21,7 +22,7 @@ export function* folderEntries(fd: number): Generator<FolderEntry, void, void> {
   for (let count; (count = syscall(GETDENTS64, fd, bytes, bytes.length)) !== 0;) {
     if (count < 0) throw lastError("listing a folder", errno());
     for (let at = 0; at < count; at += bytes.readUInt16LE(at + LENGTH_AT)) {
-      const name = bytes.toString("utf8", at + NAME_AT, bytes.indexOf(0, at + NAME_AT));
+      const name = decodeName(bytes, at + NAME_AT, bytes.indexOf(0, at + NAME_AT));
       const type = bytes[at + TYPE_AT];
       if (name !== "." && name !== "..") yield { name, isFolder: type === DT_UNKNOWN ? undefined : type === DT_DIR };
     }

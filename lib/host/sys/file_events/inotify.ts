@@ -1,6 +1,7 @@
 import { closeSync, constants } from "node:fs";
 import { KIB } from "../../../base/mod.ts";
 import { lastError } from "../ffi/errno.ts";
+import { decodeName, nameBytes } from "./file_names.ts";
 import { fileFunctions } from "./libc_bindings.ts";
 
 /** The bits of an event, as in inotify(7). */
@@ -45,7 +46,7 @@ export class Inotify implements Disposable {
 
   /** Watches a folder and returns the watch descriptor. Throws RESOURCE_EXHAUSTED at the system's limit. */
   add(folder: string): number {
-    const watch = this.#libc.inotify_add_watch(this.#fd, Buffer.from(`${folder}\0`), CHANGES | IN_ONLYDIR);
+    const watch = this.#libc.inotify_add_watch(this.#fd, nameBytes(`${folder}\0`), CHANGES | IN_ONLYDIR);
     if (watch < 0) throw lastError("watching a folder (see fs.inotify.max_user_watches)", this.#libc.errno());
     return watch;
   }
@@ -61,7 +62,7 @@ export class Inotify implements Disposable {
       const count = this.#libc.read(this.#fd, events, events.length);
       for (let at = 0, length; at < count; at += NAME_AT + length) {
         length = events.readUInt32LE(at + LENGTH_AT);
-        const name = length === 0 ? "" : events.toString("utf8", at + NAME_AT, events.indexOf(0, at + NAME_AT));
+        const name = length === 0 ? "" : decodeName(events, at + NAME_AT, events.indexOf(0, at + NAME_AT));
         onEvent(events.readInt32LE(at), events.readUInt32LE(at + MASK_AT), name, events.readUInt32LE(at + COOKIE_AT));
       }
       if (count <= events.length - EVENT_BYTES_MAX) return;

@@ -7,6 +7,7 @@ interface Functions extends Errno {
   inotify_rm_watch(fd: number, watch: number): number;
   read(fd: number, bytes: Uint8Array, count: number): number;
   fcntl(fd: number, command: number, argument: Uint8Array | number): number;
+  utimensat(folder: number, path: Uint8Array, times: BigInt64Array, flags: number): number;
   syscall(number: number, fd: number, bytes: Uint8Array, count: number): number;
 }
 
@@ -23,6 +24,7 @@ export function fileFunctions(): Functions {
     inotify_rm_watch: { args: ["int", "int"], returns: "int" },
     read: { args: ["int", "ptr", "u64"], returns: "int" },
     fcntl: { args: ["int", "int", "ptr"], returns: "int" },
+    utimensat: { args: ["int", "ptr", "ptr", "int"], returns: "int" },
     syscall: { args: ["i64", "i64", "ptr", "u64"], returns: "int" },
   });
 }

@@ -1,8 +1,10 @@
 /**
  * Observes how other processes use files on Linux: their changes, their locks, and whether they have a file open for
- * writing.
+ * writing. It also keeps file names and times exact, where the runtime would not.
  */
 export { ExpiringLease } from "./expiring_lease.ts";
+export { decodeName, nameBytes, systemPath } from "./file_names.ts";
+export { setFileTime } from "./file_times.ts";
 export { folderEntries } from "./folder_entries.ts";
 export { IN, Inotify } from "./inotify.ts";
 export {

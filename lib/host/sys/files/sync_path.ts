@@ -8,7 +8,7 @@ import { systemCall } from "../ffi/system_call.ts";
 const UNSUPPORTED: readonly string[] = ["ENOTSUP", "EOPNOTSUPP", "EINVAL", "ENOTTY"];
 
 /** Syncs a file's contents or a folder's entries to disk, so that they survive a power failure. */
-export function syncPath(path: string): void {
+export function syncPath(path: string | Buffer): void {
   const fd = openSync(path, "r");
   try {
     syncFile(fd);

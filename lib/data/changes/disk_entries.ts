@@ -1,0 +1,109 @@
+/** Operations on the entries of a folder that no program is using. They cope with any name and any mode. */
+import {
+  type BigIntStats,
+  chmodSync,
+  constants,
+  copyFileSync,
+  linkSync,
+  lstatSync,
+  readdirSync,
+  readlinkSync,
+  renameSync,
+  rmdirSync,
+  unlinkSync,
+} from "node:fs";
+import { periodicYield, succeeds, tolerating } from "../../base/mod.ts";
+import { decodeName, setFileTime, systemPath } from "../../host/sys/file_events/mod.ts";
+import type { Attributes } from "./change.ts";
+
+/** Returns a path's status, without following a link. Undefined if the path does not exist. */
+export function statusOf(path: string): BigIntStats | undefined {
+  return tolerating(["ENOTDIR", "ELOOP"], () => lstatSync(systemPath(path), { bigint: true, throwIfNoEntry: false }));
+}
+
+/** Lists the names in a folder. */
+export function namesIn(folder: string): string[] {
+  const names = readdirSync(systemPath(folder));
+  if (!names.some((name) => name.includes("\ufffd"))) return names;
+  return readdirSync(systemPath(folder), "buffer").map((name) => decodeName(name));
+}
+
+/** Reads the target of a symbolic link. */
+export function linkTarget(path: string): string {
+  return decodeName(readlinkSync(systemPath(path), "buffer"));
+}
+
+/** Returns a text that all hard links of a file share. A later file with the same inode number has another. */
+export function identityOf({ dev, ino, birthtimeNs }: BigIntStats): string {
+  return `${dev} ${ino} ${birthtimeNs}`;
+}
+
+/** Returns the attributes that a copy of an entry gets. */
+export function attributesOf(found: BigIntStats): Attributes {
+  return { mode: Number(found.mode) & copiedModeBits(found), modifiedNs: found.mtimeNs };
+}
+
+/** Gives an entry these attributes. Returns false if it belongs to another user, or its disk stores no attributes. */
+export function setAttributes(path: string, found: BigIntStats, { mode, modifiedNs }: Attributes): boolean {
+  return tolerating(["EPERM", "ENOTSUP"], () => {
+    const wanted = readableMode(mode & copiedModeBits(found), found.isDirectory());
+    if (!found.isSymbolicLink() && wanted !== (Number(found.mode) & 0o7777)) chmodSync(systemPath(path), wanted);
+    if (modifiedNs !== found.mtimeNs) setFileTime(path, modifiedNs);
+    return true;
+  }) ?? false;
+}
+
+/** Adds to a mode the permissions that this process needs to verify the entry. Root needs none. */
+export function readableMode(mode: number, isFolder: boolean): number {
+  return process.geteuid!() === 0 ? mode : mode | (isFolder ? 0o500 : 0o400);
+}
+
+/** Lets the owner of a file or folder read and change it. */
+export function makeWritable(path: string, found: BigIntStats): void {
+  const [mode, needed] = [Number(found.mode), found.isDirectory() ? 0o700 : 0o600];
+  if ((mode & needed) !== needed) chmodSync(systemPath(path), mode | needed);
+}
+
+/** Makes a hard link of a file, or a copy with its attributes where the disk refuses the link. */
+export function linkOrCopy(from: string, to: string): void {
+  if (!succeeds(() => linkSync(systemPath(from), systemPath(to)))) copyWithAttributes(from, to);
+}
+
+/** Copies a file to a new path. */
+export function copyWithAttributes(from: string, to: string): void {
+  copyFileSync(systemPath(from), systemPath(to), constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL);
+  setAttributes(to, statusOf(to)!, attributesOf(statusOf(from)!));
+}
+
+/** Renames an entry, and keeps its attributes. A folder must be writable while it gets another parent. */
+export function moveEntry(from: string, to: string): void {
+  const found = statusOf(from);
+  if (found?.isDirectory()) makeWritable(from, found);
+  renameSync(systemPath(from), systemPath(to));
+  if (found?.isDirectory()) setAttributes(to, statusOf(to)!, attributesOf(found));
+}
+
+/** Removes a path and everything below it, if it exists. */
+export function removeTreeSync(path: string): void {
+  for (const _ of removals(path));
+}
+
+/** Like `removeTreeSync`, but lets the event loop run meanwhile. */
+export async function removeTree(path: string): Promise<void> {
+  const step = periodicYield();
+  for (const _ of removals(path)) await step();
+}
+
+function* removals(path: string): Generator<void, void, void> {
+  const found = statusOf(path);
+  if (found === undefined) return;
+  if (!found.isDirectory()) return yield unlinkSync(systemPath(path));
+  makeWritable(path, found);
+  for (const name of namesIn(path)) yield* removals(`${path}/${name}`);
+  yield rmdirSync(systemPath(path));
+}
+
+/** A copy belongs to the user who writes it, so a file must not get the bits that would run it as that user. */
+function copiedModeBits(found: BigIntStats): number {
+  return found.isDirectory() ? 0o7777 : 0o1777;
+}
