@@ -56,6 +56,7 @@ describe.skipIf(process.platform !== "linux")("beside a program that never pause
         test.each([
           "",
           "PRAGMA synchronous=OFF",
+          ...rows > 1 ? [`PRAGMA journal_mode=${connections === "one" ? "TRUNCATE" : "PERSIST"}`] : [],
           "PRAGMA journal_mode=WAL; PRAGMA synchronous=OFF; PRAGMA wal_autocheckpoint=50",
         ])(
           `bun:sqlite gets no error, and each batch has all earlier commits, seed ${seed} %s`,

@@ -84,6 +84,7 @@ export class DataNode implements DataApi {
       metaFolder,
       prepareFolder: () => (checkDataDisk(service), dataDirectory(service), finishReplacement({ folder, metaFolder })),
       exclude: () => settings()?.exclude ?? [],
+      maySwitchToWal: () => settings()?.wal ?? false,
       takeovers: () => outsideCalls(() => fetchTakeovers(this.options.fleet(), service)),
       log,
     });

@@ -121,6 +121,14 @@ export function dataFindings(copy: LocalCopy): KnownFinding[] {
       "it runs without the store since a takeover, and cannot fail over. See cell consensus status",
     );
   }
+  for (const path of owner.capture.slowDatabases.slice(0, NAMED_FILES_MAX)) {
+    const advice = "Run `PRAGMA journal_mode = WAL` in the program" +
+      (copy.settings()!.wal ? "" : ", or let Cell switch the database with [cell.data] wal = true");
+    const subject = path.toWellFormed();
+    add("database-slow", `its writes are slow, because ${subject} is costly to copy without WAL. ${advice}`, {
+      subject,
+    });
+  }
   if (unprotected.length > 0) {
     const named = unprotected.slice(0, NAMED_FILES_MAX).map(({ path, reason }) => `${path} (${reason})`).join(", ");
     const files = counted(owner.capture.unprotected.length, "file is", "files are");

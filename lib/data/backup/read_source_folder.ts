@@ -27,8 +27,8 @@ export async function* readSourceFolder(folder: string): AsyncGenerator<Frame, v
     }
   }
   using capture = openCapture(folder, { exclude: () => [], onChange: () => {} });
-  // Tell the capture that no program is running, so that it also reads files that are open, and does not switch
-  // databases to WAL mode.
+  // Tell the capture that no program is running, so that it also reads files that are open, and creates no
+  // files beside databases.
   await capture.onProgramEnd();
   using reader = capture.reader(new FileTable());
   for await (const frame of readFrames(reader)) {

@@ -24,6 +24,8 @@ export interface CaptureOptions {
   exclude(): readonly string[];
   /** The folder's contents at the start, if the caller is sure of them. Readers then need not read the files that stay the same. */
   readonly known?: FileTable | undefined;
+  /** Returns the current value of `[cell.data] wal`. By default, no database is switched to WAL mode. */
+  readonly maySwitchToWal?: (() => boolean) | undefined;
   /** Called within about a second of a change. */
   onChange(): void;
   /** Logs the changes that the capture itself makes to databases. */
@@ -36,6 +38,8 @@ export interface Capture extends Disposable {
    * The files that cannot be copied now, apart from excluded ones. Readers leave the copy's version of them unchanged.
    */
   readonly unprotected: readonly UnprotectedFile[];
+  /** The paths of the databases that are slow to copy, and would not be in WAL mode. */
+  readonly slowDatabases: readonly string[];
   /** Creates a reader for a copy whose contents `table` describes. The reader takes ownership of the table. */
   reader(table: FileTable): ChangeReader;
   /** Makes the changes before this call durable on this machine's disk. The first call covers the whole folder. */

@@ -1,6 +1,6 @@
 import { fstatSync } from "node:fs";
-import { lockOn } from "../../host/sys/file_events/mod.ts";
-import { blockBytesOf, PLAIN_BLOCK_BYTES } from "../changes/mod.ts";
+import { isOpenForWriting, lockOn } from "../../host/sys/file_events/mod.ts";
+import { blockBytesOf, hashBlock, PLAIN_BLOCK_BYTES, WRITE_BYTES_MAX } from "../changes/mod.ts";
 import { readAt } from "./confined_folder.ts";
 import { DATABASE_LOCK, HEADER, usesWal } from "./database_file.ts";
 import type { FileAccess, WalRemoval } from "./file_access.ts";
@@ -8,12 +8,15 @@ import { type Contents, FileImage, UNKNOWN } from "./file_image.ts";
 import { JournalReader } from "./journal_reader.ts";
 import type { Steps } from "./steps.ts";
 import { WalReader } from "./wal_reader.ts";
+import type { PageSet } from "./written_pages.ts";
 
 /**
  * The hashes of a SQLite database's committed pages, kept current by following its WAL or rollback journal. The image
- * becomes invalid at a gap: a write to the database that neither log explains.
+ * becomes invalid at a gap: a write to the database that neither log explains, or the end of the journal's transaction.
  */
 export class DatabaseImage extends FileImage {
+  /** The number of bytes that were read because their hashes were unknown. */
+  hashedBytes = 0;
   #wal: WalReader | undefined;
   #journal: JournalReader | undefined;
   /** The number of writes to the main file that the image already accounts for. */
@@ -22,6 +25,7 @@ export class DatabaseImage extends FileImage {
   #readWalWrites = -1;
   /** All blocks before this index have known hashes. */
   #knownBlocks = 0;
+  #hasSeenWal = false;
 
   /**
    * Creates a database's image from known page hashes. They must describe the file as it was before its first inotify
@@ -57,6 +61,25 @@ export class DatabaseImage extends FileImage {
     return file.writes === writes ? "plain" : "locked";
   }
 
+  /** The length of the file's beginning in which all hashes are known. */
+  get knownBytes(): number {
+    return this.#knownBlocks * this.blockBytes;
+  }
+
+  /**
+   * Fills a new image with the hashes of an earlier one that has the same page size. `written` has the pages that may
+   * have been written since the earlier image got its first hash.
+   */
+  inherit(earlier: DatabaseImage, written: PageSet): void {
+    if (this.#hasSeenWal || earlier.#hasSeenWal) return;
+    const count = Math.min(written.from, Math.floor(Math.min(this.size, earlier.size) / this.blockBytes));
+    this.hashes.set(earlier.hashes.subarray(0, count));
+    // Hashes from a journal do not describe the main file.
+    for (const indexes of [written.indexes, earlier.#journal?.offsets.keys() ?? []]) {
+      for (const index of indexes) if (index < count) this.hashes[index] = UNKNOWN;
+    }
+  }
+
   override resize(size: number): void {
     super.resize(size);
     this.#knownBlocks = Math.min(this.#knownBlocks, this.blockCount);
@@ -72,8 +95,9 @@ export class DatabaseImage extends FileImage {
     for (let startMs = performance.now(); yield* this.#followLogs(); startMs = performance.now()) {
       // Give hashing as much time as following the log took, or a fast writer would starve it.
       const endMs = 2 * performance.now() - startMs;
+      const endBytes = this.hashedBytes + WRITE_BYTES_MAX;
       if (!this.#hashUnknownRun()) return true;
-      while (performance.now() < endMs && this.#hashUnknownRun()) yield;
+      while ((this.hashedBytes < endBytes || performance.now() < endMs) && this.#hashUnknownRun()) yield;
       // Give up if a transaction may be open while no WAL or journal is being followed. Its writes may have been hashed
       // unnoticed, because a write is visible in the file shortly before its inotify event arrives.
       if ((this.#wal ?? this.#journal) === undefined && this.#mayBeInTransaction()) return false;
@@ -98,11 +122,12 @@ export class DatabaseImage extends FileImage {
   /** Hashes the next run of unknown blocks. Returns false if all hashes are known. */
   #hashUnknownRun(): boolean {
     const { hashes, blockCount } = this;
-    let first = this.#knownBlocks;
-    while (first < blockCount && hashes[first] !== UNKNOWN) first++;
+    const unknown = hashes.indexOf(UNKNOWN, this.#knownBlocks);
+    const first = unknown < 0 ? blockCount : Math.min(unknown, blockCount);
     let end = first;
     while (end < Math.min(blockCount, first + this.runBlocks) && hashes[end] === UNKNOWN) end++;
     this.#knownBlocks = end;
+    this.hashedBytes += (end - first) * this.blockBytes;
     if (first < end) this.hashRun(first, end - first);
     return first < end;
   }
@@ -110,7 +135,9 @@ export class DatabaseImage extends FileImage {
   *#followLogs(): Steps<boolean> {
     for (const { file } = this;; yield) {
       file.drain();
-      if (this.#journal !== undefined) return yield* this.#journal.follow(this);
+      if (this.#journal !== undefined) {
+        return yield* this.#journal.follow((index, page) => this.setHash(index, hashBlock(page, index)));
+      }
       if (file.atWalRemoval !== undefined) {
         if (yield* this.#finishRemovedWal(file.atWalRemoval)) continue;
         return false;
@@ -156,6 +183,7 @@ export class DatabaseImage extends FileImage {
 
   #openWal(): WalReader | undefined {
     const wal = WalReader.open(() => this.file.logFd("-wal"));
+    this.#hasSeenWal ||= wal !== undefined;
     return wal?.pageBytes === this.blockBytes ? wal : undefined;
   }
 
@@ -168,7 +196,10 @@ export class DatabaseImage extends FileImage {
     if (lockOn(file.fd(), DATABASE_LOCK) !== "exclusive") return false;
     file.isUsedBySqlite = true;
     file.drain();
-    if (file.logFd("-journal") === undefined) return file.logFd("-wal") === undefined || !usesWal(file.fd());
-    return JournalReader.open(() => file.logFd("-journal")) !== undefined;
+    const journalFd = file.logFd("-journal");
+    if (JournalReader.open(() => journalFd) !== undefined) return true;
+    // A journal that nobody has open is left from an earlier journal mode, and says nothing of this lock.
+    if (journalFd !== undefined && isOpenForWriting(journalFd) !== false) return false;
+    return file.logFd("-wal") === undefined || !usesWal(file.fd());
   }
 }

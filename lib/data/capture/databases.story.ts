@@ -92,8 +92,49 @@ describe.skipIf(process.platform !== "linux")("capturing databases", () => {
     },
   );
 
-  test("a large database is switched to WAL, and after a close its main file can be renamed, replaced and deleted", async () => {
+  test.each(["DELETE", "TRUNCATE", "PERSIST", "DELETE; PRAGMA locking_mode=EXCLUSIVE"])(
+    "a large database keeps its mode, and only the pages of its commits are read, with journal_mode=%s",
+    async (mode) => {
+      using folder = new CapturedFolder();
+      await using program = new SqlProcess(folder.at("a.db"));
+      const copy = folder.newCopy();
+      await program.run(`PRAGMA journal_mode=${mode}`, CREATE, rows(1100));
+      const changes = ["DELETE FROM t WHERE rowid IN (SELECT rowid FROM t LIMIT 5)", rows(3), rows(3), ROW];
+      // On a busy machine the thread misses some journals.
+      for (let count = 0, followed = 0; followed < 2 * changes.length; count++) {
+        const before = bytesRead();
+        await program.run(changes[count % changes.length]!);
+        await copy.pull();
+        if (bytesRead() - before < MIB) followed++;
+        expect(fs.readFileSync(`${copy.path}/a.db`).equals(fs.readFileSync(folder.at("a.db")))).toBe(true);
+        expect(count).toBeLessThan(1000);
+      }
+      expect([fs.readFileSync(folder.at("a.db"))[18], folder.capture.slowDatabases]).toEqual([1, []]);
+      await program.run("PRAGMA journal_mode=OFF; UPDATE t SET a = 0 WHERE rowid = (SELECT min(rowid) + 500 FROM t)");
+      await program.run("close", ROW, "close");
+      await folder.expectEqual(copy);
+    },
+  );
+
+  test("a large database without a journal is compared, and is reported as slow until it uses WAL", async () => {
     using folder = new CapturedFolder();
+    await using program = new SqlProcess(folder.at("a.db"));
+    const copy = folder.newCopy();
+    await program.run("PRAGMA synchronous=OFF; PRAGMA journal_mode=MEMORY", CREATE, rows(8300));
+    await copy.pull();
+    for (let count = 0; count < 8; count++) {
+      await program.run(ROW);
+      expect(await copy.pull()).toBe(2 * 4096);
+    }
+    expect(folder.capture.slowDatabases).toEqual(["a.db"]);
+    await program.run(WAL, ROW);
+    await copy.pull();
+    expect(folder.capture.slowDatabases).toEqual([]);
+  });
+
+  test("if asked, a large database is switched to WAL, and after a close it can be renamed, replaced and deleted", async () => {
+    using folder = new CapturedFolder();
+    folder.maySwitchToWal = true;
     await using program = new SqlProcess(folder.at("a.db"));
     await using idle = new SqlProcess(folder.at("a.db"));
     const copy = folder.newCopy();

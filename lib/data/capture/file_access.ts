@@ -19,6 +19,8 @@ export interface FileContext {
   readonly hasProgramEnded: boolean;
   /** The sum of the files' `blocks`. */
   blocks: number;
+  /** Whether the user has asked for the switch of busy databases to WAL mode. */
+  readonly maySwitchToWal: () => boolean;
   /** Delivers the pending inotify events. */
   drain(): void;
   /** Tells the readers and the next poll that a path may have changed. */
@@ -56,6 +58,8 @@ export class FileAccess {
   writes = 0;
   walWrites = 0;
   walRemovals = 0;
+  /** When a write to the rollback journal was last noticed. */
+  journalWrittenAtMs: number | undefined;
   /** The write counts when the log was first removed. That log's descriptor stays open until `forgetWal`. */
   atWalRemoval: WalRemoval | undefined;
   /**
@@ -115,6 +119,7 @@ export class FileAccess {
    */
   onSideEvent(suffix: string, mask: number): boolean {
     if (suffix === "-journal") this.isUsedBySqlite = true;
+    if (suffix === "-journal" && mask & IN.MODIFY) this.journalWrittenAtMs = performance.now();
     if (suffix === "-journal" && mask & NAME_EVENTS) this.#close(suffix);
     if (suffix !== "-wal") return suffix === "-journal";
     if (mask & (IN.DELETE | IN.MOVED_FROM | IN.MOVED_TO)) {

@@ -1,10 +1,18 @@
 import { closeSync, constants, openSync, writeSync } from "node:fs";
 import { KIB, MIB, SECOND, tolerating } from "../../base/mod.ts";
-import { type ByteRange, ExpiringLease, lockOn, tryLockShared } from "../../host/sys/file_events/mod.ts";
+import {
+  type ByteRange,
+  ExpiringLease,
+  lockOn,
+  tryLeaseShared,
+  tryLockShared,
+} from "../../host/sys/file_events/mod.ts";
 import { readAt } from "./confined_folder.ts";
 import { DATABASE_LOCK, HEADER, isDatabase, RESERVED_LOCK, usesWal, WAL_VERSION } from "./database_file.ts";
 import type { FileAccess } from "./file_access.ts";
+import { tryLeaseJournal } from "./journal_lease.ts";
 import { OrphanedLog } from "./orphaned_log.ts";
+import { RehashControl } from "./rehash_control.ts";
 import type { Steps } from "./steps.ts";
 
 /** The byte range of the lock that holds off checkpoints; see https://sqlite.org/walformat.html#wal_locks */
@@ -22,6 +30,11 @@ const STARVED_ATTEMPTS = 16;
 const HOLD_AFTER_HASH_MS = 50;
 const LEASE_TRY_MS = 20;
 /**
+ * How long a reader waits for a pause between commits with a rollback journal before it forces one. Callers that wait
+ * for their answers usually cause a pause earlier.
+ */
+const PAUSE_WAIT_MS = 200;
+/**
  * The maximum time to hold a file lease, which blocks the program. A worker that blocks for much longer counts as hung.
  */
 const LEASE_MS_MAX = 3 * SECOND;
@@ -37,7 +50,8 @@ const RECONNECT_MS = 2 * SECOND;
  * Takes countermeasures for a database with costly gaps, which are writes that force it to be rehashed. No measure
  * takes a write lock or blocks the last connection's checkpoint, since the program may rename or replace the main file
  * right afterwards.
- * - With a rollback journal each commit is a gap, so the database is switched to WAL.
+ * - Without WAL each commit is a gap. If the commits leave no time to read, the next transaction waits. The database is
+ *   switched to WAL only if the user has asked for that.
  * - With a connection for each request, each close deletes the log. So the next log is created and opened before the
  *   program needs it.
  * - If logs still end before they are read, checkpoints and new connections wait until the file has been hashed.
@@ -48,6 +62,8 @@ export class GapControl {
    * database to WAL mode.
    */
   orphanedLog: OrphanedLog | undefined;
+  /** Set while the database is not in WAL mode. */
+  rehash: RehashControl | undefined;
   /** The accumulated cost of rehashing the database after missed writes (gaps), since its journal mode last changed. */
   #cost = { gaps: 0, bytes: 0, walRemovals: 0 };
   #wasWal = false;
@@ -67,6 +83,15 @@ export class GapControl {
 
   constructor(private readonly file: FileAccess) {}
 
+  /** Whether the database is slow to copy, and WAL mode would help. */
+  get isSlow(): boolean {
+    return this.rehash?.isSlow === true && !this.file.locksByFolder;
+  }
+
+  get isDelayingProgram(): boolean {
+    return this.#lease !== undefined;
+  }
+
   /**
    * Records a gap (a write that forces the database to be rehashed), and takes countermeasures if needed. `failures`
    * counts the hashing attempts since the last successful one.
@@ -78,6 +103,8 @@ export class GapControl {
     if (isWal !== this.#wasWal) this.#cost = { gaps: 0, bytes: 0, walRemovals: file.walRemovals };
     this.#hasLeftWal ||= this.#wasWal && !isWal && file.walRemovals > 0;
     this.#wasWal = isWal;
+    if (isWal) this.rehash?.stop();
+    this.rehash = isWal ? undefined : this.rehash ?? new RehashControl(file);
     const cost = this.#cost;
     cost.gaps++;
     cost.bytes += size;
@@ -86,15 +113,25 @@ export class GapControl {
     const reconnects = isWal && file.walRemovals - cost.walRemovals >= GAPS_MIN;
     file.createsWal = reconnects && isCostly && !this.#hasLeftWal;
     if (!isWal) {
-      this.release();
+      this.#unlockAll();
+      if (!file.context.maySwitchToWal()) return;
       file.isUsedBySqlite ||= lockOn(file.fd(), DATABASE_LOCK) !== undefined;
       if (file.isUsedBySqlite && ((isCostly && !this.#hasLeftWal) || isStarved)) yield* this.#switchToWal(isStarved);
     } else if (failures >= GAPS_MIN) {
       this.#hashedAtMs = Infinity;
       this.#unlock(BACKFILL_LOCK);
       this.#lock("-shm", BACKFILL_LOCK);
-      if (reconnects) yield* this.#delayConnections();
+      if (reconnects) yield* this.#takeLease(() => this.#tryLeaseDatabase(), LEASE_TRY_MS);
     }
+  }
+
+  /** Delays the program's next transaction, if commits with a rollback journal have kept a reader waiting for long. */
+  *onInterrupted(waitedMs: number): Steps {
+    const { file, rehash } = this;
+    const usesJournal = performance.now() - (file.journalWrittenAtMs ?? -Infinity) < PAUSE_WAIT_MS;
+    if (waitedMs < PAUSE_WAIT_MS || !usesJournal || file.context.hasProgramEnded || usesWal(file.fd())) return;
+    yield* this.#takeLease(() => tryLeaseJournal(file), PAUSE_WAIT_MS);
+    if (this.isDelayingProgram) rehash?.onProgramDelayed();
   }
 
   /** Records that the attempts to hash the file have ended. */
@@ -118,26 +155,36 @@ export class GapControl {
   }
 
   release(): void {
-    this.#guard = undefined;
+    this.rehash?.stop();
     this.#endLease();
+    this.#unlockAll();
+  }
+
+  #unlockAll(): void {
+    this.#guard = undefined;
     for (const lock of this.#locks.keys()) this.#unlock(lock);
   }
 
+  /** Repeats `tryLease` for up to `tryMs`, and holds its lease until shortly after the database has been hashed. */
+  *#takeLease(tryLease: () => number | undefined, tryMs: number): Steps {
+    if (performance.now() - this.#leaseExpiredAtMs < LEASE_PAUSE_MS) return;
+    for (const endMs = performance.now() + tryMs; this.#lease === undefined && performance.now() < endMs; yield) {
+      this.file.drain();
+      const fd = tryLease();
+      if (fd === undefined) continue;
+      this.#lease = new ExpiringLease(fd, LEASE_MS_MAX);
+      [this.#leasedAtMs, this.#hashedAtMs] = [performance.now(), Infinity];
+      this.file.context.announce(this.file.path);
+    }
+  }
+
   /**
-   * Takes a kernel file lease on the database, which succeeds only at a moment between the program's SQLite
+   * Tries to take a kernel file lease on the database, which succeeds only at a moment between the program's SQLite
    * connections. The program's next connection then blocks in `open` instead of failing with SQLITE_BUSY.
    */
-  *#delayConnections(): Steps {
-    if (this.#lease !== undefined || performance.now() - this.#leaseExpiredAtMs < LEASE_PAUSE_MS) return;
+  #tryLeaseDatabase(): number | undefined {
     const fd = this.#open("");
-    if (fd === undefined) return;
-    const lease = this.#lease = new ExpiringLease(fd, LEASE_MS_MAX);
-    this.#leasedAtMs = performance.now();
-    this.file.context.announce(this.file.path);
-    while (!lease.tryTake()) {
-      if (performance.now() - this.#leasedAtMs >= LEASE_TRY_MS) return this.#endLease();
-      yield;
-    }
+    return fd === undefined || tryLeaseShared(fd) ? fd : void closeSync(fd);
   }
 
   #endLease(): void {

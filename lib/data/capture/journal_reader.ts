@@ -1,9 +1,8 @@
 import { existsSync, fstatSync } from "node:fs";
 import { KIB } from "../../base/mod.ts";
-import { hashBlock } from "../changes/mod.ts";
 import { readAt } from "./confined_folder.ts";
 import type { Steps } from "./steps.ts";
-import { isPageSize, type PageListener } from "./wal_reader.ts";
+import { isPageSize } from "./wal_reader.ts";
 
 /** https://sqlite.org/fileformat.html#the_rollback_journal */
 const MAGIC = 0xd9d505f920a163d7n;
@@ -12,6 +11,9 @@ const CHECKSUM_STRIDE = 200;
 /** The size of a journal's trailer: the length of the super-journal's name, its checksum, and the magic number. */
 const TRAILER_BYTES = 16;
 const scratch = Buffer.allocUnsafeSlow(64 * KIB + 8);
+
+/** Receives the committed version of a page. The bytes are valid only during the call. */
+type RecordListener = (index: number, page: Buffer) => void;
 
 /** Follows the rollback journal of one transaction. SQLite puts a page's old version there before it overwrites the page. */
 export class JournalReader {
@@ -42,12 +44,12 @@ export class JournalReader {
    * Reads the page records that SQLite has added to the journal since the last call. Returns false if the transaction
    * has ended.
    */
-  *follow(listener?: PageListener): Steps<boolean> {
+  *follow(listener?: RecordListener): Steps<boolean> {
     yield* this.#readRecords(listener);
     return JournalReader.open(this.fd)?.header.equals(this.header) === true;
   }
 
-  *#readRecords(listener: PageListener | undefined): Steps {
+  *#readRecords(listener: RecordListener | undefined): Steps {
     const recordBytes = 4 + this.pageBytes + 4;
     for (let header; (header = headerAt(this.fd(), this.#segmentAt)) !== undefined; yield) {
       let offset = this.#segmentAt + this.#sectorBytes + this.#records * recordBytes;
@@ -59,7 +61,7 @@ export class JournalReader {
         for (let at = page.length - CHECKSUM_STRIDE; at > 0; at -= CHECKSUM_STRIDE) sum += page[at]!;
         if (index < 0 || sum >>> 0 !== record.readUInt32BE(recordBytes - 4)) return;
         this.offsets.set(index, offset + 4);
-        listener?.setHash(index, hashBlock(page, index));
+        listener?.(index, page);
         yield;
       }
       this.#segmentAt = Math.ceil(offset / this.#sectorBytes) * this.#sectorBytes;

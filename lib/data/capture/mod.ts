@@ -11,10 +11,15 @@
  *   journal has the old pages.
  * - A write to a database that its log does not account for is a *gap*. The file is then rehashed, once for all
  *   readers.
+ * - Without WAL, each commit is a gap. A thread reads each rollback journal before SQLite discards it, so that only the
+ *   pages that it names are rehashed (`journal_watch.ts`). A journal that is missed costs a whole rehash, never a commit.
  *
- * Turned down: a read transaction that stays open, as in Litestream. It makes `wal_checkpoint(TRUNCATE)` and changes of
+ * Turned down: switching databases to WAL unasked, which breaks a program that copies or replaces the file of an open
+ * database; and a shared lock while reading, which makes commits fail with SQLITE_BUSY.
+ *
+ * Also turned down: a read transaction that stays open, as in Litestream. It makes `wal_checkpoint(TRUNCATE)` and changes of
  * the journal mode fail, and leaves commits in the log when the program closes a database in order to rename it.
- * `gap_control.ts` has the three countermeasures for costly gaps.
+ * `gap_control.ts` has the countermeasures for costly gaps.
  */
 export type { Capture, CaptureOptions, ChangeReader, UnprotectedFile } from "./capture_interface.ts";
 export { HEADER } from "./database_file.ts";

@@ -24,7 +24,8 @@ const REWATCH_MS = 60 * SECOND;
 export function openCapture(folder: string, options: CaptureOptions): Capture {
   const confined = new ConfinedFolder(folder);
   try {
-    return new FolderCapture(new TrackedFolder(confined, () => options.exclude(), options.known, options.log), options);
+    const { known, log, maySwitchToWal } = options;
+    return new FolderCapture(new TrackedFolder(confined, () => options.exclude(), known, log, maySwitchToWal), options);
   } catch (error) {
     confined[Symbol.dispose]();
     throw error;
@@ -57,6 +58,10 @@ class FolderCapture implements Capture, PathListener {
     );
     const folders = [...watch.unwatched].map(([path, reason]) => ({ path: path || ".", reason }));
     return [...files, ...folders.filter(({ path }) => !watch.filter.ignores(path, true))];
+  }
+
+  get slowDatabases(): readonly string[] {
+    return this.tracked.files.values().filter((file) => file.gapControl?.isSlow).map(({ path }) => path).toArray();
   }
 
   reader(table: FileTable): ChangeReader {

@@ -116,7 +116,8 @@ export class PathCopier {
   }
 
   *#copyFile(file: TrackedFile): Steps {
-    for (let pass = 1; pass <= PASSES_MAX; pass++) {
+    for (let pass = 1, beganAtMs = performance.now(); pass <= PASSES_MAX; pass++) {
+      if (pass > 2 && file.gapControl) yield* file.gapControl.onInterrupted(performance.now() - beganAtMs);
       const image = yield* this.#imageOf(file);
       if (image === undefined) return;
       const [before, equal] = [this.#entry(file.path), this.#versions.get(image)];

@@ -16,12 +16,15 @@ import { WriterState } from "./writer_state.ts";
  * long for replication.
  */
 const PATIENCE_MS = 5 * SECOND;
+/** The minimum number of attempts to hash a database before it counts as unprotected. */
+const FAILURES_MIN = 4;
 /** How much of a file's end is hashed in a single step, in runs of blocks. A run is the amount of one read. */
 const TAIL_RUNS = 4;
 
 /** The reason shown to the user when a file that is not a database cannot be copied while the program runs. */
 export const CHANGED_IN_PLACE = "the program keeps it open and changes it in place";
 const LOCKED = "the program keeps the database locked, and has no journal on disk";
+const NEVER_IDLE = "the program writes the database without a pause; PRAGMA journal_mode = WAL would protect it";
 
 /**
  * Tracks a path from its creation to its removal. For a regular file, it keeps the block hashes (the image) that the
@@ -123,6 +126,7 @@ export class TrackedFile extends FileAccess {
   distrust(image: FileImage): void {
     if (this.#image !== image || this.#job !== undefined) return;
     this.#image = this.#outcome = undefined;
+    this.gapControl?.rehash?.forgetHashes();
   }
 
   *#finishJob(): Steps {
@@ -161,6 +165,7 @@ export class TrackedFile extends FileAccess {
       if (found instanceof DatabaseImage) {
         yield* this.#updateDatabase(found, gaps++);
         if (this.#image !== undefined) return true;
+        if (!(yield* this.#prepareRetry(gaps))) return false;
         endMs = performance.now() + PATIENCE_MS;
       } else if (found === "locked") {
         this.#image = undefined;
@@ -182,10 +187,23 @@ export class TrackedFile extends FileAccess {
   }
 
   *#updateDatabase(image: DatabaseImage, failures: number): Steps {
+    const rehash = image === this.#image ? undefined : this.gapControl?.rehash;
+    if (rehash !== undefined) yield* rehash.reuseHashes(image);
     this.#image = (yield* image.update()) ? image : undefined;
+    rehash?.onAttempt(image, this.#image !== undefined);
     if (this.#image !== undefined) return;
     this.#outcome = undefined;
     yield* this.#onGap(image.size, failures);
+  }
+
+  /** Prepares another attempt to hash a database. Returns false if its commits leave no time for one. */
+  *#prepareRetry(failures: number): Steps<boolean> {
+    const control = this.gapControl!;
+    const stuckMs = control.rehash?.stuckMs ?? 0;
+    yield* control.onInterrupted(stuckMs);
+    if (stuckMs < PATIENCE_MS || failures < FAILURES_MIN || control.isDelayingProgram) return true;
+    this.problem = NEVER_IDLE;
+    return false;
   }
 
   #onGap(size: number, failures: number): Steps {

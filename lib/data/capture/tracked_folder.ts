@@ -54,6 +54,7 @@ export class TrackedFolder implements FileContext, Disposable {
     private readonly exclude: () => readonly string[],
     known: FileTable | undefined,
     readonly log: (line: string) => void = () => {},
+    readonly maySwitchToWal: () => boolean = () => false,
   ) {
     const atMs = Date.now();
     for (const entry of known?.entries.values() ?? []) {

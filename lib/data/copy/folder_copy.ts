@@ -26,6 +26,8 @@ export interface FolderCopyOptions {
   /** Creates the data folder. Throws if its disk is not available. */
   prepareFolder(): void;
   exclude(): readonly string[];
+  /** See `CaptureOptions.maySwitchToWal`. */
+  readonly maySwitchToWal?: () => boolean;
   /** Returns the manual takeovers of this data that the cluster knows. */
   takeovers(): Promise<readonly Takeover[]>;
   log(line: string): void;
@@ -178,11 +180,11 @@ export class FolderCopy implements CopyDisk {
     return this.#exclusively(async () => {
       const known = await this.#endFollowing();
       if (!this.isIntact() || this.#stored!.id !== state.id) throw new CellError("DATA_LOSS", "its copy is damaged");
-      const { folder, exclude, log } = this.options;
+      const { folder, exclude, maySwitchToWal, log } = this.options;
       this.#write({ ...state, exclude: exclude() });
       rmSync(join(this.options.metaFolder, "journal"), { force: true });
       const checksum = known === undefined ? "" : this.replicatedChecksum(known);
-      return { checksum, capture: openCapture(folder, { exclude, known, onChange, log }) };
+      return { checksum, capture: openCapture(folder, { exclude, maySwitchToWal, known, onChange, log }) };
     });
   }
 

@@ -271,6 +271,13 @@ export const FINDING_RULES = {
     meaning: "Files that differed from the owner's were moved to a folder of their own.",
     advice: "Copy what you need, and delete that folder.",
   },
+  "database-slow": {
+    group: "node",
+    severity: "warning",
+    meaning:
+      "A SQLite database is not in WAL mode. For most answers Cell has to reread it or to delay its commits. It is still protected.",
+    advice: "Run `PRAGMA journal_mode = WAL` in the program. If you cannot change it, set `[cell.data] wal = true`.",
+  },
   "files-unprotected": {
     group: "node",
     severity: "warning",

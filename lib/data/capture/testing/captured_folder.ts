@@ -49,6 +49,7 @@ export class CapturedFolder implements Disposable {
   readonly top: string = mkdtempSync(join(tmpdir(), "cell-capture-"));
   readonly path: string = mkdtempSync(join(this.top, "data-"));
   exclude: string[] = [];
+  maySwitchToWal = false;
   known: FileTable | undefined;
   onChange: () => void = () => {};
   #capture: Capture | undefined;
@@ -56,6 +57,7 @@ export class CapturedFolder implements Disposable {
   get capture(): Capture {
     return this.#capture ??= openCapture(this.path, {
       exclude: () => this.exclude,
+      maySwitchToWal: () => this.maySwitchToWal,
       known: this.known,
       onChange: () => this.onChange(),
     });

@@ -119,6 +119,7 @@ export class SimulatedDisk implements CopyDisk {
       this.platter.state = state;
       const capture: Capture = {
         unprotected: [],
+        slowDatabases: [],
         reader: (table) => this.#reader(table),
         syncToDisk: () => this.#write(() => this.platter.sync()),
         onProgramEnd: this.pause,

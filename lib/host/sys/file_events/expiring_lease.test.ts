@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { holdsWithin, MINUTE, SECOND, succeeds } from "../../../base/mod.ts";
 import { ExpiringLease } from "./expiring_lease.ts";
+import { tryLeaseShared } from "./other_writers.ts";
 
 test.skipIf(process.platform !== "linux")("a lease begins after the last writer, and disposing ends it", async () => {
   using undo = new DisposableStack();
@@ -12,10 +13,11 @@ test.skipIf(process.platform !== "linux")("a lease begins after the last writer,
   const opens = (): boolean => succeeds(() => closeSync(openSync(path, constants.O_RDWR | constants.O_NONBLOCK)));
   const writer = openSync(path, "w");
   {
-    using lease = new ExpiringLease(openSync(path, "r"), MINUTE);
-    expect(lease.tryTake()).toBe(false);
+    const fd = openSync(path, "r");
+    expect(tryLeaseShared(fd)).toBe(false);
     closeSync(writer);
-    expect(await holdsWithin(20 * SECOND, () => lease.tryTake())).toBe(true);
+    expect(await holdsWithin(20 * SECOND, () => tryLeaseShared(fd))).toBe(true);
+    using _lease = new ExpiringLease(fd, MINUTE);
     expect(opens()).toBe(false);
   }
   expect(await holdsWithin(20 * SECOND, opens)).toBe(true);

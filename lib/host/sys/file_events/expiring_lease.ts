@@ -1,6 +1,5 @@
 import { closeSync } from "node:fs";
 import { orElse, SECOND } from "../../../base/mod.ts";
-import { tryLeaseShared } from "./other_writers.ts";
 
 /**
  * A read lease that ends in time even if this process freezes. Linux would keep a writer's `open` waiting for 45 s.
@@ -12,7 +11,7 @@ export class ExpiringLease implements Disposable {
   #fd: number | undefined;
   readonly #sleep: Bun.Subprocess | undefined;
 
-  /** Takes ownership of `fd`. `limitMs` counts from now, and is rounded up to whole seconds. */
+  /** Takes ownership of `fd`, for which `tryLeaseShared` has succeeded. `limitMs` is rounded up to whole seconds. */
   constructor(fd: number, limitMs: number) {
     this.#fd = fd;
     const command = ["sleep", String(Math.ceil(limitMs / SECOND))];
@@ -22,13 +21,7 @@ export class ExpiringLease implements Disposable {
       undefined,
     );
     this.#sleep?.unref();
-  }
-
-  /** Takes the lease, unless the file is open for writing. */
-  tryTake(): boolean {
-    if (this.#fd === undefined || !tryLeaseShared(this.#fd)) return false;
     if (this.#sleep !== undefined) this.#close();
-    return true;
   }
 
   /** Ends the lease, as soon as the child has died. */

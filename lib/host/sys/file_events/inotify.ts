@@ -2,6 +2,7 @@ import { closeSync, constants } from "node:fs";
 import { KIB } from "../../../base/mod.ts";
 import { lastError } from "../ffi/errno.ts";
 import { decodeName, nameBytes } from "./file_names.ts";
+import { isReadableWithin } from "../files/poll_descriptor.ts";
 import { fileFunctions } from "./libc_bindings.ts";
 
 /** The bits of an event, as in inotify(7). */
@@ -37,11 +38,16 @@ const READS_MAX = 512;
 export class Inotify implements Disposable {
   readonly #libc = fileFunctions();
   readonly #events = Buffer.allocUnsafeSlow(16 * KIB);
-  #fd = this.#libc.inotify_init1(constants.O_NONBLOCK | IN_CLOEXEC);
+  #fd: number;
 
-  /** Throws RESOURCE_EXHAUSTED at the system's limit. */
-  constructor() {
+  /** Creates an instance, or uses the `fd` of one in another thread. Throws RESOURCE_EXHAUSTED at the system's limit. */
+  constructor(fd?: number) {
+    this.#fd = fd ?? this.#libc.inotify_init1(constants.O_NONBLOCK | IN_CLOEXEC);
     if (this.#fd < 0) throw lastError("watching files (see fs.inotify.max_user_instances)", this.#libc.errno());
+  }
+
+  get fd(): number {
+    return this.#fd;
   }
 
   /** Watches a folder and returns the watch descriptor. Throws RESOURCE_EXHAUSTED at the system's limit. */
@@ -49,6 +55,18 @@ export class Inotify implements Disposable {
     const watch = this.#libc.inotify_add_watch(this.#fd, nameBytes(`${folder}\0`), CHANGES | IN_ONLYDIR);
     if (watch < 0) throw lastError("watching a folder (see fs.inotify.max_user_watches)", this.#libc.errno());
     return watch;
+  }
+
+  /** Watches the writes to an open file, under any of its names. Otherwise like `add`. */
+  addWrites(fd: number): number {
+    const watch = this.#libc.inotify_add_watch(this.#fd, Buffer.from(`/proc/self/fd/${fd}\0`), IN.MODIFY);
+    if (watch < 0) throw lastError("watching a file (see fs.inotify.max_user_watches)", this.#libc.errno());
+    return watch;
+  }
+
+  /** Blocks until an event is waiting, for at most `timeoutMs`. */
+  hasEventsWithin(timeoutMs: number): boolean {
+    return isReadableWithin(this.#fd, timeoutMs);
   }
 
   remove(watch: number): void {

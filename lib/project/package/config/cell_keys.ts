@@ -284,6 +284,11 @@ export const CELL_KEYS = {
       default: [],
       doc: "Files that are neither copied nor backed up, written as in `.gitignore`.",
     }),
+    wal: key("cell.data.wal", BOOLEAN, {
+      default: false,
+      doc:
+        "Whether Cell may [switch a busy SQLite database to WAL mode](../services/data.md#what-cell-does-to-a-database).",
+    }),
     backup: key("cell.data.backup", BACKUP_PLACE, {
       example: '"s3://bucket/shop"',
       doc: "The place of the continuous [backup](../operating/data-backups.md).",

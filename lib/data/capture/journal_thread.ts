@@ -1,0 +1,65 @@
+/** The thread of a `JournalFollower`. Import it with `import()`, so that the compiled binary has it as a module of its own. */
+import { SECOND } from "../../base/mod.ts";
+import { IN, Inotify } from "../../host/sys/file_events/mod.ts";
+import { ConfinedFolder } from "./confined_folder.ts";
+import { type JournalEvent, JournalWatch } from "./journal_watch.ts";
+import { WrittenPages } from "./written_pages.ts";
+
+/** The longest time in one system call, during which the runtime cannot end the thread. */
+const WAIT_MS_MAX = SECOND;
+
+/** This module's URL, valid in the compiled binary too. */
+export const url: string = import.meta.url;
+
+/** The only message to the thread. Its sender keeps the descriptors open until the thread has ended. */
+export interface JournalJob {
+  readonly inotifyFd: number;
+  /** The watch of the database itself, which also reports writes through other hard links. */
+  readonly databaseWatch: number;
+  /** A path of the database's folder, which is watched too. */
+  readonly location: string;
+  readonly journalName: string;
+  readonly pageBytes: number;
+  /** The memory of the `WrittenPages`. */
+  readonly memory: SharedArrayBuffer;
+}
+
+declare const self: Worker;
+
+function follow(job: JournalJob): void {
+  const [inotify, written] = [new Inotify(job.inotifyFd), new WrittenPages(job.memory)];
+  using folder = new ConfinedFolder(job.location);
+  using watch = new JournalWatch({
+    takeEvents: () => takeEvents(inotify, job),
+    openJournal: () => folder.openFile(job.journalName),
+    written,
+    pageBytes: job.pageBytes,
+  });
+  while (written.state !== "stopped") {
+    written.enter("reading");
+    watch.catchUp();
+    written.enter("waiting");
+    inotify.hasEventsWithin(WAIT_MS_MAX);
+  }
+}
+
+/** Throws if events were lost. */
+function takeEvents(inotify: Inotify, { databaseWatch, journalName }: JournalJob): JournalEvent[] {
+  const events: JournalEvent[] = [];
+  inotify.drain((watch, mask, name) => {
+    if (mask & IN.OVERFLOW) throw new Error("the kernel has dropped file events");
+    if (watch === databaseWatch) events.push("database written");
+    if (name !== journalName) return;
+    if (mask & IN.CREATE) events.push("journal created");
+    else if (mask & IN.MODIFY) events.push("journal written");
+    else if (mask & (IN.DELETE | IN.MOVED_FROM | IN.MOVED_TO)) events.push("journal removed");
+  });
+  return events;
+}
+
+if (!Bun.isMainThread) {
+  self.onmessage = ({ data }: MessageEvent<JournalJob>): void => {
+    self.onmessage = null;
+    follow(data);
+  };
+}

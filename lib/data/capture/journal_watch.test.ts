@@ -1,0 +1,98 @@
+import { afterAll, expect, test } from "bun:test";
+import { existsSync, mkdtempSync, openSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { seededRandom } from "../../base/mod.ts";
+import { type JournalEvent, JournalWatch } from "./journal_watch.ts";
+import { WrittenPages } from "./written_pages.ts";
+
+const [PAGE_BYTES, PAGE_COUNT, FREE_PAGE] = [512, 100, 99];
+const folder = mkdtempSync(join(tmpdir(), "cell-journal-"));
+const path = join(folder, "a.db-journal");
+const written = new WrittenPages();
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** Encodes a journal with these pages. Page 1 is a trunk of the freelist, and lists `FREE_PAGE`. */
+function journalOf(nonce: number, indexes: number[]): Buffer {
+  const encode = (length: number, words: number[]): Buffer =>
+    Buffer.concat([Buffer.from(Uint32Array.from(words).buffer).swap32()], length);
+  const header = encode(512, [0xd9d505f9, 0x20a163d7, 0xffffffff, nonce, PAGE_COUNT, 512, PAGE_BYTES]);
+  const records = indexes.flatMap((index) => [
+    encode(4 + PAGE_BYTES, index === 1 ? [2, 0, 1, FREE_PAGE + 1] : [index + 1]),
+    encode(4, [nonce]),
+  ]);
+  return Buffer.concat([header, ...records]);
+}
+
+/** Plays transactions that write their pages one by one, and notes those pages. Yields after each system call. */
+function* program(modes: string[], pages: number[]): Generator<JournalEvent, void, void> {
+  for (const [nonce, mode] of modes.entries()) {
+    if (mode !== "OFF" && !existsSync(path)) {
+      writeFileSync(path, "");
+      yield "journal created";
+    }
+    const indexes = nonce % 2 === 0 ? [2 * nonce, 2 * nonce + 1] : [2 * nonce];
+    for (const [at, index] of indexes.entries()) {
+      if (mode !== "OFF") {
+        writeFileSync(path, journalOf(nonce, indexes.slice(0, at + 1)), { flag: "r+" });
+        yield "journal written";
+      }
+      pages.push(index, ...index === 1 ? [FREE_PAGE] : []);
+      yield "database written";
+    }
+    if (mode === "OFF") continue;
+    if (mode === "DELETE") rmSync(path);
+    else writeFileSync(path, Buffer.alloc(mode === "PERSIST" ? 28 : 0), { flag: mode === "PERSIST" ? "r+" : "w" });
+    yield mode === "DELETE" ? "journal removed" : "journal written";
+  }
+}
+
+/**
+ * Expects that the watch records each written page, while the program makes `lead()` calls between any two of its own.
+ * Returns how often it had to record all pages.
+ */
+function countMisses(modes: string[], lead: () => number): number {
+  rmSync(path, { force: true });
+  written.take(PAGE_COUNT);
+  const [pages, seenPages, events] = [[] as number[], [] as number[], [] as JournalEvent[]];
+  const calls = program(modes, pages);
+  const advance = (count: number): void => {
+    for (let call; count-- > 0 && !(call = calls.next()).done;) events.push(call.value);
+  };
+  using watch = new JournalWatch({
+    takeEvents: () => {
+      advance(lead());
+      seenPages.push(...pages.splice(0));
+      const taken = events.splice(0);
+      advance(lead());
+      return taken;
+    },
+    openJournal: () => existsSync(path) ? openSync(path, "r") : undefined,
+    written,
+    pageBytes: PAGE_BYTES,
+  });
+  let misses = 0;
+  for (advance(1); events.length > 0; advance(1)) {
+    watch.catchUp();
+    const { indexes, from } = written.take(PAGE_COUNT);
+    expect(seenPages.splice(0).filter((index) => index < from && !indexes.includes(index)), modes.join()).toEqual([]);
+    if (from === 0) misses++;
+  }
+  return misses;
+}
+
+test.each(["DELETE", "TRUNCATE", "PERSIST"])("a watch that keeps up misses no journal in the mode %s", (mode) => {
+  expect(countMisses([mode, mode, mode], () => 0)).toBe(0);
+});
+
+test("a write without a journal counts for all pages", () => {
+  expect(countMisses(["PERSIST", "OFF", "DELETE"], () => 0)).toBe(1);
+});
+
+test("a watch that is late at any point records every written page", () => {
+  const random = seededRandom(1);
+  const modes = Array.from({ length: 40 }, () => ["DELETE", "PERSIST", "OFF"][Math.floor(2.2 * random())]!);
+  let misses = 0;
+  for (let run = 0; run < 20; run++) misses += countMisses(modes, () => random() < 0.75 ? 0 : Math.ceil(4 * random()));
+  expect(misses).toBeGreaterThan(0);
+});

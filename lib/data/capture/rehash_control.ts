@@ -1,0 +1,88 @@
+import { HOUR, MIB, SECOND } from "../../base/mod.ts";
+import type { DatabaseImage } from "./database_image.ts";
+import type { FileAccess } from "./file_access.ts";
+import { JournalFollower } from "./journal_follower.ts";
+import type { Steps } from "./steps.ts";
+
+/** The minimum size of a database whose journals are followed. Hashing a smaller one takes about a millisecond. */
+const FOLLOWED_BYTES_MIN = 4 * MIB;
+/** The minimum time between two starts of a database's thread. */
+const RESTART_MS = 10 * SECOND;
+/** An attempt makes progress if it gets this much further through the file than the attempts before it. */
+const PROGRESS_BYTES = 4 * MIB;
+/** Hashing this much for one answer counts as slow. It takes 10 ms on a server, and several times that on a board. */
+const SLOW_BYTES = 32 * MIB;
+/** The weight of the latest update in the share of slow updates. Seven slow ones in a row make that share a half. */
+const LATEST_WEIGHT = 0.1;
+/** For how long after its last update a database is reported as slow. */
+const SLOW_REPORT_MS = HOUR;
+
+/**
+ * Lowers and measures the cost of a database without WAL, which needs a new image after each commit. An *update* is
+ * the series of attempts that ends with a complete image.
+ */
+export class RehashControl {
+  #follower: JournalFollower | undefined;
+  #startedAtMs = -Infinity;
+  /** The latest image, complete or not. Its hashes hold for the pages that the follower has not reported since. */
+  #previous: DatabaseImage | undefined;
+  #cost = { hashedBytes: 0, hasDelayedProgram: false };
+  /** The furthest failed attempt of this update. `size` is the database's size at the first one. */
+  #furthest: { readonly atMs: number; readonly bytes: number; readonly size: number } | undefined;
+  #slowShare = 0;
+  #updatedAtMs = -Infinity;
+
+  constructor(private readonly file: FileAccess) {}
+
+  /** Whether most recent updates have hashed much of a large database, or have delayed the program. */
+  get isSlow(): boolean {
+    return this.#slowShare > 0.5 && performance.now() - this.#updatedAtMs < SLOW_REPORT_MS;
+  }
+
+  /** For how long the attempts have failed without making progress. */
+  get stuckMs(): number {
+    return this.#furthest === undefined ? 0 : performance.now() - this.#furthest.atMs;
+  }
+
+  /** Gives a new image the hashes of the pages that have not been written, as far as the journals tell. */
+  *reuseHashes(image: DatabaseImage): Steps {
+    if (this.#follower?.isStopped || this.#follower?.pageBytes !== image.blockBytes) this.stop();
+    const isWorthwhile = this.file.journalWrittenAtMs !== undefined && image.size >= FOLLOWED_BYTES_MIN;
+    if (this.#follower === undefined && isWorthwhile && performance.now() - this.#startedAtMs > RESTART_MS) {
+      [this.#follower, this.#startedAtMs] = [JournalFollower.start(this.file, image.blockBytes), performance.now()];
+    }
+    if (this.#follower === undefined) return;
+    const written = yield* this.#follower.takeWritten(image.blockCount);
+    if (this.#previous !== undefined) image.inherit(this.#previous, written);
+    this.#previous = image;
+  }
+
+  /** Records the end of an attempt to hash a new image. */
+  onAttempt({ hashedBytes, knownBytes, size }: DatabaseImage, isComplete: boolean): void {
+    const [cost, furthest, nowMs] = [this.#cost, this.#furthest, performance.now()];
+    cost.hashedBytes += hashedBytes;
+    if (isComplete) {
+      const isSlow = cost.hashedBytes >= SLOW_BYTES || cost.hasDelayedProgram;
+      this.#slowShare += LATEST_WEIGHT * (Number(isSlow) - this.#slowShare);
+      this.#cost = { hashedBytes: 0, hasDelayedProgram: false };
+      [this.#furthest, this.#updatedAtMs] = [undefined, nowMs];
+    } else if (furthest === undefined || Math.min(knownBytes, furthest.size) >= furthest.bytes + PROGRESS_BYTES) {
+      this.#furthest = { atMs: nowMs, bytes: knownBytes, size: furthest?.size ?? size };
+    }
+  }
+
+  onProgramDelayed(): void {
+    this.#cost.hasDelayedProgram = true;
+  }
+
+  /** Makes the next image begin without hashes. */
+  forgetHashes(): void {
+    this.#previous = undefined;
+  }
+
+  /** Stops following the journals. */
+  stop(): void {
+    this.#follower?.stop();
+    this.#follower = this.#previous = undefined;
+  }
+}
