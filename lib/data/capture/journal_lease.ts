@@ -17,7 +17,7 @@ const { O_CREAT, O_NOFOLLOW, O_NONBLOCK, O_RDONLY } = constants;
 export function tryLeaseJournal(file: FileAccess): number | undefined {
   const { uid, mode } = fstatSync(file.fd());
   if (uid !== process.getuid!()) return undefined;
-  const open = (location: string): number =>
+  const open = (location: string | Buffer): number =>
     openSync(location, O_RDONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK, mode & 0o666);
   const fd = tolerating(
     ["EACCES", "EAGAIN", "EISDIR", "ENXIO", "ENOSPC", "EDQUOT", "EROFS"],
