@@ -1,10 +1,11 @@
 /** The cost of `[cell.data]` on three nodes of this machine. Linux only. */
 import type { Case } from "../../harness/mod.ts";
 import { calls } from "./calls.ts";
+import { defaultPragmas } from "./default_pragmas.ts";
 import { line } from "./line.ts";
 import { newCopy, outages } from "./moves.ts";
 import { nodeAtRest } from "./node_at_rest.ts";
 
 export const DATA_CASES: readonly Case[] = process.platform === "linux"
-  ? [calls, outages, newCopy, line, nodeAtRest]
+  ? [calls, defaultPragmas, outages, newCopy, line, nodeAtRest]
   : [];
