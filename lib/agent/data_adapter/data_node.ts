@@ -85,6 +85,7 @@ export class DataNode implements DataApi {
       prepareFolder: () => (checkDataDisk(service), dataDirectory(service), finishReplacement({ folder, metaFolder })),
       exclude: () => settings()?.exclude ?? [],
       maySwitchToWal: () => settings()?.wal ?? false,
+      pids: () => this.#pidsOf(service),
       takeovers: () => outsideCalls(() => fetchTakeovers(this.options.fleet(), service)),
       log,
     });
@@ -164,6 +165,11 @@ export class DataNode implements DataApi {
   #required(service: string): LocalCopy {
     this.ownership.assertCopied(service);
     return this.add(service);
+  }
+
+  #pidsOf(service: string): number[] {
+    const { core, processes } = this.options.local.supervisor;
+    return core.instances().flatMap(({ id }) => id.service === service ? processes.pidOf(id) ?? [] : []);
   }
 
   #portsOf(service: string): Omit<ReplicaPorts, "disk" | "isDiskFull" | "settings" | "log"> {

@@ -4,9 +4,11 @@ import type { Change, FileTable } from "../changes/mod.ts";
 export interface ChangeReader extends Disposable {
   /** The copy's contents after the changes that have been read. */
   readonly table: FileTable;
+  /** The files that the copy lacks after the last complete batch, or has only in an older state. */
+  readonly lacking: readonly UnprotectedFile[];
   /**
    * Yields one batch in groups of less than 512 KiB, or nothing if nothing has changed. The batch includes every
-   * commit, closed file, rename and deletion from before this call. A reader cannot be reused after a batch that threw
+   * change from before this call, except in the files of `lacking`. A reader cannot be reused after a batch that threw
    * or was not read to its end.
    */
   read(): AsyncIterable<readonly Change[]>;
@@ -26,6 +28,8 @@ export interface CaptureOptions {
   readonly known?: FileTable | undefined;
   /** Returns the current value of `[cell.data] wal`. By default, no database is switched to WAL mode. */
   readonly maySwitchToWal?: (() => boolean) | undefined;
+  /** Returns the program's first processes. The capture looks at their open files, and at those of their descendants. */
+  readonly pids?: (() => readonly number[]) | undefined;
   /** Called within about a second of a change. */
   onChange(): void;
   /** Logs the changes that the capture itself makes to databases. */
@@ -40,6 +44,8 @@ export interface Capture extends Disposable {
   readonly unprotected: readonly UnprotectedFile[];
   /** The paths of the databases that are slow to copy, and would not be in WAL mode. */
   readonly slowDatabases: readonly string[];
+  /** The number of batches, of all readers, that have lacked a file. */
+  readonly incompleteBatches: number;
   /** Creates a reader for a copy whose contents `table` describes. The reader takes ownership of the table. */
   reader(table: FileTable): ChangeReader;
   /** Makes the changes before this call durable on this machine's disk. The first call covers the whole folder. */

@@ -191,7 +191,7 @@ describe.skipIf(process.platform !== "linux")("capturing databases", () => {
     expect(copy.query("SELECT count(DISTINCT a) FROM t")).toEqual([1]);
   });
 
-  test("a database that is being uploaded is not copied", async () => {
+  test("a database that is being uploaded is copied as it grows", async () => {
     using folder = new CapturedFolder();
     await using program = new SqlProcess(folder.at("a.db"));
     await program.run(WAL, CREATE, rows(9), "close");
@@ -202,7 +202,7 @@ describe.skipIf(process.platform !== "linux")("capturing databases", () => {
     ];
     fs.writeSync(fd, bytes.subarray(0, 8192));
     await copy.pull();
-    expect(copy.paths).toEqual(["a.db"]);
+    expect([Bun.file(`${copy.path}/b.db`).size, copy.lacking]).toEqual([8192, []]);
     fs.writeSync(fd, bytes.subarray(8192));
     fs.closeSync(fd);
     await folder.expectEqual(copy);

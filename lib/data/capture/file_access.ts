@@ -1,6 +1,6 @@
 import { close, closeSync, constants, fstatSync, openSync, unlinkSync } from "node:fs";
 import { MIB, tolerating } from "../../base/mod.ts";
-import { IN } from "../../host/sys/file_events/mod.ts";
+import { IN, type ProcessFiles } from "../../host/sys/file_events/mod.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
 import { usesWal } from "./database_file.ts";
 
@@ -16,6 +16,9 @@ export interface FileContext {
   readonly folder: ConfinedFolder;
   /** The files that have descriptors, the oldest first. */
   readonly opened: Set<FileAccess>;
+  /** The files whose changes cannot be copied at the moment. */
+  readonly unsettled: ReadonlySet<FileAccess>;
+  readonly processes: ProcessFiles;
   readonly hasProgramEnded: boolean;
   /** The sum of the files' `blocks`. */
   blocks: number;

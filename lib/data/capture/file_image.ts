@@ -66,12 +66,21 @@ export class FileImage implements Contents {
   }
 
   /** Reads a run of blocks and verifies their hashes. Returns undefined if the program has overwritten one. */
-  readVerified(first: number, count: number): Buffer | undefined {
-    const bytes = this.read(first, count, Buffer.allocUnsafe(this.#runBytes(first, count)));
+  readVerified(
+    first: number,
+    count: number,
+    into: Buffer = Buffer.allocUnsafe(this.#runBytes(first, count)),
+  ): Buffer | undefined {
+    const bytes = this.read(first, count, into);
     for (let at = 0, index = first; at < bytes.length; at += this.blockBytes, index++) {
       if (this.hashes[index] !== hashBlock(bytes.subarray(at, at + this.blockBytes), index)) return undefined;
     }
     return bytes;
+  }
+
+  /** Whether a run of blocks still has its hashes. */
+  matches(first: number, count: number): boolean {
+    return this.readVerified(first, count, scratch) !== undefined;
   }
 
   /**

@@ -1,7 +1,9 @@
 import { CellError } from "../../base/mod.ts";
 import type { Change, FileTable } from "../changes/mod.ts";
-import type { ChangeReader } from "./capture_interface.ts";
+import type { ChangeReader, UnprotectedFile } from "./capture_interface.ts";
 import { ChangeQueue } from "./change_queue.ts";
+import { FileReplaced } from "./file_access.ts";
+import { TOO_LARGE_TO_COMPARE } from "./growing_file.ts";
 import { PathCopier } from "./path_copier.ts";
 import { type Steps, TimeSlice } from "./steps.ts";
 import type { PathListener, TrackedFolder } from "./tracked_folder.ts";
@@ -19,6 +21,9 @@ const ROUNDS_MAX = 1000;
  * database rows that refer to them. The last rounds follow files that were renamed meanwhile.
  */
 export class FolderReader implements ChangeReader, PathListener {
+  lacking: readonly UnprotectedFile[] = [];
+  /** The reasons for the files that this batch leaves out, by path. Another reader may be able to copy them later. */
+  readonly #omitted = new Map<string, string>();
   readonly #queue: ChangeQueue;
   readonly #copier: PathCopier;
   #changed = new Set<string>();
@@ -78,6 +83,30 @@ export class FolderReader implements ChangeReader, PathListener {
   *#batch(): Steps {
     const { tracked } = this;
     this.#sources.clear();
+    yield* tracked.catchUp();
+    tracked.mapped.removeClosed();
+    this.#omitted.clear();
+    this.#omitUnprotected();
+    for (let attempts = 1;; attempts++) {
+      yield* this.#readRounds();
+      if (yield* this.#verifyOpenFiles()) break;
+      if (attempts === ROUNDS_MAX) {
+        throw new CellError(
+          "UNAVAILABLE",
+          `reading ${tracked.folder.path}: open files change faster than they can be read`,
+        );
+      }
+    }
+    this.#omitUnprotected();
+    this.lacking = Array.from(this.#omitted, ([path, reason]) => ({ path, reason }));
+    if (this.lacking.length > 0) tracked.incompleteBatches++;
+    tracked.folder.assertPresent();
+    this.#queue.endGroup();
+    yield;
+  }
+
+  *#readRounds(): Steps {
+    const { tracked } = this;
     for (let round = 0;; round++) {
       if (round === ROUNDS_MAX) {
         throw new CellError(
@@ -95,13 +124,45 @@ export class FolderReader implements ChangeReader, PathListener {
         // Defer deletions to the next batch: no database is read after these rounds, so a row in the copy may still
         // refer to the deleted file.
         if (round >= FULL_ROUNDS - 1 && !hasOverflowed && this.#isDeleted(path)) this.#changed.add(path);
-        else yield* this.#copier.copy(path);
+        else yield* this.#copy(path);
         yield;
       }
     }
-    tracked.folder.assertPresent();
-    this.#queue.endGroup();
-    yield;
+  }
+
+  *#copy(path: string): Steps {
+    yield* this.#copier.copy(path);
+    const file = this.tracked.files.get(path);
+    const reason = file && this.tracked.problemOf(file);
+    if (reason === undefined) this.#omitted.delete(path);
+    else this.#omitted.set(path, reason);
+  }
+
+  #omitUnprotected(): void {
+    for (const { path, reason } of this.tracked.unprotected) this.#omitted.set(path, reason);
+  }
+
+  /** Returns whether the open files that were read have only grown. Any other one has to be read again. */
+  *#verifyOpenFiles(): Steps<boolean> {
+    const [{ tracked }, { unverified }] = [this, this.#copier];
+    tracked.mapped.addNew();
+    let isVerified = true;
+    for (const [path, growing] of unverified) {
+      try {
+        if (!(yield* growing.verify())) {
+          isVerified = false;
+          tracked.announce(path);
+        } else if (growing.isTooLarge) {
+          this.#omitted.set(path, TOO_LARGE_TO_COMPARE);
+          tracked.report(growing.file, TOO_LARGE_TO_COMPARE);
+        }
+      } catch (error) {
+        if (!(error instanceof FileReplaced)) throw error;
+        isVerified = false;
+      }
+    }
+    unverified.clear();
+    return isVerified;
   }
 
   *#suspectAll(): Steps {

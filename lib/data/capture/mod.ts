@@ -5,7 +5,9 @@
  * copy's table, reads the blocks that differ, and verifies each against the image. So reading needs no lock, a block
  * that the program has overwritten meanwhile is detected, and a slow reader blocks nothing.
  *
- * - A plain file is hashed while no process has it open for writing.
+ * - A plain file is hashed when it has been closed. While it is open, its image follows its growth (`growing_file.ts`).
+ *   An open file that changes in place, or is mapped for writing (`mapped_files.ts`), is *unprotected*. So each change
+ *   is either in the next batch, or that batch names its file as lacking.
  * - A database's image follows the commits in its write-ahead log. They are read from the log's frames and not from
  *   `-shm`, so that an inotify event precedes every visible commit. During a transaction with a rollback journal, the
  *   journal has the old pages.

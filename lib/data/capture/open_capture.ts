@@ -1,4 +1,3 @@
-import { fstatSync } from "node:fs";
 import { alignedDelayMs, orElse, SECOND } from "../../base/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 import type { Capture, CaptureOptions, ChangeReader, UnprotectedFile } from "./capture_interface.ts";
@@ -6,6 +5,8 @@ import { ConfinedFolder } from "./confined_folder.ts";
 import { isDatabase } from "./database_file.ts";
 import { DiskSync } from "./disk_sync.ts";
 import { FolderReader } from "./folder_reader.ts";
+import { TOO_LARGE_TO_COMPARE } from "./growing_file.ts";
+import { MAPPINGS_REVIEW_MS } from "./mapped_files.ts";
 import { runSteps, type Steps } from "./steps.ts";
 import { CHANGED_IN_PLACE, type TrackedFile } from "./tracked_file.ts";
 import { type PathListener, TrackedFolder } from "./tracked_folder.ts";
@@ -24,15 +25,18 @@ const REWATCH_MS = 60 * SECOND;
 export function openCapture(folder: string, options: CaptureOptions): Capture {
   const confined = new ConfinedFolder(folder);
   try {
-    const { known, log, maySwitchToWal } = options;
-    return new FolderCapture(new TrackedFolder(confined, () => options.exclude(), known, log, maySwitchToWal), options);
+    const { known, log, maySwitchToWal, pids } = options;
+    return new FolderCapture(
+      new TrackedFolder(confined, () => options.exclude(), known, log, maySwitchToWal, pids),
+      options,
+    );
   } catch (error) {
     confined[Symbol.dispose]();
     throw error;
   }
 }
 
-/** Does the work between reads: it empties the queue of events, follows logs, and notices files that stay open. */
+/** Does the work between reads: it empties the queue of events, follows logs, and reviews unprotected files. */
 class FolderCapture implements Capture, PathListener {
   readonly #diskSync: DiskSync;
   /** The databases that have been written, or on which locks are held. */
@@ -43,7 +47,7 @@ class FolderCapture implements Capture, PathListener {
   #overflows = 0;
   #hasChanged = false;
   #isClosed = false;
-  readonly #dueMs = { notify: 0, review: 0, rewatch: performance.now() + REWATCH_MS };
+  readonly #dueMs = { notify: 0, review: 0, mappings: 0, rewatch: performance.now() + REWATCH_MS };
 
   constructor(private readonly tracked: TrackedFolder, private readonly options: CaptureOptions) {
     this.#diskSync = new DiskSync(tracked);
@@ -52,12 +56,11 @@ class FolderCapture implements Capture, PathListener {
   }
 
   get unprotected(): readonly UnprotectedFile[] {
-    const { unsettled, watch } = this.tracked;
-    const files = [...unsettled].flatMap(({ path, problem }) =>
-      problem === undefined || watch.filter.ignores(path, false) ? [] : [{ path, reason: problem }]
-    );
-    const folders = [...watch.unwatched].map(([path, reason]) => ({ path: path || ".", reason }));
-    return [...files, ...folders.filter(({ path }) => !watch.filter.ignores(path, true))];
+    return this.tracked.unprotected;
+  }
+
+  get incompleteBatches(): number {
+    return this.tracked.incompleteBatches;
   }
 
   get slowDatabases(): readonly string[] {
@@ -78,8 +81,11 @@ class FolderCapture implements Capture, PathListener {
     if (tracked.watch.unwatched.size > 0) tracked.startOver();
     await runSteps(tracked.catchUp());
     for (const file of tracked.files.values()) file.gapControl?.release();
+    tracked.mapped.removeClosed();
     for (const file of tracked.unsettled) {
-      if (file.isDatabase || file.problem === CHANGED_IN_PLACE) file.problem = undefined;
+      if (file.isDatabase || file.problem === CHANGED_IN_PLACE || file.problem === TOO_LARGE_TO_COMPARE) {
+        file.problem = undefined;
+      }
       tracked.announce(file.path);
     }
   }
@@ -130,6 +136,7 @@ class FolderCapture implements Capture, PathListener {
       if (file.gapControl?.tick() || file.isUpdating) this.#active.add(file);
       yield;
     }
+    if (!tracked.hasProgramEnded && this.#isDue("mappings", MAPPINGS_REVIEW_MS)) tracked.mapped.review();
     if (!this.#isDue("review", REVIEW_MS)) return;
     for (const file of [...tracked.unsettled]) yield orElse(() => void this.#review(file), undefined);
     // A deleted file takes up space for as long as it is open.
@@ -139,19 +146,18 @@ class FolderCapture implements Capture, PathListener {
   }
 
   /**
-   * Rechecks a file that was open for writing or could not be copied. Polling is needed because releasing a lock causes
+   * Rechecks a file that could not be copied. Polling is needed because releasing a lock causes
    * no inotify event, and a close may be reported under another file name.
    */
   #review(file: TrackedFile): void {
     if (file.isDatabase) return this.tracked.announce(file.path);
+    // A reader may have reported the file after its close.
+    if (file.problem === TOO_LARGE_TO_COMPARE && file.writer.isKnownClosed) this.tracked.announce(file.path);
     if (file.writer.isKnownClosed || this.tracked.hasProgramEnded) return;
-    if (isDatabase(file.fd()) || file.writer.check(file.fd()) === "closed") return this.tracked.announce(file.path);
-    if (file.problem !== undefined || !file.writer.isOpenForLong || fstatSync(file.fd()).size === 0) return;
-    file.problem = CHANGED_IN_PLACE;
-    this.#hasChanged = true;
+    if (isDatabase(file.fd()) || file.writer.check(file.fd()) === "closed") this.tracked.announce(file.path);
   }
 
-  #isDue(task: "notify" | "review" | "rewatch", intervalMs: number): boolean {
+  #isDue(task: "notify" | "review" | "mappings" | "rewatch", intervalMs: number): boolean {
     if (performance.now() < this.#dueMs[task]) return false;
     this.#dueMs[task] = performance.now() + intervalMs;
     return true;

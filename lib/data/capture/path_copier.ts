@@ -6,8 +6,9 @@ import type { ChangeQueue } from "./change_queue.ts";
 import { isDatabase } from "./database_file.ts";
 import { FileReplaced } from "./file_access.ts";
 import { type FileImage, FileTooLarge } from "./file_image.ts";
+import { type GrowingFile, GrowthImage } from "./growing_file.ts";
 import { PAUSE, type Steps } from "./steps.ts";
-import { CHANGED_IN_PLACE, type TrackedFile } from "./tracked_file.ts";
+import type { TrackedFile } from "./tracked_file.ts";
 import type { TrackedFolder } from "./tracked_folder.ts";
 
 /**
@@ -25,6 +26,8 @@ const DELETION_PAUSE_MS = 50;
 
 /** Computes, one path at a time, the changes that make a copy equal to the service's data folder. */
 export class PathCopier {
+  /** The open files whose growth was copied, and which the reader has to verify before its batch ends. */
+  readonly unverified = new Map<string, GrowingFile>();
   /**
    * For each database image (its page hashes), the image's version when the copy was last equal to it, and the copy's
    * table entry at that time. Each change of a file creates a new entry.
@@ -138,6 +141,7 @@ export class PathCopier {
       if (isIntact && latest === image && image.version === version) {
         return this.#complete(file, image);
       }
+      if (image instanceof GrowthImage) image.origin.onOverwritten();
       yield isIntact || pass === 1 ? undefined : PAUSE;
       file.drain();
       if (!isIntact && pass > 1 && activity === file.writes + file.walWrites) file.distrust(image);
@@ -148,22 +152,14 @@ export class PathCopier {
     );
   }
 
-  /**
-   * Returns the file's image (its block hashes), or undefined if the file cannot be copied now. If the program is
-   * overwriting a finished version that the copy lacks, waits for the next version.
-   */
+  /** Returns the file's image (its block hashes), or undefined if the file cannot be copied now. */
   *#imageOf(file: TrackedFile): Steps<FileImage | undefined> {
-    for (;; yield PAUSE) {
-      const image = yield* file.current();
-      if (image !== undefined) return image;
-      if (file.isReplaced) throw new FileReplaced();
-      this.tracked.unsettled.add(file);
-      // Do not report a problem for an empty file that stays open without writes. It may be a SQLite database that has
-      // no tables yet.
-      if (file.writes === 0 && !this.#isTorn && fstatSync(file.fd()).size === 0) return undefined;
-      if (file.writer.isOpenForLong) file.problem ??= CHANGED_IN_PLACE;
-      if (file.problem !== undefined || !file.hasClosedVersionBeyond(this.#entry(file.path))) return undefined;
-    }
+    if (this.tracked.mapped.files.has(file)) return undefined;
+    const image = yield* file.current();
+    if (image !== undefined) return image;
+    if (file.isReplaced) throw new FileReplaced();
+    this.tracked.unsettled.add(file);
+    return undefined;
   }
 
   /** Copies all of these blocks, or none if the program has overwritten one. */
@@ -199,6 +195,10 @@ export class PathCopier {
 
   #complete(file: TrackedFile, image: FileImage): void {
     this.#isTorn = false;
+    if (image instanceof GrowthImage) {
+      this.unverified.set(file.path, image.origin);
+      if (image.origin.isTooLarge) return;
+    } else this.unverified.delete(file.path);
     file.problem = undefined;
     // Announce the file to the capture's other readers, which may have skipped it while it could not be copied.
     if (this.tracked.unsettled.delete(file)) this.tracked.announce(file.path);

@@ -35,21 +35,6 @@ describe.skipIf(process.platform !== "linux")("capturing plain files", () => {
     await folder.expectEqual(...copies);
   }, SOAK_LIMIT_MS);
 
-  test("a half-written file neither appears nor replaces the copy's version", async () => {
-    using folder = new CapturedFolder();
-    folder.write("old");
-    const copy = folder.newCopy();
-    await copy.pull();
-    fs.mkdirSync(folder.at("new"));
-    const fds = ["old", "new/upload"].map((path) => fs.openSync(folder.at(path), "w"));
-    for (const fd of fds) fs.writeSync(fd, "half");
-    await copy.pull();
-    expect([copy.paths, copy.text("old"), folder.capture.unprotected]).toEqual([["new", "old"], "old", []]);
-    for (const fd of fds) fs.closeSync(fd);
-    await copy.pull();
-    expect([copy.text("old"), copy.text("new/upload")]).toEqual(["half", "half"]);
-  });
-
   test("hard links are copied, and change together", async () => {
     using folder = new CapturedFolder();
     const copy = folder.newCopy();

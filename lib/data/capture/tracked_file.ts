@@ -1,13 +1,14 @@
 import { fstatSync } from "node:fs";
-import { SECOND } from "../../base/mod.ts";
+import { MS, SECOND } from "../../base/mod.ts";
 import { awaitRunningWrite, IN } from "../../host/sys/file_events/mod.ts";
-import { blockBytesOf, PLAIN_BLOCK_BYTES, type TableEntry } from "../changes/mod.ts";
+import { blockBytesOf, PLAIN_BLOCK_BYTES } from "../changes/mod.ts";
 import { readAt } from "./confined_folder.ts";
 import { HEADER } from "./database_file.ts";
 import { DatabaseImage } from "./database_image.ts";
 import { FileAccess } from "./file_access.ts";
 import { type Contents, FileImage } from "./file_image.ts";
 import { GapControl } from "./gap_control.ts";
+import { EMPTY, GrowingFile, GrowthImage } from "./growing_file.ts";
 import { PAUSE, type Steps } from "./steps.ts";
 import { WriterState } from "./writer_state.ts";
 
@@ -18,6 +19,8 @@ import { WriterState } from "./writer_state.ts";
 const PATIENCE_MS = 5 * SECOND;
 /** The minimum number of attempts to hash a database before it counts as unprotected. */
 const FAILURES_MIN = 4;
+/** How long answers wait for the close of a file that is being overwritten, before it counts as unprotected. */
+const CLOSE_WAIT_MS = 500 * MS;
 /** How much of a file's end is hashed in a single step, in runs of blocks. A run is the amount of one read. */
 const TAIL_RUNS = 4;
 
@@ -35,11 +38,14 @@ export class TrackedFile extends FileAccess {
   /** Why the file's changes cannot be copied, if that is so. */
   problem: string | undefined;
   isDatabase = false;
+  /** Whether a copy may have a complete version of the file, which a half-written one must not replace. */
+  mayHaveCopies = false;
   /** The number of inotify events for this file, not counting those for its SQLite WAL or journal. */
   events = 0;
   inode: number | undefined;
   gapControl: GapControl | undefined;
   #image: FileImage | undefined;
+  #growing: GrowingFile | undefined;
   /** The event counts and the time at which a plain file was last hashed. */
   #hashed = { writes: 0, closes: 0, atMs: 0 };
   /**
@@ -112,16 +118,6 @@ export class TrackedFile extends FileAccess {
     for (const job = this.#job; job !== undefined && this.#job === job;) yield this.#advanceJob();
   }
 
-  /**
-   * Whether a copy, whose table has `entry` for this file, lacks contents that the program had written and closed
-   * before it opened the file again.
-   */
-  hasClosedVersionBeyond(entry: TableEntry | undefined): boolean {
-    if (this.writer.closes > this.#hashed.closes) return true;
-    if (this.#image === undefined) return !this.writer.isNew && entry !== undefined;
-    return entry?.kind !== "file" || entry.size !== this.#image.size || this.#image.differences(entry).length > 0;
-  }
-
   /** Discards the file's block hashes, because the file has changed without an inotify event. */
   distrust(image: FileImage): void {
     if (this.#image !== image || this.#job !== undefined) return;
@@ -150,6 +146,9 @@ export class TrackedFile extends FileAccess {
 
   *#update(): Steps {
     this.#outcome = (yield* this.#makeImage()) ? "image" : "unreadable";
+    if (this.#outcome === "image" && !(this.#image instanceof GrowthImage)) {
+      [this.#growing, this.mayHaveCopies] = [undefined, true];
+    }
     this.gapControl?.onHashed();
   }
 
@@ -173,7 +172,9 @@ export class TrackedFile extends FileAccess {
         this.#hashed.writes = this.writes;
       } else {
         const state = this.context.hasProgramEnded ? "closed" : this.writer.check(this.fd());
-        if (state === "open") return false;
+        const followed = state === "open" ? yield* this.#followOpen() : "again";
+        if (followed === "changed") this.problem = CHANGED_IN_PLACE;
+        if (followed !== "again") return followed === "grown";
         const blockBytes = blockBytesOf(readAt(this.fd(), 0, HEADER.length));
         if (draft?.blockBytes !== blockBytes) draft = new FileImage(this, blockBytes);
         if (state === "closed" && (yield* this.#hashPlain(draft, writes))) return true;
@@ -184,6 +185,35 @@ export class TrackedFile extends FileAccess {
       }
       yield attempts < 2 ? undefined : PAUSE;
     }
+  }
+
+  /**
+   * Updates the image of a plain file that is open for writing. A file that is being written anew gets some time to be
+   * closed, during which the result is "again".
+   */
+  *#followOpen(): Steps<"grown" | "again" | "changed"> {
+    const { writer } = this;
+    const growing = this.#growing ??= new GrowingFile(this, this.#contentsBeforeOpen());
+    // The answer to the call that closed the file may be waiting, so the next complete version has to stand in for it.
+    const hasMissedVersion = writer.closes > this.#hashed.closes;
+    const isJustOpened = writer.openMs < CLOSE_WAIT_MS;
+    if (hasMissedVersion && isJustOpened && !growing.isAppendOnly()) return "again";
+    let followed = yield* growing.follow();
+    // A log that was truncated or replaced is complete at any size.
+    if (followed === "changed" && growing.isAppendOnly()) {
+      followed = yield* (this.#growing = new GrowingFile(this, EMPTY)).follow();
+    }
+    if (followed instanceof GrowthImage) {
+      this.#image = followed;
+      return "grown";
+    }
+    const isWorthWaiting = hasMissedVersion ? !writer.isOpenForLong : isJustOpened && this.context.unsettled.size === 0;
+    return isWorthWaiting ? "again" : followed;
+  }
+
+  #contentsBeforeOpen(): Contents | undefined {
+    if (this.#image !== undefined) return this.#image;
+    return !this.mayHaveCopies || (this.writes === 0 && fstatSync(this.fd()).size === 0) ? EMPTY : undefined;
   }
 
   *#updateDatabase(image: DatabaseImage, failures: number): Steps {
@@ -241,6 +271,7 @@ export class TrackedFile extends FileAccess {
   }
 
   #hasPlainImage(): boolean {
+    if (this.#image instanceof GrowthImage) return false;
     return this.#image !== undefined && !this.isDatabase && this.#hashed.writes === this.writes &&
       this.#hashed.closes === this.writer.closes;
   }

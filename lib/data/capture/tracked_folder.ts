@@ -1,10 +1,12 @@
 import { CellError, orElse, setBounded, toCellError } from "../../base/mod.ts";
-import { IN } from "../../host/sys/file_events/mod.ts";
+import { IN, ProcessFiles } from "../../host/sys/file_events/mod.ts";
 import { type FileTable, isInnerPath } from "../changes/mod.ts";
 import { databaseOf, FolderWatch, FOUND, PathFilter, SIDE_SUFFIXES } from "../watch/mod.ts";
+import type { UnprotectedFile } from "./capture_interface.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
 import { type FileAccess, type FileContext, NAME_EVENTS } from "./file_access.ts";
 import type { Contents } from "./file_image.ts";
+import { MAPPED, MappedFiles } from "./mapped_files.ts";
 import type { Steps } from "./steps.ts";
 import { TrackedFile } from "./tracked_file.ts";
 
@@ -30,9 +32,12 @@ export class TrackedFolder implements FileContext, Disposable {
   readonly files = new Map<string, TrackedFile>();
   readonly opened = new Set<FileAccess>();
   readonly listeners = new Set<PathListener>();
-  /** The files that are open for writing, or whose changes cannot be copied at the moment. */
   readonly unsettled = new Set<TrackedFile>();
+  readonly mapped: MappedFiles = new MappedFiles(this);
+  readonly processes: ProcessFiles;
   readonly watch: FolderWatch;
+  /** See `Capture.incompleteBatches`. */
+  incompleteBatches = 0;
   hasProgramEnded = false;
   blocks = 0;
   events = 0;
@@ -48,6 +53,8 @@ export class TrackedFolder implements FileContext, Disposable {
   /** The source paths of renames whose target event is still to come, by inotify cookie. */
   readonly #renamed = new Map<number, { readonly path: string; readonly file: TrackedFile | undefined }>();
   #isStarting = true;
+  /** Whether the whole folder is being listed. Any other listing finds files that are new. */
+  #isListingAll = true;
 
   constructor(
     readonly folder: ConfinedFolder,
@@ -55,6 +62,7 @@ export class TrackedFolder implements FileContext, Disposable {
     known: FileTable | undefined,
     readonly log: (line: string) => void = () => {},
     readonly maySwitchToWal: () => boolean = () => false,
+    pids: () => readonly number[] = () => [],
   ) {
     const atMs = Date.now();
     for (const entry of known?.entries.values() ?? []) {
@@ -73,8 +81,30 @@ export class TrackedFolder implements FileContext, Disposable {
       (path) => folder.openFolder(path),
       this.#onEvent.bind(this),
     );
-    for (let steps = 0; steps < FIRST_LISTING_STEPS && this.watch.listNext(); steps++);
+    this.processes = new ProcessFiles(pids);
+    for (let steps = 0; steps < FIRST_LISTING_STEPS && (this.#isListingAll = this.watch.listNext()); steps++);
     this.#isStarting = false;
+  }
+
+  /** See `Capture.unprotected`. */
+  get unprotected(): UnprotectedFile[] {
+    const { unsettled, mapped, watch } = this;
+    const files = [...unsettled.union(mapped.files)].flatMap((file) => {
+      const [{ path }, reason] = [file, this.problemOf(file)];
+      return reason === undefined || watch.filter.ignores(path, false) ? [] : [{ path, reason }];
+    });
+    const folders = [...watch.unwatched].map(([path, reason]) => ({ path: path || ".", reason }));
+    return [...files, ...folders.filter(({ path }) => !watch.filter.ignores(path, true))];
+  }
+
+  /** Returns why a file's changes cannot be copied, if that is so. */
+  problemOf(file: TrackedFile): string | undefined {
+    return this.mapped.files.has(file) ? MAPPED : file.problem;
+  }
+
+  /** Returns the files for which `noteInode` has recorded this inode. */
+  linksOf(inode: number): readonly TrackedFile[] {
+    return this.#byInode.get(inode) ?? [];
   }
 
   drain(): void {
@@ -89,6 +119,7 @@ export class TrackedFolder implements FileContext, Disposable {
       this.startOver();
     }
     for (this.drain(); this.watch.listNext(); this.drain()) yield;
+    this.#isListingAll = false;
     if (this.#known.size > 0) this.#known.clear();
     const reason = this.watch.unwatched.get("");
     if (reason !== undefined && !this.hasProgramEnded) {
@@ -99,6 +130,7 @@ export class TrackedFolder implements FileContext, Disposable {
   /** Discards all state that depends on file events, after events were missed. */
   startOver(): void {
     this.overflows++;
+    this.#isListingAll = true;
     for (const file of this.files.values()) {
       const contents = file.plainContents;
       if (contents !== undefined) this.#known.set(file.path, { ...contents, inode: file.inode });
@@ -154,6 +186,7 @@ export class TrackedFolder implements FileContext, Disposable {
       file.gapControl?.release();
     }
     for (const file of this.opened) file.close();
+    this.processes[Symbol.dispose]();
     this.watch[Symbol.dispose]();
     this.folder[Symbol.dispose]();
   }
@@ -189,6 +222,7 @@ export class TrackedFolder implements FileContext, Disposable {
     if (before !== undefined) this.forget(before);
     const known = before === undefined ? this.#known.get(path) : undefined;
     const file = this.track(path);
+    file.mayHaveCopies = this.#isListingAll || before?.mayHaveCopies === true;
     const found = known && orElse(() => this.folder.stat(path), undefined);
     if (known && found?.isFile() && found.size === known.size && found.ino === (known.inode ?? found.ino)) {
       if (this.#isStarting || found.ctimeMs < known.atMs - CLOCK_TICK_MS) file.adopt(known);

@@ -6,11 +6,7 @@ import { IN, isOpenForWriting } from "../../host/sys/file_events/mod.ts";
  * and the query could disturb the next open.
  */
 const REOPEN_MS = 50;
-/**
- * How long a new file, such as an upload, may stay open for writing before Cell reports that it is not being
- * replicated.
- */
-const NEW_FILE_OPEN_MS_MAX = 10 * SECOND;
+/** A file that is open for longer is not simply being written anew. */
 const OPEN_MS_MAX = 2 * SECOND;
 
 /**
@@ -19,8 +15,8 @@ const OPEN_MS_MAX = 2 * SECOND;
  */
 export class WriterState {
   closes = 0;
-  /** Whether the file was newly created, possibly under another name, and has not been closed since. */
-  isNew = false;
+  /** The number of times that the file may have changed through a mapping. */
+  unseenWrites = 0;
   #state: "closed" | "unsure" | "open" = "unsure";
   #hasUnclosedWrite = false;
   #closedAtMs = -Infinity;
@@ -35,22 +31,32 @@ export class WriterState {
     return this.#state === "open" && !this.#hasUnclosedWrite;
   }
 
+  /** For how long the file has been open, counted from its first write. */
+  get openMs(): number {
+    return this.#state === "open" ? performance.now() - this.#openedAtMs : 0;
+  }
+
   get isOpenForLong(): boolean {
-    return this.#state === "open" &&
-      performance.now() - this.#openedAtMs > (this.isNew ? NEW_FILE_OPEN_MS_MAX : OPEN_MS_MAX);
+    return this.openMs > OPEN_MS_MAX;
+  }
+
+  /** A number that grows whenever the file may have changed other than through the descriptors that are open now. */
+  get unknownWriters(): number {
+    return this.closes + this.unseenWrites;
   }
 
   onEvent(mask: number): void {
-    if (mask & IN.CREATE) this.isNew = true;
     if (mask & IN.MODIFY) {
+      if (this.#state === "closed" || (this.#state === "unsure" && !this.#hasUnclosedWrite)) {
+        [this.#state, this.#openedAtMs] = ["unsure", performance.now()];
+      }
       this.#hasUnclosedWrite = true;
-      if (this.#state === "closed") [this.#state, this.#openedAtMs] = ["unsure", performance.now()];
     } else if (mask & IN.CLOSE_WRITE) {
       const nowMs = performance.now();
       // Do not mark a file as closed if it has been open for long. It may have several writers, of which only one has
       // closed it.
       if (!this.isOpenForLong) this.#state = "closed";
-      [this.isNew, this.#hasUnclosedWrite, this.#closedAtMs] = [false, false, nowMs];
+      [this.#hasUnclosedWrite, this.#closedAtMs] = [false, nowMs];
       this.closes++;
     }
   }
@@ -61,7 +67,6 @@ export class WriterState {
     const isJustClosed = performance.now() - this.#closedAtMs < REOPEN_MS;
     if (this.#state === "unsure" && isJustClosed) return "soon";
     this.#state = isOpenForWriting(fd) ?? this.#hasUnclosedWrite ? "open" : "closed";
-    if (this.#state === "closed") this.isNew = false;
     return this.#state;
   }
 }

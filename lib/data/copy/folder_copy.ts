@@ -1,7 +1,7 @@
 import { existsSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { CellError, KeyedMutex, SECOND } from "../../base/mod.ts";
-import { type Capture, foldLogs, openCapture } from "../capture/mod.ts";
+import { type Capture, type CaptureOptions, foldLogs, openCapture } from "../capture/mod.ts";
 import { decodeChanges, FileTable, findDamage, FolderWriter, namesIn, removeTree, scanFolder } from "../changes/mod.ts";
 import { type CopyDisk, type CopyState, counterOfOwner, type Position, reservationOf } from "../replication/mod.ts";
 import { isForked, type Takeover } from "./forks.ts";
@@ -20,7 +20,7 @@ import { ID_FILE, idIn, readCopyState, type StoredCopy, writeCopyState } from ".
 const RELEASED_TABLE_MS = 10 * SECOND;
 
 /** The folders and dependencies of a `FolderCopy`. */
-export interface FolderCopyOptions {
+export interface FolderCopyOptions extends Pick<CaptureOptions, "pids"> {
   readonly folder: string;
   readonly metaFolder: string;
   /** Creates the data folder. Throws if its disk is not available. */
@@ -180,11 +180,11 @@ export class FolderCopy implements CopyDisk {
     return this.#exclusively(async () => {
       const known = await this.#endFollowing();
       if (!this.isIntact() || this.#stored!.id !== state.id) throw new CellError("DATA_LOSS", "its copy is damaged");
-      const { folder, exclude, maySwitchToWal, log } = this.options;
+      const { folder, exclude, maySwitchToWal, pids, log } = this.options;
       this.#write({ ...state, exclude: exclude() });
       rmSync(join(this.options.metaFolder, "journal"), { force: true });
       const checksum = known === undefined ? "" : this.replicatedChecksum(known);
-      return { checksum, capture: openCapture(folder, { exclude, maySwitchToWal, known, onChange, log }) };
+      return { checksum, capture: openCapture(folder, { exclude, maySwitchToWal, pids, known, onChange, log }) };
     });
   }
 

@@ -5,7 +5,7 @@ import { setOutputHold } from "../../rpc/mod.ts";
 import type { EventParty, PublishOutcome } from "../../service/agent_api/mod.ts";
 import { type DataOwner, setDataOwner } from "../../service/process/mod.ts";
 import { sendEventsThrough } from "../../service/publishing/mod.ts";
-import { WriteWatch } from "../watch/mod.ts";
+import { MappingWatch, WriteWatch } from "../watch/mod.ts";
 import { AgentConnection } from "./agent_connection.ts";
 import { DelayedJournal, type DelayedPorts } from "./delayed_journal.ts";
 import { EventJournal, type JournalPorts } from "./event_journal.ts";
@@ -71,8 +71,12 @@ async function install(
     disk: new WorkerDiskSync(folder, watch),
     isSoleCopy: () => PermitFile.isSoleCopy(service, fence),
   });
+  const mappings = watch && new MappingWatch();
   const gate = new OutputGate(service, {
-    hasChanged: () => watch?.hasChanged() ?? true,
+    hasChanged: () => {
+      const hasNewMapping = mappings?.hasNewMapping() ?? false;
+      return (watch?.hasChanged() ?? true) || hasNewMapping;
+    },
     hasLease,
     sync: async () => {
       const onSynced = watch?.unsynced.beginSync();

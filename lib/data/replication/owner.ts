@@ -1,4 +1,4 @@
-import { alignedDelayMs, CellError, MINUTE, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
+import { alignedDelayMs, CellError, MS, Notifier, SECOND, toCellError } from "../../base/mod.ts";
 import type { Capture } from "../capture/mod.ts";
 import type { FileTable } from "../changes/mod.ts";
 import type { Claim } from "./claim.ts";
@@ -9,15 +9,11 @@ import type { RecordStore, ReplicaPorts } from "./ports.ts";
 import { ReservationWriter } from "./reservation_writer.ts";
 import { BatchCounters } from "./sent_log.ts";
 import { SilentCopies } from "./silent_copies.ts";
+import { UnprotectedMark } from "./unprotected_mark.ts";
 
 const REVIEW_MS = 500 * MS;
 /** How long a worker may take to accept a deadline when a reservation ends. One of Cell 0.2.0 never confirms that. */
 const DEADLINE_WAIT_MS = 10 * SECOND;
-/**
- * For how long a new owner keeps the previous owner's flag that some files cannot be replicated. The new owner needs
- * time to find that the program keeps a file open.
- */
-const UNPROTECTED_KEPT_MS = 2 * MINUTE;
 
 interface Waiter {
   readonly ticket: number;
@@ -61,7 +57,7 @@ export class Owner implements LinkOwner {
   #droppedAtMs = Infinity;
   readonly #progressed = new Notifier();
   readonly #woken = new Notifier();
-  readonly #beganAtMs: number;
+  readonly #mark: UnprotectedMark;
 
   /** The disk must already have the state of `ownerState`. For `startChecksum`, see `SessionHeader`. */
   constructor(
@@ -79,7 +75,7 @@ export class Owner implements LinkOwner {
     this.silentCopies = new SilentCopies(this, this.#reservation);
     this.counters = new BatchCounters(ports, capture, record);
     this.#possible = [record];
-    this.#beganAtMs = ports.clock.steadyMs();
+    this.#mark = new UnprotectedMark(capture, record.hasUnprotected, () => this.nextTicket());
     void this.#run();
   }
 
@@ -127,13 +123,18 @@ export class Owner implements LinkOwner {
   }
 
   onSynced(id: string, ticket: number): void {
-    if (!this.#synced.has(id)) this.#woken.notify();
+    if (!this.#synced.has(id) || this.#lacksMark()) this.#woken.notify();
     this.#synced.set(id, ticket);
     this.#progressed.notify();
     this.#confirm();
   }
 
   async beforeChanges(): Promise<void> {
+    // The batch may truncate a log whose entries have gone to an unprotected file, so no failover may follow it.
+    while (!this.#isClosed && this.#lacksMark()) {
+      this.#woken.notify();
+      await this.ports.clock.wait(REVIEW_MS, this.#progressed, this.#progressed.count);
+    }
     if (!this.#isClosed) await this.#reservation.saveCopied(undefined);
   }
 
@@ -160,7 +161,8 @@ export class Owner implements LinkOwner {
   async markReleased(): Promise<void> {
     await this.#reviewing;
     if (isReserved(this.record) && !(this.mayHandOver && await this.#dropReservation())) return;
-    const unreserved = isReserved(this.record) && { hasUnprotected: this.#hasUnprotected, reservedEpoch: undefined };
+    const unreserved = isReserved(this.record) &&
+      { hasUnprotected: this.#needsMark(this.record), reservedEpoch: undefined };
     await this.#store?.swap(this.#revision, {
       ...this.record,
       ...unreserved,
@@ -169,9 +171,15 @@ export class Owner implements LinkOwner {
     });
   }
 
-  get #hasUnprotected(): boolean {
-    const isYoung = this.ports.clock.steadyMs() - this.#beganAtMs < UNPROTECTED_KEPT_MS;
-    return this.capture.unprotected.length > 0 || (this.record.hasUnprotected && !isReserved(this.record) && isYoung);
+  /** Whether a record with these copies has to forbid a failover, because its followers may lack unprotected files. */
+  #needsMark({ inSync }: Pick<OwnerRecord, "inSync">): boolean {
+    const followers = inSync.filter(({ id }) => id !== this.record.owner);
+    return this.#mark.isNeeded(Math.min(...followers.map(({ id }) => this.#synced.get(id) ?? 0)));
+  }
+
+  /** Whether the store may still allow a failover that would lose unprotected files. */
+  #lacksMark(): boolean {
+    return this.#possible.some((record) => !record.hasUnprotected && this.#needsMark(record));
   }
 
   async #run(): Promise<void> {
@@ -193,9 +201,7 @@ export class Owner implements LinkOwner {
     if (this.#waiters.length === 0 || this.isSuperseded) return;
     const settings = this.ports.settings()!;
     if (this.#possible.some((record) => record.inSync.length < minCopiesOf(record, settings))) return;
-    // If some files cannot be replicated, confirm no write until the store's record has `hasUnprotected`, which forbids
-    // a failover.
-    if (this.capture.unprotected.length > 0 && !this.#possible.every(({ hasUnprotected }) => hasUnprotected)) return;
+    if (this.#lacksMark()) return;
     const confirmed = Math.min(...this.#possible.map((record) => this.#syncedOn(record)));
     this.#confirmed = Math.max(this.#confirmed, confirmed);
     while (this.#waiters.length > 0 && this.#waiters[0]!.ticket <= confirmed) this.#waiters.shift()!.resolve();
@@ -267,7 +273,10 @@ export class Owner implements LinkOwner {
     if (this.#reservation.current?.isAlone && !isAlone) await this.#reservation.save(record, false);
     if (this.#isClosed || this.isSuperseded) return;
     this.#linkTo(followers);
-    const inSync = nextInSync(record, [...this.links.values()], wanted, minCopiesOf(record, settings));
+    // Batches wait for the mark, so the mark must not wait for a new copy to catch up.
+    const inSync = this.#lacksMark()
+      ? record.inSync
+      : nextInSync(record, [...this.links.values()], wanted, minCopiesOf(record, settings));
     // A reservation lasts until a second copy has caught up, which may take long.
     const isOnlyCopy = inSync.length === 1 && (isReserved(record) || followers.length === 0);
     const reserves = this.#store !== undefined && ports.wantsReservation(settings, isOnlyCopy);
@@ -285,7 +294,7 @@ export class Owner implements LinkOwner {
         ? null
         : record.waiver,
       isComplete: inSync.length >= settings.copies,
-      hasUnprotected: reserves || this.#hasUnprotected,
+      hasUnprotected: this.#needsMark({ inSync }) || reserves,
       reservedEpoch: reserves ? record.epoch : undefined,
     };
     if (!this.isSuperseded && (this.#possible.length > 1 || !isSame(next, record))) await this.#change(next);
@@ -334,6 +343,7 @@ export class Owner implements LinkOwner {
     }
     [this.record, this.#revision, this.#possible] = [next, revision, [next]];
     for (const link of this.links.values()) link.wake();
+    this.#progressed.notify();
     this.#confirm();
   }
 

@@ -1,6 +1,15 @@
 import { Database } from "bun:sqlite";
 import { expect } from "bun:test";
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  closeSync,
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { KIB } from "../../../base/mod.ts";
@@ -30,6 +39,10 @@ export class TestCopy {
     return [...this.reader.table.entries.keys()].sort();
   }
 
+  get lacking(): string[] {
+    return this.reader.lacking.map(({ path }) => path).sort();
+  }
+
   text(path: string): string {
     return readFileSync(join(this.path, path), "utf8");
   }
@@ -53,12 +66,14 @@ export class CapturedFolder implements Disposable {
   known: FileTable | undefined;
   onChange: () => void = () => {};
   #capture: Capture | undefined;
+  readonly #fds: number[] = [];
 
   get capture(): Capture {
     return this.#capture ??= openCapture(this.path, {
       exclude: () => this.exclude,
       maySwitchToWal: () => this.maySwitchToWal,
       known: this.known,
+      pids: () => [process.pid],
       onChange: () => this.onChange(),
     });
   }
@@ -70,6 +85,16 @@ export class CapturedFolder implements Disposable {
   write(path: string, content: string | Uint8Array = path): void {
     mkdirSync(dirname(this.at(path)), { recursive: true });
     writeFileSync(this.at(path), content);
+  }
+
+  /** Opens a file, until `closeFiles`. */
+  open(path: string, flags: string): number {
+    this.#fds.push(openSync(this.at(path), flags));
+    return this.#fds.at(-1)!;
+  }
+
+  closeFiles(): void {
+    for (const fd of this.#fds.splice(0)) closeSync(fd);
   }
 
   newCopy(table: FileTable = new FileTable()): TestCopy {
@@ -90,6 +115,7 @@ export class CapturedFolder implements Disposable {
   }
 
   [Symbol.dispose](): void {
+    this.closeFiles();
     this.#capture?.[Symbol.dispose]();
     rmSync(this.top, { recursive: true });
   }

@@ -120,6 +120,7 @@ export class SimulatedDisk implements CopyDisk {
       const capture: Capture = {
         unprotected: [],
         slowDatabases: [],
+        incompleteBatches: 0,
         reader: (table) => this.#reader(table),
         syncToDisk: () => this.#write(() => this.platter.sync()),
         onProgramEnd: this.pause,
@@ -167,7 +168,7 @@ export class SimulatedDisk implements CopyDisk {
       for (let group = 0; repeated && group < LARGE_GROUPS; group++) yield Array<Change>(100).fill(repeated);
       if (changes.length > 0) yield changes;
     }
-    return { table, read, [Symbol.dispose]() {} };
+    return { table, lacking: [], read, [Symbol.dispose]() {} };
   }
 
   async #write<T>(effect: () => T): Promise<T> {

@@ -15,3 +15,4 @@ export {
   tryLeaseShared,
   tryLockShared,
 } from "./other_writers.ts";
+export { type Mapping, ProcessFiles } from "./process_files.ts";

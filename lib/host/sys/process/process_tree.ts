@@ -46,6 +46,14 @@ export class ProcessTree {
   /** `rootPid` is the root's pid in this pid namespace. */
   constructor(private readonly root: Start, private readonly rootPid: number = root.pid) {}
 
+  /** Returns the tree of all descendants of a running process. Orphans are in it only if that process has set its mark. */
+  static below(pid: number): ProcessTree {
+    const innerPid = pid === process.pid ? ownInnerPid() : pid;
+    const tree = new ProcessTree({ pid, startTicks: processEntry(innerPid)?.startTicks ?? 0 }, innerPid);
+    tree.#earlierChildren = new Set();
+    return tree;
+  }
+
   /**
    * Falls back to parent links if the root cannot set its mark: the tree is then its later children and their
    * descendants. Orphans are missed.
@@ -130,9 +138,7 @@ export class ProcessTree {
  * limit is too low for that, as in some desktop sessions, the tree falls back to `followParents`.
  */
 export function markOwnTree(): ProcessTree {
-  // Read the pid from /proc, because in a pid namespace Cell overrides `process.pid` with the pid outside the
-  // namespace.
-  const innerPid = orElse(() => Number(readlinkSync("/proc/self")), process.pid);
+  const innerPid = ownInnerPid();
   const tree = new ProcessTree({ pid: process.pid, startTicks: processEntry(innerPid)?.startTicks ?? 0 }, innerPid);
   const limits = new BigUint64Array(2);
   if (process.platform !== "linux") return own = tree;
@@ -173,6 +179,11 @@ export function descendantUsage(pid: number): TreeUsage {
   const tree = known !== undefined && nowMs - known.usedAtMs < UNUSED_MS_MAX ? known.tree : new ProcessTree(root);
   setBounded(measuredTrees, key, { tree, usedAtMs: nowMs }, MEASURED_TREES_MAX);
   return tree.usage();
+}
+
+/** Reads the pid from /proc, because in a pid namespace Cell overrides `process.pid` with the pid outside of it. */
+function ownInnerPid(): number {
+  return orElse(() => Number(readlinkSync("/proc/self")), process.pid);
 }
 
 function markOf(pid: number): bigint | undefined {

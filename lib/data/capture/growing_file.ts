@@ -1,0 +1,132 @@
+import { fstatSync } from "node:fs";
+import { GIB, MIB, SECOND } from "../../base/mod.ts";
+import { blockBytesOf, PLAIN_BLOCK_BYTES } from "../changes/mod.ts";
+import { readAt } from "./confined_folder.ts";
+import { HEADER } from "./database_file.ts";
+import { type Contents, FileImage } from "./file_image.ts";
+import { isInFirstTransaction } from "./first_transaction.ts";
+import type { Steps } from "./steps.ts";
+import type { TrackedFile } from "./tracked_file.ts";
+
+/** Up to this size, a comparison takes no longer than listing the program's descriptors. */
+const CHEAP_BYTES = MIB;
+/** Answers wait for a comparison, so a file beyond either limit counts as unprotected instead. */
+const COMPARED_BYTES_MAX = GIB;
+const COMPARISON_MS_MAX = 3 * SECOND;
+
+/** The contents of an empty file. */
+export const EMPTY: Contents = { size: 0, blockBytes: PLAIN_BLOCK_BYTES, hashes: new BigUint64Array(0) };
+/** The reason shown to the user for `GrowingFile.isTooLarge`. */
+export const TOO_LARGE_TO_COMPARE = "it is too large to compare before each answer, and is not open in append mode";
+
+/** The state of an open file at one size. It holds only if `origin.verify` succeeds afterwards. */
+export class GrowthImage extends FileImage {
+  constructor(readonly origin: GrowingFile, start: Contents, size: number) {
+    super(origin.file, start.blockBytes);
+    this.resize(size);
+    this.hashes.set(start.hashes.subarray(0, Math.ceil(start.size / start.blockBytes)));
+  }
+}
+
+/**
+ * Follows a plain file that is open for writing, for as long as it only grows.
+ *
+ * An event does not say where a write went. So `follow` assumes that it went to the end, and `verify` proves that, once
+ * for each batch: either all writers have the file open in append mode, or its blocks still have their hashes.
+ */
+export class GrowingFile {
+  /** Whether the file is no longer verified. Its growth is still copied, so that little is left to send at its close. */
+  isTooLarge = false;
+  /** Undefined if the file was changed in place, or may have been. */
+  #image: GrowthImage | undefined;
+  #followedWrites = -1;
+  /** The image, and the file's counts of writes and of `WriterState.unknownWriters`, at the last verification. */
+  #verified: { readonly image: GrowthImage; readonly writes: number; readonly unknownWriters: number } | undefined;
+  /** For each run of blocks, the file's count of writes at its last comparison. Readers thus share their work. */
+  readonly #comparedWrites: number[] = [];
+  /** The file's count of closes when it was found to have a writer that does not append. */
+  #overwriterAtCloses = -1;
+
+  /** `start` has the contents from before the file was opened. Undefined if copies may have contents that are unknown. */
+  constructor(readonly file: TrackedFile, start: Contents | undefined) {
+    this.#image = start && new GrowthImage(this, start, start.size);
+  }
+
+  /** Whether the program has the file open, and only in append mode. */
+  isAppendOnly(): boolean {
+    const { file, file: { writer: { closes } } } = this;
+    if (this.#overwriterAtCloses === closes) return false;
+    const { ino, dev } = fstatSync(file.fd());
+    const writers = file.context.processes.descriptors((inode) => inode === ino).filter(({ file }) => file.dev === dev);
+    if (writers.every(({ isAppending }) => isAppending)) return writers.length > 0;
+    this.#overwriterAtCloses = closes;
+    return false;
+  }
+
+  /**
+   * Hashes the bytes by which the file has grown. Returns "again" if the file now begins like a database, and "changed"
+   * from its first change in place on.
+   */
+  *follow(): Steps<GrowthImage | "again" | "changed"> {
+    const [{ file, file: { writes } }, before] = [this, this.#image];
+    if (before === undefined) return "changed";
+    if (writes === this.#followedWrites) return before;
+    const { size } = fstatSync(file.fd());
+    if (before.size === 0 && isInFirstTransaction(file)) return before;
+    const blockBytes = blockBytesOf(readAt(file.fd(), 0, Math.min(size, HEADER.length)));
+    if (blockBytes !== before.blockBytes && before.size < HEADER.length) {
+      this.#image = new GrowthImage(this, { ...EMPTY, blockBytes }, 0);
+      return "again";
+    }
+    if (size >= before.size) {
+      const image = new GrowthImage(this, before, size);
+      const wholeBlocks = Math.floor(before.size / before.blockBytes);
+      for (let first = wholeBlocks; first < image.blockCount; first += image.runBlocks) {
+        yield void image.hashRun(first, image.runBlocks);
+      }
+      // The former last block was hashed anew, so `verify` would miss a change in it. The first one shows a truncation.
+      const ends = before.size === 0 ? [] : [...new Set([0, before.blockCount - 1])];
+      if (this.#image === before && ends.every((index) => before.matches(index, 1))) {
+        this.#followedWrites = writes;
+        this.#comparedWrites.splice(Math.floor(wholeBlocks / image.runBlocks));
+        return this.#image = image;
+      }
+    }
+    this.#image = undefined;
+    return "changed";
+  }
+
+  /** Returns whether the images so far are still the beginning of the file. Throws FileReplaced. */
+  *verify(): Steps<boolean> {
+    const [{ file }, image] = [this, this.#image];
+    if (image === undefined) return false;
+    file.context.drain();
+    if (this.isTooLarge || (image === this.#verified?.image && file.writes === this.#verified.writes)) return true;
+    const [{ writes }, isAppendOnly] = [file, image.size > CHEAP_BYTES && this.isAppendOnly()];
+    // A writer that the listing has missed has closed the file by now.
+    file.context.drain();
+    const { unknownWriters } = file.writer;
+    if (!isAppendOnly || unknownWriters !== this.#verified?.unknownWriters) {
+      yield* this.#compare(image, writes, !isAppendOnly);
+    }
+    this.#verified = { image, writes, unknownWriters };
+    return this.#image !== undefined;
+  }
+
+  /** Records that a block no longer has its hash. */
+  onOverwritten(): void {
+    this.#image = undefined;
+  }
+
+  *#compare(image: GrowthImage, writes: number, isLimited: boolean): Steps {
+    const endMs = performance.now() + COMPARISON_MS_MAX;
+    for (let run = 0; run * image.runBlocks < image.blockCount && this.#image !== undefined; run++) {
+      if ((this.#comparedWrites[run] ?? -1) >= writes) continue;
+      const isLate = run * image.runBlocks * image.blockBytes > CHEAP_BYTES && performance.now() > endMs;
+      if (isLimited && (isLate || image.size > COMPARED_BYTES_MAX)) return void (this.isTooLarge = true);
+      this.#comparedWrites[run] = this.file.writes;
+      if (!this.#image.matches(run * image.runBlocks, image.runBlocks)) return this.onOverwritten();
+      yield;
+    }
+  }
+}

@@ -1,0 +1,138 @@
+import { closeSync, constants, openSync, readlinkSync, readSync, type Stats, statSync } from "node:fs";
+import { MINUTE, orElse, SECOND } from "../../../base/mod.ts";
+import { namesIfReadable, textIfReadable } from "../files/read_if_readable.ts";
+import { ProcessTree } from "../process/process_tree.ts";
+
+/** How long the mappings of a process are assumed to be the same while their total size is. */
+const TRUSTED_MS = 2 * SECOND;
+/** After a pause of this length, the known pids may belong to other processes. */
+const UNUSED_MS_MAX = MINUTE;
+/** Matches a writable shared mapping of a file in proc_pid_maps(5). */
+const MAPPING = /^\S+ .w.s \S+ (\w+):(\w+) (\d+) +(\/.*)$/gm;
+const scratch = Buffer.allocUnsafeSlow(256);
+
+/** A file that a process has mapped, so that it can change the file without any inotify event. */
+export interface Mapping {
+  /** On btrfs and overlayfs, this differs from the device that `stat` reports. */
+  readonly device: number;
+  readonly inode: number;
+  /** The path as the process sees it. */
+  readonly path: string;
+}
+
+/** A descriptor through which a process can write to a regular file. */
+export interface WritableDescriptor {
+  readonly file: Stats;
+  /** Whether every write goes to the file's end. Linux then ignores even the offset of `pwrite`. */
+  readonly isAppending: boolean;
+  /** Whether it is open for reading too, which a writable mapping needs. */
+  readonly canMap: boolean;
+}
+
+interface Process {
+  readonly statm: number | undefined;
+  mappedPages?: number;
+  mappings: readonly Mapping[];
+}
+
+/**
+ * Finds the files that some processes and their descendants can write. It sees nothing of a process that hides its
+ * entries in /proc.
+ */
+export class ProcessFiles implements Disposable {
+  readonly #loadavg = openIfReadable("/proc/loadavg");
+  readonly #processes = new Map<number, Process>();
+  #trees = new Map<number, ProcessTree>();
+  #lastPid: string | undefined;
+  #mappings: readonly Mapping[] = [];
+  #expiredAtMs = performance.now();
+  #isClosed = false;
+
+  constructor(private readonly roots: () => readonly number[]) {}
+
+  /**
+   * Returns the writable shared mappings. Reading them is slow, so it returns the same array while no process has begun,
+   * and each has mapped as many pages as before. That check takes one short read for each process.
+   */
+  mappings(): readonly Mapping[] {
+    this.#findProcesses();
+    let hasChanged = false;
+    for (const [pid, process] of this.#processes) {
+      const [total = 0, , , , , heapAndStack = 0] = fieldsOf(process.statm).map(Number);
+      if (process.mappedPages === total - heapAndStack) continue;
+      [process.mappedPages, process.mappings, hasChanged] = [total - heapAndStack, mappingsOf(pid), true];
+    }
+    if (hasChanged) this.#mappings = [...this.#processes.values()].flatMap(({ mappings }) => mappings);
+    return this.#mappings;
+  }
+
+  /** Lists the writable descriptors of the files whose inodes `isWanted` selects. */
+  descriptors(isWanted: (inode: number) => boolean): WritableDescriptor[] {
+    this.#findProcesses();
+    return [...this.#processes.keys()].flatMap((pid) =>
+      // The process may close a descriptor at any moment.
+      namesIfReadable(`/proc/${pid}/fd`).flatMap((fd) => orElse(() => descriptorOf(pid, fd, isWanted), undefined) ?? [])
+    );
+  }
+
+  /** Makes the next call read everything again. */
+  expire(): void {
+    for (const { statm } of this.#processes.values()) if (statm !== undefined) closeSync(statm);
+    this.#processes.clear();
+    [this.#lastPid, this.#mappings, this.#expiredAtMs] = [undefined, [], performance.now()];
+  }
+
+  [Symbol.dispose](): void {
+    this.expire();
+    if (this.#loadavg !== undefined && !this.#isClosed) closeSync(this.#loadavg);
+    this.#isClosed = true;
+  }
+
+  /** Adds the processes that have begun. One that has ended stays until `expire`, and has no mappings. */
+  #findProcesses(): void {
+    if (this.#isClosed) return;
+    const ageMs = performance.now() - this.#expiredAtMs;
+    if (ageMs > UNUSED_MS_MAX) this.#trees.clear();
+    if (ageMs > TRUSTED_MS) this.expire();
+    const [roots, lastPid] = [this.roots(), fieldsOf(this.#loadavg).at(-1)];
+    if (lastPid === this.#lastPid && roots.every((root) => this.#trees.has(root))) return;
+    this.#lastPid = lastPid;
+    this.#trees = new Map(roots.map((root) => [root, this.#trees.get(root) ?? ProcessTree.below(root)]));
+    for (const pid of this.#trees.values().flatMap((tree) => tree.pids())) {
+      if (this.#processes.has(pid)) continue;
+      this.#processes.set(pid, { statm: openIfReadable(`/proc/${pid}/statm`), mappings: [] });
+    }
+  }
+}
+
+function openIfReadable(path: string): number | undefined {
+  return orElse(() => openSync(path, "r"), undefined);
+}
+
+/** Reads a one-line file of /proc again. The line is empty if its process has ended. */
+function fieldsOf(fd: number | undefined): string[] {
+  const length = fd === undefined ? 0 : orElse(() => readSync(fd, scratch, 0, scratch.length, 0), 0);
+  return scratch.toString("latin1", 0, length).split(" ");
+}
+
+function mappingsOf(pid: number): Mapping[] {
+  return Array.from((textIfReadable(`/proc/${pid}/maps`) ?? "").matchAll(MAPPING), ([, major, minor, inode, path]) => ({
+    device: deviceNumber(parseInt(major!, 16), parseInt(minor!, 16)),
+    inode: Number(inode),
+    path: path!,
+  }));
+}
+
+/** Does what makedev(3) does. */
+function deviceNumber(major: number, minor: number): number {
+  return (minor & 0xff) + major * 2 ** 8 + (minor >> 8) * 2 ** 20;
+}
+
+function descriptorOf(pid: number, fd: string, isWanted: (inode: number) => boolean): WritableDescriptor | undefined {
+  const link = `/proc/${pid}/fd/${fd}`;
+  const file = readlinkSync(link).startsWith("/") ? statSync(link) : undefined;
+  if (!file?.isFile() || !isWanted(file.ino)) return undefined;
+  const flags = parseInt(/^flags:\s(\d+)/m.exec(textIfReadable(`/proc/${pid}/fdinfo/${fd}`) ?? "")?.[1] ?? "0", 8);
+  if (!(flags & (constants.O_WRONLY | constants.O_RDWR))) return undefined;
+  return { file, isAppending: (flags & constants.O_APPEND) !== 0, canMap: (flags & constants.O_RDWR) !== 0 };
+}
