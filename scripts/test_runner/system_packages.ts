@@ -4,10 +4,12 @@ import { isPresent, PYTHON_VENV } from "../../lib/base/testing/missing_tools.ts"
 /** Each package, with the names by which tests ask for it (`lacksTools`). */
 const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "bubblewrap": ["bwrap"],
+  "busybox-static": ["busybox"],
   "chromium": ["chromium"],
   "clang-format-14": ["clang-format-14"],
   "curl": ["curl"],
   "default-jdk-headless": ["java", "javac"],
+  "docker-registry": ["docker-registry"],
   "e2fsprogs": ["mkfs.ext4"],
   "faketime": ["faketime"],
   "fish": ["fish"],
@@ -29,14 +31,17 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "rust-clippy": ["clippy-driver"],
   "rustc": ["rustc"],
   "rustfmt": ["rustfmt"],
+  "skopeo": ["skopeo"],
+  "slirp4netns": ["slirp4netns"],
   "sqlite3": ["sqlite3"],
   "systemd": ["systemd-analyze"],
+  "umoci": ["umoci"],
   "util-linux": ["nsenter", "prlimit", "setpriv", "setsid", "taskset", "unshare"],
   "zsh": ["zsh"],
 };
 
 /** An init system, and servers that Debian starts at once. Only CI installs these; a developer has to ask for them. */
-const ONLY_IN_CI = ["systemd", "openssh-server", "postgresql"];
+const ONLY_IN_CI = ["systemd", "openssh-server", "postgresql", "docker-registry"];
 
 /** Installs the absent packages, on Debian and its relatives, if this user may. Otherwise their tests skip or fail. */
 export function installSystemPackages(): void {

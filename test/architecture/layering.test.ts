@@ -8,7 +8,7 @@ import { type Import, IMPORTS, read, ROOT, SOURCES } from "./import_graph.ts";
 const LAYERS = [
   ["lib/base"],
   ["lib/host", "lib/raft", "lib/vivaldi"],
-  ["lib/schema", "lib/net"],
+  ["lib/schema", "lib/net", "lib/image"],
   ["lib/shm"],
   ["lib/rpc"],
   ["lib/service"],

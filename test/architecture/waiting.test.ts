@@ -30,6 +30,7 @@ const OWN_LOOPS = {
     "lib/data/backup/s3_storage.ts",
     "lib/gateway/acme/acme_account.ts",
     "lib/gateway/acme/acme_client.ts",
+    "lib/image/sources/registry_http.ts",
     "lib/registry/mirror/push_to_mirror.ts",
     "lib/service/program/health_checks.ts",
     "lib/store/client/counter_transaction.ts",

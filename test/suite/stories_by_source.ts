@@ -105,6 +105,7 @@ export const STORIES_BY_SOURCE: Readonly<Record<string, readonly string[]>> = {
   "lib/host": ["test/agent", "test/service"],
   "lib/host/sandbox": ["test/agent/sandbox"],
   "lib/host/sys": ["test/release/arm64", "test/shm"],
+  "lib/image": ["test/images"],
   "lib/net": [
     "test/cluster/transports",
     "test/cluster/dead_tls_connections",

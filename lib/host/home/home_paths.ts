@@ -58,6 +58,11 @@ export function packagesDirectory(): string {
   return innerDirectory("packages");
 }
 
+/** Returns `images/` in the home, for container images. Created and checked like `runDirectory`. */
+export function imagesDirectory(): string {
+  return innerDirectory("images");
+}
+
 /** Returns `keys/` in the home, for this user's keys and credentials. Created and checked like `runDirectory`. */
 export function keysDirectory(): string {
   return innerDirectory("keys");

@@ -5,7 +5,7 @@
  *     run/          a lock and a socket for each name that is served         service_names/
  *     keys/         the user's secret and the node's identity                local_secret.ts
  *     mounts/       the mount points of the services' data folders           data_disk.ts
- *     packages/ logs/ data/ copies/ cache/ state.db                          home_paths.ts has the paths
+ *     packages/ images/ logs/ data/ copies/ cache/ state.db                  home_paths.ts has the paths
  *
  * **A name is a lock.** A process that serves NAME holds a lock (flock) on `run/NAME.lock`. The kernel grants it to
  * exactly one of any number of racing processes, and releases it however the process dies. `run/NAME.sock` is only
@@ -68,6 +68,7 @@ export {
   existingRunDirectory,
   HERE_SUFFIX,
   home,
+  imagesDirectory,
   keysDirectory,
   logsDirectory,
   nodeFile,

@@ -1,0 +1,38 @@
+import { posix } from "node:path";
+import { PORT_MAX } from "../../base/mod.ts";
+import { type Fields, fieldsOf, itemsOf, textOf } from "./fields.ts";
+
+/** How an image wants to be run. A setting that the image lacks is empty. */
+export interface ImageConfig {
+  readonly entrypoint: string[];
+  readonly cmd: string[];
+  readonly env: Record<string, string>;
+  /** A name or a number, and perhaps a group after a colon. */
+  readonly user: string;
+  readonly workdir: string;
+  /** Absolute and normalized paths, sorted. */
+  readonly volumes: string[];
+  /** The exposed TCP ports, sorted. */
+  readonly ports: number[];
+  /** As the image spells it: "SIGQUIT", "QUIT" or "3". */
+  readonly stopSignal: string;
+}
+
+/** Reads the field `config` of an image's configuration. Throws INVALID_ARGUMENT. */
+export function parseImageConfig(fields: Fields): ImageConfig {
+  const text = (key: string): string => textOf(fields[key], key);
+  const texts = (key: string): string[] => itemsOf(fields[key], key).map((item) => textOf(item, key));
+  const keys = (key: string): string[] => Object.keys(fieldsOf(fields[key], key)).map((item) => textOf(item, key));
+  const variables = texts("Env").map((line) => /^([^=]+)=(.*)$/s.exec(line)).filter((match) => match !== null);
+  const ports = keys("ExposedPorts").map((port) => Number(/^(\d+)(?:\/tcp)?$/i.exec(port)?.[1]));
+  return {
+    entrypoint: texts("Entrypoint"),
+    cmd: texts("Cmd"),
+    env: Object.fromEntries(variables.map(([, name = "", value = ""]) => [name, value])),
+    user: text("User"),
+    workdir: text("WorkingDir"),
+    volumes: [...new Set(keys("Volumes").map((path) => posix.resolve("/", path)))].sort(),
+    ports: [...new Set(ports)].filter((port) => port > 0 && port <= PORT_MAX).sort((one, other) => one - other),
+    stopSignal: text("StopSignal"),
+  };
+}

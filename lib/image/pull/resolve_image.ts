@@ -1,0 +1,57 @@
+import { toCellError } from "../../base/mod.ts";
+import { type Image, parseImageReference, type PlatformImage, PLATFORMS } from "../format/mod.ts";
+import { openLocalImage, openRegistry } from "../sources/mod.ts";
+import { assertRoom, type BlobSource, fetchBlob, hasBlob, holdStore } from "../store/mod.ts";
+import { failedAt } from "./failed_at.ts";
+import { fetchDocuments } from "./fetch_documents.ts";
+import { missingBytes } from "./needed_room.ts";
+
+/** The options of `resolveImage`. */
+export interface ResolveOptions {
+  /** The folder at which the path of a local image starts. */
+  readonly folder: string;
+  /** The login for the registry: "user:password". */
+  readonly credentials?: string | undefined;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/**
+ * Asks which image a reference names now, and stores its documents. Of a local image it stores the layers too, as no node
+ * could get them later. Throws UNAUTHENTICATED if the registry wants a login or another one.
+ */
+export async function resolveImage(text: string, { folder, credentials, signal }: ResolveOptions): Promise<Image> {
+  const reference = parseImageReference(text);
+  try {
+    using _store = await holdStore(signal);
+    const origin = reference.kind === "registry"
+      ? openRegistry(reference, credentials)
+      : await openLocalImage(reference, folder);
+    const image = await fetchDocuments(await origin.resolve(signal), PLATFORMS, { origin }, signal);
+    return reference.kind === "registry"
+      ? image
+      : { ...image, platforms: await importLayers(image, origin.blobs, signal) };
+  } catch (error) {
+    signal?.throwIfAborted();
+    throw failedAt(`reading the image ${text}`, error);
+  }
+}
+
+/** Returns the platforms whose layers the source has, and throws if there is none. */
+async function importLayers(
+  image: Image,
+  source: BlobSource,
+  signal: AbortSignal | undefined,
+): Promise<PlatformImage[]> {
+  const complete = new Set(image.platforms);
+  for (const platform of image.platforms) {
+    const absent = platform.layers.filter(({ digest }) => !hasBlob(digest));
+    if (absent.length > 0) assertRoom(missingBytes(absent));
+    try {
+      for (const layer of absent) await fetchBlob(layer, [source], { signal });
+    } catch (error) {
+      complete.delete(platform);
+      if (toCellError(error).code !== "NOT_FOUND" || complete.size === 0) throw error;
+    }
+  }
+  return [...complete];
+}

@@ -1,0 +1,4 @@
+/** Images for tests that need no tools: layers from lists of entries, OCI folders, and a registry in this process. */
+export { MockRegistry } from "./mock_registry.ts";
+export { type TarEntry, tarOf } from "./tar_of.ts";
+export { addBlob, addImage, blobFile, type TestImage, writeIndex, writeLayout } from "./write_layout.ts";
