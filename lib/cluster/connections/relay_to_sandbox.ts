@@ -1,6 +1,6 @@
 import { closeSync, constants, fstatSync, openSync } from "node:fs";
 import { CellError } from "../../base/mod.ts";
-import { storedSandboxes } from "../../host/sandbox/mod.ts";
+import { storedSandboxes, workerNetwork } from "../../host/sandbox/mod.ts";
 import { ownerOf, parseInstanceId, relaySocket } from "../../host/home/mod.ts";
 import { pipeToTcp } from "../../net/tls/mod.ts";
 
@@ -12,7 +12,7 @@ export function sandboxSocketOf(instance: string): string | undefined {
   const id = parseInstanceId(instance);
   const pid = id && ownerOf(id)?.pid;
   const found = storedSandboxes().find(({ plan, worker }) => plan.instance === instance && worker?.pid === pid);
-  return found === undefined || found.plan.network === "all" ? undefined : relaySocket(found.plan.ownFolder);
+  return found === undefined || workerNetwork(found.plan) === "all" ? undefined : relaySocket(found.plan.ownFolder);
 }
 
 /** Like `pipeToTcp`, but to a Unix socket that a worker created. Refuses a symlink, which could point to any socket. */

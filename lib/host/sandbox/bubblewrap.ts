@@ -7,14 +7,16 @@ import type { NetworkChoice } from "./capsid_settings.ts";
 import { guardsDevices } from "./device_guard.ts";
 import { withSignalsScoped } from "./landlock_confiner.ts";
 import { DEVICES_ONLY, FIRST_FILE } from "./landlock_launcher.ts";
+import { outboundHelper } from "./outbound_network.ts";
 import { systemFiles } from "./plan_sandbox.ts";
 import type { Confiner, Launch, SandboxView } from "./sandbox_plan.ts";
 import { sshSettingsOfRoot } from "./ssh_settings.ts";
+import { systemProgram } from "./system_programs.ts";
 
 const TRIAL_MS_MAX = 30 * SECOND;
 
 /** The settings that add options to bubblewrap's command. */
-export type BubblewrapTrial = Partial<Pick<BubblewrapSetup, "network" | "limits">>;
+export type BubblewrapTrial = Partial<Pick<BubblewrapSetup, "network" | "limits" | "read" | "write" | "container">>;
 
 /** Sample settings for probing whether bubblewrap supports `--size`, which was added in 0.7. Ubuntu 22.04 has 0.6.1. */
 export const SIZE_TRIAL: BubblewrapTrial = { limits: { memoryBytes: 1 * MIB } };
@@ -43,14 +45,21 @@ export function bubblewrapConfiner(view: SandboxView, launcher: readonly string[
   };
 }
 
-/** Starts an empty sandbox; returns why that failed. Being installed is not enough: the kernel or AppArmor may refuse. */
-export function tryBubblewrap(view: SandboxView, settings: BubblewrapTrial = {}): string | undefined {
+/**
+ * Runs a shell's script with its arguments in a sandbox; returns why that failed. Being installed is not enough: the
+ * kernel or AppArmor may refuse.
+ */
+export function tryBubblewrap(
+  view: SandboxView,
+  settings: BubblewrapTrial = {},
+  script: readonly string[] = [""],
+): string | undefined {
   if (process.platform !== "linux") return "bubblewrap runs on Linux only";
-  if (executable() === null) return "bubblewrap (bwrap) is not installed";
-  const read = view === "own" ? systemFiles() : [];
+  if (systemProgram("bwrap") === null) return "bubblewrap (bwrap) is not installed";
+  const read = view === "own" ? [...systemFiles(), ...settings.read ?? []] : [];
   const hidden = homePlaces().filter(existsSync);
-  const plan: BubblewrapSetup = { view, hidden, read, write: [], network: "all", limits: {}, ...settings };
-  const { command, files } = enclose(plan, { command: ["/bin/sh", "-c", ""], env: {}, files: [] });
+  const plan: BubblewrapSetup = { view, hidden, write: [], network: "all", limits: {}, ...settings, read };
+  const { command, files } = enclose(plan, { command: ["/bin/sh", "-c", ...script], env: {}, files: [] });
   try {
     const stdio = ["ignore", "ignore", "pipe", ...files] as ["ignore", "ignore", "pipe"];
     const ended = Bun.spawnSync([...command], { cwd: "/", env: {}, stdio, timeout: TRIAL_MS_MAX });
@@ -67,23 +76,36 @@ export function tryBubblewrap(view: SandboxView, settings: BubblewrapTrial = {})
  * the worker's variables, and in bubblewrap's own environment `LD_PRELOAD` would run code outside the sandbox.
  */
 function enclose(plan: BubblewrapSetup, worker: Launch): Launch {
-  const optionsFd = FIRST_FILE + worker.files.length;
+  const helper = plan.container?.hasOutbound ? outboundHelper() : { command: [], options: [], files: [] };
+  const optionsFd = FIRST_FILE + worker.files.length + helper.files.length;
+  // The worker of an image has to mount. It applies the filter to the image.
+  const isFiltered = plan.container === undefined;
   const isRoot = effectiveUserId() === 0;
-  const copies = isRoot ? [] : [...sshSettingsOfRoot()].filter(([path]) => shows(plan, path));
+  const copies = isRoot || !isFiltered ? [] : [...sshSettingsOfRoot()].filter(([path]) => shows(plan, path));
   const options = [
     ...bubblewrapOptions(plan, isRoot),
     ...copies.flatMap(([path], index) => ["--ro-bind-data", String(optionsFd + 2 + index), path]),
-    ...["--seccomp", String(optionsFd + 1), "--clearenv"],
+    ...isFiltered ? ["--seccomp", String(optionsFd + 1)] : [],
+    ...helper.options,
+    "--clearenv",
     ...worker.folder === undefined ? [] : ["--chdir", worker.folder],
     ...Object.entries(worker.env).flatMap(([name, value]) => ["--setenv", name, value]),
   ];
   return {
-    command: [executable() ?? "bwrap", "--args", String(optionsFd), "--", ...worker.command],
+    command: [
+      ...helper.command,
+      systemProgram("bwrap") ?? "bwrap",
+      "--args",
+      String(optionsFd),
+      "--",
+      ...worker.command,
+    ],
     env: {},
     files: [
       ...worker.files,
+      ...helper.files,
       anonymousFile(options.map((option) => `${option}\0`).join("")),
-      anonymousFile(seccompFilter({ sharesPids: plan.view === "machine" })),
+      ...isFiltered ? [anonymousFile(seccompFilter({ sharesPids: plan.view === "machine" }))] : [],
       ...copies.map(([, content]) => anonymousFile(content)),
     ],
   };
@@ -93,8 +115,4 @@ function enclose(plan: BubblewrapSetup, worker: Launch): Launch {
 function shows({ view, hidden, read }: BubblewrapSetup, path: string): boolean {
   if (hidden.some((place) => isWithin(path, place))) return false;
   return view === "machine" || read.some((folder) => isWithin(path, folder) && resolvedPath(folder) === folder);
-}
-
-function executable(): string | null {
-  return Bun.which("bwrap", { PATH: process.env["PATH"] ?? "/usr/bin:/bin" });
 }

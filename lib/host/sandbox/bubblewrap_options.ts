@@ -3,7 +3,7 @@ import { dirname, join, relative, resolve } from "node:path";
 import { home } from "../home/mod.ts";
 import { mountPoints } from "./mount_points.ts";
 import { isWithin, resolvedPath } from "./allowed_path_checks.ts";
-import type { SandboxPlan } from "./sandbox_plan.ts";
+import { type SandboxPlan, workerNetwork } from "./sandbox_plan.ts";
 
 /**
  * The capabilities that a root worker loses. With them it could undo a mount, inspect another process, open a file by
@@ -18,7 +18,7 @@ const CLOSED = ["--perms", "0700"];
 /** The parts of a plan that bubblewrap carries out. */
 export type BubblewrapSetup =
   & Pick<SandboxPlan, "view" | "hidden" | "read" | "write" | "network" | "limits">
-  & Partial<Pick<SandboxPlan, "mounts" | "copies">>;
+  & Partial<Pick<SandboxPlan, "mounts" | "copies" | "container">>;
 
 /**
  * The options of bubblewrap for a plan. There is no `--die-with-parent`, because workers outlive their agent, and no
@@ -58,8 +58,9 @@ function ownView(plan: BubblewrapSetup): string[] {
   const exposed = plan.hidden.filter((place) => plan.read.some((path) => isWithin(place, path)));
   const covered = [...new Set([...exposed, ...plan.read.some(isInside) ? [home()] : []])];
   return [
-    ...["--unshare-user", "--unshare-pid", "--unshare-ipc", "--unshare-uts", "--cap-drop", "ALL"],
-    ...plan.network === "all" ? [] : ["--unshare-net"],
+    ...["--unshare-user", "--unshare-pid", "--unshare-ipc", "--unshare-uts"],
+    ...plan.container === undefined ? ["--cap-drop", "ALL"] : ["--uid", "0", "--gid", "0", "--cap-add", "ALL"],
+    ...workerNetwork(plan) === "all" ? [] : ["--unshare-net"],
     // Make /proc/sys read-only: the machine's root could write there by its uid alone, without any capability.
     ...["--proc", "/proc", "--ro-bind", "/proc/sys", "/proc/sys"],
     ...["--dev", "/dev"],

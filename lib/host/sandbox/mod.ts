@@ -1,5 +1,5 @@
 /**
- * The capsid: the sandbox of a deployed service, without a container image or a daemon.
+ * The capsid: the sandbox of a deployed service, without a daemon.
  *
  * **From settings to a command.** A service's settings (`[cell.capsid]`) and the machine's features determine a level
  * (the mechanism) and a view (the visible files): see `choose_sandbox.ts`. Together with an instance's files they form
@@ -20,11 +20,14 @@
  *
  * **A deploy's trial start** loads npm packages under the same settings, in a separate sandbox (`trial_sandbox.ts`).
  *
+ * **The worker of an image** is root in its sandbox, and confines the image itself (`lib/image/container`). The sandbox
+ * has a network of its own (`outbound_network.ts`).
+ *
  * **Invariants.** A service's environment variables reach no process outside its sandbox. The paths of `read` and
  * `write` are checked before every start, since symlinks can change (`allowed_path_checks.ts`). A third party's package
  * cannot widen its sandbox.
  *
- * **Turned down.** Container images, which need a daemon and a build step. A user account for each service, which needs
+ * **Turned down.** An image for every service, which needs a build step. A user account for each service, which needs
  * root.
  */
 export {
@@ -35,9 +38,9 @@ export {
   type ResourceLimits,
   SANDBOX_CHOICES,
 } from "./capsid_settings.ts";
-export type { Confiner, Launch, SandboxPlan, SandboxView } from "./sandbox_plan.ts";
+export { type Confiner, type Launch, type SandboxPlan, type SandboxView, workerNetwork } from "./sandbox_plan.ts";
 export { landlockConfiner, landlockGaps } from "./landlock_confiner.ts";
-export { launchConfined } from "./landlock_launcher.ts";
+export { FIRST_FILE, launchConfined } from "./landlock_launcher.ts";
 export * from "./limits/mod.ts";
 export { bubblewrapConfiner, SIZE_TRIAL, tryBubblewrap } from "./bubblewrap.ts";
 export { deviceGap } from "./device_guard.ts";
@@ -53,10 +56,14 @@ export {
   removeSandbox,
   removeSandboxesBut,
   removeSandboxFiles,
+  removeTree,
   SANDBOXES_FOLDER,
   storedPlansOf,
   type StoredSandbox,
   storedSandboxes,
   storeSandbox,
+  temporaryFolderOf,
 } from "./running_sandbox_records.ts";
-export { homePlaces, resolvedPath } from "./allowed_path_checks.ts";
+export { connectOutbound, hasOutboundEnded, outboundProblem } from "./outbound_network.ts";
+export { installCommand, ownDistributions, systemProgram } from "./system_programs.ts";
+export { homePlaces, isWithin, resolvedPath } from "./allowed_path_checks.ts";

@@ -60,8 +60,8 @@ export function aliasFolderOf(ownFolder: string): string {
 }
 
 /**
- * Returns the folder for the temporary files of a sandbox that has no /tmp. It is outside `ownFolder`, because every
- * sandbox can read that folder.
+ * Returns the folder for the temporary files of a sandbox that has no /tmp, or runs an image. It is outside
+ * `ownFolder`, because every sandbox can read that folder.
  */
 export function temporaryFolderOf(ownFolder: string): string {
   return join(home(), "cache", SANDBOXES_FOLDER, basename(ownFolder));
@@ -125,7 +125,7 @@ function bootId(): string | undefined {
 }
 
 /** Removes a folder tree even if it contains read-only folders, as Go's module cache does. */
-function removeTree(path: string): void {
+export function removeTree(path: string): void {
   try {
     rmSync(path, { recursive: true, force: true });
   } catch {

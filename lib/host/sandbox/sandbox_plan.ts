@@ -39,11 +39,21 @@ export interface SandboxPlan {
    */
   readonly resolverInodes?: { readonly [path: string]: number };
   readonly network: NetworkChoice;
+  /**
+   * Set if the worker runs an image (`lib/image/container`). The sandbox then has its own network, and the worker is root
+   * in it, without a seccomp filter.
+   */
+  readonly container?: { readonly hasOutbound: boolean };
   readonly limits: ResourceLimits;
   /** Whether a limit that the machine cannot enforce is an error and not a warning. */
   readonly isRequired: boolean;
   /** Whether the release was installed from a third party. */
   readonly isInstalled?: boolean;
+}
+
+/** The network of the worker itself. That of an image reaches other nodes only through its agent. */
+export function workerNetwork({ network, container }: Pick<SandboxPlan, "network" | "container">): NetworkChoice {
+  return network === "all" && container !== undefined ? "cluster" : network;
 }
 
 /** A program to start. */

@@ -18,7 +18,7 @@
  * - Sending many datagrams in one call, and receiving them through io_uring.
  *
  * The files are in `files/`, `process/`, `memory/`, `sockets/` and `confinement/`; `ffi/` loads libc for all of them.
- * `file_events/`, `tcp_clients/` and `tcp_listeners/` are for Linux only, and each has its own `mod.ts`.
+ * `file_events/`, `namespaces/`, `tcp_clients/` and `tcp_listeners/` are for Linux only, and each has its own `mod.ts`.
  *
  * **Locks** are `flock`s. Such a lock belongs to the open file: it ends when the last descriptor is closed, and the
  * kernel closes a process's descriptors however it dies. Turned down: lock files with a pid inside, because a crash
@@ -46,7 +46,7 @@
  * **libc** is called through bun:ffi. It is loaded on first use, so a command that does not need it pays neither the
  * start-up time (0.5 ms) nor the memory (200 KB). The differences between platforms are in one table,
  * `ffi/platform_table.ts`; no struct layout and no constant appears anywhere else, except in the files that only Linux
- * needs: those three folders, io_uring, confinement, and the passing of descriptors.
+ * needs: those four folders, io_uring, confinement, and the passing of descriptors.
  */
 export { anonymousFile } from "./files/anonymous_file.ts";
 export { restrictToOwner } from "./files/restrict_to_owner.ts";

@@ -1,7 +1,15 @@
 import { existsSync, readFileSync } from "node:fs";
 import { orElse } from "../../../base/mod.ts";
 import { stateFile } from "../../../host/home/mod.ts";
-import { deviceGap, landlockGaps, SANDBOX_OPT_IN, SIZE_TRIAL, tryBubblewrap } from "../../../host/sandbox/mod.ts";
+import {
+  deviceGap,
+  installCommand,
+  landlockGaps,
+  ownDistributions,
+  SANDBOX_OPT_IN,
+  SIZE_TRIAL,
+  tryBubblewrap,
+} from "../../../host/sandbox/mod.ts";
 import { isLandlockSwitchedOff, landlockAbi } from "../../../host/sys/mod.ts";
 import { roleOf } from "../../../project/package/mod.ts";
 import { type Check, type Finding, ok, warn } from "../finding.ts";
@@ -31,13 +39,6 @@ export interface SandboxFacts {
   readonly isLandlockSwitchedOff: boolean;
 }
 
-const INSTALLERS: { readonly [distribution: string]: string } = {
-  alpine: "apk add bubblewrap",
-  debian: "sudo apt install bubblewrap",
-  fedora: "sudo dnf install bubblewrap",
-  arch: "sudo pacman -S bubblewrap",
-  suse: "sudo zypper install bubblewrap",
-};
 /** The advice to restart the agent, which probes bubblewrap only once. */
 const THEN = "then `cell down` and `cell up`";
 const USER_NAMESPACE_SYSCTLS = ["kernel.unprivileged_userns_clone=1", "user.max_user_namespaces=10000"];
@@ -99,10 +100,7 @@ export function examineLandlock(facts: SandboxFacts): Finding {
 function bubblewrapAdvice(
   { bwrap, distributions, isAppArmorStrict, closingSysctl, isContainer }: SandboxFacts,
 ): string {
-  if (bwrap === null) {
-    const command = distributions.map((name) => INSTALLERS[name]).find((found) => found !== undefined);
-    return `${command === undefined ? "install the package bubblewrap" : `\`${command}\``}, ${THEN}`;
-  }
+  if (bwrap === null) return `${installCommand("bubblewrap", distributions)}, ${THEN}`;
   if (isContainer) return "containers mostly refuse user namespaces: rely on Landlock, or run Cell on the host";
   if (isAppArmorStrict) return appArmorAdvice(bwrap);
   if (closingSysctl !== undefined) return `user namespaces are switched off: \`sudo sysctl ${closingSysctl}\`, ${THEN}`;
@@ -141,11 +139,10 @@ async function servicesOlderThanSandbox(): Promise<string[]> {
 function sandboxFacts(): SandboxFacts {
   const textOf = (path: string): string => existsSync(path) ? readFileSync(path, "utf8").trim() : "";
   const sysctl = (name: string): string => textOf(`/proc/sys/${name.replace(".", "/")}`);
-  const ids = [...textOf("/etc/os-release").matchAll(/^ID(?:_LIKE)?=["']?([\w .-]*)/gm)];
   const problem = tryBubblewrap("own") ?? tryBubblewrap("machine");
   return {
     platform: process.platform,
-    distributions: ids.flatMap(([, names = ""]) => names.split(" ")),
+    distributions: ownDistributions(),
     bwrap: Bun.which("bwrap"),
     problem,
     networkProblem: problem ?? tryBubblewrap("own", { network: "none" }),

@@ -13,6 +13,8 @@ export interface FilterOptions {
    * @default false
    */
   readonly sharesPids?: boolean;
+  /** Whether changes of user, group and owner succeed and do nothing, as an image with one user needs. @default false */
+  readonly hasOneUser?: boolean;
   /** The CPU architecture to build the filter for. @default this machine's */
   readonly processor?: Processor;
 }
@@ -58,6 +60,21 @@ const REFUSED: { readonly [name: string]: PerAbi } = {
   io_uring_register: everywhere(427),
 };
 
+/** The calls that do nothing with `hasOneUser`. The 32-bit ABIs have the forms for 32-bit ids here. */
+const CHANGES_OF_USER: { readonly [name: string]: PerAbi } = {
+  chown: [92, null, 212, 212],
+  fchown: [93, 55, 207, 207],
+  lchown: [94, null, 198, 198],
+  fchownat: [260, 54, 298, 325],
+  setuid: [105, 146, 213, 213],
+  setgid: [106, 144, 214, 214],
+  setreuid: [113, 145, 203, 203],
+  setregid: [114, 143, 204, 204],
+  setresuid: [117, 147, 208, 208],
+  setresgid: [119, 149, 210, 210],
+  setgroups: [116, 159, 206, 206],
+};
+
 /** `clone` and `unshare`: their first argument may ask for a user namespace. */
 const WITH_CLONE_FLAGS: readonly PerAbi[] = [[56, 220, 120, 120], [272, 97, 310, 337]];
 const CLONE_NEWUSER = 0x10000000;
@@ -76,7 +93,7 @@ const X32_CALLS = 0x40000000;
 // Classic BPF (linux/filter.h), and the offsets in `struct seccomp_data`.
 const [LOAD, IF_EQUAL, IF_ANY_BIT, RETURN] = [0x20, 0x15, 0x45, 0x06];
 const [NUMBER_AT, ARCHITECTURE_AT, FIRST_ARGUMENT_AT] = [0, 4, 16];
-const [ALLOW, EPERM, ENOSYS] = [0x7fff0000, 0x00050000 | 1, 0x00050000 | 38];
+const [ALLOW, SKIP, EPERM, ENOSYS] = [0x7fff0000, 0x00050000, 0x00050000 | 1, 0x00050000 | 38];
 const PR_SET_SECCOMP = 22;
 const SECCOMP_MODE_FILTER = 2;
 const INSTRUCTION_BYTES = 8;
@@ -90,10 +107,10 @@ type Instruction = readonly [code: number, operand: number, skipped?: number];
  * call that is allowed whatever its arguments are.
  */
 export function seccompFilter(options: FilterOptions = {}): Uint8Array {
-  const { sharesPids = false, processor = process.arch === "arm64" ? "arm64" : "x64" } = options;
+  const { processor = process.arch === "arm64" ? "arm64" : "x64" } = options;
   const program: Instruction[] = [
     [LOAD, ARCHITECTURE_AT],
-    ...ABIS_OF[processor].flatMap((abi) => when(IF_EQUAL, ARCHITECTURES[abi], rulesOf(abi, sharesPids))),
+    ...ABIS_OF[processor].flatMap((abi) => when(IF_EQUAL, ARCHITECTURES[abi], rulesOf(abi, options))),
     [RETURN, ENOSYS],
   ];
   const view = new DataView(new ArrayBuffer(program.length * INSTRUCTION_BYTES));
@@ -113,7 +130,7 @@ export function restrictBySeccomp(): void {
   systemCall("applying a seccomp filter", "prctl", PR_SET_SECCOMP, SECCOMP_MODE_FILTER, program);
 }
 
-function rulesOf(abi: 0 | 1 | 2 | 3, sharesPids: boolean): Instruction[] {
+function rulesOf(abi: 0 | 1 | 2 | 3, { sharesPids, hasOneUser }: FilterOptions): Instruction[] {
   const numbersOf = (calls: readonly PerAbi[]): number[] => calls.flatMap((numbers) => numbers[abi] ?? []);
   const unlessUserNamespace: Instruction[] = [
     [LOAD, FIRST_ARGUMENT_AT],
@@ -124,11 +141,13 @@ function rulesOf(abi: 0 | 1 | 2 | 3, sharesPids: boolean): Instruction[] {
     RETURN,
     EPERM,
   ]];
+  const skipped = hasOneUser ? Object.values(CHANGES_OF_USER) : [];
   return [
     [LOAD, NUMBER_AT],
     ...when(IF_ANY_BIT, X32_CALLS, [[RETURN, ENOSYS]]),
     ...when(IF_EQUAL, CLONE3, [[RETURN, ENOSYS]]),
     ...numbersOf(Object.values(REFUSED)).flatMap((number) => when(IF_EQUAL, number, [[RETURN, EPERM]])),
+    ...numbersOf(skipped).flatMap((number) => when(IF_EQUAL, number, [[RETURN, SKIP]])),
     ...numbersOf(WITH_CLONE_FLAGS).flatMap((number) => when(IF_EQUAL, number, unlessUserNamespace)),
     ...numbersOf(sharesPids ? [PRLIMIT64] : []).flatMap((number) => when(IF_EQUAL, number, ifOwnProcess)),
     [RETURN, ALLOW],

@@ -1,0 +1,68 @@
+/**
+ * slirp4netns connects the network namespace of an image to the machine's network, except for its loopback. It has to
+ * run outside of the sandbox, so a shell starts it beside bubblewrap. It then shares the instance's limits and process
+ * group, and outlives the agent as the worker does.
+ *
+ * Two pipes lead to it. Through the first, bubblewrap tells the sandbox's pid and the worker asks for the start;
+ * slirp4netns ends when that pipe closes. Through the second it reports that it is ready.
+ */
+import { closeSync, openSync, readSync, writeSync } from "node:fs";
+import { errorCode, SECOND } from "../../base/mod.ts";
+import { isHungUp, isReadableWithin, makePipe } from "../sys/mod.ts";
+import { installCommand, systemProgram } from "./system_programs.ts";
+
+/** The worker's ends of the pipes. They follow its one other file, and the helper's ends follow them. */
+const [ORDERS_FD, READY_FD] = [4, 5];
+const READY_MS_MAX = 10 * SECOND;
+const TUN_DEVICE = "/dev/net/tun";
+
+const SCRIPT = `slirp=$1; shift
+(
+  exec <&6 >/dev/null 2>&1 3<&- 4>&- 5<&- 8<&-
+  while read -r key value; do case $key in
+    '"child-pid":') pid=\${value%,};;
+    start) exec "$slirp" -c -m 65520 --disable-host-loopback --enable-sandbox --enable-seccomp -e 6 -r 7 "$pid" tap0;;
+  esac; done
+) &
+exec "$@" 9>&4 6<&- 7>&-`;
+
+/** Why images have no outbound network on this machine, with the remedy; undefined if they have one. */
+export function outboundProblem(): string | undefined {
+  if (systemProgram("slirp4netns") === null) return `slirp4netns is not installed: ${installCommand("slirp4netns")}`;
+  try {
+    return void closeSync(openSync(TUN_DEVICE, "r+"));
+  } catch (error) {
+    const remedy = errorCode(error) === "EACCES" ? `sudo chmod 666 ${TUN_DEVICE}` : "sudo modprobe tun";
+    return `this user cannot open ${TUN_DEVICE} (${errorCode(error)}): \`${remedy}\``;
+  }
+}
+
+/** The additions to a launch of bubblewrap. */
+export interface OutboundHelper {
+  /** The words that go before bubblewrap's command. */
+  readonly command: readonly string[];
+  readonly options: readonly string[];
+  /** The descriptors 4 to 7. Only bubblewrap's options may follow them. */
+  readonly files: readonly number[];
+}
+
+/** Prepares slirp4netns for one sandbox. The caller closes the files. */
+export function outboundHelper(): OutboundHelper {
+  const [orders, ready] = [makePipe(), makePipe()];
+  return {
+    command: ["/bin/sh", "-c", SCRIPT, "cell-network", systemProgram("slirp4netns") ?? "slirp4netns"],
+    options: ["--info-fd", "9"],
+    files: [orders.writeFd, ready.readFd, orders.readFd, ready.writeFd],
+  };
+}
+
+/** In a sandbox that was started with `outboundHelper`: starts slirp4netns, and returns whether it works. Blocks. */
+export function connectOutbound(): boolean {
+  writeSync(ORDERS_FD, "\nstart\n");
+  return isReadableWithin(READY_FD, READY_MS_MAX) && readSync(READY_FD, Buffer.alloc(1)) === 1;
+}
+
+/** Whether slirp4netns has ended since `connectOutbound`. */
+export function hasOutboundEnded(): boolean {
+  return isHungUp(ORDERS_FD);
+}

@@ -1,0 +1,3 @@
+/** Mounts and routes for a process that is root in namespaces of its own. Only on Linux. */
+export { bindMount, makeMountReadOnly, mountOverlay, mountProc, unmount } from "./mounts.ts";
+export { addLocalAddress, allowLowPorts, rejectRoute } from "./network_setup.ts";

@@ -1,0 +1,46 @@
+import { closeSync, mkdirSync, openSync } from "node:fs";
+import { join } from "node:path";
+import { systemCall } from "../ffi/system_call.ts";
+
+// The constants of linux/mount.h.
+const [MS_RDONLY, MS_NOSUID, MS_NODEV, MS_NOEXEC, MS_REMOUNT, MS_BIND] = [1, 2, 4, 8, 32, 4096];
+const MNT_DETACH = 2;
+
+/** Covers /proc with a new one. The kernel lets an inner sandbox mount its own only if a /proc without covers exists. */
+export function mountProc(): void {
+  systemCall("mounting /proc", "mount", text("proc"), text("/proc"), text("proc"), MS_NOSUID | MS_NODEV | MS_NOEXEC);
+}
+
+/**
+ * Mounts a writable view of `lower` below the new folder `scratch`, which takes all changes. Returns the view's path.
+ * The changes are never synced. Needs Linux 5.11.
+ */
+export function mountOverlay(lower: string, scratch: string): string {
+  const [upper, work, view] = [join(scratch, "upper"), join(scratch, "work"), join(scratch, "view")];
+  for (const folder of [upper, work, view]) mkdirSync(folder, { recursive: true });
+  using files = new DisposableStack();
+  // The options name descriptors, because commas and colons in a path would separate them.
+  const named = (path: string): string => `/proc/self/fd/${files.adopt(openSync(path, "r"), closeSync)}`;
+  const options = text(`userxattr,volatile,lowerdir=${named(lower)},upperdir=${named(upper)},workdir=${named(work)}`);
+  systemCall(`mounting an overlay at ${view}`, "mount", text("overlay"), text(view), text("overlay"), 0, options);
+  return view;
+}
+
+/** Makes an overlay read-only, with all bind mounts of it. */
+export function makeMountReadOnly(point: string): void {
+  systemCall(`making ${point} read-only`, "mount", 0, text(point), 0, MS_REMOUNT | MS_RDONLY);
+}
+
+/** Shows `source` at `target`. The new mount is read-only if the mount of `source` is. */
+export function bindMount(source: string, target: string): void {
+  systemCall("making a bind mount", "mount", text(source), text(target), 0, MS_BIND);
+}
+
+/** Detaches a mount, and all mounts below it. */
+export function unmount(point: string): void {
+  systemCall(`unmounting ${point}`, "umount2", text(point), MNT_DETACH);
+}
+
+function text(value: string): Buffer {
+  return Buffer.from(`${value}\0`);
+}
