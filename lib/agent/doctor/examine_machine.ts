@@ -3,6 +3,7 @@ import { type Check, fail, type Finding, warn } from "./finding.ts";
 import { CLOCK } from "./checks/clock_check.ts";
 import { DISK, GROWING, HOME, RUN_FOLDER } from "./checks/home_check.ts";
 import { IDENTITY, KEY_FILES } from "./checks/identity_check.ts";
+import { IMAGES } from "./checks/images_check.ts";
 import { LIMITS } from "./checks/cgroup_limits_check.ts";
 import { LINGER } from "./checks/systemd_linger_check.ts";
 import { ADDRESSES, CLUSTER, MULTICAST, NETWORK } from "./checks/network_check.ts";
@@ -40,6 +41,7 @@ const CHECKS: readonly Check[] = [
   SANDBOX,
   LANDLOCK,
   LIMITS,
+  IMAGES,
   LINGER,
   AGENT,
   SERVICES,

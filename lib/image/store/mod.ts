@@ -23,4 +23,4 @@ export { blobPath } from "./paths.ts";
 export { pruneImages } from "./prune_images.ts";
 export { resolveInRoot } from "./resolve_in_root.ts";
 export { assertRoom } from "./room.ts";
-export { storedImage, surveyStored, type UnpackedImage, unpackedImage, useImage } from "./stored_images.ts";
+export { holdRoot, storedImage, surveyStored, type UnpackedImage, unpackedImage } from "./stored_images.ts";

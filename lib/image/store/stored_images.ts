@@ -7,7 +7,6 @@ import {
   type ImageSurvey,
   type Platform,
   platformOf,
-  shortDigest,
   surveyImage,
 } from "../format/mod.ts";
 import { readDocument } from "./blobs.ts";
@@ -39,9 +38,8 @@ export function unpackedImage(digest: string): UnpackedImage | undefined {
   return existsSync(root) ? { root, config: image.config } : undefined;
 }
 
-/** Returns an unpacked image, and keeps it from being pruned until this process ends. Throws NOT_FOUND. */
-export function useImage(digest: string): UnpackedImage {
-  const image = unpackedImage(digest);
-  if (image !== undefined && tryLockShared(openSync(image.root, "r")) && existsSync(image.root)) return image;
-  throw new CellError("NOT_FOUND", `the image ${shortDigest(digest)} is not unpacked on this machine`);
+/** Keeps the root of an unpacked image from being pruned until this process ends. Throws NOT_FOUND if it is too late. */
+export function holdRoot(root: string): void {
+  if (tryLockShared(openSync(root, "r")) && existsSync(root)) return;
+  throw new CellError("NOT_FOUND", `the unpacked image ${root} is being removed`);
 }

@@ -1,0 +1,182 @@
+import { lstatSync } from "node:fs";
+import { join, posix } from "node:path";
+import { toCellError } from "../../base/mod.ts";
+import { FIRST_FILE, type Launch } from "../../host/sandbox/mod.ts";
+import { anonymousFile, type ProcessTree, seccompFilter } from "../../host/sys/mod.ts";
+import { mountProc } from "../../host/sys/namespaces/mod.ts";
+import { holdRoot } from "../store/mod.ts";
+import { assertExecutable, containerOptions, type ContainerProcess, fullCommand } from "./container_command.ts";
+import { CONTAINER_ADDRESS, networkFiles, setUpNetwork, tunnelAddress } from "./container_network.ts";
+import type { ContainerOrder } from "./container_order.ts";
+import { mountRoot, type RootOptions, type RootView } from "./container_root.ts";
+import { signalProgram } from "./container_signals.ts";
+import { recordRunningContainer } from "./running_container.ts";
+import { mentionsUsers, userHint } from "./user_hint.ts";
+
+const DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+const HOSTNAME_LENGTH_MAX = 63;
+/** Makes bubblewrap pid 1 and the owner of the terminal. As any other process, it would die of the user's Ctrl-C. */
+const TERMINAL_LAUNCHER: readonly string[] = ["unshare", "--pid", "--kill-child", "--mount-proc", "setsid", "--ctty"];
+
+/** The settings of a release that concern its container. */
+export interface ContainerSettings extends Pick<RootOptions, "dataFolder" | "filesFolder" | "volumes" | "mounts"> {
+  readonly service: string;
+  readonly entrypoint?: readonly string[];
+  readonly user?: string;
+  readonly workdir?: string;
+  /** The port at which the program listens, unless it reads `$PORT`. */
+  readonly port?: number;
+  readonly uses: readonly string[];
+  readonly hasMemoryLimit: boolean;
+  /** Whether the container runs a command of `cell exec` or `before_release`. */
+  readonly isTask: boolean;
+}
+
+/** The root and the network in which a worker runs the programs of an image, one at a time. It starts none itself. */
+export class Container {
+  /** The address at which the worker reaches the program. */
+  readonly host: string = CONTAINER_ADDRESS;
+  /** The variables with the program's own address and those of `uses`. The caller adds them before `launch`. */
+  readonly addresses: Record<string, string>;
+  readonly #hostname: string;
+  readonly #workdir: string;
+  #mounted: (RootView & Disposable) | undefined;
+  #output: "none" | "other" | "about users" = "none";
+
+  private constructor(
+    private readonly order: ContainerOrder,
+    private readonly settings: ContainerSettings,
+    private readonly log: (line: string) => void,
+  ) {
+    this.addresses = { ...order.running?.addresses };
+    this.#hostname = settings.service.slice(0, HOSTNAME_LENGTH_MAX);
+    this.#workdir = posix.resolve("/", settings.workdir ?? order.config.workdir);
+  }
+
+  /** Sets up the sandbox of this worker. Throws FAILED_PRECONDITION if the settings do not fit the image. */
+  static async open(
+    order: ContainerOrder,
+    settings: ContainerSettings,
+    log: (line: string) => void,
+  ): Promise<Container> {
+    const container = new Container(order, settings, log);
+    if (container.isShared) return container;
+    // Images expect Docker's mask, whichever one the agent has.
+    process.umask(0o022);
+    holdRoot(order.root);
+    mountProc();
+    setUpNetwork(order.hasOutbound, log);
+    await container.renewRoot();
+    return container;
+  }
+
+  /** Whether the root and the network belong to a running instance, which also has the tunnels of `uses`. */
+  get isShared(): boolean {
+    return this.order.running !== undefined;
+  }
+
+  /** The port at which the program listens; undefined if any free one will do, or if a task runs without it. */
+  get port(): number | undefined {
+    return this.settings.isTask && !this.isShared ? undefined : this.settings.port;
+  }
+
+  /** The address to which the name of a service in `uses` resolves. */
+  hostOf(used: string): string {
+    return tunnelAddress(this.settings.uses, used);
+  }
+
+  /** The whole command for `[cell] command`. Throws FAILED_PRECONDITION if the image lacks its program. */
+  withEntrypoint(command: readonly string[]): string[] {
+    const words = fullCommand(this.order.config, this.settings.entrypoint, command);
+    assertExecutable(words[0]!, this.#process({}));
+    return words;
+  }
+
+  /**
+   * The launch that runs `command` in the container. A terminal must not yet be the controlling one of a session.
+   * Throws FAILED_PRECONDITION if the image lacks the program.
+   */
+  launch(command: readonly string[], env: Readonly<Record<string, string>>, hasTerminal = false): Launch {
+    const described = this.#process(env);
+    assertExecutable(command[0]!, described);
+    const { bubblewrap } = this.order;
+    // There is no `--die-with-parent`: a server may outlive the shell before it, and the worker's end takes all with it.
+    const launcher = hasTerminal
+      ? [...TERMINAL_LAUNCHER, bubblewrap]
+      : [bubblewrap, "--unshare-pid", "--new-session", ...this.#programPid() === 1 ? ["--as-pid-1"] : []];
+    return {
+      command: [...launcher, "--args", String(FIRST_FILE), "--seccomp", String(FIRST_FILE + 1), "--", ...command],
+      env: { PATH: DEFAULT_PATH },
+      files: [anonymousFile(containerOptions(described)), anonymousFile(seccompFilter({ hasOneUser: true }))],
+      folder: "/",
+    };
+  }
+
+  /** See `signalProgram`. `tree` has this process's descendants. */
+  signal(tree: ProcessTree, signal: NodeJS.Signals, to: "program" | "group"): number[] {
+    return signalProgram(tree.descendants(), this.#programPid(), signal, to);
+  }
+
+  /** Discards all changes outside of the volumes. No program may run. */
+  async renewRoot(): Promise<void> {
+    const { order: { root, scratchFolder, config }, settings } = this;
+    const used = this.#mounted;
+    this.#mounted = undefined;
+    used?.[Symbol.dispose]();
+    this.#mounted = await mountRoot({
+      ...settings,
+      imageRoot: root,
+      scratchFolder,
+      user: settings.user ?? config.user,
+      workdir: this.#workdir,
+      settingsFiles: networkFiles(this.#hostname, settings.uses),
+    });
+  }
+
+  /** Lets `cell exec` enter the container from now on. */
+  share(): void {
+    try {
+      recordRunningContainer(this.order.scratchFolder, { view: this.#view(), addresses: this.addresses });
+    } catch (error) {
+      this.log(`warn: cell exec will not reach this instance: ${toCellError(error).message}`);
+    }
+  }
+
+  /** Takes note of the program's output, for `advice`. */
+  observe(output: string): void {
+    if (this.#output !== "about users") this.#output = mentionsUsers(output) ? "about users" : "other";
+  }
+
+  /** The text to append to a failure of the program; may be empty. */
+  get advice(): string {
+    const { uid } = this.#view().user;
+    // As root, an entrypoint that drops its privileges starts itself again for ever, and says nothing of it.
+    return this.#output === "about users" || (uid === 0 && this.#output === "none") ? `. ${userHint(uid)}` : "";
+  }
+
+  #view(): RootView {
+    return this.order.running?.view ?? this.#mounted!;
+  }
+
+  /** bubblewrap is pid 1, unless the image has the `/init` of s6-overlay. */
+  #programPid(): number {
+    return !this.settings.isTask && lstatSync(join(this.order.root, "init"), { throwIfNoEntry: false }) ? 1 : 2;
+  }
+
+  #process(ofRun: Readonly<Record<string, string>>): ContainerProcess {
+    const [view, hostname] = [this.#view(), this.#hostname];
+    const defaults = { PATH: DEFAULT_PATH, HOME: view.user.home, HOSTNAME: hostname, PYTHONUNBUFFERED: "1" };
+    // The service's variables replace the addresses, because images give HOST and DB_HOST meanings of their own.
+    const { PORT } = this.addresses;
+    const chosenPort = this.port === undefined && PORT !== undefined && { PORT };
+    const env = {
+      ...defaults,
+      ...this.order.config.env,
+      ...this.addresses,
+      ...this.order.env,
+      ...chosenPort,
+      ...ofRun,
+    };
+    return { view, hostname, workdir: this.#workdir, env, hasMemoryLimit: this.settings.hasMemoryLimit };
+  }
+}

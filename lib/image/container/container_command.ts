@@ -1,0 +1,62 @@
+import { lstatSync } from "node:fs";
+import { posix } from "node:path";
+import { CellError, orElse } from "../../base/mod.ts";
+import type { ImageConfig } from "../format/mod.ts";
+import { resolveInRoot } from "../store/mod.ts";
+import type { RootView } from "./container_root.ts";
+
+/** Runtimes count the processors here. */
+export const PROCESSORS_FOLDER = "/sys/devices/system/cpu";
+
+/** One process to start in a container. */
+export interface ContainerProcess {
+  readonly view: RootView;
+  readonly hostname: string;
+  readonly workdir: string;
+  readonly env: Readonly<Record<string, string>>;
+  /** Files in a writable /dev are memory that only a control group counts. */
+  readonly hasMemoryLimit: boolean;
+}
+
+/** Joins the entrypoint and the command as Docker does. Throws FAILED_PRECONDITION if both are empty. */
+export function fullCommand(
+  config: Pick<ImageConfig, "entrypoint" | "cmd">,
+  entrypoint: readonly string[] | undefined,
+  command: readonly string[],
+): string[] {
+  const words = [...entrypoint ?? config.entrypoint, ...command.length > 0 || entrypoint ? command : config.cmd];
+  if (words.length > 0) return words;
+  throw new CellError("FAILED_PRECONDITION", "the image names no program. Write command below [cell]");
+}
+
+/** Throws FAILED_PRECONDITION unless a command's first word names a file of the container that may be executed. */
+export function assertExecutable(word: string, { view, workdir, env }: ContainerProcess): void {
+  const folders = word.includes("/") ? [""] : env["PATH"]!.split(":");
+  const files = folders.flatMap((folder) =>
+    orElse(() => [lstatSync(resolveInRoot(view.path, posix.resolve(workdir, folder, word)))], [])
+  ).filter((entry) => entry.isFile());
+  if (files.some(({ mode }) => (mode & 0o100) !== 0)) return;
+  const searched = word.includes("/") ? "" : `, on its PATH (${env["PATH"]})`;
+  const why = files.length > 0 ? "may not be executed" : `was not found in the image${searched}`;
+  throw new CellError("FAILED_PRECONDITION", `the program ${word} ${why}`);
+}
+
+/**
+ * Returns bubblewrap's options in the form of `--args`, except those for the pid namespace and the filter. Throws
+ * INVALID_ARGUMENT for a zero byte, with which an image could add options.
+ */
+export function containerOptions({ view, hostname, workdir, env, hasMemoryLimit }: ContainerProcess): string {
+  const options = [
+    ...["--unshare-user", "--uid", String(view.user.uid), "--gid", String(view.user.gid), "--cap-drop", "ALL"],
+    ...["--unshare-ipc", "--unshare-uts", "--hostname", hostname],
+    ...["--bind", view.path, "/"],
+    // The machine's root could write to /proc/sys by its uid alone.
+    ...["--proc", "/proc", "--ro-bind", "/proc/sys", "/proc/sys"],
+    ...["--dev", "/dev", "--bind", view.sharedMemory, "/dev/shm", ...hasMemoryLimit ? ["--remount-ro", "/dev"] : []],
+    ...["--tmpfs", "/sys", "--ro-bind-try", PROCESSORS_FOLDER, PROCESSORS_FOLDER, "--remount-ro", "/sys"],
+    ...["--chdir", workdir],
+    ...Object.entries(env).flatMap(([name, value]) => ["--setenv", name, value]),
+  ];
+  if (!options.some((option) => option.includes("\0"))) return options.map((option) => `${option}\0`).join("");
+  throw new CellError("INVALID_ARGUMENT", "a variable or the working directory of the image contains a zero byte");
+}

@@ -1,0 +1,38 @@
+import { closeSync, readFileSync } from "node:fs";
+import { CellError } from "../../base/mod.ts";
+import { FIRST_FILE, type Launch } from "../../host/sandbox/mod.ts";
+import { anonymousFile } from "../../host/sys/mod.ts";
+import type { ImageConfig } from "../format/mod.ts";
+import type { RunningContainer } from "./running_container.ts";
+
+/** An agent may start workers of a newer binary, so the order names its format. */
+const VERSION = 1;
+
+/** The agent's instructions for the worker of an image. */
+export interface ContainerOrder {
+  /** The folder of the unpacked image. */
+  readonly root: string;
+  readonly config: ImageConfig;
+  /** The service's variables and secrets. In the worker's own environment, `LD_PRELOAD` could run code. */
+  readonly env: Readonly<Record<string, string>>;
+  /** An empty folder for the changes of the root. The agent removes it. */
+  readonly scratchFolder: string;
+  /** The path of bubblewrap. */
+  readonly bubblewrap: string;
+  readonly hasOutbound: boolean;
+  /** For `cell exec`: the instance whose sandbox this process has entered. */
+  readonly running?: RunningContainer;
+}
+
+/** Passes an order to a worker, as its only file. */
+export function withContainerOrder(worker: Omit<Launch, "files">, order: ContainerOrder): Launch {
+  return { ...worker, files: [anonymousFile(JSON.stringify({ version: VERSION, ...order }))] };
+}
+
+/** Reads and closes the file of `withContainerOrder`. */
+export function takeContainerOrder(): ContainerOrder {
+  const { version, ...order } = JSON.parse(readFileSync(FIRST_FILE, "utf8")) as ContainerOrder & { version: number };
+  closeSync(FIRST_FILE);
+  if (version === VERSION) return order;
+  throw new CellError("FAILED_PRECONDITION", "starting an image: the agent runs another version of cell. Restart it");
+}

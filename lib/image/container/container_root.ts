@@ -1,0 +1,148 @@
+import {
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
+import { join, relative } from "node:path";
+import { CellError, MIB, toCellError } from "../../base/mod.ts";
+import { isWithin, removeTree } from "../../host/sandbox/mod.ts";
+import { bindMount, makeMountReadOnly, mountOverlay, unmount } from "../../host/sys/namespaces/mod.ts";
+import { resolveInRoot } from "../store/mod.ts";
+import { chooseUser, type ContainerUser } from "./container_user.ts";
+import { type PinnedPath, pinPath } from "./pinned_path.ts";
+import { openVolume } from "./volumes.ts";
+
+/** The folders that bubblewrap fills. It would follow links in their place. */
+const KERNEL_FOLDERS: readonly string[] = ["/proc", "/dev", "/sys"];
+const ACCOUNTS_BYTES_MAX = 1 * MIB;
+
+/** The options of `mountRoot`. */
+export interface RootOptions {
+  readonly imageRoot: string;
+  readonly scratchFolder: string;
+  readonly dataFolder: string;
+  /** The folder of the packed files. It is mounted read-only. */
+  readonly filesFolder: string;
+  readonly volumes: readonly string[];
+  readonly mounts: { readonly [target: string]: string };
+  readonly user: string;
+  readonly workdir: string;
+  /** Files to replace in /etc, by name. */
+  readonly settingsFiles: { readonly [name: string]: string };
+}
+
+/** A mounted root, by its paths in the worker's sandbox. */
+export interface RootView {
+  readonly path: string;
+  /** The folder that becomes /dev/shm. */
+  readonly sharedMemory: string;
+  readonly user: ContainerUser;
+}
+
+/** Mounts a writable view of an image, with its volumes and packed files. Disposing of it discards all other changes. */
+export async function mountRoot(options: RootOptions): Promise<RootView & Disposable> {
+  const scratch = mkdtempSync(`${options.scratchFolder}/`);
+  const sharedMemory = mkdtempSync("/dev/shm/");
+  const overlays: string[] = [];
+  const overlay = (lower: string): string => {
+    overlays.push(mountOverlay(lower, join(scratch, String(overlays.length))));
+    return overlays.at(-1)!;
+  };
+  const path = overlay(options.imageRoot);
+  const user = writeSystemFiles(path, options);
+  await mountTargets(path, options, overlay);
+  await explaining(`the working directory ${options.workdir}`, () => makeFolder(path, options.workdir));
+  for (const packed of overlays.slice(1)) makeMountReadOnly(packed);
+  return {
+    path,
+    sharedMemory,
+    user,
+    [Symbol.dispose](): void {
+      // A failure here must skip the removal, which would reach the volumes.
+      for (const point of overlays) unmount(point);
+      for (const folder of [scratch, sharedMemory]) removeTree(folder);
+    },
+  };
+}
+
+/** Runs before anything is mounted, so no other process can change the root. */
+function writeSystemFiles(root: string, options: RootOptions): ContainerUser {
+  for (const folder of KERNEL_FOLDERS) {
+    rmSync(join(root, folder), { recursive: true, force: true });
+    mkdirSync(join(root, folder));
+  }
+  makeFolder(root, "/tmp");
+  const found = { passwd: readAccounts(root, "/etc/passwd"), group: readAccounts(root, "/etc/group") };
+  const { user, accounts } = chooseUser(options.user, found);
+  using etc = pinTarget(root, "/etc", "folder");
+  for (const [name, text] of Object.entries({ ...accounts, ...options.settingsFiles })) {
+    rmSync(join(etc.path, name), { recursive: true, force: true });
+    writeFileSync(join(etc.path, name), text, { flag: "wx", encoding: "latin1" });
+  }
+  return user;
+}
+
+function readAccounts(root: string, name: string): string {
+  const path = resolveInRoot(root, name);
+  const entry = lstatSync(path, { throwIfNoEntry: false });
+  if (entry === undefined) return "";
+  if (entry.isFile() && entry.size <= ACCOUNTS_BYTES_MAX) return readFileSync(path, "latin1");
+  throw new CellError("FAILED_PRECONDITION", `${name} of the image: expected a file of at most 1 MiB`);
+}
+
+async function mountTargets(root: string, options: RootOptions, overlay: (lower: string) => string): Promise<void> {
+  const { volumes, mounts, dataFolder, filesFolder, imageRoot } = options;
+  // A folder is mounted before the targets that lie in it.
+  const targets = [...volumes, ...Object.keys(mounts)].map((target) => ({ target, place: placeOf(root, target) }))
+    .sort((one, other) => one.place.length - other.place.length);
+  for (const { target, place } of targets) {
+    await explaining(`mounting ${target}`, async () => {
+      const packed = mounts[target];
+      using volume = packed === undefined ? await openVolume(dataFolder, target, imageRoot) : undefined;
+      const source = volume?.path ?? packedPath(filesFolder, packed!);
+      using point = pinTarget(root, target, statSync(source).isDirectory() ? "folder" : "file");
+      // A packed folder is read-only, so the mount points in it are made in an overlay.
+      const needsOverlay = !volume && targets.some((other) => other.place.startsWith(`${place}/`));
+      bindMount(needsOverlay ? overlay(source) : source, point.path);
+    });
+  }
+}
+
+function packedPath(filesFolder: string, name: string): string {
+  const path = realpathSync(join(filesFolder, name));
+  if (isWithin(path, realpathSync(filesFolder))) return path;
+  throw new CellError("FAILED_PRECONDITION", `${name} is not among the service's files`);
+}
+
+/** The absolute path in the container to which `target` leads, without links. */
+function placeOf(root: string, target: string): string {
+  return join("/", relative(root, resolveInRoot(root, target)));
+}
+
+function pinTarget(root: string, target: string, kind: "folder" | "file"): PinnedPath {
+  const place = placeOf(root, target);
+  if (place !== "/" && !isOfKernel(place)) return pinPath(root, place, kind);
+  throw new CellError("FAILED_PRECONDITION", `in the image, ${target} is a link to ${place}`);
+}
+
+function makeFolder(root: string, target: string): void {
+  const place = placeOf(root, target);
+  if (!isOfKernel(place)) pinPath(root, place, "folder")[Symbol.dispose]();
+}
+
+function isOfKernel(place: string): boolean {
+  return KERNEL_FOLDERS.some((folder) => isWithin(place, folder));
+}
+
+async function explaining(subject: string, work: () => void | Promise<void>): Promise<void> {
+  try {
+    await work();
+  } catch (error) {
+    throw new CellError("FAILED_PRECONDITION", `${subject}: ${toCellError(error).message}`, { cause: error });
+  }
+}

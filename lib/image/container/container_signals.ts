@@ -1,0 +1,33 @@
+import { constants } from "node:os";
+import { succeeds } from "../../base/mod.ts";
+import { type ProcessEntry, textIfReadable } from "../../host/sys/mod.ts";
+
+/**
+ * Sends a signal to the program of a container, and returns the pids that got it. `processes` are bubblewrap and all
+ * below it, and `programPid` is the program's pid in its own namespace. If the program has no handler, its group gets
+ * the signal in any case, because a shell may stand before a server. A container without its program is killed.
+ */
+export function signalProgram(
+  processes: readonly ProcessEntry[],
+  programPid: number,
+  signal: NodeJS.Signals,
+  to: "program" | "group",
+): number[] {
+  const inside = processes.flatMap(({ pid, group }) => {
+    const status = textIfReadable(`/proc/${pid}/status`) ?? "";
+    const innerPid = Number(/^NSpid:\s\d+\s(\d+)$/m.exec(status)?.[1] ?? 0);
+    const handlers = BigInt(`0x${/^SigCgt:\s(\w+)/m.exec(status)?.[1] ?? 0}`);
+    return innerPid < programPid ? [] : [{ pid, group, innerPid, handlers }];
+  });
+  const program = inside.find(({ innerPid }) => innerPid === programPid);
+  if (program === undefined || signal === "SIGKILL") return send(processes, "SIGKILL");
+  const hasHandler = (program.handlers >> BigInt(constants.signals[signal] - 1) & 1n) === 1n;
+  return send(
+    to === "program" && hasHandler ? [program] : inside.filter(({ group }) => group === program.group),
+    signal,
+  );
+}
+
+function send(processes: readonly { readonly pid: number }[], signal: NodeJS.Signals): number[] {
+  return processes.map(({ pid }) => pid).filter((pid) => succeeds(() => process.kill(pid, signal)));
+}

@@ -1,0 +1,32 @@
+/**
+ * Runs an unpacked image as the child of a worker, without a daemon and without root.
+ *
+ *     slirp4netns                 outbound connections, but none to the machine's loopback
+ *     the worker's sandbox        user, mount, pid and network namespaces; the worker is root in them
+ *       the worker                makes the mounts and the address; proxy, health checks, tunnels of `uses`
+ *         a second bubblewrap     the image as its root, a user and a pid namespace, no capabilities, seccomp
+ *
+ * The worker shares only the network with the image, so nothing has to reach in. It makes the mounts itself, so the
+ * second bubblewrap needs no `--overlay`.
+ *
+ * **Invariants.**
+ * - The worker has capabilities and no seccomp filter. So it runs no code of the user, and the variables of the service
+ *   reach it only as data (`container_order.ts`).
+ * - No link in an image or a volume leads a mount or a write out of the root, even if a running program changes it
+ *   meanwhile (`pinned_path.ts`).
+ * - Cell connects to the program from `CONTAINER_ADDRESS`, because images trust 127.0.0.1.
+ * - One user is mapped, and changes of user and owner do nothing. All files stay the agent's.
+ *
+ * **Turned down.**
+ * - Subordinate user ids: the agent could neither copy nor delete a volume.
+ * - The program as pid 1: the kernel drops a stop signal for which it has no handler, and few programs reap orphans.
+ *   Only s6-overlay insists on it.
+ * - runc, crun or podman: each is one more thing to install, and podman costs 200 ms of CPU a start.
+ */
+export { Container, type ContainerSettings } from "./container.ts";
+export { type ContainerOrder, takeContainerOrder, withContainerOrder } from "./container_order.ts";
+export { joinRunningContainer } from "./running_container.ts";
+export { imageProblem } from "./machine_support.ts";
+export { outboundProblem } from "../../host/sandbox/mod.ts";
+export { volumeFolder } from "./volumes.ts";
+export { PROCESSORS_FOLDER } from "./container_command.ts";
