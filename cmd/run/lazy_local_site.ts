@@ -1,2 +1,2 @@
-/** The gateway's proxy for one service, for `import()`: only a service with `[cell.http]` needs it. */
-export { serveLocalSite } from "../../lib/gateway/http/mod.ts";
+/** The gateway's proxy for one service, for `import()`: only a service that has or uses `[cell.http]` needs it. */
+export { serveLocalSite, serveUsedSite } from "../../lib/gateway/http/mod.ts";

@@ -39,6 +39,7 @@ export async function localProgram(name: string, config: ServiceConfig, folder: 
       readyByMs: performance.now() + startTimeoutMs,
       watcher: () => new TreeWatcher(),
       flushOutput() {},
+      serveSite: async (...args) => (await import("./lazy_local_site.ts")).serveUsedSite(...args),
     }),
     async open(service, programPort) {
       if (http === undefined) return programPort === undefined ? undefined : `127.0.0.1:${programPort}`;

@@ -18,6 +18,7 @@ import type { ExitStatus, InstanceId } from "../core/mod.ts";
 import type { ReleaseMarks } from "../state/mod.ts";
 import { waitForAdoptedExit } from "./adopted_worker_exit.ts";
 import { workerEnvironment } from "./worker_environment.ts";
+import { workerVariables } from "./image_sandbox.ts";
 import { InProcessRoles } from "./in_process_roles.ts";
 import { lowerPriority } from "./priority.ts";
 import { ownPlaces, type ReleaseSandboxes } from "./release_sandboxes.ts";
@@ -164,7 +165,7 @@ export class ProcessManager {
     const own = {
       ...allocator,
       ...ownPlaces(id.service, plan),
-      ...code.env,
+      ...workerVariables(plan, code.env),
       ...prepareStage(id.service, code.package),
     };
     const worker: Launch = {
@@ -173,7 +174,7 @@ export class ProcessManager {
       files: [],
       folder: cwd,
     };
-    const { command, env, files } = plan === undefined ? worker : this.options.sandboxes!.wrap(plan, worker);
+    const { command, env, files } = plan === undefined ? worker : this.options.sandboxes!.wrap(plan, worker, code);
     const log = openLog(instance);
     try {
       const spawn = (limited: { cgroup?: string }): Bun.Subprocess =>

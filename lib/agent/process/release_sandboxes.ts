@@ -4,6 +4,7 @@ import { CellError, SECOND, toCellError } from "../../base/mod.ts";
 import {
   bubblewrapConfiner,
   canLauncherMount,
+  CAPSID_DEFAULTS,
   chooseSandbox,
   type ChosenSandbox,
   type Confiner,
@@ -22,6 +23,7 @@ import {
   type SandboxView,
   viewOf,
   withMounts,
+  workerNetwork,
 } from "../../host/sandbox/mod.ts";
 import {
   assetFolder,
@@ -35,6 +37,7 @@ import {
 } from "../../host/home/mod.ts";
 import { makeLogFiles } from "../../host/logs/mod.ts";
 import type { FolderMount } from "../../host/sys/mod.ts";
+import { withContainerOrder } from "../../image/container/mod.ts";
 import {
   completePackage,
   packageManifest,
@@ -45,6 +48,7 @@ import {
   showsFiles,
 } from "../../project/package/mod.ts";
 import type { InstanceId } from "../core/mod.ts";
+import { containerOrder, imageOf, imageWarnings, joinInstance, withContainer } from "./image_sandbox.ts";
 import type { WorkerCode } from "./process_manager.ts";
 import { addViewsToLegacySandboxes, SHARED_FILES_WARNING } from "./release_mounts.ts";
 import { collectorAuthorityFiles } from "./worker_environment.ts";
@@ -85,9 +89,14 @@ export class ReleaseSandboxes {
     const isInstalled = marks.origin !== undefined;
     if (!isInstalled && roleOf(sha256) !== undefined) return undefined;
     const manifest = packageManifest(sha256);
-    const wish = { settings: manifest.capsid, isInstalled, predatesSandbox: marks.predatesSandbox };
-    const network = wish.settings?.network ?? "all";
+    const network = manifest.capsid?.network ?? "all";
+    const ofImage = manifest.image === undefined ? [] : imageWarnings(network);
+    const settings = manifest.capsid ?? (manifest.image && CAPSID_DEFAULTS);
+    const wish = { settings, isInstalled, predatesSandbox: marks.predatesSandbox };
     const chosen = chooseSandbox(wish, (level) => this.#confiner(level, viewOf(wish)).problem(network));
+    if (manifest.image !== undefined && chosen.level !== "bubblewrap") {
+      throw new CellError("FAILED_PRECONDITION", "an image needs bubblewrap. After installing it: cell down; cell up");
+    }
     const problem = chosen.level === "none" ? undefined : localPathProblem(chosen.settings);
     if (problem !== undefined) throw new CellError("FAILED_PRECONDITION", problem.message);
     const gaps = chosen.level === "landlock" ? landlockGaps() : [];
@@ -99,7 +108,7 @@ export class ReleaseSandboxes {
     const devices = isInstalled && chosen.level !== "none" ? deviceGap() ?? [] : [];
     const overlaps = showsFiles(manifest) && manifest.swap !== "after" && !this.#canMount(chosen);
     const files = [this.#unboundedFiles(chosen), overlaps ? SHARED_FILES_WARNING : []].flat();
-    return { ...chosen, warnings: [chosen.warnings, open, unkept, files, devices].flat() };
+    return { ...chosen, warnings: [chosen.warnings, open, unkept, files, devices, ofImage].flat() };
   }
 
   /** Whether the processes of a release have the view of their own files mounted. Throws like `choose`. */
@@ -147,7 +156,8 @@ export class ReleaseSandboxes {
       completePackage(code.package);
       this.#makeAssetFolder(id.service, code);
     }
-    return planSandbox(chosen, {
+    const image = imageOf(code.package);
+    const plan = planSandbox(chosen, {
       service: id.service,
       instance,
       program: [executable!, ...script === undefined ? [] : [dirname(script)], ...collectorAuthorityFiles()],
@@ -157,17 +167,23 @@ export class ReleaseSandboxes {
       copies: chosen.level === "bubblewrap" && chosen.view === "own" ? this.#resolverCopies() : undefined,
       ownFolder: makeOwnFolder(),
     });
+    return image === undefined ? plan : withContainer(plan, image.root);
   }
 
-  /** The launch that runs `worker` under `plan`. */
-  wrap(plan: SandboxPlan, worker: Launch): Launch {
+  /** The launch that runs `worker` under `plan`. With `mayJoin`, the worker of an image enters a running instance. */
+  wrap(plan: SandboxPlan, worker: Launch, code: Pick<WorkerCode, "package" | "env">, mayJoin = false): Launch {
     if (plan.level === "none") return plan.mounts ? withMounts(this.launcher, plan.mounts, worker) : worker;
     const told = {
       [SANDBOX_VARIABLE]: plan.level,
       [OWN_FOLDER_VARIABLE]: plan.ownFolder,
-      ...plan.network !== "all" && { [NETWORK_VARIABLE]: plan.network },
+      ...workerNetwork(plan) !== "all" && { [NETWORK_VARIABLE]: workerNetwork(plan) },
     };
-    return this.#confiner(plan.level, plan.view).wrap(plan, { ...worker, env: { ...worker.env, ...told } });
+    const [confiner, launch] = [this.#confiner(plan.level, plan.view), { ...worker, env: { ...worker.env, ...told } }];
+    if (plan.container === undefined) return confiner.wrap(plan, launch);
+    const order = containerOrder(plan, code.package, code.env, launch);
+    const joined = mayJoin ? joinInstance(plan, code.package, launch, order) : undefined;
+    // This worker stays out of the data folder, because the runtime looks for libraries in its working directory.
+    return joined ?? confiner.wrap(plan, withContainerOrder({ ...launch, folder: "/" }, order));
   }
 
   /**

@@ -12,7 +12,8 @@
  *
  * **Turned down.**
  * - Running the command in the first worker: a stop-first swap would end the old release before a migration that may fail.
- * - Entering the sandbox of a running worker: a stopped or crashing service has none.
+ * - Entering the sandbox of a running worker: a stopped or crashing service has none. Only `cell exec` of an image does
+ *   so where it can, because the image's ports and sockets exist nowhere else.
  */
 export { BeforeReleaseRuns } from "./before_release_runs.ts";
 export { ExecService } from "./exec_service.ts";

@@ -10,6 +10,7 @@ import {
   PermitFile,
   UNACKNOWLEDGED_MS,
 } from "../../host/home/mod.ts";
+import type { Launch } from "../../host/sandbox/mod.ts";
 import { bootMs, dieAt, TreeWatcher } from "../../host/sys/mod.ts";
 import {
   linkFilesOfTask,
@@ -21,12 +22,22 @@ import {
 } from "../../project/package/mod.ts";
 import { FENCE_VARIABLE } from "../../service/agent_api/mod.ts";
 import { importFile } from "../../service/mod.ts";
-import { findProgram, openTunnels, searchPath, spawnProblem } from "../../service/program/mod.ts";
-import { enterPackage, openRelease, prepareTree, protectOtherReleases, type WorkerOptions } from "../worker/mod.ts";
+import { findProgram, localLaunch, openTunnels, spawnProblem, spawnProgram } from "../../service/program/mod.ts";
+import {
+  enterPackage,
+  openContainer,
+  openRelease,
+  prepareTree,
+  protectOtherReleases,
+  serveSite,
+  type WorkerOptions,
+} from "../worker/mod.ts";
 import { followControlFile, TASK_VARIABLE, type TaskOrder } from "./control_file.ts";
 import { TemporaryWorkingFolder } from "./temporary_working_folder.ts";
 
 const POLL_MS = 50 * MS;
+/** The terminal of an ended command counts as empty after this many polls without output. */
+const QUIET_POLLS_MIN = 2;
 /** A task's command is killed this long before this node's lease on the service expires. */
 const LEASE_MARGIN_MS = 500 * MS;
 /** A shell's exit code for a command that it cannot start. */
@@ -47,23 +58,31 @@ export async function runTask(runtime: Runtime, scriptCommand: readonly string[]
   enterPackage(opened, process.env["CELL_INSTANCE"]!, runtime.sdk);
   const watcher = new TreeWatcher();
   const tree = watcher.addTree();
-  await openTunnels(service, programSettings(opened.manifest).uses, tree, warn);
+  const container = await openContainer(opened, "task", warn);
+  const uses = container?.isShared ? [] : programSettings(opened.manifest).uses;
+  await openTunnels(service, uses, tree, { container, serveSite }, warn);
   const hasLease = followLease(service);
   if (!hasLease()) throw new CellError("FAILED_PRECONDITION", `this node has lost the lease of ${service}`);
-  const temporary = order.hasOwnFolder || (order.isBeforeRelease && !seesOwnFiles(opened))
+  const temporary = !container && (order.hasOwnFolder || (order.isBeforeRelease && !seesOwnFiles(opened)))
     ? new TemporaryWorkingFolder(opened, warn)
     : undefined;
-  if (temporary === undefined) await linkFilesOfTask(opened);
+  if (!container && !temporary) await linkFilesOfTask(opened);
   let started: ReturnType<typeof spawn>;
   try {
-    started = spawn(order, opened, scriptCommand, temporary?.path ?? dataDirectory(service));
+    const env = order.terminal === undefined ? {} : { TERM: order.terminal.name };
+    const launch = container?.launch(order.command, env, order.terminal !== undefined) ??
+      launchOf(order, opened, scriptCommand, temporary?.path ?? dataDirectory(service), env);
+    started = spawn(launch, order, container !== undefined);
   } catch (error) {
     warn(error instanceof CellError ? error.message : `${order.command[0]} cannot be started: ${spawnProblem(error)}`);
     return NOT_STARTED;
   }
-  const { child, drained } = started;
+  const { child, drain } = started;
   watcher.addGroup(child.pid);
-  const send = (signal: NodeJS.Signals): boolean => succeeds(() => process.kill(-child.pid, signal));
+  const send = (signal: NodeJS.Signals): void => {
+    if (container === undefined) succeeds(() => process.kill(-child.pid, signal));
+    else container.signal(tree, signal, "group");
+  };
   const polling = setInterval(() => {
     if (!hasLease()) send("SIGKILL");
     for (const { signal, size } of controls()) {
@@ -76,7 +95,7 @@ export async function runTask(runtime: Runtime, scriptCommand: readonly string[]
   send("SIGKILL");
   await holdsWithin(Infinity, () => tree.kill(), { intervalMs: POLL_MS });
   watcher.removeGroup(child.pid);
-  await drained;
+  await drain?.();
   temporary?.close(exitCode === 0 ? "passed" : "failed");
   return exitCode;
 }
@@ -92,34 +111,47 @@ export async function runScript([service, sha256, file, ...args]: readonly strin
   await importFile(file!, { log: () => {} });
 }
 
-/** Starts the command in a session of its own. `drained` resolves when its terminal has no more output. */
-function spawn(
-  { service, command, terminal, isBeforeRelease }: TaskOrder,
+/** The launch of a command that runs without an image. */
+function launchOf(
+  { service, command, isBeforeRelease }: TaskOrder,
   opened: Package,
   scriptCommand: readonly string[],
   cwd: string,
-): { child: Bun.Subprocess; drained?: Promise<void> } {
+  env: Launch["env"],
+): Launch {
   const [{ folder }, data] = [serviceFiles(opened), dataDirectory(service)];
   // Expand `{data}` only for `before_release`. The arguments of `cell exec` may be SQL or code.
   const [word = "", ...args] = isBeforeRelease ? command.map((one) => one.replaceAll("{data}", () => data)) : command;
   const file = resolve(folder, word);
-  const words = scriptOf(command) !== undefined && existsSync(file)
-    ? [...scriptCommand, service, opened.sha256, file, ...args]
-    : [findProgram(word, folder), ...args];
-  const env = { PYTHONUNBUFFERED: "1", ...process.env, PATH: searchPath(folder), PWD: cwd };
-  if (terminal === undefined) {
-    return { child: Bun.spawn(words, { cwd, env, stdio: ["inherit", "inherit", "inherit"], detached: true }) };
-  }
-  const { promise: drained, resolve: onEnd } = Promise.withResolvers<void>();
-  const { columns: cols, rows } = terminal.size;
-  const child = Bun.spawn(words, {
-    cwd,
-    env: { ...env, TERM: terminal.name },
-    // The write blocks while the caller reads slowly, which applies backpressure to the command.
-    terminal: { cols, rows, data: (_, bytes) => writeFileSync(1, bytes), exit: () => onEnd() },
-  });
+  const isScript = scriptOf(command) !== undefined && existsSync(file);
+  const program = isScript ? [...scriptCommand, service, opened.sha256, file] : [findProgram(word, folder)];
+  return localLaunch([...program, ...args], folder, cwd, env);
+}
+
+/** Starts the command. After its end, `drain` waits until its terminal has no more output. */
+function spawn(
+  launch: Launch,
+  { terminal }: TaskOrder,
+  isImage: boolean,
+): { child: Bun.Subprocess; drain?(): Promise<unknown> } {
+  if (terminal === undefined) return { child: spawnProgram(launch, "inherit") };
+  const { promise: ended, resolve: onEnd } = Promise.withResolvers<void>();
+  let quietPolls = 0;
+  const options: Bun.TerminalOptions = {
+    cols: terminal.size.columns,
+    rows: terminal.size.rows,
+    data(_, bytes) {
+      quietPolls = 0;
+      // The write blocks while the caller reads slowly, which applies backpressure to the command.
+      writeFileSync(1, bytes);
+    },
+    exit: () => onEnd(),
+  };
+  // A container needs a terminal that no session has yet. The runtime keeps such a one open, so it reports no end.
+  const child = spawnProgram(launch, isImage ? new Bun.Terminal(options) : options);
+  const isQuiet = (): boolean => quietPolls++ >= QUIET_POLLS_MIN;
   process.stdin.on("data", (keys: Buffer) => child.terminal!.closed || child.terminal!.write(keys));
-  return { child, drained };
+  return { child, drain: () => isImage ? holdsWithin(Infinity, isQuiet, { intervalMs: POLL_MS }) : ended };
 }
 
 /**

@@ -15,6 +15,7 @@ import {
   prepareStage,
   type ReleaseSandboxes,
   workerEnvironment,
+  workerVariables,
 } from "../process/mod.ts";
 import type { ReleaseCode } from "../state/mod.ts";
 import { createControlFile, TASK_VARIABLE, type TaskOrder } from "./control_file.ts";
@@ -72,14 +73,20 @@ export class Task implements AsyncDisposable {
     this.hasTerminal = asked.terminal !== undefined && !(plan?.level === "landlock" && plan.view === "own");
     const terminal = this.hasTerminal ? asked.terminal : undefined;
     const order: TaskOrder = { ...asked, terminal, service, package: code.package, controlFile };
-    const own = { ...ownPlaces(service, plan), ...code.env, ...prepareStage(service, code.package) };
+    const own = {
+      ...ownPlaces(service, plan),
+      ...workerVariables(plan, code.env),
+      ...prepareStage(service, code.package),
+    };
     const runner: Launch = {
       command: [...workerCommand, "--task"],
       env: workerEnvironment(instance, own, { [TASK_VARIABLE]: JSON.stringify(order) }),
       files: [],
       folder: cwd,
     };
-    const { command, env, files } = plan === undefined ? runner : sandboxes!.wrap(plan, runner);
+    const { command, env, files } = plan === undefined
+      ? runner
+      : sandboxes!.wrap(plan, runner, code, !asked.isBeforeRelease);
     for (const fd of files) childFds.adopt(fd, closeSync);
     const pipe = (direction: "to child" | "from child"): PolledPipe =>
       childFds.adopt(undo.use(new PolledPipe(direction)), ({ childFd }) => closeSync(childFd));

@@ -30,3 +30,5 @@ export {
   runWorker,
   type WorkerOptions,
 } from "./run_worker.ts";
+export { serveSite } from "./lazy_used_site.ts";
+export { openContainer } from "./open_container.ts";

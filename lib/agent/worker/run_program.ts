@@ -14,6 +14,8 @@ import { handlersOf, importFile, type ServeOptions } from "../../service/mod.ts"
 import { type ServedProgram, serveProgram } from "../../service/program/mod.ts";
 import { type HttpSettings, isProxyMethod, type ProgramSettings } from "../../service/proxy_protocol/mod.ts";
 import type { WorkerChildren } from "./capture_children.ts";
+import { serveSite } from "./lazy_used_site.ts";
+import { openContainer } from "./open_container.ts";
 
 /**
  * The worker gives up a start at most this long before the agent's timeout, because only the worker can report the
@@ -44,9 +46,13 @@ export async function runProgram(opened: Package, worker: PreparedWorker): Promi
   const hasMethods = !Object.keys(schema.methods).every(isProxyMethod);
   const settings = settingsOf(opened);
   const site = settings.http && siteAdvice(opened, settings.http);
+  const container = await openContainer(opened, "instance", note);
+  if (container !== undefined) children.watchLines((text) => container.observe(text));
   return await serveProgram(schema, claim, note, { ...serving, site }, {
     settings,
-    entry: !hasEntry ? undefined : {
+    container,
+    serveSite,
+    entry: !hasEntry || container ? undefined : {
       load: () => importFile(opened.entry, { log: hasMethods ? note : () => {}, name: manifest.entry }),
       handlersOf: hasMethods ? (exports) => handlersOf(manifest.entry, exports, { ...manifest, schema }) : undefined,
     },
@@ -67,7 +73,7 @@ export async function runProgram(opened: Package, worker: PreparedWorker): Promi
 /** If the working directory shows another release, the command names its files by their paths in the package. */
 function settingsOf(opened: Package): ProgramSettings {
   const settings = programSettings(opened.manifest);
-  if (settings.command === undefined || seesOwnFiles(opened)) return settings;
+  if (settings.command === undefined || settings.image !== undefined || seesOwnFiles(opened)) return settings;
   const { shown } = opened.manifest.tree!;
   const command = settings.command.map((word, index) =>
     index > 0 && Object.hasOwn(shown, normalize(word)) ? join(opened.path, shown[normalize(word)]!) : word

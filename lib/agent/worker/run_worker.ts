@@ -194,13 +194,17 @@ async function start(
     await (await import("./early_give_up.ts")).givesUpEarly(worker, opened, note);
   await untilAllowed(schema.species, parser?.dataSettings(manifest));
   const startedAtMs = isHeld ? performance.now() : 0;
-  prepareTree(opened, threadPreload);
-  await linkFiles(opened, release, note);
-  if (manifest.tree !== undefined) {
+  // The worker of an image has capabilities in its sandbox, so it must load nothing of the package.
+  const isImage = manifest.image !== undefined;
+  if (!isImage) {
+    prepareTree(opened, threadPreload);
+    await linkFiles(opened, release, note);
+  }
+  if (manifest.tree !== undefined && !isImage) {
     const { fileAdviser, serviceFolders } = await import("./file_advice.ts");
     children.watchLines(fileAdviser(serviceFolders(service, opened), note));
   }
-  const entry = await prepare?.(opened) ?? opened.entry;
+  const entry = isImage ? opened.entry : await prepare?.(opened) ?? opened.entry;
   process.argv.splice(1, Infinity, entry);
   const serving = {
     allow: manifest.allow,
@@ -211,7 +215,7 @@ async function start(
     isTraced: true,
     canary,
   };
-  if (manifest.format === PROGRAM_FORMAT) {
+  if (manifest.format === PROGRAM_FORMAT || isImage) {
     const { runProgram } = await import("./run_program.ts");
     return await runProgram({ ...opened, entry }, {
       claim,

@@ -1,3 +1,4 @@
+import { orElse } from "../../base/mod.ts";
 import { INSTALLED_VARIABLE } from "../../service/agent_api/mod.ts";
 import { home, NETWORK_VARIABLE, SANDBOX_VARIABLE } from "../../host/home/mod.ts";
 import { packageManifest } from "../../project/package/mod.ts";
@@ -22,6 +23,12 @@ const MISSING = /\bENOENT\b[^\n']*'(\/[^\n']*)'/;
 export function withSandboxAdvice(worker: WorkerArguments, note: (line: string) => void): (line: string) => void {
   const level = process.env[SANDBOX_VARIABLE];
   if (level === undefined) return note;
+  let isImage: boolean | undefined;
+  // The advice does not fit an image, whose worker runs no code of the service.
+  const advise = (advice: string): void => {
+    isImage ??= orElse(() => packageManifest(worker.package).image !== undefined, false);
+    if (!isImage) note(advice);
+  };
   const isInstalled = process.env[INSTALLED_VARIABLE] !== undefined;
   const network = process.env[NETWORK_VARIABLE];
   let isTold = false;
@@ -30,7 +37,7 @@ export function withSandboxAdvice(worker: WorkerArguments, note: (line: string) 
     note(line);
     if (network !== undefined && UNREACHED.test(line)) {
       if (!isToldOfNetwork) {
-        note(
+        advise(
           `the sandbox (${level}) may be the cause. With network = "${network}" it reaches services, but no address`,
         );
       }
@@ -40,7 +47,7 @@ export function withSandboxAdvice(worker: WorkerArguments, note: (line: string) 
     if (level === "bubblewrap" && !isTold && line.includes(SSH_REFUSAL)) {
       isTold = true;
       const remedy = `\`cell restart ${worker.service}\` shows it the present settings of ssh`;
-      return note(`the sandbox (${level}) may be the cause: root's files appear as those of nobody. ${remedy}`);
+      return advise(`the sandbox (${level}) may be the cause: root's files appear as those of nobody. ${remedy}`);
     }
     if (WRITE_TO_PACKAGE.test(line)) return;
     const isDatabase = DATABASE.test(line);
@@ -56,6 +63,6 @@ export function withSandboxAdvice(worker: WorkerArguments, note: (line: string) 
         seesMachine ? "" : "read and write open paths, and "
       }sandbox = "off" lifts it`;
     const journal = isDatabase ? " A database needs its whole folder, for its journal." : "";
-    note(`the sandbox (${level}) may be the cause.${journal} ${remedy}`);
+    advise(`the sandbox (${level}) may be the cause.${journal} ${remedy}`);
   };
 }

@@ -10,7 +10,11 @@ export function replacedVariableWarnings(
   config: Pick<ServiceConfig, "settings">,
   env: Readonly<Record<string, string>>,
 ): string[] {
-  const { command, http, isTcp, uses } = programSettings(config);
+  const { command, http, isTcp, uses, image } = programSettings(config);
+  if (image !== undefined) {
+    const isPortChosen = image.port === undefined && (http !== undefined || isTcp);
+    return warningsOf(service, isPortChosen && "PORT" in env ? ["PORT"] : []);
+  }
   const prefixes = uses.map((used) => `${used.toUpperCase().replaceAll("-", "_")}_`);
   if (command !== undefined || http !== undefined || isTcp) prefixes.unshift("");
   const names = prefixes.flatMap((prefix) => OWN_ADDRESS.map((name) => prefix + name)).filter((name) => name in env);

@@ -14,7 +14,7 @@ import { checkPruning } from "./prune.ts";
 import { checkSharedEvents } from "./shared_events.ts";
 import { assertOneDatabase } from "./single_database.ts";
 import { checkTypes } from "./type_check.ts";
-import { checkUses } from "./used_services.ts";
+import { checkUsedPorts, checkUses } from "./used_services.ts";
 
 /** The moments of planning, in their order. Each is named for what has just happened. */
 export type Moment = "read" | "built" | "locked" | "previewed";
@@ -42,6 +42,7 @@ const CHECKS: readonly Check[] = [
   { run: checkDatabases, alone: ["built"], inApp: ["built"] },
   { run: checkHosts, alone: [], inApp: ["built"] },
   { run: checkUses, alone: ["built"], inApp: ["built"] },
+  { run: checkUsedPorts, alone: ["built"], inApp: ["built"] },
   { run: checkHomeMajority, alone: ["built"], inApp: ["built"] },
   { run: checkTypes, alone: [], inApp: ["built"] },
   { run: checkSecrets, alone: ["built"], inApp: ["read", "locked"] },

@@ -17,3 +17,4 @@ export { type RequestTarget, requestTarget } from "./request_target.ts";
 export { serveHttp, type SiteServing } from "./serve_http.ts";
 export { serveLocalSite } from "./local_site.ts";
 export { ServiceClients } from "./service_clients.ts";
+export { serveUsedSite } from "./used_site.ts";

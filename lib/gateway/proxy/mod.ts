@@ -29,3 +29,5 @@ export { GZIP_BYTES_MIN, takesGzip } from "./response_compression.ts";
 export { SiteDirectory } from "./site_directory.ts";
 export { hostName, type SiteMatch } from "./site_table.ts";
 export { visitOf } from "./visit.ts";
+export { requestHead } from "./request_head.ts";
+export { TrustedProxies } from "./trusted_proxies.ts";

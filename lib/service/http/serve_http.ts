@@ -15,8 +15,11 @@ const LOG_ENTRIES_MAX = 20;
 
 /** The options of `serveHttp`. */
 export interface HttpOptions {
-  /** A program at a port of 127.0.0.1, or a default export that `isFetchExport` accepts. Undefined for a site of files. */
-  readonly source: { readonly port: number } | { readonly exported: object } | undefined;
+  /**
+   * A program at a port of `host`, which is 127.0.0.1 by default, or a default export that `isFetchExport` accepts.
+   * Undefined for a site of files.
+   */
+  readonly source: { readonly port: number; readonly host?: string } | { readonly exported: object } | undefined;
   readonly settings: HttpSettings;
   /** The absolute path of `settings.static`. */
   readonly staticFolder: string | undefined;
@@ -82,7 +85,10 @@ export function serveHttp(options: HttpOptions): HttpService {
 function sourceOf(source: HttpOptions["source"], log: (line: string) => void): Source {
   if (source === undefined) return NO_SOURCE;
   if ("exported" in source) return new FetchSource(source.exported, log);
-  return programSource({ hostname: "127.0.0.1", port: source.port }, (message) => log(`warn: ${message}`));
+  return programSource(
+    { hostname: source.host ?? "127.0.0.1", port: source.port },
+    (message) => log(`warn: ${message}`),
+  );
 }
 
 function rateLimited(log: (line: string) => void): (line: string) => void {

@@ -1,7 +1,9 @@
 import { basename } from "node:path";
 import { CellError, errorCode, holdsWithin, MS, SECOND, succeeds } from "../../base/mod.ts";
 import { type ProcessTree, type TreeWatcher } from "../../host/sys/mod.ts";
-import { findProgram, searchPath } from "./command_line.ts";
+import type { Container } from "../../image/container/mod.ts";
+import { findProgram, localLaunch } from "./command_line.ts";
+import { spawnProgram } from "./spawn_program.ts";
 
 const POLL_MS = 20 * MS;
 /**
@@ -22,6 +24,7 @@ export interface ChildOptions {
   readonly workingFolder: string;
   readonly watcher: TreeWatcher;
   readonly tree: ProcessTree;
+  readonly container?: Container | undefined;
   /** Variables beside those of this process. */
   readonly env?: Readonly<Record<string, string>>;
 }
@@ -36,24 +39,19 @@ export class ChildProgram {
   readonly #name: string;
   readonly #process: Bun.Subprocess;
   #wasAsked = false;
+  /** The processes of a container that got the stop signal. They are not in bubblewrap's group. */
+  #signalled: readonly number[] = [];
   readonly #onExit = (): void => this.#stopAtExit();
 
-  /** Starts the program with this process's environment. Throws FAILED_PRECONDITION if that fails. */
+  /** Starts the program. Throws FAILED_PRECONDITION if that fails. */
   constructor(private readonly options: ChildOptions) {
-    const { command: [word = "", ...args], filesFolder, workingFolder, watcher } = options;
+    const { command, command: [word = "", ...args], filesFolder, workingFolder, watcher, container, env = {} } =
+      options;
     this.#name = basename(word);
-    const path = findProgram(word, filesFolder);
-    // Python holds its output back unless it goes to a terminal.
-    const env = {
-      PYTHONUNBUFFERED: "1",
-      ...process.env,
-      ...options.env,
-      PATH: searchPath(filesFolder),
-      PWD: workingFolder,
-    };
+    const launch = container?.launch(command, env) ??
+      localLaunch([findProgram(word, filesFolder), ...args], filesFolder, workingFolder, env);
     try {
-      const stdio: ["ignore", "inherit", "inherit"] = ["ignore", "inherit", "inherit"];
-      this.#process = Bun.spawn([path, ...args], { cwd: workingFolder, env, stdio, detached: true });
+      this.#process = spawnProgram(launch, "ignore");
     } catch (error) {
       throw new CellError("FAILED_PRECONDITION", `the program ${word} cannot be started: ${spawnProblem(error)}`);
     }
@@ -83,8 +81,11 @@ export class ChildProgram {
 
   /** Sends `stop_signal` to its process group, since a shell or npm may stand in front of the server. Does so only once. */
   askToStop(): void {
-    if (!this.#wasAsked) succeeds(() => process.kill(-this.#process.pid, this.options.stopSignal));
+    if (this.#wasAsked) return;
     this.#wasAsked = true;
+    const { container, tree, stopSignal } = this.options;
+    if (container === undefined) succeeds(() => process.kill(-this.#process.pid, stopSignal));
+    else this.#signalled = container.signal(tree, stopSignal, "program");
   }
 
   /**
@@ -119,7 +120,7 @@ export class ChildProgram {
   #isGroupAlive(): boolean {
     const { pid } = this.#process;
     if (process.platform !== "linux") return succeeds(() => process.kill(-pid, 0));
-    return this.options.tree.descendants().some(({ group }) => group === pid);
+    return this.options.tree.descendants().some((one) => one.group === pid || this.#signalled.includes(one.pid));
   }
 
   #describeEnd(): string {

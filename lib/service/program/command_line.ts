@@ -1,6 +1,7 @@
 import { closeSync, existsSync, openSync, readSync } from "node:fs";
 import { basename, delimiter, isAbsolute, join, resolve } from "node:path";
 import { CellError, orElse } from "../../base/mod.ts";
+import type { Launch } from "../../host/sandbox/mod.ts";
 import { assertMountExecutes } from "./noexec_mount.ts";
 
 /** Linux reads this much of the first line of a script. */
@@ -16,8 +17,20 @@ export function withPlaceholders(command: readonly string[], values: Placeholder
   return command.map((word) => word.replace(/\{(host|port|data)\}/g, (_, name: keyof Placeholders) => values[name]()));
 }
 
+/** The launch of a program of this machine in `folder`, with this process's variables and `env`. */
+export function localLaunch(
+  command: readonly string[],
+  filesFolder: string,
+  folder: string,
+  env: Launch["env"],
+): Launch {
+  // Python holds its output back unless it goes to a terminal.
+  const inherited = { PYTHONUNBUFFERED: "1", ...process.env as Launch["env"] };
+  return { command, env: { ...inherited, ...env, PATH: searchPath(filesFolder), PWD: folder }, files: [], folder };
+}
+
 /** The `PATH` of a program whose files are in `folder`. */
-export function searchPath(folder: string): string {
+function searchPath(folder: string): string {
   const binaries = join(folder, "node_modules", ".bin");
   return [...existsSync(binaries) ? [binaries] : [], process.env["PATH"] ?? "/usr/bin:/bin"].join(delimiter);
 }

@@ -1,19 +1,30 @@
 import { CellError, errorCode, formatAddress } from "../../base/mod.ts";
 import { type ProcessTree, socketsOf, type TcpListener, tcpListeners } from "../../host/sys/mod.ts";
+import type { Container } from "../../image/container/mod.ts";
 
 /** The address at which a program is asked to listen. */
 export const HOST = "127.0.0.1";
-const REACHED_HOSTS: readonly string[] = [HOST, "0.0.0.0", "::", "::ffff:7f00:1"];
+const EVERY_HOST = "0.0.0.0";
 
 /** A program's assigned port, and checks of where it really listens. The checks work only on Linux. */
 export class ProgramPort {
   readonly port: number;
+  /** The address to which Cell connects. */
+  readonly host: string;
+  /** The value of `$HOST`. */
+  readonly listenHost: string;
   /** The listeners that this process had before the program started. */
   readonly #earlier: ReadonlySet<string>;
 
   /** Finds a free port. `hasChild` is false if the program is this process. Throws FAILED_PRECONDITION without a network. */
-  constructor(private readonly tree: ProcessTree, private readonly hasChild: boolean) {
-    this.port = freePort();
+  constructor(
+    private readonly tree: ProcessTree,
+    private readonly hasChild: boolean,
+    private readonly container?: Pick<Container, "host" | "port">,
+  ) {
+    this.port = container?.port ?? freePort();
+    this.host = container?.host ?? HOST;
+    this.listenHost = container === undefined ? HOST : EVERY_HOST;
     this.#earlier = new Set(socketsOf(tree.pids()[0]!));
   }
 
@@ -22,7 +33,8 @@ export class ProgramPort {
    * because one of the service's processes hides its open files.
    */
   isTaken(): boolean {
-    const there = tcpListeners().filter(({ host, port }) => port === this.port && REACHED_HOSTS.includes(host));
+    if (this.container !== undefined) return false;
+    const there = tcpListeners().filter((one) => this.#isReached(one));
     const own = new Set(this.tree.pids().flatMap(socketsOf));
     return there.some(({ inode }) => !own.has(inode)) && !this.tree.hasHiddenFiles();
   }
@@ -34,12 +46,12 @@ export class ProgramPort {
   mistake(): string | undefined {
     if (process.platform !== "linux") return undefined;
     const own = this.#listeners().filter(({ inode }) => !this.#earlier.has(inode));
-    if (own.some(({ host, port }) => port === this.port && REACHED_HOSTS.includes(host))) return undefined;
-    const wanted = `$PORT (${HOST}:${this.port})`;
+    if (own.some((one) => this.#isReached(one))) return undefined;
+    const address = formatAddress(this.listenHost, this.port);
+    const wanted = this.container?.port === undefined ? `$PORT (${address})` : address;
     if (own.length === 0) return this.tree.hasHiddenFiles() ? undefined : `it does not listen at ${wanted}`;
     const places = new Set(own.map((one) => one.port === this.port ? addressOf(one) : `port ${one.port}`));
-    const advice = this.hasChild ? ", or write {host} and {port} in its command" : "";
-    return `it listens at ${[...places].join(" and ")}, and not at ${wanted}. Have it read HOST and PORT${advice}`;
+    return `it listens at ${[...places].join(" and ")}, and not at ${wanted}. ${this.#advice()}`;
   }
 
   /**
@@ -51,6 +63,18 @@ export class ProgramPort {
     return this.#listeners()
       .filter(({ host, port, inode }) => !isLoopback(host) && (port === this.port || !ofRoot.has(inode)))
       .map(addressOf);
+  }
+
+  #advice(): string {
+    if (this.container === undefined) {
+      return `Have it read HOST and PORT${this.hasChild ? ", or write {host} and {port} in its command" : ""}`;
+    }
+    return `An image has to listen at ${EVERY_HOST}. Write its port as port below [cell.http] or [cell.tcp]`;
+  }
+
+  #isReached({ host, port }: TcpListener): boolean {
+    const isOwnHost = host === this.host || (this.host === HOST && host === "::ffff:7f00:1");
+    return port === this.port && (isOwnHost || host === EVERY_HOST || host === "::");
   }
 
   #listeners(): TcpListener[] {

@@ -30,12 +30,14 @@ export function scheduledProgram(
   flushOutput: () => void,
   log: (line: string) => void,
 ): ScheduledProgram {
-  assertInterpreter(findProgram(options.command[0]!, options.filesFolder), options.filesFolder);
+  const { container, command, filesFolder } = options;
+  if (container === undefined) assertInterpreter(findProgram(command[0]!, filesFolder), filesFolder);
   let current: ChildProgram | undefined;
   const timeoutMs = handling.timeoutMs!;
   const run = async (): Promise<void> => {
     const { id, scheduledAt } = currentCall()?.event ?? {};
     const env = { CELL_EVENT_ID: id ?? "", CELL_SCHEDULED_AT: new Date(scheduledAt ?? Date.now()).toISOString() };
+    await container?.renewRoot();
     const child = current = new ChildProgram({ ...options, env });
     // Ignore the call's abort signal, so that a restart of the agent does not interrupt the run.
     const how = await answerWithin(child.ended, timeoutMs);
@@ -52,7 +54,7 @@ export function scheduledProgram(
       log(`error: ${name} has failed: ${message}`);
       throw new CellError("DEADLINE_EXCEEDED", message);
     }
-    if (!child.hasSucceeded) throw new CellError("UNKNOWN", how, { retryable: true });
+    if (!child.hasSucceeded) throw new CellError("UNKNOWN", how + (container?.advice ?? ""), { retryable: true });
     log(`${name} has succeeded`);
   };
   const limits = { timeoutMs: timeoutMs + CALL_MARGIN_MS, maxConcurrency: 1, keyOf: () => eventKey(handling, null) };

@@ -37,6 +37,7 @@ export async function serveProgram(
   const monitor = new ProgramMonitor(claim.instance, started, options, serving, log);
   const service = await serve(schema, started.handlers, claim, log, { ...serving, program: monitor });
   monitor.watch(service);
+  if (started.child !== undefined) options.container?.share();
   return { service, handlers: started.handlers, port: started.usesPort ? started.port?.port : undefined };
 }
 
@@ -82,7 +83,13 @@ class ProgramMonitor implements ProgramHooks {
     }
     const { problem } = this.#health;
     const { hadCleanStart = true } = this.started;
-    return { exposed: this.#exposure.addresses, hadCleanStart, ...problem !== undefined && { problem } };
+    const port = this.options.container?.port;
+    return {
+      exposed: this.#exposure.addresses,
+      hadCleanStart,
+      ...problem !== undefined && { problem },
+      ...port && { port },
+    };
   }
 
   async stop(): Promise<void> {

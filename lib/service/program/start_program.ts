@@ -1,8 +1,7 @@
 import { join } from "node:path";
 import { answerWithin, CellError, MS, SECOND, toCellError } from "../../base/mod.ts";
-import type { ProcessTree, TreeWatcher } from "../../host/sys/mod.ts";
+import type { TreeWatcher } from "../../host/sys/mod.ts";
 import type { Handler } from "../../rpc/mod.ts";
-import { openService } from "../client/mod.ts";
 import { type Exports, SLOW_IMPORT_MS } from "../loader/mod.ts";
 import { type HttpSettings, programEvents, type ProgramSettings } from "../proxy_protocol/mod.ts";
 import { ChildProgram } from "./child_program.ts";
@@ -10,7 +9,8 @@ import { withPlaceholders } from "./command_line.ts";
 import { lockDataFolder } from "./data_lock.ts";
 import { scheduledProgram } from "./scheduled_program.ts";
 import { awaitHealth, BROKEN_AFTER_MS, type HealthCheck, StartErrors } from "./health_checks.ts";
-import { HOST, ProgramPort, throwWithoutPort } from "./program_port.ts";
+import { ProgramPort } from "./program_port.ts";
+import { openTunnels, type TunnelsOptions } from "./used_services.ts";
 
 /** A program without a port counts as ready after running for this long. */
 const SETTLE_MS = 1 * SECOND;
@@ -25,7 +25,7 @@ export interface ProgramEntry {
 }
 
 /** The options of `startProgram`. */
-export interface ProgramOptions {
+export interface ProgramOptions extends TunnelsOptions {
   readonly settings: ProgramSettings;
   /** The TypeScript entry; undefined for a foreign program and for a static site. */
   readonly entry: ProgramEntry | undefined;
@@ -78,20 +78,21 @@ export async function startProgram(
   options: ProgramOptions,
   log: (line: string) => void,
 ): Promise<StartedProgram> {
-  const { settings: { command, stopSignal, http, isTcp, uses }, entry } = options;
+  const { settings: { command, stopSignal, http, isTcp, uses }, entry, container } = options;
   if (command === undefined && entry === undefined) {
     return { handlers: (await httpFront(undefined, http!, options, log)).handlers, child: undefined, port: undefined };
   }
   if (options.exclusiveFolder !== undefined) await lockDataFolder(options.exclusiveFolder, options.readyByMs, log);
   const watcher = options.watcher();
   const tree = watcher.addTree();
-  if (uses.length > 0) await openTunnels(service, uses, tree, log);
-  const hasPort = command !== undefined || http !== undefined || isTcp;
-  const port = hasPort ? new ProgramPort(tree, command !== undefined) : undefined;
-  if (port !== undefined) Object.assign(process.env, { HOST, PORT: String(port.port) });
-  const placeholders = { host: () => HOST, port: () => String(port!.port), data: options.dataFolder };
+  if (uses.length > 0) await openTunnels(service, uses, tree, options, log);
+  const isServer = http !== undefined || isTcp;
+  const port = isServer || command !== undefined ? new ProgramPort(tree, command !== undefined, container) : undefined;
+  if (port !== undefined && (isServer || container === undefined)) {
+    Object.assign(container?.addresses ?? process.env, { HOST: port.listenHost, PORT: String(port.port) });
+  }
   const childOptions = command &&
-    { ...options, command: withPlaceholders(command, placeholders), stopSignal, watcher, tree };
+    { ...options, command: commandOf(command, port!, options), stopSignal, watcher, tree };
   const schedule = programEvents(options.settings)?.handles["run"];
   if (childOptions && schedule) {
     const scheduled = scheduledProgram(childOptions, schedule, options.flushOutput, log);
@@ -119,24 +120,12 @@ export async function startProgram(
   };
 }
 
-/** Sets NAME_HOST and NAME_PORT in `process.env` for each service in `uses`. A script has no `callerService`. */
-export async function openTunnels(
-  callerService: string | undefined,
-  uses: readonly string[],
-  tree: ProcessTree,
-  log: (line: string) => void,
-): Promise<void> {
-  const { ownProcesses, Tunnel } = await import("../tcp/mod.ts");
-  for (const used of uses) {
-    const tunnel = new Tunnel({
-      open: () => openService(used, callerService === undefined ? {} : { callerService }),
-      admit: ownProcesses(tree),
-      warn: (message) => log(`warn: the port that leads to ${used}: ${message}`),
-    });
-    const port = await tunnel.listen(0).catch(throwWithoutPort);
-    const prefix = used.toUpperCase().replaceAll("-", "_");
-    Object.assign(process.env, { [`${prefix}_HOST`]: HOST, [`${prefix}_PORT`]: String(port) });
-  }
+/** Returns `[cell] command` with its placeholders replaced, and behind the entrypoint of an image. */
+function commandOf(written: readonly string[], port: ProgramPort, { container, dataFolder }: ProgramOptions): string[] {
+  // An image does not see the data folder.
+  const data = container === undefined ? dataFolder : () => "{data}";
+  const words = withPlaceholders(written, { host: () => port.listenHost, port: () => String(port.port), data });
+  return container?.withEntrypoint(words) ?? words;
 }
 
 /**
@@ -150,7 +139,7 @@ async function untilLoadedOrListening(loaded: Promise<Exports>, port: ProgramPor
   for (;;) {
     const exports = await answerWithin(loaded, SETTLE_MS);
     if (exports !== undefined) return exports;
-    if (await tcpProblem(port.port) === undefined) return forget();
+    if (await tcpProblem(port) === undefined) return forget();
   }
 }
 
@@ -163,7 +152,11 @@ async function frontOf(
   const { settings: { http, isTcp }, entry } = options;
   if (isTcp) {
     const { tcpHandlers } = await import("../tcp/mod.ts");
-    return { handlers: tcpHandlers(port!.port), check: (signal) => tcpProblem(port!.port, signal), usesPort: true };
+    return {
+      handlers: tcpHandlers(port!.port, port!.host),
+      check: (signal) => tcpProblem(port!, signal),
+      usesPort: true,
+    };
   }
   if (http === undefined) return { handlers: {} };
   const exported = exports?.["default"];
@@ -172,14 +165,14 @@ async function frontOf(
   }
   const mayLackServer = entry?.handlersOf !== undefined && http.health === undefined &&
     (http.methods ?? http.static) !== undefined;
-  if (mayLackServer && await Bun.sleep(LISTEN_MS_MAX).then(() => tcpProblem(port!.port)) !== undefined) {
+  if (mayLackServer && await Bun.sleep(LISTEN_MS_MAX).then(() => tcpProblem(port!)) !== undefined) {
     return { handlers: (await httpFront(undefined, http, options, log)).handlers };
   }
-  return { ...await httpFront({ port: port!.port }, http, options, log), usesPort: true };
+  return { ...await httpFront(port!, http, options, log), usesPort: true };
 }
 
 async function httpFront(
-  source: { port: number } | { exported: object } | undefined,
+  source: ProgramPort | { exported: object } | undefined,
   settings: HttpSettings,
   { filesFolder, assetFolder }: ProgramOptions,
   log: (line: string) => void,
@@ -189,10 +182,10 @@ async function httpFront(
   return serveHttp({ source, settings, staticFolder, assetFolder, log });
 }
 
-async function tcpProblem(port: number, signal?: AbortSignal): Promise<string | undefined> {
+async function tcpProblem({ host, port }: ProgramPort, signal?: AbortSignal): Promise<string | undefined> {
   const { connectToPort } = await import("../tcp/mod.ts");
   // Read any greeting that the server sends, because closing with unread bytes would reset the connection.
-  return await connectToPort(port, signal).then(
+  return await connectToPort(port, signal, host).then(
     (socket) => void socket.resume().end().setTimeout(SETTLE_MS, () => socket.destroy()),
     (error) => toCellError(error).message,
   );
@@ -203,7 +196,7 @@ async function untilReady(
   child: ChildProgram | undefined,
   port: ProgramPort | undefined,
   errors: StartErrors,
-  { readyByMs, startTimeoutMs, givesUpEarly }: ProgramOptions,
+  { readyByMs, startTimeoutMs, givesUpEarly, container, flushOutput }: ProgramOptions,
 ): Promise<void> {
   const ended = new AbortController();
   void child?.ended.then((how) => ended.abort(how));
@@ -216,7 +209,11 @@ async function untilReady(
   if (check === undefined && child !== undefined) {
     await answerWithin(child.ended, Math.min(SETTLE_MS, (readyByMs - performance.now()) / 2));
   }
-  const failure = (message: string) => new CellError("FAILED_PRECONDITION", message);
+  const failure = (message: string): CellError => {
+    // The container's advice depends on the output.
+    flushOutput();
+    return new CellError("FAILED_PRECONDITION", message + (container?.advice ?? ""));
+  };
   if (usesPort && port!.isTaken()) {
     throw failure(
       `a process that it has not started listens at its port ${port!.port}. Start it again. ` +

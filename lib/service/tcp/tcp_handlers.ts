@@ -5,17 +5,18 @@ import { currentCall, type Handler, ownRefusal } from "../../rpc/mod.ts";
 import { PROXY_METHODS } from "../proxy_protocol/mod.ts";
 import { received, reset, send } from "./socket_streams.ts";
 
+const LOOPBACK = "127.0.0.1";
 const END = new Uint8Array(0);
 
-/** The handler of `$cell_tcp` for a program that listens at a port of 127.0.0.1. */
-export function tcpHandlers(port: number): Record<string, Handler> {
-  const fn = (bytes: AsyncIterable<Uint8Array>) => relay(port, bytes, currentCall()?.signal);
+/** The handler of `$cell_tcp` for a program that listens at a port of `host`. */
+export function tcpHandlers(port: number, host = LOOPBACK): Record<string, Handler> {
+  const fn = (bytes: AsyncIterable<Uint8Array>) => relay(port, host, bytes, currentCall()?.signal);
   return { [PROXY_METHODS.tcp]: { fn } };
 }
 
-/** Connects to a port of 127.0.0.1. Throws UNAVAILABLE, as an error after which a call may be repeated. */
-export async function connectToPort(port: number, signal: AbortSignal | undefined): Promise<Socket> {
-  const socket = connect({ host: "127.0.0.1", port, allowHalfOpen: true, noDelay: true }).on("error", () => {});
+/** Connects to a port of `host`. Throws UNAVAILABLE, as an error after which a call may be repeated. */
+export async function connectToPort(port: number, signal: AbortSignal | undefined, host = LOOPBACK): Promise<Socket> {
+  const socket = connect({ host, port, allowHalfOpen: true, noDelay: true }).on("error", () => {});
   try {
     await once(socket, "connect", signal && { signal });
     return socket;
@@ -28,10 +29,11 @@ export async function connectToPort(port: number, signal: AbortSignal | undefine
 
 async function* relay(
   port: number,
+  host: string,
   bytes: AsyncIterable<Uint8Array>,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<Uint8Array> {
-  const socket = await connectToPort(port, signal);
+  const socket = await connectToPort(port, signal, host);
   const closed = new Promise((resolve) => socket.once("close", resolve));
   const abort = (): void => reset(socket);
   signal?.addEventListener("abort", abort);

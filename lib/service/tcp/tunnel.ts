@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
+import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { CellError, certainlyNotStarted, KIB, SECOND, toCellError } from "../../base/mod.ts";
 import { descriptorOf, enlargeAcceptQueue } from "../../host/sys/mod.ts";
 import { DEFAULT_LIMITS, outsideCalls } from "../../rpc/mod.ts";
@@ -25,6 +25,8 @@ export interface TunnelOptions {
   /** Makes a client of the service. */
   readonly open: () => RemoteService;
   readonly admit: Admission;
+  /** Starts an HTTP server for a service with `[cell.http]`, and resolves to its Unix socket. @default such a service is refused */
+  readonly serveSite?: () => Promise<string>;
   /** Called when a connection is refused or breaks. */
   readonly warn: (message: string) => void;
 }
@@ -39,11 +41,17 @@ export function assertSpeaksTcp({ name, methods }: Schema): void {
   );
 }
 
-/** A port of 127.0.0.1 that leads to a service with `[cell.tcp]`. */
+/** Whether a schema is that of a service with `[cell.http]`. */
+export function speaksHttp({ methods }: Schema): boolean {
+  return Object.hasOwn(methods, PROXY_METHODS.get);
+}
+
+/** A loopback port that leads to a service with `[cell.tcp]` or `[cell.http]`. */
 export class Tunnel {
   readonly #server: Server;
   /** The number of calls of each client. */
   readonly #clients = new Map<RemoteService, number>();
+  #site: Promise<string> | undefined;
   #warned = { message: "", atMs: 0 };
 
   constructor(private readonly options: TunnelOptions) {
@@ -54,8 +62,8 @@ export class Tunnel {
   }
 
   /** Resolves to the port; the system chooses one for 0. The listener does not keep the process alive. */
-  async listen(port: number): Promise<number> {
-    await once(this.#server.listen({ host: "127.0.0.1", port }).unref(), "listening");
+  async listen(port: number, host = "127.0.0.1"): Promise<number> {
+    await once(this.#server.listen({ host, port }).unref(), "listening");
     enlargeAcceptQueue(descriptorOf(this.#server));
     return (this.#server.address() as AddressInfo).port;
   }
@@ -73,7 +81,16 @@ export class Tunnel {
       [this.options.open(), 0];
     this.#clients.set(client, calls + 1);
     try {
-      await relay(socket, client);
+      const input = new ReplayableInput(received(socket));
+      await relay(socket, input, client).catch(async (error: unknown) => {
+        // The client refuses a method that the service lacks before it sends anything.
+        const [schema, { serveSite }] = [client.connectedSchema(), this.options];
+        if (schema && serveSite && speaksHttp(schema)) {
+          return await relayToSite(socket, input, await (this.#site ??= serveSite()));
+        }
+        if (schema !== undefined) assertSpeaksTcp(schema);
+        throw error;
+      });
     } catch (error) {
       if (socket.destroyed || !this.#server.listening) reset(socket);
       else this.#refuse(socket, toCellError(error).message);
@@ -91,10 +108,20 @@ export class Tunnel {
   }
 }
 
-async function relay(socket: Socket, client: RemoteService): Promise<void> {
+async function relayToSite(socket: Socket, input: ReplayableInput, path: string): Promise<void> {
+  const site = connect({ path }).on("error", () => reset(socket));
+  socket.once("close", () => site.destroy());
+  site.pipe(socket);
+  for await (const bytes of input.read()) {
+    input.forget();
+    await send(site, bytes);
+  }
+  site.end();
+}
+
+async function relay(socket: Socket, input: ReplayableInput, client: RemoteService): Promise<void> {
   const broken = new AbortController();
   socket.once("error", () => broken.abort());
-  const input = new ReplayableInput(received(socket));
   for (let attempt = 1;; attempt++) {
     try {
       for await (const bytes of client.stream(PROXY_METHODS.tcp, [input.read()], { signal: broken.signal })) {
@@ -104,8 +131,6 @@ async function relay(socket: Socket, client: RemoteService): Promise<void> {
       return socket.destroySoon();
     } catch (thrown) {
       const error = toCellError(thrown);
-      const schema = client.connectedSchema();
-      if (schema !== undefined) assertSpeaksTcp(schema);
       const isUnstarted = error.code === "UNAVAILABLE" && certainlyNotStarted(error);
       // The RPC client retries a call only until it begins to read the input, so this loop retries the later failures.
       // `canReplay` is false if no input was read, because the client has then retried already.

@@ -236,7 +236,7 @@ export const CELL_KEYS = {
     uses: key("cell.uses", listOf({ ...SERVICE_NAME, expected: 'a list of at most 32 services such as ["pg"]' }, 32), {
       default: [],
       doc:
-        "The `[cell.tcp]` services that this service connects to. Each gets a loopback port, named in `NAME_HOST` and `NAME_PORT`.",
+        "The `[cell.tcp]` and `[cell.http]` services that this service connects to. Each gets a loopback port, named in `NAME_HOST` and `NAME_PORT`.",
     }),
     tcp: key("cell.tcp", TCP_TABLE, {
       doc: "The table `[cell.tcp]` says that the service speaks another protocol than HTTP at `$PORT`.",

@@ -1,0 +1,114 @@
+/** The agent's side of a container: the additions to its worker's sandbox, and the worker's order. */
+import { existsSync, mkdirSync } from "node:fs";
+import { CellError } from "../../base/mod.ts";
+import { STAGE_VARIABLE } from "../../host/home/mod.ts";
+import {
+  type Launch,
+  outboundProblem,
+  type SandboxPlan,
+  storedSandboxes,
+  systemProgram,
+  temporaryFolderOf,
+} from "../../host/sandbox/mod.ts";
+import {
+  type ContainerOrder,
+  imageProblem,
+  joinRunningContainer,
+  PROCESSORS_FOLDER,
+} from "../../image/container/mod.ts";
+import { unpackedImage } from "../../image/store/mod.ts";
+import { packageManifest, packagePath } from "../../project/package/mod.ts";
+import { TRACES_VARIABLE } from "../../rpc/recording/mod.ts";
+import { TRANSPORT_VARIABLE } from "../../rpc/routing/mod.ts";
+import {
+  CANARY_SPECIES_VARIABLE,
+  CANARY_VARIABLE,
+  FENCE_VARIABLE,
+  INSTALLED_VARIABLE,
+  KEPT_RELEASE_VARIABLE,
+} from "../../service/agent_api/mod.ts";
+import { INSTANCE_VARIABLE } from "./worker_environment.ts";
+
+type Variables = Launch["env"];
+
+/** The variables of a release that the worker reads. The worker of an image gets no others. */
+const OF_WORKER: readonly string[] = [
+  CANARY_SPECIES_VARIABLE,
+  CANARY_VARIABLE,
+  FENCE_VARIABLE,
+  INSTALLED_VARIABLE,
+  KEPT_RELEASE_VARIABLE,
+  TRACES_VARIABLE,
+  TRANSPORT_VARIABLE,
+];
+/** The variables of the worker that the image gets too. */
+const SHARED: readonly string[] = [FENCE_VARIABLE, INSTANCE_VARIABLE, STAGE_VARIABLE];
+
+/** Returns the warnings for an image on this machine. Throws FAILED_PRECONDITION if the machine cannot run images. */
+export function imageWarnings(network: SandboxPlan["network"]): string[] {
+  const problem = imageProblem();
+  if (problem !== undefined) throw new CellError("FAILED_PRECONDITION", `this node cannot run an image: ${problem}`);
+  const lack = network === "all" ? outboundProblem() : undefined;
+  return lack === undefined ? [] : [`the image has no outbound network, since ${lack}`];
+}
+
+/** Extends a plan for the worker of an image, and creates its scratch folder. */
+export function withContainer(plan: SandboxPlan, imageRoot: string): SandboxPlan {
+  const scratch = temporaryFolderOf(plan.ownFolder);
+  mkdirSync(scratch, { recursive: true, mode: 0o700 });
+  return {
+    ...plan,
+    read: [...plan.read, imageRoot, ...[bubblewrapPath(), PROCESSORS_FOLDER].filter(existsSync)],
+    write: [...plan.write, scratch],
+    container: { hasOutbound: plan.network === "all" && outboundProblem() === undefined },
+  };
+}
+
+/** The unpacked image of a package; undefined for a package without one. Throws NOT_FOUND if this node lacks it. */
+export function imageOf(sha256: string): Pick<ContainerOrder, "root" | "config"> | undefined {
+  const { image, entry } = packageManifest(sha256);
+  const unpacked = image && unpackedImage(image.digest);
+  if (image === undefined || unpacked !== undefined) return unpacked;
+  throw new CellError("NOT_FOUND", `this node has not unpacked the image ${entry} yet`);
+}
+
+/** The variables of a release that go into the environment of its worker. */
+export function workerVariables(plan: SandboxPlan | undefined, env: Variables): Variables {
+  return plan?.container === undefined ? env : filtered(env, (name) => OF_WORKER.includes(name));
+}
+
+/** The order for a worker whose plan is from `withContainer`. `env` has all variables of the release. */
+export function containerOrder(plan: SandboxPlan, sha256: string, env: Variables, worker: Launch): ContainerOrder {
+  return {
+    ...imageOf(sha256)!,
+    env: {
+      ...filtered(env, (name) => !OF_WORKER.includes(name)),
+      ...filtered(worker.env, (name) => SHARED.includes(name)),
+    },
+    scratchFolder: temporaryFolderOf(plan.ownFolder),
+    bubblewrap: bubblewrapPath(),
+    hasOutbound: plan.container!.hasOutbound,
+  };
+}
+
+/** The launch that runs a task in the newest running instance of its package; undefined without one. */
+export function joinInstance(
+  task: SandboxPlan,
+  sha256: string,
+  runner: Launch,
+  order: ContainerOrder,
+): Launch | undefined {
+  const [service] = task.instance.split("@");
+  const sandboxes = storedSandboxes()
+    .filter(({ plan }) => plan.instance.startsWith(`${service}@`) && plan.read.includes(packagePath(sha256)))
+    .sort((one, other) => (other.launcher.startTicks ?? 0) - (one.launcher.startTicks ?? 0));
+  return joinRunningContainer(sandboxes, runner, order);
+}
+
+function bubblewrapPath(): string {
+  return systemProgram("bwrap") ?? "bwrap";
+}
+
+function filtered(env: Variables, isKept: (name: string) => boolean): Variables {
+  return Object.fromEntries(Object.entries(env).filter(([name]) => isKept(name)));
+}

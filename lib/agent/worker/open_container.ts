@@ -1,0 +1,24 @@
+import { dataDirectory } from "../../host/home/mod.ts";
+import type { Container } from "../../image/container/mod.ts";
+import { type Package, programSettings, serviceFiles } from "../../project/package/mod.ts";
+
+/** Opens the container of a package; undefined if it has no image. Throws like `Container.open`. */
+export async function openContainer(
+  opened: Package,
+  purpose: "instance" | "task",
+  log: (line: string) => void,
+): Promise<Container | undefined> {
+  const { manifest, manifest: { service } } = opened;
+  if (manifest.image === undefined) return undefined;
+  const { Container, takeContainerOrder } = await import("../../image/container/mod.ts");
+  const { image, uses } = programSettings(manifest);
+  return await Container.open(takeContainerOrder(), {
+    ...image!,
+    service,
+    dataFolder: dataDirectory(service),
+    filesFolder: serviceFiles(opened).folder,
+    uses,
+    hasMemoryLimit: manifest.capsid?.limits.memoryBytes !== undefined,
+    isTask: purpose === "task",
+  }, log);
+}

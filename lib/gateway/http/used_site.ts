@@ -1,0 +1,53 @@
+import { openSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { COMMAND_SERVICE } from "../../base/mod.ts";
+import { makeTemporaryFolder } from "../../host/sys/mod.ts";
+import { TRACES_VARIABLE } from "../../rpc/recording/mod.ts";
+import { errorResponse, RequestRecorder } from "../http_mapping/mod.ts";
+import { HttpProxy, requestHead, TrustedProxies } from "../proxy/mod.ts";
+import { SOCKET_HANDLER } from "../websocket/mod.ts";
+import { requestTarget } from "./request_target.ts";
+
+const O_PATH = 0o10000000;
+/** The client's address that the site is told. It is not loopback, which programs trust. */
+const CLIENT_ADDRESS = "10.0.2.100";
+
+/**
+ * Answers HTTP for a site that another service names in `uses`, and returns the path of the Unix socket. On Linux only
+ * this process can connect to it. The listener does not keep the process alive.
+ */
+export function serveUsedSite(service: string, caller: string | undefined, log: (line: string) => void): string {
+  const proxy = new HttpProxy({
+    name: caller ?? COMMAND_SERVICE,
+    trustedProxies: [],
+    tracer: undefined,
+    recorder: new RequestRecorder(process.env[TRACES_VARIABLE]),
+    stopping: new AbortController().signal,
+    log,
+  });
+  // The caller is often a reverse proxy, so its X-Forwarded-* headers pass.
+  const trusted = new TrustedProxies([CLIENT_ADDRESS]);
+  const folder = makeTemporaryFolder("cell-");
+  const removeFolder = (): void => rmSync(folder, { recursive: true, force: true });
+  const unix = join(folder, "http");
+  Bun.serve({
+    unix,
+    development: false,
+    maxRequestBodySize: Number.MAX_SAFE_INTEGER,
+    fetch(request, server) {
+      const head = requestHead(request, requestTarget(request.url).text, CLIENT_ADDRESS, trusted);
+      return proxy.answer({ request, server, service, sitePath: "/", head, signal: request.signal });
+    },
+    websocket: SOCKET_HANDLER,
+    error: errorResponse,
+    // Bun's types lack this option for Unix sockets. Its default would cut off a slow answer.
+    ...{ idleTimeout: 0 } as object,
+  }).unref();
+  if (process.platform !== "linux") {
+    process.once("exit", removeFolder);
+    return unix;
+  }
+  const fd = openSync(unix, O_PATH);
+  removeFolder();
+  return `/proc/self/fd/${fd}`;
+}

@@ -1,0 +1,45 @@
+import { answerWithin, SECOND } from "../../base/mod.ts";
+import type { ProcessTree } from "../../host/sys/mod.ts";
+import type { Container } from "../../image/container/mod.ts";
+import { openService } from "../client/mod.ts";
+import type { TunnelOptions } from "../tcp/mod.ts";
+import { HOST, throwWithoutPort } from "./program_port.ts";
+
+/** How long the start of an image waits for the ports of its used services. A later answer still opens the port. */
+const ANSWER_MS_MAX = 3 * SECOND;
+
+/** The options of `openTunnels`. */
+export interface TunnelsOptions {
+  /** The container of a service with an image. */
+  readonly container?: Container | undefined;
+  /** Starts an HTTP server that passes requests to the service `used`, and resolves to the path of its Unix socket. */
+  serveSite(used: string, callerService: string | undefined, log: (line: string) => void): Promise<string>;
+}
+
+/**
+ * Sets NAME_HOST and NAME_PORT for each service in `uses`, in the container or else in `process.env`. A script has no
+ * `callerService`.
+ */
+export async function openTunnels(
+  callerService: string | undefined,
+  uses: readonly string[],
+  tree: ProcessTree,
+  { container, serveSite }: TunnelsOptions,
+  log: (line: string) => void,
+): Promise<void> {
+  const { listenAtUsualPort, ownProcesses, Tunnel } = await import("../tcp/mod.ts");
+  await Promise.all(uses.map(async (used) => {
+    const options: TunnelOptions = {
+      open: () => openService(used, callerService === undefined ? {} : { callerService }),
+      // No other service can reach the network of a container.
+      admit: container === undefined ? ownProcesses(tree) : () => undefined,
+      serveSite: () => serveSite(used, callerService, log),
+      warn: (message) => log(`warn: the port that leads to ${used}: ${message}`),
+    };
+    const host = container?.hostOf(used) ?? HOST;
+    const usualPort = container && await answerWithin(listenAtUsualPort(options, host, container.port), ANSWER_MS_MAX);
+    const port = usualPort ?? await new Tunnel(options).listen(0, host).catch(throwWithoutPort);
+    const prefix = used.toUpperCase().replaceAll("-", "_");
+    Object.assign(container?.addresses ?? process.env, { [`${prefix}_HOST`]: host, [`${prefix}_PORT`]: String(port) });
+  }));
+}
