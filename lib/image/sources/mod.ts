@@ -6,7 +6,8 @@
  * - A tag is resolved by HEAD, which Docker Hub does not count as a pull. Without a digest in the answer, GET follows.
  * - The first request has no login. The challenge of its 401 asks for Basic, or names the server of bearer tokens. A later
  *   401 renews the token, so no clock is needed.
- * - Redirects are followed here, not by `fetch`. Only the registry's own origin gets the token and may ask for a login.
+ * - Redirects are followed here, not by `fetch`. A token goes only to the origin that has asked for it, and any
+ *   other origin than the registry's gets an anonymous one.
  * - Plain HTTP is used only if both the registry and the target are on loopback.
  * - 408, 429, 5xx and broken connections are retried, after `Retry-After` if that is short.
  * - A server may ignore `Range`. The `urls` of a layer are never followed.

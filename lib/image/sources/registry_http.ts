@@ -14,8 +14,8 @@ const HEADERS_TIMEOUT_MS = 30 * SECOND;
 export interface RegistryRequest {
   readonly method: "GET" | "HEAD";
   readonly headers?: Readonly<Record<string, string>>;
-  /** It is sent only to the origin of the first URL. */
-  readonly authorization?: string | undefined;
+  /** The header `Authorization` for each origin that gets one. */
+  readonly authorizations?: ReadonlyMap<string, string | undefined>;
   readonly signal: AbortSignal | undefined;
 }
 
@@ -38,10 +38,7 @@ export function referredUrl(location: string, from: URL): URL {
 /** Sends a request, follows redirects and retries. Returns the last response, of any status. Throws UNAVAILABLE without one. */
 export async function send(first: URL, request: RegistryRequest): Promise<Response> {
   for (let url = first, redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
-    const response = await sendWithRetries(
-      url,
-      url.origin === first.origin ? request : { ...request, authorization: undefined },
-    );
+    const response = await sendWithRetries(url, request);
     const location = response.headers.get("location");
     if (!REDIRECTS.includes(response.status) || location === null) return response;
     await response.body?.cancel();
@@ -69,8 +66,9 @@ async function sendWithRetries(url: URL, request: RegistryRequest): Promise<Resp
 
 async function sendOnce(
   url: URL,
-  { method, headers, authorization, signal }: RegistryRequest,
+  { method, headers, authorizations, signal }: RegistryRequest,
 ): Promise<Response | CellError> {
+  const authorization = authorizations?.get(url.origin);
   const late = new AbortController();
   const timer = setTimeout(() => late.abort(), HEADERS_TIMEOUT_MS);
   try {

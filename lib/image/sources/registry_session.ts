@@ -8,7 +8,7 @@ import { isOnLoopback, referredUrl, type RegistryRequest, send } from "./registr
 export class RegistrySession {
   readonly #base: URL;
   readonly #basic: string | undefined;
-  #authorization: string | undefined;
+  readonly #authorizations = new Map<string, string | undefined>();
 
   /** `credentials` are "user:password". */
   constructor(private readonly reference: RegistryReference, credentials: string | undefined) {
@@ -24,14 +24,17 @@ export class RegistrySession {
   /** Requests a path within the repository, and logs in if the registry asks. The response may have any status. */
   async request(path: string, request: RegistryRequest): Promise<Response> {
     const ask = (): Promise<Response> =>
-      send(new URL(path, this.#base), { ...request, authorization: this.#authorization });
+      send(new URL(path, this.#base), { ...request, authorizations: this.#authorizations });
     const response = await ask();
-    if (response.status !== 401 || new URL(response.url).origin !== this.#base.origin) return response;
+    if (response.status !== 401) return response;
+    const asker = new URL(response.url);
+    const login = asker.origin === this.#base.origin ? this.#basic : undefined;
     const challenges = parseChallenges(response.headers.get("www-authenticate") ?? "");
     const bearer = challenges.get("bearer");
-    if (bearer === undefined && !(challenges.has("basic") && this.#basic)) return response;
+    if (bearer === undefined && !(challenges.has("basic") && login)) return response;
     await response.body?.cancel();
-    this.#authorization = bearer === undefined ? this.#basic : `Bearer ${await this.#token(bearer, request.signal)}`;
+    const token = bearer && await this.#token(bearer, asker, login, request.signal);
+    this.#authorizations.set(asker.origin, token === undefined ? login : `Bearer ${token}`);
     return await ask();
   }
 
@@ -57,17 +60,22 @@ export class RegistrySession {
     );
   }
 
-  async #token(challenge: ReadonlyMap<string, string>, signal: AbortSignal | undefined): Promise<string> {
+  async #token(
+    challenge: ReadonlyMap<string, string>,
+    asker: URL,
+    login: string | undefined,
+    signal: AbortSignal | undefined,
+  ): Promise<string> {
     const [realm, service] = [challenge.get("realm"), challenge.get("service")];
     if (!realm) {
-      throw new CellError("FAILED_PRECONDITION", `${this.#base.host} asks for a token, but names no server for it`);
+      throw new CellError("FAILED_PRECONDITION", `${asker.host} asks for a token, but names no server for it`);
     }
-    const url = referredUrl(realm, this.#base);
+    const url = referredUrl(realm, asker);
     if (service) url.searchParams.set("service", service);
-    // A mirror may ask for the scope of another name, and some registries ask for none.
-    const scopes = [`repository:${this.reference.repository}:pull`, ...challenge.get("scope")?.match(/\S+/g) ?? []];
-    for (const scope of new Set(scopes)) url.searchParams.append("scope", scope);
-    const response = await send(url, { method: "GET", authorization: this.#basic, signal });
+    // GHCR refuses a scope beyond the one that it has asked for. Artifactory and GCR may ask for none.
+    const scopes = challenge.get("scope")?.match(/\S+/g) ?? [`repository:${this.reference.repository}:pull`];
+    for (const scope of scopes) url.searchParams.append("scope", scope);
+    const response = await send(url, { method: "GET", authorizations: new Map([[url.origin, login]]), signal });
     if (!response.ok) throw await this.refusal(response);
     const bytes = await collectDocument(response.body, "the token");
     const fields = orElse(() => fieldsOf(parseDocument(bytes, "the token"), "the token"), undefined);
