@@ -82,6 +82,7 @@ async function runAgent(
     workerCommand: selfCommand("__worker"),
     confineCommand: selfCommand("__confine"),
     aliveCommand: selfCommand("registry", "alive", "--if-due"),
+    imageCommand: selfCommand("__image"),
     bridgeCommand: selfCommand("__bridge"),
     command,
     versionCommand: selfCommand("--version"),

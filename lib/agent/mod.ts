@@ -24,6 +24,7 @@
  *     crash_log/      finds in an instance's log why it ended
  *     worker/         the process of one instance
  *     socket_bridge/  a Unix socket for a service on another node
+ *     images/         gets container images from other nodes and from registries
  *     backup/         saves a home in one file, and restores it
  *     doctor/         the checks of `cell doctor`
  *     process/        starts, signals and finds the workers' processes

@@ -37,6 +37,15 @@ export const SPECIES_CONDITION: string = `${SPECIES}=1`;
 /** The placement condition that selects nodes that read manifests of format 8. */
 export const FORMAT_8_CONDITION: string = `${FORMAT_8}=1`;
 
+/** The ability to run images counts as this program. So a node tests it only while a service needs it, and repeatedly. */
+export const IMAGE_SUPPORT: string = "@images";
+
+/** The placement condition that selects nodes that can run container images. */
+export const IMAGES_CONDITION: string = `${LACKS}${IMAGE_SUPPORT}!=1`;
+
+/** The phrase after the name of a node that runs Cell 0.2.0 or earlier. */
+export const TOO_OLD_FOR_IMAGES: string = "runs a cell that is too old for images";
+
 /** Marks a service with `failover = "manual"`. Every node meets this condition. */
 export const MANUAL_FAILOVER_CONDITION: string = "_failover!=automatic";
 
@@ -47,7 +56,8 @@ export const COPIES_TEXT: string =
 /** The message that explains why a service is limited to one instance per node, and how to lift the limit. */
 export const ONE_PER_NODE_TEXT: string =
   "a service with [cell.tcp], or with {data} in its command, has one instance on a node, " +
-  "because two would share the data folder. If they can, write max_replicas below [cell.biology] in cell.toml";
+  "because two would share the data folder. If they can, write max_replicas below [cell.biology] in cell.toml. " +
+  "An image with volumes always has one";
 
 /** The requirements that a package with `command`, `uses`, `[cell.http]` or `[cell.tcp]` places on a machine. */
 export interface MachineNeeds {
@@ -127,6 +137,9 @@ export function decodeConditions(where: readonly string[]): Conditions {
 export function unmetText(conditions: readonly string[], labels: Labels): string | undefined {
   const unmet = unmetCondition(conditions, labels);
   if (unmet === undefined) return undefined;
+  const hasImage = conditions.includes(IMAGES_CONDITION);
+  if (hasImage && isMachineTerm(unmet) && labels[FORMAT_8] === undefined) return TOO_OLD_FOR_IMAGES;
+  if (unmet === IMAGES_CONDITION) return "cannot run images: cell doctor there says why";
   if (unmet.startsWith(PROGRAMS)) return "runs a cell that is too old for programs, HTTP and TCP";
   if (unmet === BEFORE_RELEASE_CONDITION) return "runs a cell that is too old for before_release";
   if (unmet === CRON_CONDITION) return "runs a cell that is too old for schedules";
@@ -139,7 +152,9 @@ export function unmetText(conditions: readonly string[], labels: Labels): string
       ? "runs a cell that is too old for [cell.data]"
       : `is ${labels[PLATFORM]}, and [cell.data] needs Linux`;
   }
-  if (unmet.startsWith(PLATFORM)) return `is ${labels[PLATFORM]}, and the program is for ${unmet.split("=")[1]}`;
+  if (unmet.startsWith(PLATFORM)) {
+    return `is ${labels[PLATFORM]}, and the ${hasImage ? "image" : "program"} is for ${unmet.split("=")[1]}`;
+  }
   if (unmet.startsWith("arch=") && labels["arch"]) return `does not meet ${unmet}: it has arch=${labels["arch"]}`;
   const [program] = programsIn([unmet]);
   return program === undefined ? `does not meet ${unmet}` : `lacks the program ${program}`;

@@ -67,6 +67,8 @@ export {
   CRON_CONDITION,
   decodeConditions,
   FORMAT_8_CONDITION,
+  IMAGE_SUPPORT,
+  IMAGES_CONDITION,
   isMachineTerm,
   machineConditions,
   machineLabels,
@@ -75,6 +77,7 @@ export {
   programsIn,
   SPECIES_CONDITION,
   STAGE_CONDITION,
+  TOO_OLD_FOR_IMAGES,
   unmetText,
 } from "./machine_conditions.ts";
 export { CONTROLS, escapeControl } from "./control_characters.ts";

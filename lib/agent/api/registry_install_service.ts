@@ -204,6 +204,13 @@ async function installedCode({ name, package: sha256, origin, env = {} }: Instal
   checkEnvironment(env, "the environment");
   Object.values(origin.aliases).forEach(assertUserServiceName);
   const code = await codeOf({ service: origin.service, package: sha256, mode: "deploy" });
+  // The author's signature would cover no source of the image, and its reference could name any address.
+  if (packageManifest(sha256).image !== undefined) {
+    throw new CellError(
+      "INVALID_ARGUMENT",
+      `installing ${name}: its package names an image. Deploy images with cell deploy`,
+    );
+  }
   if (roleOf(sha256) === undefined) return code;
   throw new CellError("INVALID_ARGUMENT", `installing ${name}: its package claims to be a role of cell`);
 }

@@ -2,7 +2,8 @@ import { AuthorityService, Cluster, ClusterService } from "../../cluster/mod.ts"
 import { type Claim, keysDirectory, type NodeSettings } from "../../host/home/mod.ts";
 import { type AgentProcess, AgentService, RegistryInstallService, ServiceTrustService } from "../api/mod.ts";
 import { SyncService } from "../data_adapter/mod.ts";
-import { FleetWiring, heldBackOf } from "../fleet_adapter/mod.ts";
+import { FleetWiring, heldBackOf, peerSources } from "../fleet_adapter/mod.ts";
+import { NodeImages } from "../images/mod.ts";
 import { ReleaseSandboxes } from "../process/mod.ts";
 import { LocalRoles, LocalServices } from "../services/mod.ts";
 import { BridgeProcesses, ReachRpcHandler } from "../socket_bridge/mod.ts";
@@ -34,6 +35,7 @@ export interface AgentPartsOptions extends AgentOptions {
  * part that is built after it through a function, which it must not call from its constructor.
  */
 export class AgentParts {
+  readonly images: NodeImages;
   readonly services: LocalServices;
   readonly cluster: Cluster;
   readonly kept: FleetWiring;
@@ -51,10 +53,11 @@ export class AgentParts {
     const { agent, claim, settings, store, log } = options;
     const inherited = findInheritance();
     const heldBack = heldBackOf(store.services(), inherited.workers.map(({ id }) => id.service));
+    const images = this.images = this.#createImages();
     const local = this.services = this.#createServices(heldBack);
     const node = new AgentService(local, agent);
     const cluster = this.cluster = this.#createCluster();
-    const { fleet, leases } = this.kept = new FleetWiring({ local, node, cluster, settings, heldBack, log });
+    const { fleet, leases } = this.kept = new FleetWiring({ local, node, images, cluster, settings, heldBack, log });
     this.events = new EventHubAdapter(local, cluster, fleet, settings.id, log);
     this.domains = new DomainsAdapter({ local, cluster, fleet, settings, log });
     this.gatewayFeed = new GatewayFeedAdapter({ local, cluster, kept: this.kept, domains: this.domains });
@@ -65,11 +68,22 @@ export class AgentParts {
     this.handlers = this.#createHandlers(node);
   }
 
+  #createImages(): NodeImages {
+    return new NodeImages({
+      command: this.options.imageCommand,
+      peers: () => peerSources(this.cluster),
+      loginOf: (service) => this.kept.registryLoginOf(service),
+      makeRoom: (isShort) => this.services.makeRoom(undefined, isShort),
+      log: this.options.log,
+    });
+  }
+
   #createServices(heldBack: ReadonlySet<string>): LocalServices {
     const { store, settings, workerCommand, confineCommand, log } = this.options;
     const roles = new LocalRoles(this.options);
     const supervisor = new Supervisor({
       store,
+      images: this.images,
       inProcessRoles: roles.inProcess,
       isOff: (service) => roles.isOff(service) || heldBack.has(service.name),
       environmentOf: (service, release) => this.kept.environmentOf(service, release),
@@ -88,6 +102,10 @@ export class AgentParts {
       sealed: () => this.kept.sealed,
       clusterSites: () => this.kept.sites,
       sparedPackages: () => this.kept.fleet.releaseArtifacts()?.map((release) => release.package),
+      pruneImages: (kept, isUrgent) => {
+        const ready = [...store.services().flatMap(({ releases }) => releases), ...this.kept.images.wanted()];
+        return this.images.prune(kept, ready.map((release) => release.package), isUrgent);
+      },
       announce: () => this.events.announce(),
       log,
     });

@@ -23,12 +23,18 @@ import { TakeoverSettings } from "./secrets/takeover_settings.ts";
 import { SpeciesMonitor } from "./species/species_monitor.ts";
 import { SpeciesService } from "./species/species_service.ts";
 import { StandInSockets } from "./species/stand_in_sockets.ts";
+import { readBlob } from "../../image/store/mod.ts";
+import { REGISTRY_LOGIN_SECRET } from "../../project/package/mod.ts";
+import type { NodeImages } from "../images/mod.ts";
+import { ImagesService } from "./images/images_service.ts";
+import { KeptImages } from "./images/kept_images.ts";
 import { FailoverWait } from "./orders/failover_wait.ts";
 
 /** The parts of the agent that the fleet is put together from. */
 export interface FleetWiringOptions {
   readonly local: LocalServices;
   readonly node: AgentService;
+  readonly images: NodeImages;
   readonly cluster: Cluster;
   readonly settings: NodeSettings;
   /** See `heldBackOf`. */
@@ -57,6 +63,7 @@ export class FleetWiring {
   readonly artifacts: FleetArtifacts;
   readonly sealed: LocalSealedSettings;
   readonly sites: SitesService;
+  readonly images: KeptImages;
   readonly scope: ClusterScope;
   /** The objects that handle the agent's fleet methods. */
   readonly handlers: readonly object[];
@@ -88,6 +95,7 @@ export class FleetWiring {
     this.#standIns = new StandInSockets(local, (name, species) => this.#species.wakeHere(name, species), log);
     this.#monitor = new SpeciesMonitor(local, cluster, fleet, this.#standIns, log);
     this.#species = new SpeciesService(local, cluster, fleet, this.#monitor, heldBack);
+    this.images = new KeptImages(fleet, artifacts, options.images);
     this.sites = new SitesService(local, fleet);
     this.sealed = new LocalSealedSettings({ fleet, artifacts });
     this.takeover = new TakeoverSettings(local, cluster, { fleet, artifacts });
@@ -102,7 +110,7 @@ export class FleetWiring {
     const merger = new SecretMerger(fleet, this.editor, log);
     this.handlers = this.#createHandlers(deploys, merger);
 
-    for (const part of [scaled, merger, leases, this.#monitor]) {
+    for (const part of [scaled, merger, leases, this.#monitor, this.images]) {
       fleet.subscribe({ onDesiredState: (service) => part.review(service) });
     }
     cluster.answer({
@@ -110,6 +118,7 @@ export class FleetWiring {
         artifacts.manager.hold({ service, package: sha256, settings: sealed || undefined }, caller.node),
       keptPackage: (_caller, sha256) => artifacts.manager.servePackage(sha256),
       keptChanges: (_caller, sha256, base) => artifacts.manager.servePackage(sha256, base),
+      imageBlob: (_caller, digest, offset) => readBlob(digest, offset),
       sealedFile: (caller, id) => artifacts.manager.serveFile(id, caller.node),
     });
   }
@@ -160,6 +169,7 @@ export class FleetWiring {
       this.#species,
       new AppsService(local, cluster, this),
       new SecretsService(local, this),
+      new ImagesService(this.options.images, this.images, fleet),
       new PreviewService(local, node, this),
     ];
   }
@@ -199,6 +209,15 @@ export class FleetWiring {
       open: (name, settings) => this.artifacts.manager.settings.open(name, settings),
       fenceOf: (name) => this.leases.fenceOf(name),
     });
+  }
+
+  /** Returns the registry's login among a service's newest secrets, or those that wait for its first deploy. */
+  async registryLoginOf(service: string): Promise<string | undefined> {
+    const kept = await this.fleet.isKept(service) ? this.fleet.current(service) : undefined;
+    const settings = kept?.settings ?? this.options.local.store.service(service)?.releases.at(-1)?.marks.sealed ??
+      await this.sealed.waiting(service);
+    return settings &&
+      await this.artifacts.manager.settings.secretOf({ service, package: "", settings }, REGISTRY_LOGIN_SECRET);
   }
 
   /** Starts the fleet. Call it once the cluster has determined whether its network is on. */

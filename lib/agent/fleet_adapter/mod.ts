@@ -1,6 +1,6 @@
 /**
  * Ties the fleet (`lib/cluster/fleet`), which places kept services on nodes, to this node's supervisor. `FleetWiring`
- * puts the pieces of four folders together.
+ * puts the pieces of five folders together.
  *
  * - `orders/`: `OrderExecutor` carries the fleet's orders out as local deploys, with packages and sealed settings from
  *   `FleetArtifacts`. `orders/takeover.ts` remembers a deployment by hand until the kept release that replaces it has
@@ -9,7 +9,9 @@
  *   `FailoverWait` holds callers back while an `exactly-one` service moves to another node. `orders/service_files.ts`
  *   says whether a service has files of its own, and `FirstFileWatcher` notices the first one.
  * - `applications/`: the agent's methods for the history, the lock, the stages and the hosts of an application.
+ * - `images/`: the agent's methods for images, and the nodes that get a kept service's image before they need it.
  * - `secrets/`: the methods of `cell secret`, and the sealed settings of services that were deployed by hand.
  * - `species/`: which API versions are still called, and the sockets that steer generated clients between them.
  */
 export { FleetWiring, heldBackOf } from "./fleet_wiring.ts";
+export { peerSources } from "./images/peer_sources.ts";

@@ -15,10 +15,11 @@ import type { ReleaseCode, ReleaseMarks } from "../state/mod.ts";
 
 /** The placeholder that is shown instead of a variable's value. */
 const HIDDEN = "(hidden)";
+const SHORT_DIGEST_LENGTH = "sha256:".length + 12;
 
 /** The part of a package's manifest that a preview compares. */
 export type ComparedManifest = Partial<
-  Pick<ReturnType<typeof packageManifest>, "isPublic" | "settings" | "allow" | "routing" | "capsid">
+  Pick<ReturnType<typeof packageManifest>, "isPublic" | "settings" | "allow" | "routing" | "capsid" | "image">
 >;
 
 /** A service before or after a deploy. */
@@ -45,13 +46,14 @@ export interface PreviewNotes {
 export function comparedManifest(sha256: string): ComparedManifest | undefined {
   const manifest = orElse(() => packageManifest(sha256), undefined);
   if (manifest === undefined) return undefined;
-  const { isPublic, settings, allow, routing, capsid } = manifest;
+  const { isPublic, settings, allow, routing, capsid, image } = manifest;
   return {
     ...isPublic && { isPublic },
     ...settings && { settings },
     ...allow && { allow },
     ...routing && { routing },
     ...capsid && { capsid },
+    ...image && { image },
   };
 }
 
@@ -98,7 +100,7 @@ function differences(before: ReadonlyMap<string, string>, after: ReadonlyMap<str
 function textsOf(description: ServiceDescription): Map<string, string> {
   const { package: sha256, marks, settings, cluster, manifest = comparedManifest(sha256) } = description;
   const { replicas, minReplicas, maxReplicas, idleMs, rules, swap } = settings;
-  const { http, isTcp, ...program } = programSettings(manifest ?? {});
+  const { http, isTcp, image, ...program } = programSettings(manifest ?? {});
   const data = dataSettings(manifest ?? {});
   const texts = settingTexts({
     service: {
@@ -109,7 +111,14 @@ function textsOf(description: ServiceDescription): Map<string, string> {
       idleMs: idleMs === IDLE_MS_DEFAULT ? undefined : idleMs,
     },
     settings: releaseSettings(manifest ?? {}),
-    program,
+    program: { ...program, command: program.command?.length ? program.command : undefined },
+    image: image && {
+      ...image,
+      reference: `${image.reference} (${manifest?.image?.digest.slice(0, SHORT_DIGEST_LENGTH)})`,
+      volumes: image.volumes.length > 0 ? image.volumes : undefined,
+      mounts: Object.keys(image.mounts).length > 0 ? image.mounts : undefined,
+      [isTcp ? "tcpPort" : "httpPort"]: image.port,
+    },
     data,
     http: marks.origin === undefined ? http : { ...http, hosts: marks.origin.hosts },
     scaling: rules,
@@ -136,7 +145,7 @@ function textsOf(description: ServiceDescription): Map<string, string> {
  * off.
  */
 function sandboxText(manifest: ComparedManifest | undefined, { origin, predatesSandbox }: ReleaseMarks): string {
-  if (origin !== undefined) return "own files";
+  if (origin !== undefined || manifest?.image !== undefined) return "own files";
   if (manifest === undefined) return UNKNOWN_VALUE;
   const { capsid } = manifest;
   if (capsid === undefined) return predatesSandbox ? "none" : "whole machine";

@@ -22,6 +22,8 @@ export interface LocalServicesPorts {
   clusterSites(): ClusterSites;
   /** Returns the packages to keep although no local release needs them; undefined while that is not known. */
   sparedPackages(): readonly string[] | undefined;
+  /** Removes the images that none of these packages needs. Returns whether a later run may remove more. */
+  pruneImages(packages: ReadonlySet<string>, isUrgent: boolean): Promise<boolean>;
   announce(): Promise<void>;
   log(line: string): void;
 }
@@ -98,13 +100,13 @@ export class LocalServices {
   }
 
   /**
-   * Prepares for a new package: if the disk is short of room, removes the packages of forgotten releases at once, except
-   * `base`. A failure is logged.
+   * Prepares for a new package or image: if the disk `isShort` of room, removes those of forgotten releases at once,
+   * except the package `base`. A failure is logged.
    */
-  async makeRoom(base?: string): Promise<void> {
+  async makeRoom(base?: string, isShort: boolean = isShortOfRoom()): Promise<void> {
     // The new package may never be deployed on this node.
     this.#pruneLater();
-    if (!isShortOfRoom()) return;
+    if (!isShort) return;
     this.#beginPruning({ isUrgent: true, base });
     await this.pruningDone();
   }
@@ -162,7 +164,12 @@ export class LocalServices {
     const kept = new Set([...neededBefore, ...this.#neededPackages(), ...spared, ...offered]);
     if (hasPackagesBesides(kept)) this.#pruneLater();
     if (base !== undefined) kept.add(base);
-    for (const sha256 of await prunePackages(kept, { isUrgent })) this.ports.log(`removed the package ${sha256}`);
+    const [removed, hasYoungImages] = await Promise.all([
+      prunePackages(kept, { isUrgent }),
+      this.ports.pruneImages(kept, isUrgent),
+    ]);
+    if (hasYoungImages) this.#pruneLater();
+    for (const sha256 of removed) this.ports.log(`removed the package ${sha256}`);
     if (!this.#isEnding) await this.assets.updateAll();
   }
 

@@ -1,11 +1,12 @@
 import { CellError } from "../../base/mod.ts";
 import type { Effect, ServiceSpec } from "../core/mod.ts";
 import type { DeployedServices } from "../deployed/mod.ts";
+import type { NodeImages } from "../images/mod.ts";
 import type { StateStore, StoredRelease } from "../state/mod.ts";
 import { BeforeReleaseRuns, type Tasks } from "../tasks/mod.ts";
 
-/** The parts of the supervisor that `before_release` needs. */
-interface Supervision {
+/** The parts of the supervisor that are needed to hold a release back. */
+export interface Supervision {
   readonly deployed: DeployedServices;
   readonly tasks: Tasks;
   apply(effects: readonly Effect[]): void;
@@ -22,11 +23,12 @@ export function blockOf({ marks: { beforeRelease: mark } }: StoredRelease): Serv
  * Creates the runner of `before_release` hooks for a supervisor. If a hook fails, a candidate release is aborted; any
  * other release stores the failure.
  */
-export function beforeReleaseRunsOf(supervisor: Supervision, store: StateStore): BeforeReleaseRuns {
+export function beforeReleaseRunsOf(supervisor: Supervision, store: StateStore, images: NodeImages): BeforeReleaseRuns {
   const { deployed, tasks } = supervisor;
   return new BeforeReleaseRuns(tasks, deployed, {
     tell: (service, level, message) =>
       supervisor.apply([{ kind: "event", service, number: undefined, level, message }]),
+    lacksImage: (release) => images.missingFor(release.package) !== undefined,
     settle(service, { number, role }, failure) {
       const isGivenUp = failure !== undefined && role === "candidate";
       if (isGivenUp) store.abort(service, number, failure.split("\n")[0]!);

@@ -39,6 +39,8 @@ import { recordRolloutResult, type ResultEffect } from "./record_rollout_result.
 import { WorkerStats } from "./worker_stats.ts";
 import { type BeforeReleaseRuns, type TaskLeases, Tasks } from "../tasks/mod.ts";
 import { beforeReleaseRunsOf, blockOf } from "./before_release.ts";
+import type { ImageWaits, NodeImages } from "../images/mod.ts";
+import { imageWaitsOf } from "./missing_images.ts";
 import { updateSharedView } from "./shared_view.ts";
 
 /** The retry delay after a rollout result could not be stored, as on a full disk. */
@@ -49,6 +51,7 @@ const KILLED_MS_MAX = 2 * SECOND;
 /** The dependencies and options of `Supervisor`. */
 export interface SupervisorOptions extends ScalingOptions {
   readonly store: StateStore;
+  readonly images: NodeImages;
   /** The roles that run inside this process. */
   readonly inProcessRoles: readonly RoleEntry[];
   /** Whether a service is to be ignored, as if it were not deployed. */
@@ -88,6 +91,7 @@ export class Supervisor {
   /** Services whose logs are kept when they leave this node, because no user has removed them. */
   readonly sparedLogs = new Set<string>();
   #beforeRelease: BeforeReleaseRuns | undefined;
+  readonly #imageWaits: ImageWaits;
   readonly #restarts: RestartCounts;
   readonly #starts: StartMonitor;
   readonly #listings: ListingConflicts;
@@ -103,6 +107,7 @@ export class Supervisor {
     this.sandboxes = options.sandboxes;
     this.#listings = new ListingConflicts((release) => this.sandboxes?.givesOwnView(release) === true, log);
     this.deployed = new DeployedServices(store, isOff, options.onReloaded);
+    this.#imageWaits = imageWaitsOf(this, store, options.images);
     this.#restarts = new RestartCounts(store, log);
     const timing = {
       heartbeatMs,
@@ -150,13 +155,21 @@ export class Supervisor {
     for (const { name } of this.deployed.all()) this.#showFiles(name);
     this.scaled.review();
     for (const service of this.deployed.all()) this.apply(this.core.setSpec(this.#specOf(service), this.now()));
-    this.#beforeRelease = beforeReleaseRunsOf(this, this.options.store);
+    this.#beforeRelease = beforeReleaseRunsOf(this, this.options.store, this.options.images);
     this.tick();
   }
 
   /** Passes a service's stored state to the core. Call it after the service was changed or removed. */
   reload(name: string): void {
     this.#follow(name, this.deployed.reload(name));
+  }
+
+  /** Passes a service to the core again, after a change that is not part of its stored state. */
+  refreshSpec(name: string): void {
+    const service = this.deployed.get(name);
+    if (service === undefined) return;
+    this.apply(this.core.setSpec(this.#specOf(service), this.now()));
+    this.options.onEvent?.(name);
   }
 
   /** Applies a change that could not be stored; undefined removes the service. The next `reload` undoes it. */
@@ -319,6 +332,7 @@ export class Supervisor {
     let pid: number;
     try {
       if (code === undefined) throw new Error(`release ${release} is gone`);
+      if (this.#imageWaits.blockOf(id.service, code)) throw new Error("its image is missing, and is pulled again");
       this.#memory.assertHeadroom();
       checkDataDisk(id.service);
       const env = this.options.environmentOf?.(id.service, code) ?? code.env;
@@ -450,7 +464,7 @@ export class Supervisor {
         ...ofSpecies,
         beside,
         timeouts: timeoutsOf(release.package),
-        blocked: blockOf(release),
+        blocked: this.#imageWaits.blockOf(service.name, release) ?? blockOf(release),
       };
     });
     const mode = scalingModeOf(service);

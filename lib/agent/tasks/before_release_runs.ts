@@ -19,6 +19,7 @@ const INTERRUPTED = "was interrupted";
 /** The operations of the supervisor that `BeforeReleaseRuns` uses. */
 export interface BeforeReleaseHost {
   tell(service: string, level: "info" | "error", message: string): void;
+  lacksImage(release: StoredRelease): boolean;
   /**
    * Stores the result of a `before_release` hook, and lets the release start or aborts it. Throws like `StateStore`.
    */
@@ -51,7 +52,7 @@ export class BeforeReleaseRuns {
     }
     for (const service of this.#marked.services) {
       const release = this.#dueOf(service);
-      if (release === undefined || this.#runs.has(service)) continue;
+      if (release === undefined || this.#runs.has(service) || this.host.lacksImage(release)) continue;
       this.#runs.set(service, { release });
       outsideCalls(() => void this.#run(service, release).then(() => (this.#runs.delete(service), this.review())));
     }

@@ -1,5 +1,6 @@
-import { type Labels, machineLabels } from "../../base/mod.ts";
+import { IMAGE_SUPPORT, type Labels, machineLabels, orElse } from "../../base/mod.ts";
 import type { NodeSettings } from "../../host/home/mod.ts";
+import { imageProblem } from "../../image/container/mod.ts";
 import { hasProgram } from "../../project/package/mod.ts";
 import { type FleetCoreOptions, MANAGERS_BYTES_MAX } from "./core/mod.ts";
 
@@ -27,7 +28,10 @@ export function localNodeSpec(
 
 /** The labels for this machine's processor, and for those of `programs` that it lacks. */
 export function ownMachineLabels(programs: readonly string[]): Labels {
-  const lacking = programs.filter((program) => !hasProgram(program));
+  // The test for images throws on a full disk, which is no reason to move their services away.
+  const lacking = programs.filter((program) =>
+    program === IMAGE_SUPPORT ? orElse(imageProblem, undefined) : !hasProgram(program)
+  );
   return { arch: process.arch, ...machineLabels(`${process.platform}-${process.arch}`, lacking) };
 }
 

@@ -84,6 +84,7 @@ export {
   siteText,
   type Sizing,
   type SupervisorPort,
+  unfitness,
 } from "./core/mod.ts";
 export { FleetDriver } from "./fleet_driver.ts";
 export type { Fleet } from "./fleet_interface.ts";

@@ -228,6 +228,13 @@ export const PEER_METHODS = {
     result: bytes(1 * MIB),
     resultStream: true,
   },
+  /** A blob of an image, from an offset on. Throws NOT_FOUND if this node does not have all of it. */
+  imageBlob: {
+    from: "agent",
+    params: [{ name: "digest", type: name }, { name: "offset", type: count }],
+    result: bytes(1 * MIB),
+    resultStream: true,
+  },
   /**
    * Returns a file of a service's encrypted settings; empty if this node lacks it. If the caller may read the settings,
    * the file includes a key for it.

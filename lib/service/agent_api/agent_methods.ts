@@ -11,6 +11,7 @@ import type { DataTransferApi } from "./data_transfer_api.ts";
 import type { UpgradeApi } from "./upgrade_api.ts";
 import type { ExecApi } from "./exec_api.ts";
 import type { FindingsApi } from "./findings_api.ts";
+import type { ImagesApi } from "./images_api.ts";
 import type { FleetApi } from "./fleet_api.ts";
 import type { AuthorityApi } from "./authority_api.ts";
 import type { ReadingsApi } from "./process_counters_api.ts";
@@ -40,6 +41,7 @@ export type AgentMethods =
   & DataTransferApi
   & UpgradeApi
   & ExecApi
+  & ImagesApi
   & RegistryApi
   & AuthorityApi
   & ReadingsApi

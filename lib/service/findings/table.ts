@@ -114,6 +114,14 @@ export const FINDING_RULES = {
     meaning: "A deployed service lacks a secret that it lists in `[cell] secrets`.",
     advice: "Run `cell secret set SERVICE NAME`, or take the name off the list and deploy.",
   },
+  "image-missing": {
+    group: "node",
+    severity: "warning",
+    fails: "cluster",
+    isPerNode: true,
+    meaning: "A node that may have to take a service over cannot get its image, and keeps trying.",
+    advice: "Make room on the node, start a node that has the image, or deploy the service again.",
+  },
   "disk-full": {
     group: "node",
     severity: "problem",

@@ -1,4 +1,5 @@
-import { DAY, Notifier, programsIn, unmetText } from "../../../base/mod.ts";
+import { DAY, IMAGES_CONDITION, Notifier, programsIn, unmetText } from "../../../base/mod.ts";
+import { imageProblem } from "../../../image/container/mod.ts";
 import { type Fleet, ownMachineLabels, type SiteClaim } from "../../../cluster/fleet/mod.ts";
 import { hasProgram } from "../../../project/package/mod.ts";
 import type { HttpSite, SitesApi } from "../../../service/agent_api/mod.ts";
@@ -38,6 +39,8 @@ export class SitesService implements SitesApi, ClusterSites {
   }
 
   async unfitFor(conditions: string[], service?: string): Promise<string | null> {
+    const problem = conditions.includes(IMAGES_CONDITION) ? imageProblem() : undefined;
+    if (problem !== undefined) return `cannot run images: ${problem}`;
     const release = service === undefined ? undefined : this.local.store.service(service)?.releases.at(-1);
     const env = release && await this.local.sealed.variablesOf(service!, release);
     const programs = programsIn(conditions).filter((program) => !hasProgram(program, env));

@@ -7,6 +7,7 @@ import {
 } from "../../../service/agent_api/mod.ts";
 import { CellError } from "../../../base/mod.ts";
 import type { Variables } from "../../../cluster/fleet/artifacts/mod.ts";
+import { REGISTRY_LOGIN_SECRET } from "../../../project/package/mod.ts";
 import type { ReleaseCode } from "../../state/mod.ts";
 
 /** Supplies the worker variables that are not in `state.db`: decrypted settings, and the lease's fencing token. */
@@ -21,9 +22,12 @@ export interface KeptSources {
  */
 export function workerVariables(service: string, { env, marks }: ReleaseCode, sources: KeptSources): Variables {
   const { sealed, origin, canary, kept, isLeased } = marks;
-  const opened = {
+  const { [REGISTRY_LOGIN_SECRET]: _, ...ofUser } = {
     ...env,
     ...sealed !== undefined && sources.open(service, sealed),
+  };
+  const opened = {
+    ...ofUser,
     ...origin && { [INSTALLED_VARIABLE]: JSON.stringify(origin) },
     ...kept && { [KEPT_RELEASE_VARIABLE]: String(kept.number) },
     ...canary && { [CANARY_VARIABLE]: [canary.share, ...canary.replaces].join(" ") },

@@ -32,7 +32,7 @@
  */
 export { Envelope, type Reader } from "./secret_envelope.ts";
 export { ArtifactManager, type Spread } from "./artifact_manager.ts";
-export { SOURCE_COUNT } from "./source_ranking.ts";
+export { rankSources, SOURCE_COUNT } from "./source_ranking.ts";
 export { homePackageStore } from "./home_package_store.ts";
 export { SealKey } from "./node_seal_key.ts";
 export type { SettingsChange, Variables } from "./sealed_settings.ts";

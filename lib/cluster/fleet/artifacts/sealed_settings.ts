@@ -176,6 +176,15 @@ export class SealedSettings {
     return text === undefined ? undefined : Object.fromEntries(parseEnvText(text));
   }
 
+  /** One secret of a release; undefined if it is not set, or if this node may not read it. Throws UNAVAILABLE. */
+  async secretOf(artifacts: ArtifactSet, name: string): Promise<string | undefined> {
+    const listed = (await this.listedSecrets(artifacts)).find((secret) => secret.name === name);
+    if (listed === undefined) return undefined;
+    const sources = this.fetcher.sourcesOf(artifacts);
+    await this.fetcher.opensEnvelope(await this.fetcher.envelope(artifacts.service, listed.envelope, sources), sources);
+    return this.store.envelope(listed.envelope)?.open(this.key);
+  }
+
   /** Reports whether the secrets of a release differ from those of `before`. Throws UNAVAILABLE. */
   async changesSecrets(artifacts: ArtifactSet, before: ArtifactSet | undefined): Promise<boolean> {
     const secretsOf = async (one: ArtifactSet | undefined) =>

@@ -5,6 +5,7 @@ import {
   COPIES_CONDITION,
   CRON_CONDITION,
   FORMAT_8_CONDITION,
+  IMAGES_CONDITION,
   machineConditions,
   MANUAL_FAILOVER_CONDITION,
   STAGE_CONDITION,
@@ -23,6 +24,7 @@ type Variables = { readonly [name: string]: string } | undefined;
  */
 export function conditionsOfPackage(manifest: PackageManifest, env?: Variables): string[] {
   return [
+    ...manifest.image === undefined ? [] : [IMAGES_CONDITION],
     ...conditionsOfProgram(manifest, env),
     ...beforeReleaseOf(manifest) === undefined ? [] : [BEFORE_RELEASE_CONDITION],
     ...dataSettings(manifest) === undefined ? [] : [COPIES_CONDITION],
@@ -35,8 +37,8 @@ export function conditionsOfPackage(manifest: PackageManifest, env?: Variables):
 
 function conditionsOfProgram(manifest: PackageManifest, env: Variables): string[] {
   if (manifest.format !== PROGRAM_FORMAT) return [];
-  const { tree, entry, isSingle } = manifest;
-  const [platform, ...others] = tree?.entry === undefined ? tree?.native[entry] ?? [] : [];
+  const { tree, entry, isSingle, image } = manifest;
+  const [platform, ...others] = image?.platforms ?? (tree?.entry === undefined ? tree?.native[entry] ?? [] : []);
   const program = machineProgramOf(manifest);
   return machineConditions({
     platform: others.length === 0 ? platform?.split("-", 2).join("-") : undefined,

@@ -65,8 +65,12 @@ export function runsOn(platform: string, platforms: readonly string[]): boolean 
   return platforms.some((other) => `${platform}-`.startsWith(`${other}-`));
 }
 
-/** Throws FAILED_PRECONDITION, which names the npm packages or the program, when a package lacks native files for this machine. */
-export function assertRunsHere({ service, tree }: PackageManifest): void {
+/** Throws FAILED_PRECONDITION, which names the npm packages, the program or the image, if they are for other machines. */
+export function assertRunsHere({ service, tree, image, entry }: PackageManifest): void {
+  if (image !== undefined && !runsOn(ownPlatform(), image.platforms)) {
+    const why = `the image ${entry} is for ${image.platforms.join(" and ")}`;
+    throw new CellError("FAILED_PRECONDITION", `running ${service} on ${process.platform}-${process.arch}: ${why}`);
+  }
   const native = Object.entries(tree?.native ?? {});
   if (native.length === 0) return;
   const platform = ownPlatform();

@@ -1,0 +1,67 @@
+import { answerWithin, CellError, isMachineTerm, MS } from "../../../base/mod.ts";
+import type { Fleet } from "../../../cluster/fleet/mod.ts";
+import { hasBlob, receivedBytes, renewBlob } from "../../../image/store/mod.ts";
+import type {
+  ImageBlob,
+  ImageNode,
+  ImageProgress,
+  ImageRequest,
+  ImagesApi,
+  ImageSummary,
+} from "../../../service/agent_api/mod.ts";
+import type { NodeImages } from "../../images/mod.ts";
+import type { KeptImages } from "./kept_images.ts";
+
+/** The time between two reports of a pull's progress. */
+const PROGRESS_MS = 200 * MS;
+
+type Stream<Item> = AsyncGenerator<Item, void, void>;
+
+/** Answers the agent's methods for images. A pull goes on if its caller leaves. */
+export class ImagesService implements ImagesApi {
+  constructor(private readonly images: NodeImages, private readonly kept: KeptImages, private readonly fleet: Fleet) {}
+
+  async *resolveImage(request: ImageRequest): Stream<ImageSummary> {
+    yield await this.images.resolve(request);
+  }
+
+  async *downloadImage(request: ImageRequest, digest: string, platforms: string[]): Stream<ImageProgress> {
+    yield* this.#follow(digest, this.images.download({ ...request, digest }, platforms));
+  }
+
+  async *pullImage(request: ImageRequest, digest: string): Stream<ImageProgress> {
+    yield* this.#follow(digest, this.images.pull({ ...request, digest }));
+  }
+
+  blobOffset(digest: string): Promise<number | null> {
+    renewBlob(digest);
+    return Promise.resolve(hasBlob(digest) ? null : receivedBytes(digest));
+  }
+
+  storeBlob(blob: ImageBlob, offset: number, bytes: AsyncIterable<Uint8Array>): Promise<void> {
+    let isRead = false;
+    return this.images.receive(blob, {
+      name: "the deploy",
+      async *read(_digest, wanted) {
+        if (isRead || wanted !== offset) throw new CellError("ABORTED", "its upload has to start anew. Deploy again");
+        isRead = true;
+        yield* bytes;
+      },
+    });
+  }
+
+  async imageNodes(service: string, conditions: string[], where?: string[]): Promise<ImageNode[]> {
+    await this.fleet.opened(`placing the image of ${service}`);
+    const ofUser = where ?? this.fleet.current(service)?.where.filter((one) => !isMachineTerm(one)) ?? [];
+    return this.kept.nodesOf(service, [...ofUser, ...conditions]).map(({ id, isChosen }) => ({ id, isChosen }));
+  }
+
+  async *#follow(digest: string, work: Promise<void>): Stream<ImageProgress> {
+    const ended = Promise.allSettled([work]);
+    while (await answerWithin(ended, PROGRESS_MS) === undefined) {
+      const progress = this.images.progressOf(digest);
+      if (progress !== undefined) yield progress;
+    }
+    await work;
+  }
+}

@@ -1,0 +1,97 @@
+import { IMAGES_CONDITION, SECOND, toCellError } from "../../../base/mod.ts";
+import { type Fleet, type ReleaseArtifacts, unfitness } from "../../../cluster/fleet/mod.ts";
+import { outsideCalls } from "../../../rpc/mod.ts";
+import type { KnownFinding } from "../../../service/findings/mod.ts";
+import { imageOf, type NodeImages, pullRetryMs } from "../../images/mod.ts";
+import type { FleetArtifacts } from "../orders/fleet_artifacts.ts";
+import { type FittingNode, imageNodesOf } from "./image_nodes.ts";
+
+/** How often a node checks whether it has become one of an image's nodes, while the cluster keeps any image. */
+const REVIEW_MS = 5 * SECOND;
+
+/** The attempts to get the image of one package. */
+interface Prefetch {
+  readonly service: string;
+  readonly failures: number;
+  readonly problem: string;
+  /** Infinity during an attempt. */
+  readonly retryAtMs: number;
+}
+
+/** Pulls the images of the kept services that this node may have to take over, before it needs them. */
+export class KeptImages {
+  readonly #prefetches = new Map<string, Prefetch>();
+  #timer: Timer | undefined;
+
+  constructor(
+    private readonly fleet: Fleet,
+    private readonly artifacts: FleetArtifacts,
+    private readonly images: NodeImages,
+  ) {}
+
+  /** Returns the nodes that should have the image of a release with the conditions `where`. */
+  nodesOf(service: string, where: readonly string[]): FittingNode[] {
+    const plan = this.fleet.plan(service);
+    const authors = plan?.authors ?? [this.fleet.view!.self];
+    const fitting = this.fleet.nodes().filter((node) => node.isLive && unfitness(node, where, authors) === undefined);
+    return imageNodesOf(
+      service,
+      fitting.map(({ id }) => ({
+        id,
+        isChosen: plan?.shares.has(id) === true,
+        hasCopy: (plan?.reports.get(id)?.status.copy?.state ?? "detached") !== "detached",
+      })),
+    );
+  }
+
+  /** The kept releases whose image this node should have ready. */
+  wanted(): ReleaseArtifacts[] {
+    const self = this.fleet.view?.self.id;
+    return this.#releases().filter(({ service, where }) => this.nodesOf(service, where).some(({ id }) => id === self));
+  }
+
+  /** Starts the pulls that are due. `changed` is the only service that may have changed, if that is known. */
+  review(changed?: string): void {
+    if (changed !== undefined && !this.fleet.current(changed)?.where.includes(IMAGES_CONDITION)) return;
+    clearTimeout(this.#timer);
+    if (this.images.isClosed) return;
+    const missing = this.wanted().filter((one) => !imageOf(one.package) || this.images.missingFor(one.package));
+    for (const sha256 of this.#prefetches.keys()) {
+      if (!missing.some((one) => one.package === sha256)) this.#prefetches.delete(sha256);
+    }
+    outsideCalls(() => {
+      for (const release of missing) void this.#prefetch(release);
+      if (this.#releases().length > 0) this.#timer = setTimeout(() => this.review(), REVIEW_MS).unref();
+    });
+  }
+
+  findings(): KnownFinding[] {
+    // One failure is normal: the other nodes may not know the release yet.
+    return [...this.#prefetches.values()].filter(({ failures }) => failures > 1).map(({ service, problem }) => (
+      { code: "image-missing", service, text: `this node lacks its image, and so cannot run it: ${problem}` }
+    ));
+  }
+
+  /** The releases with an image that run, or that come back if a trial fails. */
+  #releases(): ReleaseArtifacts[] {
+    return (this.fleet.releaseArtifacts() ?? []).filter(({ service, package: sha256, where, isFallback }) =>
+      where.includes(IMAGES_CONDITION) && (isFallback || this.fleet.current(service)?.package === sha256)
+    );
+  }
+
+  async #prefetch({ service, package: sha256 }: ReleaseArtifacts): Promise<void> {
+    const before = this.#prefetches.get(sha256) ?? { service, failures: 0, problem: "", retryAtMs: 0 };
+    if (performance.now() < before.retryAtMs) return;
+    this.#prefetches.set(sha256, { ...before, retryAtMs: Infinity });
+    try {
+      if (imageOf(sha256) === undefined) await this.artifacts.manager.hold({ service, package: sha256 });
+      const image = this.images.missingFor(sha256);
+      if (image !== undefined) await this.images.pull(image);
+      this.#prefetches.delete(sha256);
+    } catch (error) {
+      const failures = before.failures + 1;
+      const retryAtMs = performance.now() + pullRetryMs(failures);
+      this.#prefetches.set(sha256, { service, failures, problem: toCellError(error).message, retryAtMs });
+    }
+  }
+}

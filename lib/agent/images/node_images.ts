@@ -1,0 +1,165 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { amended, backoffMs, CellError, MINUTE, orElse, SECOND, toCellError } from "../../base/mod.ts";
+import { home } from "../../host/home/mod.ts";
+import { platformOf, summaryOf } from "../../image/format/mod.ts";
+import type { PullOptions } from "../../image/pull/mod.ts";
+import { type BlobSource, fetchBlob, pruneImages, unpackedImage } from "../../image/store/mod.ts";
+import { REGISTRY_LOGIN_SECRET } from "../../project/package/mod.ts";
+import { outsideCalls } from "../../rpc/mod.ts";
+import type { ImageBlob, ImageProgress, ImageRequest, ImageSummary } from "../../service/agent_api/mod.ts";
+import { credentialsFor, registryOf } from "./registry_login.ts";
+import { digestsOf, imageOf, type ReleaseImage } from "./release_image.ts";
+
+/** The dependencies of `NodeImages`. */
+export interface NodeImagesOptions {
+  /** See `AgentOptions.imageCommand`. */
+  readonly command: readonly string[] | undefined;
+  peers(): readonly BlobSource[];
+  loginOf(service: string): Promise<string | undefined>;
+  /** See `LocalServices.makeRoom`. */
+  makeRoom(isShort: boolean): Promise<void>;
+  log(line: string): void;
+}
+
+/** The pause after `failures` failed pulls in a row. */
+export function pullRetryMs(failures: number): number {
+  return backoffMs(failures, 1 * SECOND, 2 * MINUTE);
+}
+
+/** The images of this node. The code that pulls is loaded by the first pull. */
+export class NodeImages {
+  readonly #transfers = new Map<string, Promise<void>>();
+  readonly #progress = new Map<string, ImageProgress>();
+  readonly #closed = new AbortController();
+
+  constructor(private readonly options: NodeImagesOptions) {}
+
+  get isClosed(): boolean {
+    return this.#closed.signal.aborted;
+  }
+
+  /** Ends all pulls. The next agent resumes them. */
+  close(): void {
+    this.#closed.abort(new CellError("UNAVAILABLE", "pulling an image: the nucleus is going down"));
+  }
+
+  /** Returns the image of a package, if it has one that is not ready to run here. */
+  missingFor(sha256: string): ReleaseImage | undefined {
+    const image = imageOf(sha256);
+    // The pull reports why an image cannot be read.
+    return image && orElse(() => unpackedImage(image.digest), undefined) ? undefined : image;
+  }
+
+  /** The state of a pull or download that is under way. */
+  progressOf(digest: string): ImageProgress | undefined {
+    return this.#progress.get(digest);
+  }
+
+  /** See `ImagesApi.resolveImage`. */
+  async resolve(request: ImageRequest): Promise<ImageSummary> {
+    const { reference } = request;
+    if (registryOf(reference) === undefined) {
+      throw new CellError("INVALID_ARGUMENT", `resolving ${reference}: an agent reads no local image for a caller`);
+    }
+    const { resolveImage } = await import("../../image/pull/mod.ts");
+    const options = { folder: home(), credentials: await this.#credentialsOf(request), signal: this.#closed.signal };
+    try {
+      return summaryOf(await this.#withRoom(() => resolveImage(reference, options)));
+    } catch (error) {
+      throw withLoginAdvice(toCellError(error), request);
+    }
+  }
+
+  /** Makes an image ready to run. Throws like `pullImage`. */
+  pull(image: ReleaseImage): Promise<void> {
+    return this.#transfer(
+      image,
+      "root",
+      async (options) => (await import("../../image/pull/mod.ts")).pullImage(options),
+    );
+  }
+
+  /** See `ImagesApi.downloadImage`. */
+  download(image: ReleaseImage, names: readonly string[]): Promise<void> {
+    const platforms = names.map((name) => platformOf(name.split("-")[1]));
+    return this.#transfer(
+      image,
+      platforms.join(),
+      async (options) => (await import("../../image/pull/mod.ts")).downloadImage({ ...options, platforms }),
+    );
+  }
+
+  /** Stores an uploaded blob. Throws like `fetchBlob`. */
+  receive(blob: ImageBlob, source: BlobSource): Promise<void> {
+    return this.#withRoom(() => fetchBlob(blob, [source], { signal: this.#closed.signal }));
+  }
+
+  /**
+   * Keeps the layers for the packages `kept`, and the unpacked files only for those that are to be `ready`. Returns
+   * whether this node stores any images.
+   */
+  async prune(kept: Iterable<string>, ready: Iterable<string>, isUrgent: boolean): Promise<boolean> {
+    if (!existsSync(join(home(), "images"))) return false;
+    const removed = await pruneImages(digestsOf(kept), { isUrgent, unpacked: digestsOf(ready) });
+    for (const digest of removed) this.options.log(`removed the unpacked image ${digest}`);
+    return true;
+  }
+
+  /** Runs `work`, or joins the transfer of the same image for the same `goal`. */
+  #transfer(image: ReleaseImage, goal: string, work: (options: PullOptions) => Promise<unknown>): Promise<void> {
+    const key = `${image.service} ${image.digest} ${goal}`;
+    const run = async (): Promise<void> => {
+      const options = await this.#pullOptions(image);
+      await this.#withRoom(() => work(options));
+    };
+    const transfer = this.#transfers.get(key) ?? outsideCalls(run).finally(() => {
+      this.#transfers.delete(key);
+      this.#progress.delete(image.digest);
+    });
+    this.#transfers.set(key, transfer);
+    return transfer;
+  }
+
+  async #pullOptions(image: ReleaseImage): Promise<PullOptions> {
+    const { service, digest, reference } = image;
+    const { command, peers, log } = this.options;
+    // Other nodes may have all layers, so a login that is lost or malformed must not stop the pull.
+    const credentials = await this.#credentialsOf(image).catch((error: unknown) =>
+      void log(`warn: ${service}: pulling ${reference} without a login: ${toCellError(error).message}`)
+    );
+    const onProgress = (progress: ImageProgress): void => void this.#progress.set(digest, progress);
+    return {
+      digest,
+      reference,
+      credentials,
+      peers: peers(),
+      ...command && { command },
+      onProgress,
+      signal: this.#closed.signal,
+    };
+  }
+
+  async #credentialsOf({ service, reference, login }: ImageRequest): Promise<string | undefined> {
+    return credentialsFor(reference, login ?? await this.options.loginOf(service));
+  }
+
+  /** Runs `work`. If the disk is too full for it, prunes at once and runs it again. */
+  async #withRoom<T>(work: () => Promise<T>): Promise<T> {
+    await this.options.makeRoom(false);
+    try {
+      return await work();
+    } catch (error) {
+      if (toCellError(error).code !== "RESOURCE_EXHAUSTED") throw error;
+      await this.options.makeRoom(true);
+      return await work();
+    }
+  }
+}
+
+function withLoginAdvice(error: CellError, { service, reference }: ImageRequest): CellError {
+  if (error.code !== "UNAUTHENTICATED") return error;
+  const advice = `For a private image, give ${service} the secret ${REGISTRY_LOGIN_SECRET} with the value ` +
+    `USER:PASSWORD@${registryOf(reference)}. See cell help guide images`;
+  return amended(error, { message: `${error.message}\n${advice}` });
+}

@@ -1,0 +1,27 @@
+import { orElse, setBounded } from "../../base/mod.ts";
+import { packageManifest } from "../../project/package/mod.ts";
+import type { ImageRequest } from "../../service/agent_api/mod.ts";
+
+/** The image that a release has pinned. */
+export interface ReleaseImage extends ImageRequest {
+  readonly digest: string;
+}
+
+const REMEMBERED_PACKAGES_MAX = 2000;
+/** A package never changes, and its manifest may list thousands of files. */
+const imagesByPackage = new Map<string, ReleaseImage | undefined>();
+
+/** Returns the image of a package; undefined if it has none, or if this node cannot read the package. */
+export function imageOf(sha256: string): ReleaseImage | undefined {
+  const manifest = imagesByPackage.has(sha256) ? undefined : orElse(() => packageManifest(sha256), undefined);
+  if (manifest !== undefined) {
+    const { service, entry: reference, image } = manifest;
+    setBounded(imagesByPackage, sha256, image && { service, reference, digest: image.digest }, REMEMBERED_PACKAGES_MAX);
+  }
+  return imagesByPackage.get(sha256);
+}
+
+/** Returns the digests of the images of these packages. */
+export function digestsOf(packages: Iterable<string>): Set<string> {
+  return new Set([...packages].flatMap((sha256) => imageOf(sha256)?.digest ?? []));
+}

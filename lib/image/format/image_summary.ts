@@ -1,0 +1,25 @@
+import type { Image } from "./survey_image.ts";
+
+/** The facts about an image that a deploy records in its package. */
+export interface ImageSummary {
+  digest: string;
+  /** As nodes name them, such as "linux-x64". */
+  platforms: string[];
+  volumes: string[];
+  /** The exposed TCP ports. */
+  ports: number[];
+  /** Empty if the image names none. */
+  stopSignal: string;
+}
+
+/** Sums an image up. A volume or a port of any platform counts for all, because a service may move between them. */
+export function summaryOf({ digest, platforms }: Image): ImageSummary {
+  const configs = platforms.map(({ config }) => config);
+  return {
+    digest,
+    platforms: platforms.map(({ platform }) => platform === "linux/arm64" ? "linux-arm64" : "linux-x64").sort(),
+    volumes: [...new Set(configs.flatMap(({ volumes }) => volumes))],
+    ports: [...new Set(configs.flatMap(({ ports }) => ports))],
+    stopSignal: configs[0]!.stopSignal,
+  };
+}
