@@ -1,6 +1,6 @@
 import { relative } from "node:path";
 import { recordServices } from "../../lib/project/editor_setup/mod.ts";
-import { buildPackage, type BuiltPackage, type ServiceSource } from "../../lib/project/package/mod.ts";
+import { buildPackage, type BuiltPackage, type FoundImage, type ServiceSource } from "../../lib/project/package/mod.ts";
 import type { Schema } from "../../lib/schema/mod.ts";
 import type { ReadResult } from "../../lib/schema/typescript/mod.ts";
 import { readSourceSchema } from "../../lib/service/mod.ts";
@@ -17,6 +17,7 @@ export async function buildForDev(
   source: ServiceSource,
   callees: ReadonlyMap<string, Schema>,
   isInspected: boolean,
+  findImage: (reference: string) => Promise<FoundImage>,
 ): Promise<{ built: BuiltPackage; reading: ReadResult | undefined }> {
   const { folder, name, config } = source;
   const entry = source.kind === "typescript" ? source.file : undefined;
@@ -29,6 +30,7 @@ export async function buildForDev(
     name,
     macroCommand: selfCommand("__macros"),
     trialCommand: selfCommand("__trial"),
+    findImage,
     configure: (config) => devConfig(config, isInspected && entry ? relative(folder, entry) : undefined),
   });
   return { built, reading: entry === undefined ? undefined : await readSourceSchema(entry, name) };

@@ -1,7 +1,9 @@
 import { holdsWithin, Notifier, orElse, SECOND, toCellError } from "../../lib/base/mod.ts";
 import {
   type BuiltPackage,
+  type FoundImage,
   programSettings,
+  REGISTRY_LOGIN_SECRET,
   runBuildCommand,
   type ServiceIdentity,
   serviceSource,
@@ -14,6 +16,7 @@ import { stderrStyle } from "../terminal/color.ts";
 import { BuildOutputs } from "./build_outputs.ts";
 import { buildForDev } from "./dev_build.ts";
 import { devUrls } from "./dev_config.ts";
+import { DevImage } from "./dev_image.ts";
 import type { DevLog } from "./dev_log.ts";
 import { devVariables } from "./dev_variables.ts";
 import { MigrationId } from "./migration_id.ts";
@@ -42,6 +45,7 @@ export class DevService {
   #built: BuiltPackage | undefined;
   readonly #outputs = new BuildOutputs();
   readonly #migration = new MigrationId();
+  readonly #image: DevImage;
   readonly #phases = new Notifier();
   #awaited: DevService | undefined;
   /** The other services that this service has imported during the session. */
@@ -57,6 +61,7 @@ export class DevService {
 
   constructor(public identity: ServiceIdentity, private readonly context: DevContext) {
     this.inputs = new ServiceInputs(context.root);
+    this.#image = new DevImage(context.agent, (line) => context.log.say(identity.name, line));
   }
 
   /** Makes a new release if an input has changed. It replaces a release that is still starting. */
@@ -144,7 +149,12 @@ export class DevService {
       // be running.
       await (services.has(callee) ? this.#waitWhile(services.get(callee), ["building"]) : this.context.ready());
     }
-    const { built, reading } = await buildForDev(source, this.#used.callees = this.#callees(), name === inspected);
+    const { built, reading } = await buildForDev(
+      source,
+      this.#used.callees = this.#callees(),
+      name === inspected,
+      (reference) => this.#obtainImage(reference),
+    );
     for (const line of built.warnings.filter((line) => !this.#built?.warnings.includes(line))) {
       tell(`${stderrStyle().yellow("warning:")} ${line}`);
     }
@@ -152,6 +162,13 @@ export class DevService {
     this.#addImports(Object.keys(reading?.remoteImports ?? {}));
     this.#migration.onBuilt(source, built.sha256);
     return this.#built = built;
+  }
+
+  async #obtainImage(reference: string): Promise<FoundImage> {
+    const { name: service, folder } = this.identity;
+    const login = this.#variables()[REGISTRY_LOGIN_SECRET];
+    await this.context.ready();
+    return await this.#image.obtain({ service, reference, ...login !== undefined && { login } }, folder);
   }
 
   /** Waits for the services that this one calls or uses, and for the handlers of its events. */

@@ -1,9 +1,11 @@
 import { fstatSync, readdirSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { orElse } from "../../lib/base/mod.ts";
+import { parseImageReference } from "../../lib/image/format/mod.ts";
 import { configFile, programSettings, type ServiceIdentity } from "../../lib/project/package/mod.ts";
 import { filesMatching, gitignoreFilter } from "../../lib/project/package/unbundled/mod.ts";
 import { scanImports } from "../../lib/service/loader/mod.ts";
+import type { ImageSettings } from "../../lib/service/proxy_protocol/mod.ts";
 import { fileState } from "../../lib/service/watch/mod.ts";
 import { STDERR, STDOUT } from "../terminal/tty.ts";
 
@@ -66,16 +68,18 @@ export class ServiceInputs {
   }
 
   #ownFiles({ folder, config }: ServiceIdentity): string[] {
-    const { command = [], http } = programSettings(config);
+    const { command = [], http, image } = programSettings(config);
     const site = http?.static === undefined ? [] : [join(folder, http.static)];
     const isBuilt = config.build !== undefined;
     const listings = [listSources(folder, site), ...isBuilt ? [] : site.map((path) => listSources(path, []))];
     this.folders = listings.flatMap(({ folders }) => folders);
     // Without a build command, the files that cell.toml names are inputs even if git ignores them, because another tool
     // writes them.
-    const patterns = isBuilt
-      ? []
-      : [...config.files ?? [], ...command.slice(0, 1), ...config.entry ? [config.entry] : []];
+    const patterns = isBuilt ? [] : [
+      ...config.files ?? [],
+      ...image ? imageInputs(image) : command.slice(0, 1),
+      ...config.entry ? [config.entry] : [],
+    ];
     const named = patterns.flatMap((pattern) => orElse(() => filesMatching(resolve(folder, pattern)), []));
     return [
       configFile(folder),
@@ -85,6 +89,15 @@ export class ServiceInputs {
       join(this.root, "tsconfig.json"),
     ];
   }
+}
+
+/** Returns the mounted paths, and the file that changes with a local image. The whole folder is listed anyway. */
+function imageInputs({ reference, mounts }: ImageSettings): string[] {
+  // The build reports a malformed reference.
+  const parsed = orElse(() => parseImageReference(reference), undefined);
+  const mounted = Object.values(mounts).filter((path) => path !== ".");
+  if (parsed === undefined || parsed.kind === "registry") return mounted;
+  return [...mounted, parsed.kind === "oci" ? join(parsed.path, "index.json") : parsed.path];
 }
 
 /** Returns the other files that the scripts import by relative paths, including the paths of unresolved imports. */

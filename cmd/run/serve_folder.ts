@@ -3,8 +3,10 @@ import { UsageError } from "../../lib/base/mod.ts";
 import { assertUserServiceName, claimName, markDescendants } from "../../lib/host/home/mod.ts";
 import {
   commandWarnings,
+  programSettings,
   releaseSettings,
   runBuildCommand,
+  serviceIdentity,
   type ServiceSource,
   serviceSource,
 } from "../../lib/project/package/mod.ts";
@@ -19,6 +21,9 @@ import { localProgram } from "./local_program.ts";
 
 /** Runs `[cell] build` of a folder, and finds what the folder serves. */
 export async function builtSource(folder: string, name: string | undefined): Promise<ServiceSource> {
+  if (programSettings(serviceIdentity(folder, name).config).image !== undefined) {
+    throw new UsageError(`an image runs under an agent, and cell run has none. Use: cell dev ${folder}`);
+  }
   await runBuildCommand(folder, (line) => say(line));
   return serviceSource(folder, name);
 }

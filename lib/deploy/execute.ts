@@ -51,6 +51,8 @@ export function execute(caller: Omit<DeployContext, "emit">, plan: Plan): AsyncG
 async function runStep(context: DeployContext, plan: Plan, step: Step): Promise<Failures | void> {
   const { agent } = context;
   switch (step.kind) {
+    case "ship-image":
+      return await (await import("./images/mod.ts")).shipImage(context, step.release);
     case "install-dependencies":
       return await context.provideDependencies(step.path, step.name, {});
     case "found-store":

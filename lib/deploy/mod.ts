@@ -29,6 +29,7 @@
  *     consequences/  what a change does to files, copies, variables, events and scaling
  *     rollout/       follows a change until it settles; rolls back and removes one service
  *     stage/         keeps stages and production apart
+ *     images/        pins a container image, and brings it onto the nodes
  *     packages/      builds and uploads a package, and makes the request for it
  *     targets/       previews and releases on one node, on all nodes, or in the cluster
  *     app/           an application's scope and lock; restores its services, removes its stages

@@ -22,6 +22,7 @@ export const NEVER_REPEATED: readonly string[] = [
   "test/events",
   "test/home_stage/schedule_storm",
   "test/home_stage/storm",
+  "test/images/burning_node",
   "test/recipes",
   "test/release/newest",
   "test/release/previous",

@@ -11,6 +11,7 @@ import {
   type Reporter,
   type SettingChange,
 } from "../model/mod.ts";
+import { droppedVolumeWarnings } from "./dropped_volumes.ts";
 import { validationChanges } from "./input_validation_changes.ts";
 
 /** The key of a changed variable is this prefix and the variable's name. */
@@ -158,6 +159,7 @@ function warningsOf(service: string, changes: readonly NamedChange[], why: strin
     }),
     ...new Set(changes.flatMap(({ key, opens }) => opens ? [`${service} loses ${key}, and may then ${opens}`] : [])),
     ...losses,
+    ...isUnknown ? [] : droppedVolumeWarnings(service, changes),
   ];
 }
 

@@ -81,6 +81,7 @@ export const FINDING_LEVELS = {
   "data-not-rewound": "note",
   "detached": "note",
   "file-problem": "warning",
+  "image-missing": "warning",
   "left-after-failure": "note",
   "node-absent": "note",
   "release-warning": "warning",

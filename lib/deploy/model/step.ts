@@ -11,6 +11,8 @@ export interface HandDeployment {
 
 /** One action of a plan. Only `release` is undone if the deploy fails. */
 export type Step =
+  /** Makes the image of a release ready on its nodes. */
+  | { readonly kind: "ship-image"; readonly release: PreviewedRelease }
   /** Installs the services from the registry that the build has chosen. */
   | { readonly kind: "install-dependencies"; readonly path: string; readonly name: string }
   /** Creates the store, which `service` needs, unless the cluster has one. */

@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import { shortName } from "../../base/mod.ts";
+import { shortName, UsageError } from "../../base/mod.ts";
 import { findAbove, passedOver } from "../../host/file_trust/mod.ts";
 import { appVariables, stageVariables } from "../../host/home/mod.ts";
 import { verifyPins } from "../../project/macros/mod.ts";
@@ -10,6 +10,7 @@ import {
   type BuiltPackage,
   isShortOfRoom,
   packRole,
+  REGISTRY_LOGIN_SECRET,
   runBuildCommand,
   serviceSource,
 } from "../../project/package/mod.ts";
@@ -52,6 +53,7 @@ export async function buildRelease(
   guards: InheritedGuards,
 ): Promise<BuiltPackage> {
   const { source, name, isInApp } = release;
+  assertNoLogin(variables);
   if (context.remote === undefined && isShortOfRoom()) await makeRoom();
   const built = typeof source === "string"
     ? await build(context, source, release, guards)
@@ -73,6 +75,12 @@ export async function rolePackage(entry: RoleEntry, name = entry.name): Promise<
   return packRole({ role: entry.name, schema: await roleSchema(entry, name), swap: entry.swap, env: entry.env });
 }
 
+/** Refuses the registry's login as a variable, where no agent would look for it. */
+function assertNoLogin(variables: Readonly<Record<string, string>> = {}): void {
+  if (!(REGISTRY_LOGIN_SECRET in variables)) return;
+  throw new UsageError(`${REGISTRY_LOGIN_SECRET} is a secret, not a variable. Set it with cell secret set`);
+}
+
 /** Asks the agent of this machine for room. The package is built in its home, even if it is meant for another node. */
 async function makeRoom(): Promise<void> {
   await using agent = await connectToAgent();
@@ -86,6 +94,7 @@ async function build(
   guards: InheritedGuards,
 ): Promise<BuiltPackage> {
   const source = serviceSource(path, name, stage);
+  assertNoLogin(source.config.env);
   const files = source.kind === "typescript" ? [source.file] : [];
   report(context, "macro-expansion", undefined, await verifyPins(files));
   using progress = new TaskProgress(context);
@@ -98,6 +107,8 @@ async function build(
     // The build asks for the guards only if the source has no cell.toml.
     ...carriesOver("guards", { hasConfig: false, isInApp }) && { guardsOf: (service: string) => guards.of(service) },
     deployedPackageOf: (service) => deployedPackage(context.agent, service),
+    findImage: async (reference, { name: service, folder }) =>
+      (await import("../images/mod.ts")).findImage(context.agent, { service, reference }, folder),
     stage,
     app,
   });

@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import { type BuiltPackage, type ClusterConfig, packageManifest } from "../../project/package/mod.ts";
+import { type BuiltPackage, type ClusterConfig, packageManifest, programSettings } from "../../project/package/mod.ts";
 import type { DeployOptions } from "../model/mod.ts";
 
 /**
@@ -12,9 +12,12 @@ export function assertOneDatabase(
 ): void {
   if (![keep, instances, maxReplicas].some(isSeveral) || isSeveral(config.cluster?.keep)) return;
   if (!packageManifest(sha256).isSingle) return;
+  const kind = programSettings(config).image?.volumes.length
+    ? "an image with volumes"
+    : "a service with [cell.tcp], or with {data} in its command,";
   throw new CellError(
     "FAILED_PRECONDITION",
-    `deploying several replicas of ${service}: a service with [cell.tcp], or with {data} in its command, has one replica, ` +
+    `deploying several replicas of ${service}: ${kind} has one replica, ` +
       "because each node has its own data folder. If the replicas may have different data, set keep below [cell.cluster] " +
       "in cell.toml",
   );

@@ -1,4 +1,4 @@
-import { dataSettings } from "../../project/package/mod.ts";
+import { dataSettings, programSettings } from "../../project/package/mod.ts";
 import { shownPath } from "../app/mod.ts";
 import type { DeployOptions, PreviewedRelease, Step } from "../model/mod.ts";
 import type { Draft, PlannedService } from "./draft.ts";
@@ -9,6 +9,11 @@ export function stepsOf(draft: Draft): Step[] {
   const named = (name: string): PlannedService => services.find(({ built }) => built.service === name)!;
   const waves = app?.order.steps.map((names) => names.map(named)) ?? [services];
   return [
+    // An unchanged service is included, so that a deploy brings back a local image that the nodes have lost.
+    ...services.filter(({ built }) => programSettings(built.config).image).map((release): Step => ({
+      kind: "ship-image",
+      release,
+    })),
     ...dependencySteps(draft),
     // An application founds the store first, or else two services of one wave would both found it.
     ...app === undefined ? [] : storeSteps(waves.flat()),

@@ -152,6 +152,7 @@ export async function releaseInCluster(
   });
   if (kept === undefined) return;
   if (data) await settleStoreMembers(context, context.openStore);
+  if (packageManifest(request.package).image) await (await import("../images/mod.ts")).shipToCopies(context, release);
   await warnOfNodes(context, service, nodesIn(kept, "up"));
   if (!kept.isStopped) await reportOnRunning(context, release, answer, before, kept);
   context.emit({ kind: "up-in-cluster", answer, kept });

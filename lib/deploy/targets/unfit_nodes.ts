@@ -1,4 +1,4 @@
-import { CellError, FORMAT_8_CONDITION, unmetText } from "../../base/mod.ts";
+import { CellError, FORMAT_8_CONDITION, IMAGES_CONDITION, TOO_OLD_FOR_IMAGES, unmetText } from "../../base/mod.ts";
 import { conditionsOfPackage, packageManifest } from "../../project/package/mod.ts";
 import type { DeployRequest, Member } from "../../service/agent_api/mod.ts";
 import { askNodes, unlessTooOld } from "../../service/agent_client/mod.ts";
@@ -21,7 +21,7 @@ export async function ableMembers(
     );
     // An agent of Cell 0.2.0 has no words for this condition, and would only quote it.
     if (reason && conditions.includes(FORMAT_8_CONDITION) && await agent.unfitFor([FORMAT_8_CONDITION]) !== null) {
-      return unmetText([FORMAT_8_CONDITION], {});
+      return conditions.includes(IMAGES_CONDITION) ? TOO_OLD_FOR_IMAGES : unmetText([FORMAT_8_CONDITION], {});
     }
     return reason === undefined ? unmetText(conditions, {}) : reason;
   });

@@ -1,0 +1,11 @@
+/**
+ * A deploy's work for a container image.
+ *
+ * **The plan pins it** (`find_image.ts`). An agent asks the registry, because only agents can read the login, and
+ * because the laptop need not reach the registry. The command itself reads a local image.
+ *
+ * **The first step ships it** (`ship_image.ts`). One node gets the layers for all needed platforms, and the others fetch
+ * them there. So a registry counts one pull for the whole cluster, and no service has changed if an image is bad.
+ */
+export { findImage } from "./find_image.ts";
+export { shipImage, shipToCopies, showingProgress } from "./ship_image.ts";

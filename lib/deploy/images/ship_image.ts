@@ -1,0 +1,112 @@
+import { amended, type CellError, formatSize, machineConditions, mapConcurrent, toCellError } from "../../base/mod.ts";
+import { parseImageReference } from "../../image/format/mod.ts";
+import { conditionsOfPackage, packageManifest } from "../../project/package/mod.ts";
+import type { ImageProgress, Member } from "../../service/agent_api/mod.ts";
+import { askNodes, connectToAgent, NODES_AT_ONCE_MAX } from "../../service/agent_client/mod.ts";
+import { type Context, type PreviewedRelease, report, type Reporter, TaskProgress } from "../model/mod.ts";
+import { onFirstNode } from "./first_node.ts";
+import { uploadImage } from "./upload_image.ts";
+
+/** Without a terminal, each phase of a pull prints at most this many lines. */
+const PROGRESS_LINES = 5;
+
+/** A node that gets the image. The deploy fails if a chosen one cannot. */
+type Receiver = Member & { readonly isChosen: boolean };
+
+/**
+ * Makes a release's image ready on the nodes that will run it or may take over. Throws if the image is bad, or if a
+ * node on which the service is placed cannot store it.
+ */
+export async function shipImage(context: Context, release: PreviewedRelease): Promise<void> {
+  const { agent } = context;
+  const { service, entry: reference, image } = packageManifest(release.built.sha256);
+  const { digest, platforms } = image!;
+  const isLocal = parseImageReference(reference).kind !== "registry";
+  const subject = `${service}: pulling ${reference}`;
+  if (isLocal) await uploadImage(context, service, digest);
+  if (release.placement.kind === "node") {
+    return await showingProgress(context, subject, agent.pullImage({ service, reference }, digest));
+  }
+  const receivers = await receiversOf(context, release);
+  if (!isLocal && receivers.length > 0) {
+    const needed = await platformsOf(receivers, platforms);
+    await onFirstNode(
+      agent,
+      service,
+      (first) => showingProgress(context, subject, first.downloadImage({ service, reference }, digest, needed)),
+    );
+  }
+  const failures = await pullOn(context, release, receivers);
+  const fatal = failures.find(({ node }) => node.isChosen || failures.length === receivers.length);
+  if (fatal) {
+    throw amended(fatal.error, { message: `deploying ${service} on ${fatal.node.name}: ${fatal.error.message}` });
+  }
+}
+
+/** After a roll-out, waits for the image on the nodes with a copy of the data, and warns of each node that lacks it. */
+export async function shipToCopies(context: Context, release: PreviewedRelease): Promise<void> {
+  const { service } = release.built;
+  for (const { node, error } of await pullOn(context, release, await receiversOf(context, release))) {
+    const text = `${node.name} cannot take ${service} over until it has the image, and keeps trying: ${error.message}`;
+    report(context, "image-missing", service, text);
+  }
+}
+
+/** Emits the progress of a pull until it ends. Throws its error. */
+export async function showingProgress(
+  context: Reporter,
+  subject: string,
+  pull: AsyncIterable<ImageProgress>,
+): Promise<void> {
+  using progress = new TaskProgress(context);
+  for await (const { phase, doneBytes, totalBytes } of pull) {
+    const text = `${subject}, ${formatSize(doneBytes)} of ${formatSize(totalBytes)} ${phase}ed`;
+    progress.update(text, `${phase} ${Math.floor((PROGRESS_LINES - 1) * doneBytes / totalBytes)}`);
+  }
+}
+
+async function receiversOf({ agent }: Context, { placement, request }: PreviewedRelease): Promise<Receiver[]> {
+  // A node of `--spread` fails alone, in its own release.
+  if (placement.kind === "spread") return placement.shares.map(({ member }) => ({ ...member, isChosen: false }));
+  const conditions = conditionsOfPackage(packageManifest(request.package));
+  const nodes = await agent.imageNodes(request.service, conditions, request.where);
+  const alive = (await agent.members()).filter(({ state }) => state === "alive");
+  // Before the cluster's first image, the labels do not yet say which nodes can run one.
+  const answers = await askNodes(
+    alive.filter((one) => nodes.some(({ id }) => id === one.id)),
+    (one) => one.unfitFor(conditions),
+  );
+  return answers.filter(({ value }) => !value).map(({ member, error }) => (
+    { ...member, isChosen: error === undefined && nodes.some(({ id, isChosen }) => id === member.id && isChosen) }
+  ));
+}
+
+/** Returns those of an image's platforms that one of the nodes has, or may have because it does not answer. */
+async function platformsOf(nodes: readonly Member[], platforms: readonly string[]): Promise<string[]> {
+  const needed: string[] = [];
+  for (const platform of platforms) {
+    const answers = await askNodes(nodes, (agent) => agent.unfitFor(machineConditions({ platform })));
+    if (answers.some(({ value }) => !value)) needed.push(platform);
+  }
+  return needed;
+}
+
+/** Has the nodes pull a release's image, and returns their failures. */
+async function pullOn(
+  context: Context,
+  { built }: PreviewedRelease,
+  nodes: readonly Receiver[],
+): Promise<{ node: Receiver; error: CellError }[]> {
+  const { service, entry: reference, image } = packageManifest(built.sha256);
+  const failures = await mapConcurrent(nodes, NODES_AT_ONCE_MAX, async (node) => {
+    try {
+      await using agent = await connectToAgent({ node: node.id });
+      const subject = `${service} on ${node.name}: pulling ${reference}`;
+      await showingProgress(context, subject, agent.pullImage({ service, reference }, image!.digest));
+      return [];
+    } catch (error) {
+      return [{ node, error: toCellError(error) }];
+    }
+  });
+  return failures.flat();
+}
