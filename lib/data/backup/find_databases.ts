@@ -1,11 +1,11 @@
-import { closeSync, constants, openSync, readdirSync, readSync } from "node:fs";
-import { join } from "node:path";
+import { closeSync, constants, openSync, readSync } from "node:fs";
 import { orElse } from "../../base/mod.ts";
-import { blockBytesOf, PLAIN_BLOCK_BYTES } from "../changes/mod.ts";
+import { joinPath, systemPath } from "../../host/sys/file_events/mod.ts";
+import { blockBytesOf, namesIn, PLAIN_BLOCK_BYTES, statusOf } from "../changes/mod.ts";
 
 /** Opens a file for reading, safely even if the program has replaced it with a link or a pipe. */
 export function openToRead(path: string): Disposable & { readonly fd: number } {
-  const fd = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+  const fd = openSync(systemPath(path), constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
   return { fd, [Symbol.dispose]: () => closeSync(fd) };
 }
 
@@ -20,11 +20,13 @@ export function bytesAt(fd: number, offset: number, length: number): Buffer {
 export function* findDatabases(folder: string, untilMs = Infinity): Generator<{ path: string; header: Buffer }> {
   const parents = [""];
   for (const parent of parents) {
-    for (const entry of orElse(() => readdirSync(join(folder, parent), { withFileTypes: true }), [])) {
+    for (const name of orElse(() => namesIn(joinPath(folder, parent)), [])) {
       if (performance.now() > untilMs) return;
-      const path = join(parent, entry.name);
+      const path = joinPath(parent, name);
+      const entry = orElse(() => statusOf(joinPath(folder, path)), undefined);
+      if (entry === undefined) continue;
       if (entry.isDirectory()) parents.push(path);
-      using file = entry.isFile() ? orElse(() => openToRead(join(folder, path)), undefined) : undefined;
+      using file = entry.isFile() ? orElse(() => openToRead(joinPath(folder, path)), undefined) : undefined;
       const header = file && bytesAt(file.fd, 0, 100);
       if (header !== undefined && blockBytesOf(header) !== PLAIN_BLOCK_BYTES) yield { path, header };
     }

@@ -1,6 +1,5 @@
-import { join } from "node:path";
 import { CellError, GIB, holdsWithin, MS, SECOND } from "../../base/mod.ts";
-import { type ByteRange, tryLockShared } from "../../host/sys/file_events/mod.ts";
+import { type ByteRange, joinPath, tryLockShared } from "../../host/sys/file_events/mod.ts";
 import { openCapture } from "../capture/mod.ts";
 import { FileTable } from "../changes/mod.ts";
 import { findDatabases, openToRead } from "./find_databases.ts";
@@ -21,9 +20,9 @@ export async function* readSourceFolder(folder: string): AsyncGenerator<Frame, v
     if (header[18] === WAL_VERSION) continue;
     // Take a shared lock to block writers. The database has no WAL from which to read new commits, so every commit
     // would restart the read.
-    const { fd } = locks.use(openToRead(join(folder, path)));
+    const { fd } = locks.use(openToRead(joinPath(folder, path)));
     if (!await holdsWithin(LOCK_MS_MAX, () => tryLockShared(fd, READ_LOCK), { intervalMs: 1 * MS })) {
-      throw unreadable(join(folder, path), "a program keeps the database locked");
+      throw unreadable(joinPath(folder, path), "a program keeps the database locked");
     }
   }
   using capture = openCapture(folder, { exclude: () => [], onChange: () => {} });
@@ -33,7 +32,7 @@ export async function* readSourceFolder(folder: string): AsyncGenerator<Frame, v
   using reader = capture.reader(new FileTable());
   for await (const frame of readFrames(reader)) {
     const [left] = frame.mark === null ? [] : capture.unprotected;
-    if (left !== undefined) throw unreadable(join(folder, left.path), left.reason);
+    if (left !== undefined) throw unreadable(joinPath(folder, left.path), left.reason);
     yield frame;
   }
 }

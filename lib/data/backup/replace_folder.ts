@@ -9,23 +9,26 @@ import {
   chmodSync,
   constants,
   existsSync,
-  lstatSync,
-  mkdirSync,
-  readdirSync,
   readFileSync,
-  readlinkSync,
   renameSync,
   rmdirSync,
   rmSync,
-  type Stats,
   statSync,
-  symlinkSync,
 } from "node:fs";
-import { copyFile, link, open, rm, utimes } from "node:fs/promises";
-import { dirname, join } from "node:path";
 import { CellError, succeeds, tolerating } from "../../base/mod.ts";
+import { folderOf, joinPath, systemPath } from "../../host/sys/file_events/mod.ts";
 import { replaceFile, syncPath } from "../../host/sys/mod.ts";
-import { isCellFile } from "../changes/mod.ts";
+import {
+  attributesOf,
+  duplicateTree,
+  isCellFile,
+  moveEntry,
+  namesIn,
+  removeTree,
+  removeTreeSync,
+  setAttributes,
+  statusOf,
+} from "../changes/mod.ts";
 import { databaseOf, PathFilter } from "../watch/mod.ts";
 
 const INCOMING = ".incoming.here";
@@ -54,55 +57,57 @@ export async function replaceFolder(
   exclude: readonly string[],
 ): Promise<string | null> {
   const { folder, metaFolder } = folders;
-  const [incoming, draft] = [join(folder, INCOMING), join(metaFolder, OUTGOING)];
+  const [incoming, draft] = [joinPath(folder, INCOMING), joinPath(metaFolder, OUTGOING)];
   const keptName = `replaced-${new Date().toISOString().replace(/[-:]/g, "")}`;
   const filter = new PathFilter(exclude);
   const isInTheWay = (path: string): boolean =>
-    path !== "." && (found(join(staged, path))?.isDirectory() === false || isInTheWay(dirname(path)));
+    path !== "." && (statusOf(joinPath(staged, path))?.isDirectory() === false || isInTheWay(folderOf(path)));
   // Leave an unreadable folder, such as `lost+found`, in place like an excluded one. If the new files need its path,
   // `listPaths` tries to read it and throws.
   const stays = (path: string, isFolder: boolean): boolean =>
-    filter.ignores(path, isFolder) || (isFolder && !succeeds(() => accessSync(join(folder, path), constants.R_OK)));
+    filter.ignores(path, isFolder) ||
+    (isFolder && !succeeds(() => accessSync(systemPath(joinPath(folder, path)), constants.R_OK)));
   const old = await listPaths(
     folder,
     (path, isFolder) =>
-      !stays(path, isFolder) || found(join(staged, path)) !== undefined ||
+      !stays(path, isFolder) || statusOf(joinPath(staged, path)) !== undefined ||
       isInTheWay(databaseOf(path) ?? path),
   );
-  makeDeletable(folder, old);
+  assertOneDisk(folder, old);
   try {
-    await duplicate(staged, await listPaths(staged, () => true), incoming);
-    if (old.length > 0) await duplicate(folder, old, draft);
+    await duplicateTree(staged, await listPaths(staged, () => true), incoming, "link");
+    if (old.length > 0) await duplicateTree(folder, old, draft, "link");
+    // A plan that failed after its first deletion would leave the folder unusable.
+    for (const path of old) makeFolderWritable(joinPath(folder, path));
   } catch (error) {
-    for (const path of [incoming, draft]) await rm(path, { recursive: true, force: true });
+    for (const path of [incoming, draft]) await removeTree(path);
     throw error;
   }
   syncPath(folder);
-  replaceFile(join(metaFolder, PLAN_FILE), JSON.stringify({ keptName, deletions: old } satisfies Plan));
+  replaceFile(joinPath(metaFolder, PLAN_FILE), JSON.stringify({ keptName, deletions: old } satisfies Plan));
   let count = 0;
   for (const _ of followPlan(folders)) if (++count % 100 === 0) await new Promise(setImmediate);
-  return old.length > 0 ? join(metaFolder, keptName) : null;
+  return old.length > 0 ? joinPath(metaFolder, keptName) : null;
 }
 
-/**
- * Ensures in advance that the paths can be deleted. A plan that failed after its first deletion would leave the folder
- * unusable.
- */
-function makeDeletable(folder: string, paths: readonly string[]): void {
-  const disk = statSync(folder).dev;
+/** Throws if one of the paths is a mount point, which cannot be deleted. */
+function assertOneDisk(folder: string, paths: readonly string[]): void {
+  const disk = statSync(folder, { bigint: true }).dev;
   for (const path of paths) {
-    const entry = found(join(folder, path));
-    if (!entry?.isDirectory()) continue;
-    if (entry.dev !== disk) {
-      throw new CellError(
-        "FAILED_PRECONDITION",
-        `another disk is mounted at ${path} in the data folder. Unmount it first`,
-      );
-    }
-    if (!succeeds(() => accessSync(join(folder, path), constants.W_OK))) {
-      chmodSync(join(folder, path), entry.mode | 0o700);
-    }
+    const entry = statusOf(joinPath(folder, path));
+    if (!entry?.isDirectory() || entry.dev === disk) continue;
+    throw new CellError(
+      "FAILED_PRECONDITION",
+      `another disk is mounted at ${path.toWellFormed()} in the data folder. Unmount it first`,
+    );
   }
+}
+
+/** Makes a path writable if it is a folder. Throws if that is not possible. */
+function makeFolderWritable(path: string): void {
+  const entry = statusOf(path);
+  if (!entry?.isDirectory() || succeeds(() => accessSync(systemPath(path), constants.W_OK))) return;
+  chmodSync(systemPath(path), Number(entry.mode) | 0o700);
 }
 
 /** Completes a replacement that was interrupted. To be called before anything else uses the folder. */
@@ -111,19 +116,19 @@ export function finishReplacement(folders: CopyFolders): void {
 }
 
 function* followPlan({ folder, metaFolder }: CopyFolders): Generator<void> {
-  const [incoming, plan] = [join(folder, INCOMING), join(metaFolder, PLAN_FILE)];
-  const outgoing = join(metaFolder, OUTGOING);
-  if (!existsSync(plan)) return [incoming, outgoing].forEach((path) => rmSync(path, { recursive: true, force: true }));
+  const [incoming, plan] = [joinPath(folder, INCOMING), joinPath(metaFolder, PLAN_FILE)];
+  const outgoing = joinPath(metaFolder, OUTGOING);
+  if (!existsSync(plan)) return [incoming, outgoing].forEach(removeTreeSync);
   const { keptName, deletions } = JSON.parse(readFileSync(plan, "utf8")) as Plan;
-  if (existsSync(outgoing)) renameSync(outgoing, join(metaFolder, keptName));
+  if (existsSync(outgoing)) renameSync(outgoing, joinPath(metaFolder, keptName));
   if (existsSync(incoming)) {
-    const old = deletions.map((path) => join(folder, path));
+    const old = deletions.map((path) => joinPath(folder, path));
     for (const path of old.toReversed()) {
-      yield found(path)?.isDirectory()
-        ? tolerating(["ENOTEMPTY", "EBUSY"], () => rmdirSync(path))
-        : rmSync(path, { force: true });
+      yield statusOf(path)?.isDirectory()
+        ? tolerating(["ENOTEMPTY", "EBUSY"], () => rmdirSync(systemPath(path)))
+        : removeTreeSync(path);
     }
-    for (const parent of new Set(old.map((path) => dirname(path)))) if (existsSync(parent)) syncPath(parent);
+    for (const parent of new Set(old.map((path) => folderOf(path)))) if (statusOf(parent)) syncPath(systemPath(parent));
     replaceFile(plan, JSON.stringify({ keptName, deletions: [] } satisfies Plan));
     yield* moveInto(incoming, folder);
   }
@@ -132,51 +137,34 @@ function* followPlan({ folder, metaFolder }: CopyFolders): Generator<void> {
 }
 
 function* moveInto(source: string, target: string): Generator<void> {
-  for (const entry of readdirSync(source, { withFileTypes: true })) {
-    const [from, to] = [join(source, entry.name), join(target, entry.name)];
-    if (entry.isDirectory() && found(to)?.isDirectory()) yield* moveInto(from, to);
-    else {
-      rmSync(to, { recursive: true, force: true });
-      yield renameSync(from, to);
+  for (const name of namesIn(source)) {
+    const [from, to, entry] = [joinPath(source, name), joinPath(target, name), statusOf(joinPath(source, name))];
+    if (entry?.isDirectory() && statusOf(to)?.isDirectory()) {
+      for (const path of [from, to]) makeFolderWritable(path);
+      yield* moveInto(from, to);
+      setAttributes(to, statusOf(to)!, attributesOf(entry));
+    } else {
+      removeTreeSync(to);
+      yield moveEntry(from, to);
     }
   }
-  syncPath(target);
-  rmdirSync(source);
+  syncPath(systemPath(target));
+  rmdirSync(systemPath(source));
 }
 
 /** Lists the paths below `root`, except Cell's own files. A folder comes before its contents. */
 async function listPaths(root: string, includes: (path: string, isFolder: boolean) => boolean): Promise<string[]> {
   const [paths, parents] = [[] as string[], [""]];
   for (const parent of parents) {
-    for (const entry of readdirSync(join(root, parent), { withFileTypes: true })) {
-      const path = join(parent, entry.name);
-      if (isCellFile(join(root, path), entry.isSymbolicLink()) || !includes(path, entry.isDirectory())) continue;
+    for (const name of namesIn(joinPath(root, parent))) {
+      const path = joinPath(parent, name);
+      const entry = statusOf(joinPath(root, path))!;
+      if (
+        isCellFile(systemPath(joinPath(root, path)), entry.isSymbolicLink()) || !includes(path, entry.isDirectory())
+      ) continue;
       if (entry.isDirectory()) parents.push(path);
       if (paths.push(path) % 100 === 0) await new Promise(setImmediate);
     }
   }
   return paths;
-}
-
-/** Copies the paths durably into `target`, using hard links where possible. */
-async function duplicate(source: string, paths: readonly string[], target: string): Promise<void> {
-  await rm(target, { recursive: true, force: true });
-  mkdirSync(target, 0o700);
-  const unsynced = [target];
-  for (const path of paths) {
-    const [from, to, entry] = [join(source, path), join(target, path), found(join(source, path))];
-    if (entry?.isDirectory()) mkdirSync(to, 0o700);
-    else if (entry?.isFile()) {
-      await link(from, to).catch(() => copyFile(from, to).then(() => utimes(to, entry.atime, entry.mtime)));
-    } else if (entry?.isSymbolicLink()) symlinkSync(readlinkSync(from), to);
-    if (entry?.isDirectory() || entry?.isFile()) unsynced.push(to);
-  }
-  for (const path of unsynced) {
-    await using file = await open(path);
-    await file.sync();
-  }
-}
-
-function found(path: string): Stats | undefined {
-  return tolerating(["ENOENT", "ENOTDIR", "ELOOP"], () => lstatSync(path));
 }

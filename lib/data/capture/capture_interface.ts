@@ -22,7 +22,7 @@ export interface UnprotectedFile {
 
 /** The settings of a capture. */
 export interface CaptureOptions {
-  /** Returns the current patterns of `[cell.data] exclude`. Readers leave these paths unchanged in their copies. */
+  /** Returns the current patterns of `[cell.data] exclude`. Readers remove these paths from their copies. */
   exclude(): readonly string[];
   /** The folder's contents at the start, if the caller is sure of them. Readers then need not read the files that stay the same. */
   readonly known?: FileTable | undefined;

@@ -1,7 +1,7 @@
 import { type FileHandle, open, unlink } from "node:fs/promises";
 import { KIB, MIB } from "../../base/mod.ts";
 import { HERE_SUFFIX } from "../../host/home/mod.ts";
-import { type Change, decodeChanges, encodeChanges, type FileTable } from "../changes/mod.ts";
+import { type Change, decodeChanges, encodeChanges, type FileTable, parentOf } from "../changes/mod.ts";
 import { type ConfinedFolder, readAt } from "./confined_folder.ts";
 
 /** The size at which a group is closed. Even with one more change, a group stays below 512 KiB. */
@@ -19,6 +19,10 @@ export class ChangeQueue implements Disposable {
    * that writes faster than the consumer reads.
    */
   isHeld = false;
+  /** The folders whose attributes may differ from the copy's. */
+  readonly changedFolders = new Set<string>();
+  /** Called once, before the next "file" change. It may queue other changes. */
+  beforeFileChange: ((change: Extract<Change, { kind: "file" }>) => void) | undefined;
   readonly #groups: Change[][] = [];
   #group: Change[] = [];
   #groupBytes = 0;
@@ -28,12 +32,17 @@ export class ChangeQueue implements Disposable {
 
   /** Queues a change and applies it to the table, after any missing parent folders. */
   push(change: Change): void {
-    const parent = change.path.slice(0, Math.max(0, change.path.lastIndexOf("/")));
+    if (change.kind === "file") {
+      this.beforeFileChange?.(change);
+      this.beforeFileChange = undefined;
+    }
+    const parent = parentOf(change.path);
     if (parent !== "" && this.table.entries.get(parent)?.kind !== "folder") this.push({ kind: "folder", path: parent });
     this.table.apply(change);
+    if (change.kind !== "attributes") this.changedFolders.add(parent);
+    if (change.kind === "rename") this.changedFolders.add(parentOf(change.from));
     this.#group.push(change);
-    const content = change.kind === "write" ? change.bytes : change.kind === "link" ? change.target : "";
-    this.#groupBytes += CHANGE_OVERHEAD_BYTES + Buffer.byteLength(change.path) + Buffer.byteLength(content);
+    this.#groupBytes += CHANGE_OVERHEAD_BYTES + Buffer.byteLength(change.path) + Buffer.byteLength(contentOf(change));
     if (this.#groupBytes >= GROUP_BYTES) this.endGroup();
   }
 
@@ -75,4 +84,10 @@ export class ChangeQueue implements Disposable {
     this.#spool = undefined;
     this.#groups.length = 0;
   }
+}
+
+function contentOf(change: Change): Uint8Array | string {
+  if (change.kind === "write") return change.bytes;
+  if (change.kind === "link") return change.target;
+  return "from" in change ? change.from : "";
 }

@@ -1,7 +1,7 @@
 import { closeSync, fsync } from "node:fs";
-import { dirname } from "node:path";
 import { promisify } from "node:util";
 import { tolerating } from "../../base/mod.ts";
+import { folderOf } from "../../host/sys/file_events/mod.ts";
 import type { ConfinedFolder } from "./confined_folder.ts";
 import { runSteps } from "./steps.ts";
 import type { TrackedFile } from "./tracked_file.ts";
@@ -48,7 +48,7 @@ export class DiskSync implements PathListener {
   }
 
   onNameChange(path: string): void {
-    this.#unsynced.add(dirname(path));
+    this.#unsynced.add(folderOf(path));
   }
 
   onRename(from: string, _to: string, isFolder: boolean): void {

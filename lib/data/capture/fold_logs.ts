@@ -1,8 +1,7 @@
 import { closeSync, constants, fsync, ftruncateSync, unlinkSync, writeSync } from "node:fs";
-import { dirname } from "node:path";
 import { promisify } from "node:util";
 import { CellError, tolerating } from "../../base/mod.ts";
-import { folderEntries, lockOn } from "../../host/sys/file_events/mod.ts";
+import { folderEntries, folderOf, lockOn } from "../../host/sys/file_events/mod.ts";
 import { blockBytesOf } from "../changes/mod.ts";
 import { databaseOf, SIDE_SUFFIXES } from "../watch/mod.ts";
 import { ConfinedFolder, readAt } from "./confined_folder.ts";
@@ -64,12 +63,12 @@ async function fold(folder: ConfinedFolder, path: string): Promise<void> {
   if (log !== undefined) {
     // Sync the log first, because a partly merged main file is consistent only together with the whole log.
     await promisify(fsync)(log.fd()!);
-    await syncWithin(folder, dirname(path));
+    await syncWithin(folder, folderOf(path));
     await runSteps(writePages(log, open("", constants.O_RDWR)!));
   }
   await promisify(fsync)(main);
   for (const suffix of SIDE_SUFFIXES) if (folder.stat(path + suffix)?.isFile()) folder.at(path + suffix, unlinkSync);
-  await syncWithin(folder, dirname(path));
+  await syncWithin(folder, folderOf(path));
 }
 
 function* writePages(log: JournalReader | WalReader, fd: number): Steps {

@@ -1,5 +1,5 @@
 import { CellError } from "../../base/mod.ts";
-import type { Change, FileTable } from "../changes/mod.ts";
+import { type Change, type FileTable, parentOf } from "../changes/mod.ts";
 import type { ChangeReader, UnprotectedFile } from "./capture_interface.ts";
 import { ChangeQueue } from "./change_queue.ts";
 import { FileReplaced } from "./file_access.ts";
@@ -7,6 +7,7 @@ import { TOO_LARGE_TO_COMPARE } from "./growing_file.ts";
 import { PathCopier } from "./path_copier.ts";
 import { type Steps, TimeSlice } from "./steps.ts";
 import type { PathListener, TrackedFolder } from "./tracked_folder.ts";
+import { TreeCopier } from "./tree_copier.ts";
 
 /**
  * The number of rounds that read all changed paths, in the hope of reaching a moment at which the copy equals the whole
@@ -26,6 +27,7 @@ export class FolderReader implements ChangeReader, PathListener {
   readonly #omitted = new Map<string, string>();
   readonly #queue: ChangeQueue;
   readonly #copier: PathCopier;
+  readonly #tree: TreeCopier;
   #changed = new Set<string>();
   /** The paths that the current round reads. */
   #round = new Set<string>();
@@ -33,13 +35,20 @@ export class FolderReader implements ChangeReader, PathListener {
   readonly #renamed = new Set<string>();
   /** The old names of the paths that were renamed during this batch. */
   readonly #sources = new Set<string>();
+  /** The renames of the running round's paths, or of folders above them: the new name for each old one. */
+  readonly #newNames = new Map<string, string>();
   #overflows = -1;
   #state: "idle" | "reading" | "closed" = "idle";
 
   constructor(private readonly tracked: TrackedFolder, readonly table: FileTable) {
     this.#queue = new ChangeQueue(table, tracked.folder);
     this.#copier = new PathCopier(tracked, this.#queue);
+    this.#tree = new TreeCopier(tracked, this.#queue, this.#copier, (path) => this.#followedName(path));
     tracked.listeners.add(this);
+  }
+
+  get unsupported(): ReadonlyMap<string, string> {
+    return this.#copier.unsupported;
   }
 
   async *read(): AsyncGenerator<readonly Change[], void, void> {
@@ -64,6 +73,10 @@ export class FolderReader implements ChangeReader, PathListener {
     // for a stalled reader.
     if (this.tracked.files.has(path) || this.table.entries.has(path) || this.#round.has(path)) this.#changed.add(path);
     else this.#changed.delete(path);
+    const [file, parent] = [this.tracked.files.get(path), parentOf(path)];
+    if (file === undefined) this.#copier.unsupported.delete(path);
+    // Even a temporary file changes its folder's time. A database's logs do not count, since reading creates them too.
+    if (!file?.isDatabase && this.table.entries.has(parent)) this.#queue.changedFolders.add(parent);
   }
 
   onRename(from: string, to: string, isFolder: boolean): void {
@@ -71,6 +84,7 @@ export class FolderReader implements ChangeReader, PathListener {
     const prefix = `${from}/`;
     const hasPathsBelow = isFolder &&
       [this.#round, this.#renamed].some((paths) => paths.values().some((path) => path.startsWith(prefix)));
+    if (hasPathsBelow || this.#round.has(from)) this.#newNames.set(from, to);
     if (hasPathsBelow || this.#round.has(from) || isWithin(this.#renamed, from)) this.#renamed.add(to);
   }
 
@@ -97,8 +111,10 @@ export class FolderReader implements ChangeReader, PathListener {
         );
       }
     }
+    yield* this.#tree.finish();
     this.#omitUnprotected();
-    this.lacking = Array.from(this.#omitted, ([path, reason]) => ({ path, reason }));
+    for (const [path, reason] of this.unsupported) this.#omitted.set(path, reason);
+    this.lacking = Array.from(this.#omitted, ([path, reason]) => ({ path: path.toWellFormed(), reason }));
     if (this.lacking.length > 0) tracked.incompleteBatches++;
     tracked.folder.assertPresent();
     this.#queue.endGroup();
@@ -119,11 +135,19 @@ export class FolderReader implements ChangeReader, PathListener {
       if (hasOverflowed) yield* this.#suspectAll();
       this.#round = this.#takeRound(hasOverflowed ? 0 : round);
       this.#renamed.clear();
+      this.#newNames.clear();
       if (this.#round.size === 0 && this.#overflows === tracked.overflows) break;
+      const vacated = this.#changed.values().filter((path) =>
+        !tracked.files.has(path) && isWithin(this.#sources, path)
+      );
+      yield* this.#tree.copyRenames([...this.#round, ...vacated]);
       for (const path of this.#round) {
-        // Defer deletions to the next batch: no database is read after these rounds, so a row in the copy may still
-        // refer to the deleted file.
-        if (round >= FULL_ROUNDS - 1 && !hasOverflowed && this.#isDeleted(path)) this.#changed.add(path);
+        // A path that has just been renamed waits for the next full round, which has both names. After the full rounds,
+        // a deletion waits for the next batch: no database is read then, so a row in the copy may refer to the file.
+        const waits = round < FULL_ROUNDS - 1
+          ? this.#newNameOf(path) !== undefined
+          : !hasOverflowed && this.#isDeleted(path);
+        if (waits) this.#changed.add(path);
         else yield* this.#copy(path);
         yield;
       }
@@ -131,7 +155,7 @@ export class FolderReader implements ChangeReader, PathListener {
   }
 
   *#copy(path: string): Steps {
-    yield* this.#copier.copy(path);
+    yield* this.#tree.copy(path);
     const file = this.tracked.files.get(path);
     const reason = file && this.tracked.problemOf(file);
     if (reason === undefined) this.#omitted.delete(path);
@@ -184,6 +208,22 @@ export class FolderReader implements ChangeReader, PathListener {
     const isDue = (path: string): boolean =>
       isWithin(this.#renamed, path) || (round === FULL_ROUNDS && !this.tracked.files.get(path)?.isDatabase);
     return new Set(changed.values().filter((path) => isDue(path) && changed.delete(path)));
+  }
+
+  #newNameOf(path: string): string | undefined {
+    this.tracked.drain();
+    for (let top = path; top !== "" && this.#newNames.size > 0; top = parentOf(top)) {
+      const name = this.#newNames.get(top);
+      if (name !== undefined) return name + path.slice(top.length);
+    }
+    return undefined;
+  }
+
+  /** Returns the new name of a renamed path, unless the copy's file of that name still has to be renamed itself. */
+  #followedName(path: string): string | undefined {
+    const name = this.#newNameOf(path);
+    if (name === undefined || isWithin(this.#sources, name)) return undefined;
+    return name.startsWith(`${path}/`) || path.startsWith(`${name}/`) ? undefined : name;
   }
 
   #isDeleted(path: string): boolean {

@@ -1,7 +1,6 @@
 import { closeSync } from "node:fs";
-import { basename, dirname } from "node:path";
 import { MINUTE, MS, toCellError } from "../../base/mod.ts";
-import { Inotify } from "../../host/sys/file_events/mod.ts";
+import { folderOf, Inotify, nameOf } from "../../host/sys/file_events/mod.ts";
 import type { FileAccess } from "./file_access.ts";
 import type { JournalJob } from "./journal_thread.ts";
 import { PAUSE, type Steps } from "./steps.ts";
@@ -67,13 +66,16 @@ export class JournalFollower {
     using resources = new DisposableStack();
     resources.defer(() => this.stop());
     const inotify = this.#inotify = resources.use(new Inotify());
-    const { location } = resources.adopt(file.context.folder.openFolder(dirname(file.path)), ({ fd }) => closeSync(fd));
+    const { location } = resources.adopt(
+      file.context.folder.openFolder(folderOf(file.path)),
+      ({ fd }) => closeSync(fd),
+    );
     inotify.add(location);
     const job: JournalJob = {
       inotifyFd: inotify.fd,
       databaseWatch: inotify.addWrites(file.fd()),
       location,
-      journalName: `${basename(file.path)}-journal`,
+      journalName: `${nameOf(file.path)}-journal`,
       pageBytes: this.pageBytes,
       memory: this.#written.memory,
     };

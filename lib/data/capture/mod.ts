@@ -16,6 +16,8 @@
  * - Without WAL, each commit is a gap. A thread reads each rollback journal before SQLite discards it, so that only the
  *   pages that it names are rehashed (`journal_watch.ts`). A journal that is missed costs a whole rehash, never a commit.
  *
+ * `path_copier.ts` copies contents. `tree_copier.ts` adds renames, hard links, times and modes.
+ *
  * Turned down: switching databases to WAL unasked, which breaks a program that copies or replaces the file of an open
  * database; and a shared lock while reading, which makes commits fail with SQLITE_BUSY.
  *

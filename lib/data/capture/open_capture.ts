@@ -56,7 +56,10 @@ class FolderCapture implements Capture, PathListener {
   }
 
   get unprotected(): readonly UnprotectedFile[] {
-    return this.tracked.unprotected;
+    const { unprotected, listeners } = this.tracked;
+    const reasons = new Map(listeners.values().flatMap(({ unsupported }) => unsupported ?? []));
+    for (const { path, reason } of unprotected) reasons.set(path, reason);
+    return Array.from(reasons, ([path, reason]) => ({ path: path.toWellFormed(), reason }));
   }
 
   get incompleteBatches(): number {

@@ -1,6 +1,14 @@
 import { closeSync, fstatSync, readlinkSync } from "node:fs";
 import { CellError, errorCode, MIB, SECOND, tolerating } from "../../base/mod.ts";
-import { type Change, isCellFile, isInnerPath, PLAIN_BLOCK_BYTES, type TableEntry } from "../changes/mod.ts";
+import { decodeName } from "../../host/sys/file_events/mod.ts";
+import {
+  type Change,
+  FIRST_FORMAT,
+  isCellFile,
+  isInnerPath,
+  PLAIN_BLOCK_BYTES,
+  type TableEntry,
+} from "../changes/mod.ts";
 import { databaseOf, SIDE_SUFFIXES } from "../watch/mod.ts";
 import type { ChangeQueue } from "./change_queue.ts";
 import { isDatabase } from "./database_file.ts";
@@ -26,6 +34,8 @@ const DELETION_PAUSE_MS = 50;
 
 /** Computes, one path at a time, the changes that make a copy equal to the service's data folder. */
 export class PathCopier {
+  /** The paths that the copy's format cannot express, with the reasons. */
+  readonly unsupported = new Map<string, string>();
   /** The open files whose growth was copied, and which the reader has to verify before its batch ends. */
   readonly unverified = new Map<string, GrowingFile>();
   /**
@@ -40,13 +50,16 @@ export class PathCopier {
 
   /**
    * Queues the changes that bring one path up to date. Throws if the file becomes unreadable after part of the copy's
-   * version was replaced.
+   * version was replaced. If the program replaces the file meanwhile, `onReplaced` returns the path to go on with.
    */
-  *copy(path: string): Steps {
-    const hadFile = this.#entry(path) !== undefined;
+  *copy(path: string, onReplaced: () => string = () => path): Steps {
+    this.unsupported.delete(path);
+    let hadFile = this.#entry(path) !== undefined;
     while (isInnerPath(path) && !(yield* this.#attempt(path))) {
       yield;
       yield* this.tracked.catchUp();
+      const next = onReplaced();
+      [path, hadFile] = [next, hadFile || next !== path];
     }
     this.queue.isHeld = false;
     if (!this.#isTorn) return;
@@ -64,7 +77,8 @@ export class PathCopier {
     }
     const file = tracked.files.get(path);
     try {
-      yield* file?.isDatabase ? this.#copyFile(file) : this.#copyAnyKind(path);
+      const isKnownDatabase = file?.isDatabase && path.isWellFormed() && !tracked.watch.filter.ignores(path, false);
+      yield* isKnownDatabase ? this.#copyFile(file) : this.#copyAnyKind(path);
     } catch (error) {
       if (error instanceof FileReplaced) {
         if (file !== undefined) tracked.forget(file);
@@ -82,6 +96,7 @@ export class PathCopier {
     const { tracked } = this;
     const [found, entry, file] = [tracked.folder.stat(path), this.#entry(path), tracked.files.get(path)];
     if (tracked.watch.filter.ignores(path, found?.isDirectory() ?? entry?.kind === "folder")) return;
+    if (found !== undefined && !this.#supports(path, "name", path)) return;
     if (found?.isFile() && !this.#isSideFile(path)) {
       // The file's folder may be new, and not watched yet.
       if (file === undefined) yield* tracked.catchUp();
@@ -95,15 +110,20 @@ export class PathCopier {
         (location) => tolerating(["EINVAL"], () => readlinkSync(location, "buffer")),
       );
       if (bytes === undefined) throw new FileReplaced();
-      const target = bytes.toString();
-      if (!bytes.equals(Buffer.from(target))) tracked.report(tracked.track(path), "its target is not UTF-8");
-      else if (entry?.kind !== "link" || entry.target !== target) this.#replace({ kind: "link", path, target });
+      const target = decodeName(bytes);
+      if (!this.#supports(path, "target", target)) return;
+      if (entry?.kind !== "link" || entry.target !== target) this.#replace({ kind: "link", path, target });
     } else {
-      if (file !== undefined && found === undefined && path.includes("\ufffd")) {
-        tracked.report(file, "its name is not UTF-8");
-      } else if (file !== undefined) tracked.forget(file);
+      if (file !== undefined) tracked.forget(file);
       if (entry !== undefined) yield* this.#remove(entry);
     }
+  }
+
+  /** Whether the copy's format can express a path's name or target. If not, it records the reason. */
+  #supports(path: string, part: "name" | "target", text: string): boolean {
+    if (this.queue.table.format > FIRST_FORMAT || text.isWellFormed()) return true;
+    this.unsupported.set(path, `its ${part} is not UTF-8, which Cell 0.2.0 cannot copy`);
+    return false;
   }
 
   *#remove(entry: TableEntry): Steps {

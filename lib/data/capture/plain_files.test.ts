@@ -69,7 +69,7 @@ describe.skipIf(process.platform !== "linux")("capturing plain files", () => {
     expect([copy.paths, folder.capture.unprotected]).toEqual([["inner", "x\udcff"], []]);
   });
 
-  test("excluded paths stay as the copy has them, until the pattern is dropped", async () => {
+  test("excluded paths leave the copy, until the pattern is dropped", async () => {
     using folder = new CapturedFolder();
     folder.write("tmp/old");
     const copy = folder.newCopy();
@@ -77,7 +77,7 @@ describe.skipIf(process.platform !== "linux")("capturing plain files", () => {
     folder.exclude = ["tmp/"];
     fs.renameSync(folder.at("tmp/old"), folder.at("tmp/new"));
     await copy.pull();
-    expect(copy.paths).toEqual(["tmp", "tmp/old"]);
+    expect(copy.paths).toEqual([]);
     folder.exclude = [];
     await folder.expectEqual(copy);
   });

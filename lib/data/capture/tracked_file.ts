@@ -85,6 +85,7 @@ export class TrackedFile extends FileAccess {
       : Object.assign(new FileImage(this, blockBytes), { size, hashes });
     this.charge(this.#image.blockCount);
     this.#hashed.atMs = Date.now();
+    this.#hashed.closes = this.writer.closes;
   }
 
   onEvent(mask: number): void {

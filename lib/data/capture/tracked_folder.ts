@@ -7,6 +7,7 @@ import type { ConfinedFolder } from "./confined_folder.ts";
 import { type FileAccess, type FileContext, NAME_EVENTS } from "./file_access.ts";
 import type { Contents } from "./file_image.ts";
 import { MAPPED, MappedFiles } from "./mapped_files.ts";
+import { MovedContents } from "./moved_contents.ts";
 import type { Steps } from "./steps.ts";
 import { TrackedFile } from "./tracked_file.ts";
 
@@ -21,6 +22,8 @@ const CONCURRENT_RENAMES_MAX = 64;
 
 /** Receives the paths that may have changed. */
 export interface PathListener {
+  /** The paths that this listener cannot copy, although others can, with the reasons. */
+  readonly unsupported?: ReadonlyMap<string, string>;
   onChange(path: string): void;
   /** Called when a path was added to its folder or removed from it. */
   onNameChange?(path: string): void;
@@ -52,6 +55,9 @@ export class TrackedFolder implements FileContext, Disposable {
   readonly #byInode = new Map<number, TrackedFile[]>();
   /** The source paths of renames whose target event is still to come, by inotify cookie. */
   readonly #renamed = new Map<number, { readonly path: string; readonly file: TrackedFile | undefined }>();
+  readonly #moved = new MovedContents();
+  /** The time up to which all events have been delivered. */
+  #drainedAtMs = 0;
   #isStarting = true;
   /** Whether the whole folder is being listed. Any other listing finds files that are new. */
   #isListingAll = true;
@@ -108,7 +114,9 @@ export class TrackedFolder implements FileContext, Disposable {
   }
 
   drain(): void {
+    const nowMs = Date.now();
     this.watch.drain();
+    this.#drainedAtMs = nowMs;
   }
 
   /** Notifies the listeners of all changes made before this call. Throws if the folder cannot be watched. */
@@ -121,6 +129,7 @@ export class TrackedFolder implements FileContext, Disposable {
     for (this.drain(); this.watch.listNext(); this.drain()) yield;
     this.#isListingAll = false;
     if (this.#known.size > 0) this.#known.clear();
+    this.#moved.clear();
     const reason = this.watch.unwatched.get("");
     if (reason !== undefined && !this.hasProgramEnded) {
       throw new CellError("UNAVAILABLE", `reading ${this.folder.path}: ${reason}`);
@@ -228,8 +237,20 @@ export class TrackedFolder implements FileContext, Disposable {
       if (this.#isStarting || found.ctimeMs < known.atMs - CLOCK_TICK_MS) file.adopt(known);
       this.noteInode(file, found.ino);
     }
+    if (known === undefined) this.#adoptMoved(file, undefined);
     this.#known.delete(path);
     this.announce(path);
+  }
+
+  /** Gives a file the hashes that it had under another name. `source` is given if the file itself was renamed. */
+  #adoptMoved(file: TrackedFile, source: TrackedFile | undefined): void {
+    const found = this.#moved.isEmpty ? undefined : orElse(() => this.folder.stat(file.path), undefined);
+    if (!found?.isFile() || (source !== undefined && source.inode !== found.ino)) return;
+    // A rename sets the file's own change time.
+    const contents = this.#moved.take(found, source === undefined ? found.ctimeMs : found.mtimeMs);
+    if (contents === undefined) return;
+    file.adopt(contents);
+    this.noteInode(file, found.ino);
   }
 
   #onNameEvent(path: string, mask: number, cookie: number): void {
@@ -252,6 +273,7 @@ export class TrackedFolder implements FileContext, Disposable {
       for (const file of this.files.values()) if (file.path.startsWith(prefix)) gone.push(file);
     }
     for (const file of gone) {
+      if (mask & IN.MOVED_FROM) this.#moved.add(file, this.#drainedAtMs - CLOCK_TICK_MS);
       this.forget(file);
       this.announce(file.path);
     }
@@ -260,7 +282,10 @@ export class TrackedFolder implements FileContext, Disposable {
       setBounded(this.#renamed, cookie, { path, file: before }, CONCURRENT_RENAMES_MAX);
     }
     if (mask & (IN.CREATE | IN.MOVED_TO)) this.track(path).onEvent(mask);
-    if (source?.file !== undefined) this.track(path).writer = source.file.writer;
+    if (source?.file !== undefined) {
+      this.track(path).writer = source.file.writer;
+      this.#adoptMoved(this.track(path), source.file);
+    }
     if (source !== undefined) {
       for (const listener of this.listeners) listener.onRename?.(source.path, path, (mask & IN.ISDIR) !== 0);
     }

@@ -10,7 +10,7 @@ import {
   readlinkSync,
   renameSync,
   rmdirSync,
-  unlinkSync,
+  rmSync,
 } from "node:fs";
 import { periodicYield, succeeds, tolerating } from "../../base/mod.ts";
 import { decodeName, setFileTime, systemPath } from "../../host/sys/file_events/mod.ts";
@@ -96,8 +96,7 @@ export async function removeTree(path: string): Promise<void> {
 
 function* removals(path: string): Generator<void, void, void> {
   const found = statusOf(path);
-  if (found === undefined) return;
-  if (!found.isDirectory()) return yield unlinkSync(systemPath(path));
+  if (!found?.isDirectory()) return yield rmSync(systemPath(path), { force: true });
   makeWritable(path, found);
   for (const name of namesIn(path)) yield* removals(`${path}/${name}`);
   yield rmdirSync(systemPath(path));

@@ -11,10 +11,9 @@ import {
   writeSync,
 } from "node:fs";
 import { open } from "node:fs/promises";
-import { dirname, join } from "node:path";
 import { errorCode, MalformedError, SECOND } from "../../base/mod.ts";
 import { HERE_SUFFIX } from "../../host/home/mod.ts";
-import { systemPath } from "../../host/sys/file_events/mod.ts";
+import { folderOf, joinPath, systemPath } from "../../host/sys/file_events/mod.ts";
 import { syncPath } from "../../host/sys/mod.ts";
 import type { Change } from "./change.ts";
 import {
@@ -57,8 +56,8 @@ export class FolderWriter implements Disposable {
       if ("from" in change) return this.#addName(change);
       if (change.kind === "attributes") return this.#setAttributes(change);
       if (change.kind === "folder") return this.#makeFolder(path);
-      if (change.kind === "link") this.#makeFolder(dirname(path));
-      if (this.#isFolder(dirname(path))) this.#remove(path);
+      if (change.kind === "link") this.#makeFolder(folderOf(path));
+      if (this.#isFolder(folderOf(path))) this.#remove(path);
       if (change.kind === "link") symlinkSync(systemPath(change.target), systemPath(this.#at(path)));
     }
   }
@@ -72,7 +71,7 @@ export class FolderWriter implements Disposable {
   /** Makes the next `sync` cover files, folders and links that this writer has not written. */
   markUnsynced(entries: Iterable<Pick<Change, "kind" | "path">>): void {
     for (const { kind, path } of entries) {
-      this.#unsynced.add(dirname(path));
+      this.#unsynced.add(folderOf(path));
       if (kind === "file") this.#unsynced.add(path);
     }
   }
@@ -105,7 +104,7 @@ export class FolderWriter implements Disposable {
   #file(path: string): number {
     if (this.#open?.path === path) return this.#open.fd;
     this.#close();
-    this.#makeFolder(dirname(path));
+    this.#makeFolder(folderOf(path));
     const found = statusOf(this.#at(path));
     if (found?.isFile()) {
       if (found.nlink > 1) this.#separate(path);
@@ -118,7 +117,7 @@ export class FolderWriter implements Disposable {
 
   /** Replaces a hard link with a copy, because a change of contents affects only one name. */
   #separate(path: string): void {
-    const draft = join(dirname(path), `.draft${HERE_SUFFIX}`);
+    const draft = joinPath(folderOf(path), `.draft${HERE_SUFFIX}`);
     this.#remove(draft);
     copyWithAttributes(this.#at(path), this.#at(draft));
     syncPath(systemPath(this.#at(draft)));
@@ -139,10 +138,10 @@ export class FolderWriter implements Disposable {
   }
 
   #addName({ kind, path, from }: Extract<Change, { from: string }>): void {
-    this.#unsynced.add(dirname(from)).add(dirname(path));
+    this.#unsynced.add(folderOf(from)).add(folderOf(path));
     // The source is missing in the replay of a rename that was done before the crash.
-    if (!this.#isFolder(dirname(from)) || !statusOf(this.#at(from))?.isFile()) return;
-    this.#makeFolder(dirname(path));
+    if (!this.#isFolder(folderOf(from)) || !statusOf(this.#at(from))?.isFile()) return;
+    this.#makeFolder(folderOf(path));
     this.#remove(path);
     if (kind === "hardlink" || this.#unsynced.has(from)) this.#unsynced.add(path);
     if (kind === "hardlink") linkOrCopy(this.#at(from), this.#at(path));
@@ -157,7 +156,7 @@ export class FolderWriter implements Disposable {
       // This node may have a further disk mounted within the folder.
       if (errorCode(error) !== "EXDEV") throw error;
       copyWithAttributes(this.#at(from), this.#at(to));
-      for (let path = to; path !== "."; path = dirname(path)) syncPath(systemPath(this.#at(path)));
+      for (let path = to; path !== "."; path = folderOf(path)) syncPath(systemPath(this.#at(path)));
       syncPath(this.folder);
       this.#remove(from);
     }
@@ -165,14 +164,14 @@ export class FolderWriter implements Disposable {
 
   #setAttributes({ path, attributes }: Extract<Change, { kind: "attributes" }>): void {
     // The entry is missing in a replay if a later change has removed it.
-    const found = this.#isFolder(dirname(path)) ? statusOf(this.#at(path)) : undefined;
+    const found = this.#isFolder(folderOf(path)) ? statusOf(this.#at(path)) : undefined;
     if (found === undefined || !setAttributes(this.#at(path), found, attributes)) return;
-    this.#unsynced.add(found.isSymbolicLink() ? dirname(path) : path);
+    this.#unsynced.add(found.isSymbolicLink() ? folderOf(path) : path);
   }
 
   #isFolder(path: string): boolean {
     if (path === ".") return true;
-    const found = this.#isFolder(dirname(path)) ? statusOf(this.#at(path)) : undefined;
+    const found = this.#isFolder(folderOf(path)) ? statusOf(this.#at(path)) : undefined;
     if (!found?.isDirectory()) return false;
     // The service may have made the folder unreadable while it ran on this node.
     if (readableMode(Number(found.mode), true) !== Number(found.mode)) makeWritable(this.#at(path), found);
@@ -181,7 +180,7 @@ export class FolderWriter implements Disposable {
 
   #makeFolder(path: string): void {
     if (this.#isFolder(path)) return;
-    this.#makeFolder(dirname(path));
+    this.#makeFolder(folderOf(path));
     this.#remove(path);
     mkdirSync(systemPath(this.#at(path)), 0o700);
   }
@@ -193,12 +192,12 @@ export class FolderWriter implements Disposable {
 
   /** Prepares for a name to be added or removed. The folder's own "attributes" change restores its mode. */
   #prepareParent(path: string): void {
-    const parent = dirname(path);
+    const parent = folderOf(path);
     if (parent !== ".") makeWritable(this.#at(parent), statusOf(this.#at(parent))!);
     this.#unsynced.add(parent);
   }
 
   #at(path: string): string {
-    return join(this.folder, path);
+    return joinPath(this.folder, path);
   }
 }

@@ -8,7 +8,8 @@
  * A copy's table names the *format* of changes that the copy understands, and a reader keeps to it. The checksum is the
  * same in all formats, so nodes of different versions can compare their copies.
  *
- * A path may have bytes that are not UTF-8, so it must pass through `systemPath` on its way to `node:fs`.
+ * A path may have bytes that are not UTF-8, so it must pass through `systemPath` on its way to `node:fs`,
+ * and never through `node:path`.
  *
  * A database appears as one file with its committed pages, without `-wal`, `-shm` and `-journal`.
  */
@@ -43,6 +44,7 @@ export {
   PLAIN_BLOCK_BYTES,
   type TableEntry,
 } from "./file_table.ts";
+export { duplicateTree } from "./duplicate_tree.ts";
 export { FolderWriter } from "./folder_writer.ts";
 export { findDamage, isCellFile, scanFolder } from "./scan_folder.ts";
 export { countGarbage } from "./garbage.ts";

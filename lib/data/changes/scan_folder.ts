@@ -1,8 +1,7 @@
 import { accessSync, closeSync, constants, openSync, readSync } from "node:fs";
-import { basename, join } from "node:path";
 import { orElse, periodicYield, succeeds } from "../../base/mod.ts";
 import { HERE_SUFFIX } from "../../host/home/mod.ts";
-import { systemPath } from "../../host/sys/file_events/mod.ts";
+import { joinPath, nameOf, systemPath } from "../../host/sys/file_events/mod.ts";
 import { isLinkIntoPackage } from "../../project/package/mod.ts";
 import { type Attributes, isInnerPath, WRITE_BYTES_MAX } from "./change.ts";
 import { attributesOf, identityOf, linkTarget, namesIn, statusOf } from "./disk_entries.ts";
@@ -10,7 +9,7 @@ import { blockBytesOf, type FileEntry, FileTable, hashBlock } from "./file_table
 
 /** Whether Cell itself created this file in a data folder. Each node creates its own. */
 export function isCellFile(absolutePath: string | Buffer, isLink: boolean): boolean {
-  const name = basename(absolutePath.toString());
+  const name = nameOf(absolutePath.toString());
   return (name.startsWith(".") && name.endsWith(HERE_SUFFIX)) || /^\.draft-\d+$/.test(name) ||
     (isLink && isLinkIntoPackage(absolutePath));
 }
@@ -28,7 +27,7 @@ export async function scanFolder(folder: string, known?: FileTable): Promise<Fil
   const firstNames = new Map<string, string>();
   for (const paths = namesIn(folder); paths.length > 0;) {
     const path = paths.pop()!;
-    const absolute = join(folder, path);
+    const absolute = joinPath(folder, path);
     const found = isInnerPath(path) ? statusOf(absolute) : undefined;
     if (found === undefined || isCellFile(systemPath(absolute), found.isSymbolicLink())) continue;
     // Skip unreadable entries, such as the lost+found of a disk that is mounted here.
@@ -78,7 +77,7 @@ export async function findDamage(
       const isIntact = await betweenBatches(() => {
         const entry = table.entries.get(path);
         if (entry?.kind !== "file" || offset > entry.size) return undefined;
-        return orElse(() => matches(entry, offset, readAt(join(folder, path), offset, buffer)), false);
+        return orElse(() => matches(entry, offset, readAt(joinPath(folder, path), offset, buffer)), false);
       });
       if (isIntact === undefined) break;
       if (!isIntact) return path;

@@ -8,12 +8,13 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  statSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Random } from "../../base/sim/mod.ts";
-import { type Change, encodeChanges, FileTable, PLAIN_BLOCK_BYTES, scanFolder } from "../changes/mod.ts";
+import { type Change, encodeChanges, FileTable, FolderWriter, PLAIN_BLOCK_BYTES, scanFolder } from "../changes/mod.ts";
 import { type CopyState, SPANS_MAX } from "../replication/mod.ts";
 import { FolderCopy } from "./folder_copy.ts";
 import type { Takeover } from "./forks.ts";
@@ -106,6 +107,29 @@ test.each([1, 2, 3])("after a power cut the journal repairs files of any earlier
   expect(readdirSync(root).sort()).toEqual(["data", "meta", "synced"]);
 });
 
+test("a restart does not repeat a rename onto a later file of the same name", async () => {
+  const copy = await following();
+  await commit(copy, file("log", "first"));
+  await commit(copy, [{ kind: "rename", path: "log.1", from: "log" }, ...file("log", "second")]);
+  expect([(await opened().position())?.counter, read(folder, "log.1")]).toEqual([2, "first"]);
+});
+
+test("no rename, hard link or mode reaches a file outside of the folder", async () => {
+  const [copy, outside] = [await following(), join(root, "outside")];
+  writeFileSync(outside, "x", { mode: 0o600 });
+  using writer = new FolderWriter(folder);
+  const attributes = { mode: 0o777, modifiedNs: 0n };
+  for (const [path, target] of [["up", root], ["out", outside]] as const) writer.apply({ kind: "link", path, target });
+  for (const from of ["up/outside", "out"]) {
+    writer.apply({ kind: "attributes", path: from, attributes });
+    for (const kind of ["hardlink", "rename"] as const) writer.apply({ kind, path: "a", from });
+  }
+  await expect(copy.receive(encodeChanges([{ kind: "rename", path: "a", from: "../outside" }]), undefined)).rejects
+    .toThrow("cannot come from");
+  const { mode, nlink, mtimeMs } = statSync(outside);
+  expect([mode & 0o777, nlink, mtimeMs > 0]).toEqual([0o600, 1, true]);
+});
+
 test("a new session drops the unfinished batch of the one before", async () => {
   const copy = await following();
   await commit(copy, file("a", "1"));
@@ -183,6 +207,10 @@ test.skipIf(process.platform !== "linux")(
     await copy.follow({ ...FOLLOWER, epoch: 2 }, undefined);
     await copy.verify();
     expect(copy.state!.id).toBe("one");
+    expect([readdirSync(join(root, "meta/excluded")), read(root, "meta/excluded/run.log")]).toEqual([
+      ["run.log"],
+      "here.",
+    ]);
   },
 );
 

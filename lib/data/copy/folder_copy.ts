@@ -10,7 +10,15 @@ import { APPLIED_FILE, JournalApplier } from "./journal_applier.ts";
 import { type JournaledFiles, replayJournal } from "./replay_journal.ts";
 import { replicatedPart } from "./replicated_part.ts";
 import { SentFile } from "./sent_file.ts";
-import { isTail, newSetAsideName, overwrittenPaths, setAside, setAsideFolders, setAsideFork } from "./set_aside.ts";
+import {
+  isTail,
+  newSetAsideName,
+  overwrittenPaths,
+  setAside,
+  setAsideExcluded,
+  setAsideFolders,
+  setAsideFork,
+} from "./set_aside.ts";
 import { ID_FILE, idIn, readCopyState, type StoredCopy, writeCopyState } from "./state_file.ts";
 
 /**
@@ -118,6 +126,8 @@ export class FolderCopy implements CopyDisk {
         (isDiverged ? newSetAsideName(this.options.metaFolder, kind) : undefined);
       if (follower !== undefined) this.#write({ ...this.#stored, ...state, id: this.#stored!.id, setAsideIn });
       else {
+        const { folder, metaFolder, exclude } = this.options;
+        await setAsideExcluded(folder, table, [...before?.exclude ?? [], ...exclude()], metaFolder);
         await this.#syncExisting(table, before?.role === "released" && !before.isForced);
         // Existing files must stay consistent until the first batch is complete. Only an empty folder is filled without
         // the journal.

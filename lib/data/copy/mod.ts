@@ -3,7 +3,8 @@
  * `copies/SERVICE` holds the rest: `state.json`, the `journal`, an owner's log `sent`, and set-aside files.
  *
  * **A batch costs one disk sync.** A follower appends the batch to its journal, syncs the journal, and applies the
- * batch to the files. It syncs the files only when it empties the journal. After a crash it replays the journal.
+ * batch to the files. It syncs the files only when it empties the journal. After a crash it replays the journal. A
+ * rename or a hard link may cost further syncs, because a replay must not cross it (`replay_window.ts`).
  *
  * **Checksums detect damage**: at each start, before a takeover, and daily. A damaged copy gets a new id, and then
  * receives the blocks that differ, like any copy that is behind.

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { joinPath, systemPath } from "../../host/sys/file_events/mod.ts";
 import { FileTable } from "../changes/mod.ts";
 import { CACHE_TAG, PathFilter } from "../watch/mod.ts";
 
@@ -9,8 +9,8 @@ export function replicatedPart(folder: string, table: FileTable, exclude: readon
   for (const entry of table.entries.values()) {
     const { kind, path } = entry;
     if (filter.ignores(path, kind === "folder")) continue;
-    const location = join(folder, path);
-    if (kind === "folder" && existsSync(join(location, CACHE_TAG))) filter.readTag(path, location);
+    const location = joinPath(folder, path);
+    if (kind === "folder" && existsSync(systemPath(joinPath(location, CACHE_TAG)))) filter.readTag(path, location);
     part.set(entry);
   }
   return part;

@@ -1,9 +1,19 @@
-import { constants, existsSync, mkdirSync, readdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
-import { copyFile, open, rm } from "node:fs/promises";
-import { basename, dirname, join } from "node:path";
+import { constants, mkdirSync, readdirSync, renameSync, rmSync } from "node:fs";
+import { copyFile, open } from "node:fs/promises";
 import { orElse } from "../../base/mod.ts";
+import { folderOf, joinPath, nameOf, systemPath } from "../../host/sys/file_events/mod.ts";
 import { syncPath } from "../../host/sys/mod.ts";
-import type { Change, FileTable } from "../changes/mod.ts";
+import {
+  attributesOf,
+  type Change,
+  duplicateTree,
+  type FileTable,
+  parentOf,
+  removeTree,
+  setAttributes,
+  statusOf,
+} from "../changes/mod.ts";
+import { isNeverCopied, PathFilter } from "../watch/mod.ts";
 
 /**
  * Why a node saved its files before replication overwrote them. "tail": a former owner's files, whose extra writes were
@@ -11,6 +21,8 @@ import type { Change, FileTable } from "../changes/mod.ts";
  */
 export type SetAsideKind = "tail" | "diverged";
 
+/** The folder that `setAsideExcluded` fills. */
+const EXCLUDED_FOLDER = "excluded";
 /** Ends the name of a "diverged" folder that has a whole history. Earlier versions of Cell list it too. */
 const FORK_SUFFIX = "-fork";
 
@@ -18,12 +30,12 @@ const FORK_SUFFIX = "-fork";
 export function setAsideFolders(metaFolder: string): string[] {
   return orElse(() => readdirSync(metaFolder), []).filter((name) => /^(?:tail|diverged)-/.test(name)).sort().map((
     name,
-  ) => join(metaFolder, name));
+  ) => joinPath(metaFolder, name));
 }
 
 /** Whether a folder of set-aside files is of the kind "tail". */
 export function isTail(folder: string): boolean {
-  return basename(folder).startsWith("tail-");
+  return nameOf(folder).startsWith("tail-");
 }
 
 /** Whether a folder of set-aside files has a whole history, which the owner lacks. */
@@ -33,23 +45,35 @@ export function isFork(folder: string): boolean {
 
 /** Durably copies all of `folder`, which `table` describes. Returns the new folder, which appears only when complete. */
 export async function setAsideFork(folder: string, table: FileTable, metaFolder: string): Promise<string> {
-  const draft = join(metaFolder, "incomplete-history");
-  const removeDraft = (): Promise<void> => rm(draft, { recursive: true, force: true });
-  await removeDraft();
+  const draft = joinPath(metaFolder, "incomplete-history");
   try {
-    const entries = [...table.entries.values()];
-    const folders = [draft, ...entries.filter(({ kind }) => kind === "folder").map(({ path }) => join(draft, path))];
-    for (const path of folders) mkdirSync(path, { recursive: true, mode: 0o700 });
-    await setAside(folder, table, "", draft);
-    for (const entry of entries) if (entry.kind === "link") symlinkSync(entry.target, join(draft, entry.path));
-    for (const path of folders) syncPath(path);
-    const target = join(metaFolder, newSetAsideName(metaFolder, "diverged") + FORK_SUFFIX);
+    await duplicateTree(folder, table.entries.keys(), draft, "copy");
+    const target = joinPath(metaFolder, newSetAsideName(metaFolder, "diverged") + FORK_SUFFIX);
     renameSync(draft, target);
     syncPath(metaFolder);
     return target;
   } finally {
-    await removeDraft();
+    await removeTree(draft);
   }
+}
+
+/**
+ * Links a former owner's excluded files into the folder `excluded`, in place of those of its previous ownership. No other
+ * node has these files, and the new owner is about to remove them from this copy.
+ */
+export async function setAsideExcluded(
+  folder: string,
+  table: FileTable,
+  exclude: readonly string[],
+  metaFolder: string,
+): Promise<void> {
+  if (exclude.length === 0) return;
+  const [filter, paths] = [new PathFilter(exclude), new Set<string>()];
+  for (const { kind, path } of table.entries.values()) {
+    if (kind === "folder" || !filter.ignores(path, false) || isNeverCopied(path, false)) continue;
+    for (let one = path; one !== ""; one = parentOf(one)) paths.add(one);
+  }
+  if (paths.size > 0) await duplicateTree(folder, [...paths].sort(), joinPath(metaFolder, EXCLUDED_FOLDER), "link");
 }
 
 /**
@@ -81,17 +105,20 @@ export async function setAside(folder: string, table: FileTable, path: string, t
   const paths = isFolder
     ? [...table.entries.keys()].filter((one) => path === "" || one.startsWith(`${path}/`))
     : [path];
-  for (const one of paths.filter((one) => table.entries.get(one)?.kind === "file" && !existsSync(join(target, one)))) {
-    const draft = join(dirname(target), "draft");
+  for (
+    const one of paths.filter((one) => table.entries.get(one)?.kind === "file" && !statusOf(joinPath(target, one)))
+  ) {
+    const draft = joinPath(folderOf(target), "draft");
     try {
-      await copyFile(join(folder, one), draft, constants.COPYFILE_FICLONE);
+      await copyFile(systemPath(joinPath(folder, one)), draft, constants.COPYFILE_FICLONE);
+      setAttributes(draft, statusOf(draft)!, attributesOf(statusOf(joinPath(folder, one))!));
       await using file = await open(draft);
       await file.sync();
-      mkdirSync(dirname(join(target, one)), { recursive: true, mode: 0o700 });
-      renameSync(draft, join(target, one));
+      mkdirSync(systemPath(folderOf(joinPath(target, one))), { recursive: true, mode: 0o700 });
+      renameSync(draft, systemPath(joinPath(target, one)));
     } finally {
       rmSync(draft, { force: true });
     }
-    for (let above = join(target, one); above !== dirname(target);) syncPath(above = dirname(above));
+    for (let above = joinPath(target, one); above !== folderOf(target);) syncPath(systemPath(above = folderOf(above)));
   }
 }

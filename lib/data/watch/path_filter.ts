@@ -23,6 +23,11 @@ export function databaseOf(path: string): string | undefined {
   return /^(.*[^/])-(?:wal|journal|shm)$/s.exec(path)?.[1];
 }
 
+/** Whether a path is one of Cell's own files, or a cache that is known by its name. Each node has its own. */
+export function isNeverCopied(path: string, isFolder: boolean): boolean {
+  return CELL_FILE_OR_CACHE.test(isFolder ? `${path}/` : path);
+}
+
 /** The paths that are not copied: Cell's own files, caches, and those that the user has excluded. */
 export class PathFilter {
   readonly #taggedFolders = new Set<string>();
@@ -43,6 +48,11 @@ export class PathFilter {
       this.#matcher = ignore({ ignorecase: false, allowRelativePaths: true }).add(this.exclude);
     }
     return this.#matcher!.ignores(text);
+  }
+
+  /** Whether a folder is tagged as a cache, so that its contents are ignored. */
+  isTagged(path: string): boolean {
+    return this.#taggedFolders.has(path);
   }
 
   /** Notes whether the folder `path`, which can be opened as `location`, is tagged as a cache. */

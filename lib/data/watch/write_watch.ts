@@ -1,7 +1,6 @@
 import { constants, lstatSync, openSync, type Stats } from "node:fs";
-import { dirname } from "node:path";
 import { orElse, SECOND, setBounded } from "../../base/mod.ts";
-import { IN, systemPath } from "../../host/sys/file_events/mod.ts";
+import { folderOf, IN, systemPath } from "../../host/sys/file_events/mod.ts";
 import { FolderWatch, FOUND, type OpenFolder } from "./folder_watch.ts";
 import { databaseOf, PathFilter } from "./path_filter.ts";
 import { UnsyncedPaths } from "./unsynced_paths.ts";
@@ -27,7 +26,7 @@ export class WriteWatch implements Disposable {
   constructor(private readonly folder: string, exclude: readonly string[]) {
     const onEvent = (path: string, mask: number): void => {
       if (mask & (RENAME | IN.OVERFLOW)) this.#renames++;
-      if (mask & NAME_CHANGE) this.unsynced.add(dirname(path));
+      if (mask & NAME_CHANGE) this.unsynced.add(folderOf(path));
       if (!this.#counts(path, mask)) {
         // A log in a new folder may have been written before the folder was watched.
         if (mask & FOUND && path.endsWith("-wal")) this.unsynced.add(path);

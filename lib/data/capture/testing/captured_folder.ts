@@ -13,7 +13,7 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { KIB } from "../../../base/mod.ts";
-import { encodeChanges, FileTable, FolderWriter, scanFolder } from "../../changes/mod.ts";
+import { encodeChanges, FileTable, FolderWriter, removeTreeSync, scanFolder } from "../../changes/mod.ts";
 import { type Capture, type ChangeReader, foldLogs, openCapture } from "../mod.ts";
 
 /** A folder that one reader keeps up to date. */
@@ -117,6 +117,6 @@ export class CapturedFolder implements Disposable {
   [Symbol.dispose](): void {
     this.closeFiles();
     this.#capture?.[Symbol.dispose]();
-    rmSync(this.top, { recursive: true });
+    removeTreeSync(this.top);
   }
 }

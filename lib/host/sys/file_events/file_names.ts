@@ -1,6 +1,7 @@
 /**
  * File names as strings. A name on Linux is any sequence of bytes. A byte that is not part of valid UTF-8 becomes a lone
  * surrogate from U+DC80 to U+DCFF, like Python's `surrogateescape`. `toWellFormed` makes such a name printable.
+ * The runtime's `node:path` replaces lone surrogates, so this file has the three functions that such paths need.
  */
 
 const ESCAPE_BASE = 0xdc00;
@@ -30,6 +31,22 @@ export function nameBytes(name: string): Buffer {
 /** Returns a path in the form that `node:fs` needs. */
 export function systemPath(path: string): string | Buffer {
   return path.isWellFormed() ? path : nameBytes(path);
+}
+
+/** Like `join` of `node:path`, but it does not resolve "." and "..". */
+export function joinPath(folder: string, path: string): string {
+  return folder === "" || path === "" ? folder + path : `${folder}/${path}`;
+}
+
+/** Like `dirname` of `node:path`, for a path without a slash at its end. */
+export function folderOf(path: string): string {
+  const end = path.lastIndexOf("/");
+  return end < 0 ? "." : path.slice(0, end || 1);
+}
+
+/** Like `basename` of `node:path`, for a path without a slash at its end. */
+export function nameOf(path: string): string {
+  return path.slice(path.lastIndexOf("/") + 1);
 }
 
 function isUtf8(bytes: Buffer): boolean {

@@ -3,7 +3,7 @@
  * writing. It also keeps file names and times exact, where the runtime would not.
  */
 export { ExpiringLease } from "./expiring_lease.ts";
-export { decodeName, nameBytes, systemPath } from "./file_names.ts";
+export { decodeName, folderOf, joinPath, nameBytes, nameOf, systemPath } from "./file_names.ts";
 export { setFileTime } from "./file_times.ts";
 export { folderEntries } from "./folder_entries.ts";
 export { IN, Inotify } from "./inotify.ts";

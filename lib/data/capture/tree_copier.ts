@@ -1,0 +1,242 @@
+import type { BigIntStats } from "node:fs";
+import { CellError, tolerating } from "../../base/mod.ts";
+import {
+  attributesOf,
+  type FileEntry,
+  FIRST_FORMAT,
+  identityOf,
+  isInnerPath,
+  PLAIN_BLOCK_BYTES,
+  type TableEntry,
+} from "../changes/mod.ts";
+import { isNeverCopied } from "../watch/mod.ts";
+import type { ChangeQueue } from "./change_queue.ts";
+import { findRenames, hasSameFile, type PathState, type Renaming } from "./find_renames.ts";
+import type { PathCopier } from "./path_copier.ts";
+import type { Steps } from "./steps.ts";
+import type { TrackedFolder } from "./tracked_folder.ts";
+
+/**
+ * Adds renames, hard links and attributes to the contents that a `PathCopier` copies, and removes excluded paths. A copy
+ * of the first format gets only the contents and the removals.
+ */
+export class TreeCopier {
+  /** For each file of the copy that has been compared, the identity of the file from which it has its contents. */
+  readonly #identities = new Map<string, string>();
+  /**
+   * The hard links of databases that have been written. SQLite keeps a log for each name, so the names differ in their
+   * commits, and stay separate files in the copy until the program has ended.
+   */
+  readonly #separateDatabases = new Set<string>();
+
+  /** `newNameOf` returns the path to which a file was renamed while it was being copied. */
+  constructor(
+    private readonly tracked: TrackedFolder,
+    private readonly queue: ChangeQueue,
+    private readonly contents: PathCopier,
+    private readonly newNameOf: (path: string) => string | undefined,
+  ) {}
+
+  /** Renames the copy's files that have moved from one of these paths to another. Each path must be copied afterwards. */
+  *copyRenames(paths: readonly string[]): Steps {
+    if (this.#isFirstFormat || paths.length < 2) return;
+    const states: PathState[] = [];
+    for (const path of paths) if (this.#file(path) !== undefined) yield void states.push(this.#stateOf(path));
+    if (states.every(hasSameFile)) return;
+    for (const path of paths) if (this.#file(path) === undefined) yield void states.push(this.#stateOf(path));
+    for (const rename of findRenames(states, `.renamed-${crypto.randomUUID()}-`)) yield void this.#rename(rename);
+  }
+
+  /** Queues the changes that bring one path up to date. Throws like `PathCopier.copy`. */
+  *copy(path: string): Steps {
+    this.#removeExcluded(path);
+    if (this.#isFirstFormat) return yield* this.contents.copy(path);
+    let found = this.#status(path);
+    if (found?.isFile() && found.nlink > 1 && this.#comparedLink(path, found) === undefined) {
+      // The copy may have the contents under a name that has had no event, and so has not been compared.
+      const other = this.#otherNames(path, found).find((name) => this.#file(name) !== undefined);
+      if (other !== undefined) yield* this.#copyEntry(other, this.#status(other));
+      found = this.#status(path);
+    }
+    yield* this.#copyEntry(path, found);
+  }
+
+  /** Queues the last changes of a batch, which include the attributes of its folders. */
+  *finish(): Steps {
+    const { tracked, queue: { changedFolders } } = this;
+    if (this.#isFirstFormat) return changedFolders.clear();
+    for (const path of tracked.hasProgramEnded ? this.#separateDatabases : []) {
+      this.#separateDatabases.delete(path);
+      yield* this.copy(path);
+    }
+    for (const path of [...changedFolders]) {
+      changedFolders.delete(path);
+      const entry = this.#entry(path);
+      const found = entry?.kind === "folder" ? this.#status(path) : undefined;
+      if (found?.isDirectory()) yield void this.#copyAttributes(entry!, found);
+    }
+  }
+
+  get #isFirstFormat(): boolean {
+    return this.queue.table.format === FIRST_FORMAT;
+  }
+
+  *#copyEntry(path: string, found: BigIntStats | undefined): Steps {
+    const { queue } = this;
+    if (found?.isFile()) this.#linkIf(path, found, (other) => other.blockBytes === PLAIN_BLOCK_BYTES);
+    const [first, before, wasLinked] = [path, this.#entry(path), queue.table.hardLinks.namesOf(path).size > 0];
+    const identity = found && identityOf(found);
+    // A change of contents separates a file from its other names, for which the copy would duplicate the whole file.
+    // So these names are removed before the change, and linked again after it.
+    const removed: string[] = [];
+    queue.beforeFileChange = !wasLinked ? undefined : ({ blockBytes }) => {
+      if (blockBytes === PLAIN_BLOCK_BYTES) removed.push(...this.#removeLinks(path, identity));
+      else for (const name of queue.table.hardLinks.namesOf(path)) this.#separateDatabases.add(name);
+    };
+    yield* this.contents.copy(path, () => {
+      if (removed.length > 0) {
+        throw new CellError("UNAVAILABLE", `copying ${JSON.stringify(path)}: the program replaced it meanwhile`);
+      }
+      const hasContents = this.#entry(path) !== before || this.#identities.get(path) === identity;
+      if (path === first && hasContents) path = this.#followRename(path, identity);
+      found = this.#status(path);
+      return path;
+    });
+    queue.beforeFileChange = undefined;
+    const entry = this.#entry(path);
+    if (entry?.kind !== "file") {
+      this.#identities.delete(path);
+      this.#separateDatabases.delete(path);
+    } else if (found?.isFile()) this.#finishFile(entry, found, entry !== before);
+    for (const name of removed) this.#rename({ kind: "hardlink", path: name, from: path });
+    if (entry?.kind === "link" && found?.isSymbolicLink()) this.#copyAttributes(entry, found);
+    if (entry?.kind === "folder") queue.changedFolders.add(path);
+  }
+
+  /** Updates a file's hard links and attributes, after its contents. */
+  #finishFile(entry: FileEntry, found: BigIntStats, hasChanged: boolean): void {
+    const [{ tracked, queue }, { path, size, sum, mode, blockBytes, modifiedMs }] = [this, entry];
+    const [file, identity] = [tracked.files.get(path), identityOf(found)];
+    // The copy may keep an earlier version of a file that cannot be copied, and that version keeps its attributes.
+    if (!hasChanged && file !== undefined && tracked.unsettled.has(file)) {
+      if (this.#identities.get(path) === identity) this.#copyMode(entry, found);
+      return;
+    }
+    const names = queue.table.hardLinks.namesOf(path);
+    const linked = names.values().map((name) => this.#identities.get(name)).find((one) => one !== undefined) ??
+      identity;
+    if (names.size > 0 && (linked !== identity || found.nlink === 1n)) {
+      queue.push({ kind: "file", path, size, mode, blockBytes, modifiedMs });
+    }
+    this.#identities.set(path, identity);
+    if (!this.#separateDatabases.has(path)) {
+      this.#linkIf(path, found, (other) => other.size === size && other.sum === sum);
+    }
+    // A checkpoint changes a database's time but not its contents, and an answer should not wait for that.
+    const isCheckpoint = file !== undefined && file.walWrites > 0 && found.mtimeNs === found.ctimeNs;
+    if (isCheckpoint) this.#copyMode(this.#entry(path)!, found);
+    else this.#copyAttributes(this.#entry(path)!, found);
+  }
+
+  #copyAttributes({ path, attributes: before }: TableEntry, found: BigIntStats): void {
+    const attributes = attributesOf(found);
+    if (before?.mode === attributes.mode && before.modifiedNs === attributes.modifiedNs) return;
+    this.queue.push({ kind: "attributes", path, attributes });
+  }
+
+  /** Copies the attributes, unless only the time differs. */
+  #copyMode(entry: TableEntry, found: BigIntStats): void {
+    if (entry.attributes?.mode !== attributesOf(found).mode) this.#copyAttributes(entry, found);
+  }
+
+  /** Makes a path a hard link of the copy's file that has the same identity, if that file fits. */
+  #linkIf(path: string, found: BigIntStats, fits: (other: FileEntry) => boolean): void {
+    const other = found.nlink > 1 ? this.#comparedLink(path, found) : undefined;
+    if (other === undefined || this.queue.table.hardLinks.namesOf(path).has(other.path) || !fits(other)) return;
+    this.#rename({ kind: "hardlink", path, from: other.path });
+  }
+
+  #comparedLink(path: string, found: BigIntStats): FileEntry | undefined {
+    const identity = identityOf(found);
+    const name = this.#otherNames(path, found).find((one) =>
+      this.#identities.get(one) === identity && this.#hasIdentity(one, identity)
+    );
+    return name === undefined ? undefined : this.#file(name);
+  }
+
+  #otherNames(path: string, { ino }: BigIntStats): IteratorObject<string> {
+    return this.tracked.linksOf(Number(ino)).values().map((file) => file.path).filter((name) => name !== path);
+  }
+
+  /** Removes the other names of a copy's file that also share it in the folder, and returns them. */
+  #removeLinks(path: string, identity: string | undefined): string[] {
+    const names = [...this.queue.table.hardLinks.namesOf(path)].filter((name) => this.#hasIdentity(name, identity));
+    const others = names.includes(path) ? names.filter((name) => name !== path) : [];
+    for (const name of others) this.queue.push({ kind: "remove", path: name });
+    return others;
+  }
+
+  /** Keeps the blocks that the copy has received of a file that was renamed meanwhile. Returns the file's path. */
+  #followRename(from: string, identity: string | undefined): string {
+    const path = this.newNameOf(from);
+    if (path === undefined || this.#file(from) === undefined || !this.#hasIdentity(path, identity)) return from;
+    this.#rename({ kind: "rename", path, from });
+    return path;
+  }
+
+  #rename(change: Renaming): void {
+    const identity = this.#identities.get(change.from);
+    this.queue.push(change);
+    if (identity === undefined) this.#identities.delete(change.path);
+    else this.#identities.set(change.path, identity);
+    if (change.kind === "rename") this.#identities.delete(change.from);
+  }
+
+  /** Removes a path from the copy if it is excluded, or its contents if it is a tagged cache. */
+  #removeExcluded(path: string): void {
+    const [{ filter }, entry] = [this.tracked.watch, this.#entry(path)];
+    const isFolder = entry?.kind === "folder";
+    if (entry === undefined || isNeverCopied(path, isFolder)) return;
+    if (filter.ignores(path, isFolder)) this.queue.push({ kind: "remove", path });
+    else if (isFolder && filter.isTagged(path)) {
+      for (const child of this.queue.table.childrenOf(path)) this.queue.push({ kind: "remove", path: child });
+    }
+  }
+
+  #stateOf(path: string): PathState {
+    const [entry, found] = [this.#file(path), this.#status(path)];
+    // An ignored or unreadable file has not left its path.
+    const mayHaveLeft = found !== undefined ||
+      tolerating(["EACCES"], () => this.tracked.folder.stat(path) === undefined);
+    return {
+      path,
+      copied: entry !== undefined && mayHaveLeft
+        ? { identity: this.#identities.get(path), size: entry.size, modifiedNs: entry.attributes?.modifiedNs }
+        : undefined,
+      present: found?.isFile()
+        ? { identity: identityOf(found), size: Number(found.size), modifiedNs: found.mtimeNs }
+        : undefined,
+    };
+  }
+
+  #hasIdentity(path: string, identity: string | undefined): boolean {
+    const found = this.#status(path);
+    return found?.isFile() === true && identityOf(found) === identity;
+  }
+
+  /** Returns a path's status, unless the path is missing or is not copied. `PathCopier` reports an unreadable one. */
+  #status(path: string): BigIntStats | undefined {
+    const { folder, watch } = this.tracked;
+    const found = isInnerPath(path) ? tolerating(["EACCES"], () => folder.exactStat(path)) : undefined;
+    return found === undefined || watch.filter.ignores(path, found.isDirectory()) ? undefined : found;
+  }
+
+  #entry(path: string): TableEntry | undefined {
+    return this.queue.table.entries.get(path);
+  }
+
+  #file(path: string): FileEntry | undefined {
+    const entry = this.#entry(path);
+    return entry?.kind === "file" ? entry : undefined;
+  }
+}

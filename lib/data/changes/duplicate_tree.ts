@@ -1,0 +1,43 @@
+import { constants, mkdirSync } from "node:fs";
+import { copyFile, link } from "node:fs/promises";
+import { joinPath, systemPath } from "../../host/sys/file_events/mod.ts";
+import type { Attributes } from "./change.ts";
+import { attributesOf, identityOf, linkTarget, removeTree, statusOf } from "./disk_entries.ts";
+import { FolderWriter } from "./folder_writer.ts";
+
+/**
+ * Durably replaces `target` with these paths of `source`, with their attributes and the hard links among them. A folder
+ * must come before its contents. With "link", the new files are hard links of the old ones where the disk allows it.
+ */
+export async function duplicateTree(
+  source: string,
+  paths: Iterable<string>,
+  target: string,
+  how: "link" | "copy",
+): Promise<void> {
+  await removeTree(target);
+  mkdirSync(target, 0o700);
+  using writer = new FolderWriter(target);
+  const [copies, folders] = [new Map<string, string>(), new Map<string, Attributes>()];
+  for (const path of paths) {
+    const [from, to, found] = [joinPath(source, path), joinPath(target, path), statusOf(joinPath(source, path))];
+    if (found?.isDirectory()) {
+      writer.apply({ kind: "folder", path });
+      folders.set(path, attributesOf(found));
+    } else if (found?.isSymbolicLink()) {
+      writer.apply({ kind: "link", path, target: linkTarget(from) });
+      writer.apply({ kind: "attributes", path, attributes: attributesOf(found) });
+    } else if (found?.isFile()) {
+      writer.markUnsynced([{ kind: "file", path }]);
+      const linked = copies.get(identityOf(found)) ?? (how === "link" ? from : undefined);
+      if (linked !== undefined && await link(systemPath(linked), systemPath(to)).then(() => true, () => false)) {
+        continue;
+      }
+      await copyFile(systemPath(from), systemPath(to), constants.COPYFILE_FICLONE);
+      writer.apply({ kind: "attributes", path, attributes: attributesOf(found) });
+      if (found.nlink > 1) copies.set(identityOf(found), to);
+    }
+  }
+  for (const [path, attributes] of folders) writer.apply({ kind: "attributes", path, attributes });
+  await writer.sync();
+}
